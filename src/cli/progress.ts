@@ -47,53 +47,37 @@ function bar(part: number): string {
 }
 
 /** Shows how far a copy is on a terminal; elsewhere, and for copies that are done at once, nothing. */
-export class Progress {
-  readonly #line: BarLine;
+export class Progress extends BarLine {
   readonly #total: number | undefined;
   #done = 0;
 
   /** `total` is the number of bytes, if it is known. */
   constructor(sink: Sink, total: number | undefined) {
-    this.#line = new BarLine(sink);
+    super(sink);
     this.#total = total;
   }
 
   async add(bytes: number): Promise<void> {
     this.#done += bytes;
-    await this.#line.draw((seconds) => progressLine({ done: this.#done, total: this.#total, seconds }));
-  }
-
-  /** Removes the bar. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#line.clear();
+    await this.draw((seconds) => progressLine({ done: this.#done, total: this.#total, seconds }));
   }
 }
 
+interface Advance<Total> {
+  readonly done: number;
+  readonly total: Total;
+  readonly seconds: number;
+}
+
 /** Returns the bar as text. */
-export function progressLine({
-  done,
-  total,
-  seconds,
-}: {
-  done: number;
-  total: number | undefined;
-  seconds: number;
-}): string {
+export function progressLine({ done, total, seconds }: Advance<number | undefined>): string {
   const rate = `${sizeText(done / seconds)}/s`;
   if (total === undefined) return `${sizeText(done)}  ${rate}`;
   return `${bar(total === 0 ? 1 : done / total)}  ${sizeText(done)} of ${sizeText(total)}  ${rate}`;
 }
 
 /** Returns how many entries are done as text; `total` 0 means that it is not known. */
-export function countLine({
-  done,
-  total,
-  seconds,
-}: {
-  done: number;
-  total: number;
-  seconds: number;
-}): string {
+export function countLine({ done, total, seconds }: Advance<number>): string {
   const rate = `${Math.round(done / seconds)} entries/s`;
   if (total === 0) return `${done} entries  ${rate}`;
   return `${bar(done / total)}  ${done} of ${total} entries  ${rate}`;

@@ -48,12 +48,12 @@ export function logChoice(contextId: string | undefined): LogChoice {
   return contextId === undefined ? { nodeLog: true } : { contextId };
 }
 
-/** Runs a command's work with a session. Throws {@link UnreachableError} if no server answers. */
-export async function withSession(
+/** Runs a command's work with a session, and returns what it does. Throws {@link UnreachableError} if no server answers. */
+export async function withSession<Result>(
   io: CliIo,
   options: SessionOptions,
-  work: (session: Session) => Promise<void>,
-): Promise<void> {
+  work: (session: Session) => Promise<Result>,
+): Promise<Result> {
   const { url, timeoutMs } = (await loadSettings(io, "client", options)).config;
   // Loaded here, and not at the start, because help, serve and version need none of it.
   const [{ createLedgerClient }, { readFailure }, schemas] = await Promise.all([
@@ -68,7 +68,7 @@ export async function withSession(
   });
   const client = createLedgerClient({ url, timeoutMs, attemptsMax: 3, onRetry: () => {} });
   try {
-    await work({ io, url, json: options.json ?? false, signal: controller.signal, client, schemas });
+    return await work({ io, url, json: options.json ?? false, signal: controller.signal, client, schemas });
   } catch (error) {
     controller.signal.throwIfAborted();
     if (!isCallError(error)) throw error;

@@ -146,8 +146,7 @@ async function askProof(
   { origin, from, to }: { origin: string; from: number; to: number },
   knownCheckpoint: string,
 ): Promise<ProveConsistencyResponse> {
-  const answers: ProveConsistencyResponse[] = [];
-  await withSession(io, options, async ({ client, signal, url }) => {
+  return await withSession(io, options, async ({ client, signal, url }) => {
     const { origin: nodeOrigin } = await client.integrity.verifierKeys({ nodeLog: true }, { signal });
     const log = logOf(origin, nodeOrigin);
     if (log === undefined)
@@ -155,11 +154,8 @@ async function askProof(
         `the checkpoints are of ${origin}, and the server at ${url} is ${nodeOrigin}; name the one that signed with --url, or give --proof`,
       );
     const sizes = { firstSize: BigInt(from), secondSize: BigInt(to), knownCheckpoint };
-    answers.push(await client.integrity.proveConsistency(log, sizes, { signal }));
+    return await client.integrity.proveConsistency(log, sizes, { signal });
   });
-  const [answer] = answers;
-  if (answer === undefined) throw new Error("the server gave no proof");
-  return answer;
 }
 
 /** Returns which log of a node has an origin. */
@@ -170,6 +166,9 @@ function logOf(origin: string, nodeOrigin: string): LogChoice | undefined {
   const log = parseContextOrigin(origin);
   return log?.logName === node ? { contextId: log.contextId } : undefined;
 }
+
+/** A name and its value. */
+type Line = readonly [name: string, value: string | number | bigint];
 
 function growthText({ older, newer, signers }: ProvenGrowth): string {
   const how =
@@ -204,7 +203,7 @@ function growthJson({ older, newer, signers }: ProvenGrowth): string {
 /** Returns what evidence proves, a name and a value on each line. `payloadFile` is what its payload was compared with. */
 function provenText(proven: ProvenEvidence, payloadFile: string | undefined): string {
   const { subject, generation, checkpoint, signers, unknown } = proven;
-  const lines: [string, string | number | bigint][] = [
+  const lines: Line[] = [
     ["proven", subject.kind],
     ["context", subject.record.contextId],
     ...(generation === 1 ? [] : [["generation", generation] as [string, number]]),
@@ -213,19 +212,13 @@ function provenText(proven: ProvenEvidence, payloadFile: string | undefined): st
     ["tree size", checkpoint.size],
     ["root", hex(checkpoint.root)],
     ["origin", checkpoint.origin],
-    ...signers.map((key): [string, string] => ["signer", signerName(key)]),
-    ...unknown.map((name): [string, string] => [
-      "not checked",
-      `the signature of ${name}, whose key was not given`,
-    ]),
+    ...signers.map((key): Line => ["signer", signerName(key)]),
+    ...unknown.map((name): Line => ["not checked", `the signature of ${name}, whose key was not given`]),
   ];
   return lines.map(([name, value]) => `${name}\t${escapeText(String(value))}\n`).join("");
 }
 
-function entryLines(
-  record: EntryRecord,
-  payloadFile: string | undefined,
-): [string, string | number | bigint][] {
+function entryLines(record: EntryRecord, payloadFile: string | undefined): Line[] {
   const { sequence, id, key, appendedAtNs, lamport, metadata, payloadBytes, payloadHash } = record;
   const compared = payloadFile === undefined ? "not compared" : `the same as ${payloadFile}`;
   return [
@@ -240,7 +233,7 @@ function entryLines(
   ];
 }
 
-function headLines({ size, root }: HeadRecord): [string, string | number][] {
+function headLines({ size, root }: HeadRecord): Line[] {
   return [
     ["context size", size],
     ["context root", hex(root)],

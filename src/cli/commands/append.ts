@@ -5,7 +5,6 @@ import { asError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import type { Receipt } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { parseEntryLine } from "../../json-lines/entry-line.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { readAll, readInput } from "../input.ts";
@@ -133,28 +132,21 @@ async function appendMany(
 ): Promise<void> {
   if (payload !== undefined && payload !== "-")
     throw new UsageError("--json-lines reads payloads from its lines");
-  const { idempotencyKey, receivedLamport, metadata } = options;
+  const { idempotencyKey, receivedLamport, metadata, minCopies = 0 } = options;
   if (idempotencyKey !== undefined || receivedLamport !== undefined || Object.keys(metadata).length > 0) {
     throw new UsageError(
       "with --json-lines, metadata, idempotency keys and Lamport times belong into the lines",
     );
   }
   const source = readInput(io, options.input ?? "-");
-  await withSession(io, options, async (session) => {
-    await appendLines(session, {
-      contextId: context,
-      defaultKey: key,
-      source,
-      minCopies: options.minCopies ?? 0,
-    });
-  });
+  await withSession(io, options, (session) =>
+    appendLines(session, { contextId: context, minCopies }, source, key),
+  );
 }
 
-interface AppendLines {
+/** Where lines go. */
+interface Target {
   readonly contextId: string;
-  /** For lines without a key. */
-  readonly defaultKey: string | undefined;
-  readonly source: AsyncIterable<Uint8Array>;
   /** Nodes that must have each batch on disk; 0 for as many as the cluster requires. */
   readonly minCopies: number;
 }
@@ -165,7 +157,9 @@ interface AppendLines {
  */
 async function appendLines(
   session: Session,
-  { contextId, defaultKey, source, minCopies }: AppendLines,
+  target: Target,
+  source: AsyncIterable<Uint8Array>,
+  defaultKey: string | undefined,
 ): Promise<void> {
   const queue = new LineQueue();
   const reading = readInto(queue, source, defaultKey);
@@ -173,7 +167,7 @@ async function appendLines(
   reading.catch(() => {});
   let appended = 0;
   for (let batch = await queue.take(); batch.length > 0; batch = await queue.take()) {
-    await sendBatch(session, { contextId, minCopies }, batch, appended);
+    await sendBatch(session, target, batch, appended);
     appended += batch.length;
   }
   await reading.catch((error: unknown) => {
@@ -189,31 +183,23 @@ async function readInto(
   source: AsyncIterable<Uint8Array>,
   defaultKey: string | undefined,
 ): Promise<void> {
-  const [{ parseEntryLine: parse }, { asUtf8, readLines }] = await Promise.all([
+  const [{ parseEntryLine }, { asUtf8, readLines }] = await Promise.all([
     import("../../json-lines/entry-line.ts"),
     import("../../json-lines/lines.ts"),
   ]);
   try {
     // A line holds at most one entry in base64 with its other fields.
     for await (const { number, text } of readLines(asUtf8(source), limits.requestBytesMax)) {
-      if (text.trim() !== "") await queue.push({ number, entry: parseLine(parse, number, text, defaultKey) });
+      if (text.trim() === "") continue;
+      try {
+        await queue.push({ number, entry: parseEntryLine(text, defaultKey) });
+      } catch (error) {
+        const remedy = error instanceof SyntaxError ? `; ${syntaxRemedy(text)}` : "";
+        throw new Error(`line ${number}: ${asError(error).message}${remedy}`, { cause: error });
+      }
     }
   } finally {
     queue.end();
-  }
-}
-
-function parseLine(
-  parse: typeof parseEntryLine,
-  number: number,
-  text: string,
-  defaultKey: string | undefined,
-): ReadLine["entry"] {
-  try {
-    return parse(text, defaultKey);
-  } catch (error) {
-    const remedy = error instanceof SyntaxError ? `; ${syntaxRemedy(text)}` : "";
-    throw new Error(`line ${number}: ${asError(error).message}${remedy}`, { cause: error });
   }
 }
 
@@ -225,7 +211,7 @@ function syntaxRemedy(line: string): string {
 
 async function sendBatch(
   session: Session,
-  { contextId, minCopies }: Pick<AppendLines, "contextId" | "minCopies">,
+  { contextId, minCopies }: Target,
   batch: readonly ReadLine[],
   appended: number,
 ): Promise<void> {

@@ -4,7 +4,7 @@ import type { Fork } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { sayWhyEmpty } from "../notices.ts";
 import { printAnswer } from "../print.ts";
-import { serverCommand, type SessionOptions } from "../session.ts";
+import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { epochText, escapeText, row, timeText } from "../text.ts";
 
 interface ForksOptions extends SessionOptions {
@@ -28,21 +28,22 @@ export function forksCommand(io: CliIo): Command {
     .description("list histories of contexts that differed, and what became of them")
     .argument("[CTX]", "only those of this context")
     .option("--hashes", "with --json: the content hashes of the superseded entries");
-  return serverCommand(
-    io,
-    command,
-    examples,
-    async (session, contextId: string | undefined, { hashes = false }: ForksOptions) => {
-      const { client, signal } = session;
-      let isEmpty = true;
-      const range = { signal, hashes, ...defined({ contextId }) };
-      for await (const fork of client.cluster.forks(range)) {
-        isEmpty = false;
-        await printAnswer(session, fork, forkLine);
-      }
-      if (isEmpty && contextId !== undefined) await sayWhyEmpty(session, { contextId });
-    },
-  );
+  return serverCommand(io, command, examples, listForks);
+}
+
+async function listForks(
+  session: Session,
+  contextId: string | undefined,
+  options: ForksOptions,
+): Promise<void> {
+  const { client, signal } = session;
+  let isEmpty = true;
+  const range = { signal, hashes: options.hashes ?? false, ...defined({ contextId }) };
+  for await (const fork of client.cluster.forks(range)) {
+    isEmpty = false;
+    await printAnswer(session, fork, forkLine);
+  }
+  if (isEmpty && contextId !== undefined) await sayWhyEmpty(session, { contextId });
 }
 
 function forkLine({ contextId, afterSequence, entries, winner, loser, foundAtNs, pending }: Fork): string {

@@ -7,7 +7,6 @@ import { addEntryOptions, chosenFormat, type EntryOptions, printRange } from "..
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 
 interface GetOptions extends SessionOptions, EntryOptions {
-  readonly json?: boolean;
   readonly after: bigint;
   readonly before: bigint;
   /** Milliseconds since 1970. */
@@ -63,18 +62,15 @@ export function getCommand(io: CliIo): Command {
     )
     .option("-n, --limit <N>", "at most this many entries", count)
     .option("--newest-first", "begin with the newest entry");
-  return serverCommand(
-    io,
-    addEntryOptions(command),
-    examples,
-    async (session, contextId: string, options: GetOptions) => {
-      const { before, since: timeMs, limit = Infinity, key = "", newestFirst = false } = options;
-      const start = timeMs === undefined ? 0n : await sequenceAt(session, contextId, timeMs);
-      const after = start > options.after ? start : options.after;
-      const range = { contextId, key, after, before, limit, newestFirst };
-      await printRange(session, range, chosenFormat(options));
-    },
-  );
+  return serverCommand(io, addEntryOptions(command), examples, getEntries);
+}
+
+async function getEntries(session: Session, contextId: string, options: GetOptions): Promise<void> {
+  const { before, since: timeMs, limit = Infinity, key = "", newestFirst = false } = options;
+  const start = timeMs === undefined ? 0n : await sequenceAt(session, contextId, timeMs);
+  const after = start > options.after ? start : options.after;
+  const range = { contextId, key, after, before, limit, newestFirst };
+  await printRange(session, range, chosenFormat(options));
 }
 
 /** Returns the newest sequence before a time. */

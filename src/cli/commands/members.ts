@@ -106,15 +106,8 @@ function memberLines(members: readonly Member[], schemas: Schemas): string {
 function memberTable(members: readonly Member[], schemas: Schemas): string {
   const rows = [heading, ...members.map((member) => cells(member, schemas))];
   const widths = heading.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map(
-      (row) =>
-        `${row
-          .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-          .join("  ")
-          .trimEnd()}\n`,
-    )
-    .join("");
+  const padded = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)));
+  return padded.map((row) => `${row.join("  ").trimEnd()}\n`).join("");
 }
 
 function cells(member: Member, schemas: Schemas): string[] {

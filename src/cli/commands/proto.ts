@@ -4,13 +4,10 @@ import { dirname, join } from "node:path";
 import { systemErrorText } from "../../core/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { OutputError, UsageError } from "../errors.ts";
+import type { OutputOptions } from "../options.ts";
 import { newFile, standardOutput } from "../output.ts";
 
-interface ProtoOptions {
-  readonly output?: string;
-  readonly force?: boolean;
-  readonly json?: boolean;
-}
+type ProtoOptions = OutputOptions & { readonly json?: boolean };
 
 const examples = `
 Examples:
@@ -31,9 +28,7 @@ export function protoCommand(io: CliIo): Command {
     .option("--force", "replace files of the same names that have other content")
     .option("--json", "print JSON, errors included")
     .addHelpText("after", examples)
-    .action(async (options: ProtoOptions) => {
-      await writeProtos(io, options);
-    });
+    .action((options: ProtoOptions) => writeProtos(io, options));
 }
 
 /** Prints the paths of the files for clients, one a line; writes them first if the options name a folder. */

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { hex } from "../../core/hex.ts";
 import type { ContextStatus, Holder } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { type CalledAddress, Ended, UnreachableError } from "../errors.ts";
@@ -100,9 +101,8 @@ async function ask(
 
 /** Returns undefined if the server cannot say: readiness is known all the same. */
 async function askCluster(io: CliIo, options: StatusOptions): Promise<ClusterSummary | undefined> {
-  let summary: ClusterSummary | undefined;
   try {
-    await withSession(io, options, async ({ client, schemas, signal }) => {
+    return await withSession(io, options, async ({ client, schemas, signal }) => {
       const { gossip, members } = await client.membership.members({ signal });
       const counts: Record<string, number> = {};
       for (const { state } of members) {
@@ -111,7 +111,7 @@ async function askCluster(io: CliIo, options: StatusOptions): Promise<ClusterSum
       }
       const self = members.find(({ isSelf }) => isSelf);
       const { replicas = 0, writeCopies = schemas.WriteCopies.UNSPECIFIED } = self ?? {};
-      summary = {
+      return {
         gossip: gossip?.on === true,
         members: counts,
         ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
@@ -119,8 +119,8 @@ async function askCluster(io: CliIo, options: StatusOptions): Promise<ClusterSum
     });
   } catch (error) {
     if (error instanceof Ended) throw error;
+    return undefined;
   }
-  return summary;
 }
 
 function answerText({ lines }: ReadyAnswer, cluster: ClusterSummary | undefined): string {
@@ -140,7 +140,7 @@ function answerJson(url: string, { ready, lines }: ReadyAnswer, cluster: Cluster
     const [, sign, name, detail] = checkPattern.exec(line) ?? [];
     return name === undefined ? [] : [{ name, ok: sign !== "-", degraded: sign === "!", detail }];
   });
-  return `${JSON.stringify({ url, ready, checks, ...(cluster === undefined ? {} : { cluster }) })}\n`;
+  return `${JSON.stringify({ url, ready, checks, cluster })}\n`;
 }
 
 /**
@@ -188,11 +188,5 @@ function holderCells(
   ];
   if (outcome.case !== "copy") return [...who, "-", "-", "-", escapeText(outcome.value ?? "no answer")];
   const { latestSequence, committedSequence, lag, root } = outcome.value;
-  return [
-    ...who,
-    latestSequence,
-    committedSequence,
-    lag,
-    `${latestSequence}:${Buffer.from(root).toString("hex")}`,
-  ];
+  return [...who, latestSequence, committedSequence, lag, `${latestSequence}:${hex(root)}`];
 }

@@ -13,7 +13,6 @@ import { serverCommand, type Session, type SessionOptions } from "../session.ts"
 import { escapeText } from "../text.ts";
 
 interface TailOptions extends SessionOptions, EntryOptions {
-  readonly json?: boolean;
   readonly limit: number;
   readonly follow?: boolean;
   readonly exact?: boolean;
@@ -40,18 +39,15 @@ export function tailCommand(io: CliIo): Command {
     .option("-n, --limit <N>", "how many of the last entries", count, 10)
     .option("-f, --follow", "wait for new entries and print them")
     .option("--exact", "CTX is the id of one context, also if it ends with a *");
-  return serverCommand(
-    io,
-    addEntryOptions(command),
-    examples,
-    async (session, context: string, options: TailOptions) => {
-      const mayBePrefix = context.endsWith("*") && options.exact !== true;
-      // Ids may end with a star: scripts that name such a context get it.
-      const isPrefix = mayBePrefix && (await latestSequence(session.client, context, session.signal)) === 0n;
-      if (isPrefix) await tailContexts(session, context.slice(0, -1), options);
-      else await tailEntries(session, context, options);
-    },
-  );
+  return serverCommand(io, addEntryOptions(command), examples, tail);
+}
+
+async function tail(session: Session, context: string, options: TailOptions): Promise<void> {
+  const mayBePrefix = context.endsWith("*") && options.exact !== true;
+  // Ids may end with a star: scripts that name such a context get it.
+  const isPrefix = mayBePrefix && (await latestSequence(session.client, context, session.signal)) === 0n;
+  if (isPrefix) await tailContexts(session, context.slice(0, -1), options);
+  else await tailEntries(session, context, options);
 }
 
 /** Prints the last entries, and with `follow` those to come. */
