@@ -185,10 +185,8 @@ type PeerReading = PeerNetwork["counters"] & Pick<PeerNetwork, "connections">;
 export type ReplicationReading = Replication["reading"] & { readonly peers: PeerReading };
 
 /** Returns what somebody should look after of the copies that this node keeps; the node is no less ready for it. */
-export function replicationTrouble({
-  led,
-  archivesPending,
-}: ReplicationReading): Pick<Check, "degraded" | "detail"> {
+export function replicationTrouble(reading: ReplicationReading): Pick<Check, "degraded" | "detail"> {
+  const { led, archivesPending } = reading;
   const found: string[] = [];
   if (led.short > 0)
     found.push(`${counted(led.short, "context")} with fewer replicas alive than an entry needs`);

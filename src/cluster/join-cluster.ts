@@ -21,7 +21,7 @@ const membershipStopMs = 10_000;
 export function joinCluster(server: ServerInside): Extension {
   const { draining } = server;
   const local = new SharedLedger(server.ledgerParts);
-  const { cluster, gossip, start, misfit } = createMembership(server, local, () => node);
+  const { cluster, gossip, misfit } = createMembership(server, local, () => node);
   const node = gossip === undefined ? undefined : new ClusterNode(server, local, gossip);
   const early: ExtensionPart[] = [];
   const late: ExtensionPart[] = [];
@@ -29,11 +29,11 @@ export function joinCluster(server: ServerInside): Extension {
   if (node !== undefined)
     early.push({ name: "replication", stopTimeoutMs: replicationStopMs, start: () => node.start() });
   // It announces the ports of the listeners, and says good-bye before they stop.
-  if (start !== undefined)
+  if (gossip !== undefined)
     late.push({
       name: "membership",
       stopTimeoutMs: membershipStopMs,
-      start: () => start(() => draining.aborted),
+      start: () => gossip.cluster.start(() => draining.aborted),
     });
   const replication =
     node === undefined ? aloneReplication(local, cluster) : new ClusterReplication(node, local, cluster);

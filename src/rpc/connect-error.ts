@@ -10,7 +10,8 @@ import { parseTimeout as parseGrpcTimeout } from "@connectrpc/connect/protocol-g
 
 const domain = "converge-ledger";
 
-const codes: Record<ErrorCode, Code> = {
+/** As google.rpc.Code numbers them. */
+export const codeNumbers: Readonly<Record<ErrorCode, Code>> = {
   CANCELLED: Code.Canceled,
   INVALID_ARGUMENT: Code.InvalidArgument,
   DEADLINE_EXCEEDED: Code.DeadlineExceeded,
@@ -26,11 +27,13 @@ const codes: Record<ErrorCode, Code> = {
   DATA_LOSS: Code.DataLoss,
 };
 
-const names = new Map<Code, CallCode>(Object.entries(codes).map(([name, code]) => [code, name as ErrorCode]));
+export const codeNames = new Map<number, ErrorCode>(
+  Object.entries(codeNumbers).map(([name, code]) => [code, name as ErrorCode]),
+);
 
 /** Returns how a call ended that was answered with `error`. */
 export function callCode(error: ConnectError | undefined): CallCode {
-  return error === undefined ? "OK" : (names.get(error.code) ?? "UNKNOWN");
+  return error === undefined ? "OK" : (codeNames.get(error.code) ?? "UNKNOWN");
 }
 
 /** Returns what a call is answered with whose deadline has passed. */
@@ -65,16 +68,11 @@ export function toConnectError(error: unknown): ConnectError {
   const { reason, field, retryAfterMs, ...rest } = error.facts;
   const metadata: Record<string, string> = field === undefined ? {} : { field };
   for (const [name, value] of Object.entries(rest)) metadata[name] = String(value).toWellFormed();
-  const connectError = new ConnectError(
-    error.message.toWellFormed(),
-    codes[error.code],
-    undefined,
-    undefined,
-    error.cause,
-  );
+  const message = error.message.toWellFormed();
+  const connectError = new ConnectError(message, codeNumbers[error.code], undefined, undefined, error.cause);
   connectError.details.push({ desc: ErrorInfoSchema, value: { reason, domain, metadata } });
   if (field !== undefined && (error.code === "INVALID_ARGUMENT" || error.code === "OUT_OF_RANGE")) {
-    const fieldViolations = [{ field, description: error.message.toWellFormed() }];
+    const fieldViolations = [{ field, description: message }];
     connectError.details.push({ desc: BadRequestSchema, value: { fieldViolations } });
   }
   if (retryAfterMs !== undefined) {

@@ -111,7 +111,7 @@ async function* watchStream(
   signal: AbortSignal,
 ): AsyncGenerator<WatchEvent> {
   /** Events are made when they are taken. */
-  let queue: (() => WatchEvent)[] = [];
+  const queue: (() => WatchEvent)[] = [];
   let bytes = 0;
   let failure: LedgerError | undefined;
   const bell = new Bell();
@@ -150,10 +150,8 @@ async function* watchStream(
     {
       bell,
       *take() {
-        const events = queue;
-        queue = [];
         bytes = 0;
-        for (const event of events) yield event();
+        for (const event of queue.splice(0)) yield event();
       },
       failure: () => failure,
       resume: () => watcher.resume(),

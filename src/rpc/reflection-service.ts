@@ -1,6 +1,8 @@
 import { createRegistry, type DescFile, type DescService, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { Code } from "@connectrpc/connect";
+import type { ServerReflectionRequest as RequestV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
+import type { ServerReflectionRequest as RequestV1Alpha } from "../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 
 type Answer =
   | { case: "fileDescriptorResponse"; value: { fileDescriptorProto: Uint8Array[] } }
@@ -8,21 +10,8 @@ type Answer =
   | { case: "listServicesResponse"; value: { service: { name: string }[] } }
   | { case: "errorResponse"; value: { errorCode: number; errorMessage: string } };
 
-/** What the requests of both versions of the service have in common. */
-interface ReflectionRequest {
-  readonly host: string;
-  readonly messageRequest:
-    | {
-        readonly case:
-          "listServices" | "fileByFilename" | "fileContainingSymbol" | "allExtensionNumbersOfType";
-        readonly value: string;
-      }
-    | {
-        readonly case: "fileContainingExtension";
-        readonly value: { readonly containingType: string; readonly extensionNumber: number };
-      }
-    | { readonly case: undefined };
-}
+/** The requests of both versions of the service have the same fields. */
+type ReflectionRequest = RequestV1 | RequestV1Alpha;
 
 interface ReflectionAnswer {
   readonly validHost: string;

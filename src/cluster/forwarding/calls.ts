@@ -5,6 +5,7 @@
  * @module
  */
 
+import { hashBytes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import {
   create,
@@ -63,6 +64,14 @@ export interface ForwardedCall<Input, Output> extends AskedCall<Input, Output> {
   encodeAnswer(output: Output): Uint8Array;
 }
 
+/** Returns the bytes of the message with these fields. */
+export function encodeMessage<Schema extends DescMessage>(
+  schema: Schema,
+  fields: MessageInitShape<Schema>,
+): Uint8Array {
+  return toBinary(schema, create(schema, fields));
+}
+
 /** Returns the call whose question and answer are the messages of `schemas`. */
 export function messageCall<Question extends DescMessage, Answer extends DescMessage, Input, Output>(
   method: string,
@@ -77,9 +86,9 @@ export function messageCall<Question extends DescMessage, Answer extends DescMes
   const { question, answer } = schemas;
   return {
     method,
-    encode: (input) => toBinary(question, create(question, convert.toQuestion(input))),
+    encode: (input) => encodeMessage(question, convert.toQuestion(input)),
     decode: (body) => convert.toInput(fromBinary(question, body)),
-    encodeAnswer: (output) => toBinary(answer, create(answer, convert.toAnswer(output))),
+    encodeAnswer: (output) => encodeMessage(answer, convert.toAnswer(output)),
     decodeAnswer: (body) => convert.toOutput(fromBinary(answer, body)),
   };
 }
@@ -92,8 +101,7 @@ export interface AppendCall<Inputs> {
 
 export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = {
   method: "append",
-  encode: ({ given, ...rest }) =>
-    toBinary(AppendRequestSchema, create(AppendRequestSchema, { ...rest, ...inputFields(given) })),
+  encode: ({ given, ...rest }) => encodeMessage(AppendRequestSchema, { ...rest, ...inputFields(given) }),
   decode(body) {
     const plain = readAppend(body);
     if (plain !== undefined) return { contextId: plain.contextId, given: plain, minCopies: 0 };
@@ -114,10 +122,7 @@ export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> =
 export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, readonly Receipt[]> = {
   method: "appendBatch",
   encode: ({ given, ...rest }) =>
-    toBinary(
-      AppendBatchRequestSchema,
-      create(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
-    ),
+    encodeMessage(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
   decode(body) {
     const { contextId, entries, minCopies } = readBatch(body) ?? batchOf(body);
     return { contextId, given: entries, minCopies };
@@ -138,23 +143,15 @@ function batchOf(body: Uint8Array): { contextId: string; entries: AppendInput[];
   return { ...rest, entries: entries.map(appendInput) };
 }
 
-function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey }: AppendInput): {
-  readonly key: string;
-  readonly payload: Uint8Array;
-  readonly metadata: Record<string, string>;
-  readonly receivedLamport: bigint;
-  readonly idempotencyKey: string;
-} {
+function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey }: AppendInput) {
   // `__proto__` is a name like any other.
   return { key, payload, metadata: Object.fromEntries(metadata), receivedLamport, idempotencyKey };
 }
 
 export const forwardedGet: ForwardedCall<GetRequest, GetResult> = {
   method: "get",
-  encode({ anyCopy, ...range }) {
-    const read = anyCopy === true ? Read.ANY : Read.HOME;
-    return toBinary(GetRequestSchema, create(GetRequestSchema, { ...range, read }));
-  },
+  encode: ({ anyCopy, ...range }) =>
+    encodeMessage(GetRequestSchema, { ...range, read: anyCopy === true ? Read.ANY : Read.HOME }),
   decode(body) {
     const { read, ...range } = fromBinary(GetRequestSchema, body);
     return { ...range, anyCopy: read === Read.ANY };
@@ -241,14 +238,13 @@ export const forwardedLoad: ForwardedCall<LoadStep, LoadStepAnswer> = messageCal
   },
 );
 
-/** The tag and the length of content_hash, which ends every entry. */
+/** The tag of content_hash, which ends every entry. */
 const hashTag = 0x42;
-const hashLength = 32;
 
 /** Returns a stored entry, and what it says, from the bytes of its message, of which it keeps views. Throws LedgerError. */
 export function storedEntry(bytes: Uint8Array): { readonly stored: StoredEntry; readonly entry: Entry } {
   const end = bytes.length - contentHashFieldBytes;
-  if (end < 0 || bytes[end] !== hashTag || bytes[end + 1] !== hashLength) {
+  if (end < 0 || bytes[end] !== hashTag || bytes[end + 1] !== hashBytes) {
     const text = "another node answered with something that is no entry";
     throw refused("INTERNAL", text);
   }

@@ -10,6 +10,7 @@ import {
   checkContextId,
 } from "../../core/validate.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
+import type { Durability } from "../../rpc/acknowledged.ts";
 import { ByteBudget } from "../../rpc/byte-budget.ts";
 import { type AppendCall, type AskedCall, forwardedAppend, forwardedBatch } from "./calls.ts";
 import { type CallTerms, type ClusterParts } from "./cluster-parts.ts";
@@ -29,12 +30,7 @@ interface Write<Input, Output> {
   /** Appends at this node. */
   readonly local: () => Promise<Output>;
   readonly last: (output: Output) => Pick<Receipt, "sequence">;
-  readonly with: (output: Output, copies: Copies) => Output;
-}
-
-interface Copies {
-  readonly copies: number;
-  readonly holders: number;
+  readonly with: (output: Output, copies: Durability) => Output;
 }
 
 /** Appends, at the home of their context. */
@@ -131,7 +127,8 @@ export class ClusterAppends {
   }
 
   /** Resolves with what is known of the copies once there are enough. */
-  async #copied(contextId: string, sequence: number, { minCopies, timeoutMs }: WriteTerms): Promise<Copies> {
+  async #copied(contextId: string, sequence: number, terms: WriteTerms): Promise<Durability> {
+    const { minCopies, timeoutMs } = terms;
     const { routing } = this.#parts;
     const { minCopiesMs } = this.#parts.timing;
     try {

@@ -1,3 +1,7 @@
+import { encodeUtf8 } from "../../core/utf8.ts";
+import { nodeNames } from "../replication/refusals.ts";
+import { ofContext } from "../rules/failures.ts";
+import { type ClusterView, othersAlive } from "../rules/view.ts";
 import { forwardedLoad, type LoadStep, type LoadStepAnswer } from "./calls.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
@@ -22,62 +26,49 @@ export class ClusterCopies {
   /** Throws INVALID_ARGUMENT at once. */
   snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
     checkContextId(contextId);
-    const local = (): AsyncGenerator<SnapshotPart, void> => this.#parts.local.snapshot(contextId);
-    return this.#stream(contextId, "snapshot", { local, decode: decodeSnapshotPart }, undefined);
+    return this.#stream(
+      contextId,
+      "snapshot",
+      () => this.#parts.local.snapshot(contextId),
+      decodeSnapshotPart,
+    );
   }
 
   verify(contextId: string, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
     const local = (): AsyncGenerator<VerifyStep, void> =>
       this.#parts.local.integrity.verify({ kind: "context", contextId }, signal);
-    return this.#stream(contextId, "verify", { local, decode: decodeVerifyStep }, signal);
+    return this.#stream(contextId, "verify", local, decodeVerifyStep, signal);
   }
 
   /** Serves another node from this one's copy. */
-  serveSnapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
-    return this.#serve(contextId, () => this.#parts.local.snapshot(contextId));
-  }
-
-  serveVerify(contextId: string, signal: AbortSignal): AsyncGenerator<VerifyStep, void> {
-    return this.#serve(contextId, () =>
-      this.#parts.local.integrity.verify({ kind: "context", contextId }, signal),
-    );
-  }
-
-  async *#serve<Item>(
-    contextId: string,
-    local: () => AsyncGenerator<Item, void>,
-  ): AsyncGenerator<Item, void> {
+  async *serve<Item>(contextId: string, local: () => AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
     checkContextId(contextId);
     const { routing, view } = this.#parts;
     await routing.readable(contextId);
     if (!(await routing.keepers(contextId)).includes(view.selfId) || routing.isUnsure(contextId))
-      throw nobodyServes(contextId, [view.nameOf(view.selfId)]);
+      throw nobodyServes(contextId, [view.selfId], view);
     yield* local();
   }
 
   async *#stream<Item>(
     contextId: string,
     method: "snapshot" | "verify",
-    source: {
-      readonly local: () => AsyncGenerator<Item, void>;
-      readonly decode: (bytes: Uint8Array) => Item;
-    },
-    signal: AbortSignal | undefined,
+    local: () => AsyncGenerator<Item, void>,
+    decode: (bytes: Uint8Array) => Item,
+    signal?: AbortSignal,
   ): AsyncGenerator<Item, void> {
     checkContextId(contextId);
     const { routing, view, peers } = this.#parts;
     const route = await routing.route(contextId).catch(() => undefined);
     const isHere = route?.kind === "here" && (await routing.readable(contextId));
-    if (isHere && !routing.isUnsure(contextId)) return yield* source.local();
+    if (isHere && !routing.isUnsure(contextId)) return yield* local();
     const holders = await routing.keepers(contextId);
-    if (holders.includes(view.selfId) && !routing.isUnsure(contextId)) return yield* source.local();
-    const body = encodeStreamRequest({ method, body: new TextEncoder().encode(contextId) });
-    let failure: unknown = nobodyServes(
-      contextId,
-      holders.map((nodeId) => view.nameOf(nodeId)),
-    );
-    for (const nodeId of nearestFirst(route, holders)) {
-      if (nodeId === view.selfId || !view.isAlive(nodeId)) continue;
+    if (holders.includes(view.selfId) && !routing.isUnsure(contextId)) return yield* local();
+    const body = encodeStreamRequest({ method, body: encodeUtf8(contextId) });
+    let failure: unknown = nobodyServes(contextId, holders, view);
+    // The home has the newest entries.
+    const nearestFirst = route?.kind === "there" ? new Set([route.nodeId, ...holders]) : holders;
+    for (const nodeId of othersAlive(view, nearestFirst)) {
       const gone = new AbortController();
       const abort = (): void => gone.abort();
       signal?.addEventListener("abort", abort);
@@ -85,7 +76,7 @@ export class ClusterCopies {
       try {
         for await (const item of peers.open(nodeId, "snapshot", body, gone.signal)) {
           hasBegun = true;
-          yield source.decode(item);
+          yield decode(item);
         }
         return;
       } catch (error) {
@@ -101,19 +92,10 @@ export class ClusterCopies {
   }
 }
 
-/** The home has the newest entries. */
-function nearestFirst(
-  route: { readonly kind: "here" } | { readonly kind: "there"; readonly nodeId: string } | undefined,
-  holders: readonly string[],
-): readonly string[] {
-  return route?.kind === "there" ? [...new Set([route.nodeId, ...holders])] : holders;
-}
-
-function nobodyServes(contextId: string, names: readonly string[]): LedgerError {
-  const text = `no replica of context ${quote(contextId)} can be reached: ${names.slice(0, 8).join(", ")}`;
+function nobodyServes(contextId: string, holders: readonly string[], view: ClusterView): LedgerError {
+  const text = `no replica of context ${quote(contextId)} can be reached: ${nodeNames(holders, view)}`;
   return refused("HOME_UNREACHABLE", text, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
+    ...ofContext(contextId),
     remedy: "try again",
     retryAfterMs: 1000,
   });

@@ -1,12 +1,5 @@
-import {
-  create,
-  type DescMessage,
-  fromBinary,
-  type MessageInitShape,
-  type MessageShape,
-  toBinary,
-} from "@bufbuild/protobuf";
-import { type AskedCall, type ForwardedCall, messageCall } from "./calls.ts";
+import { fromBinary, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
+import { type AskedCall, encodeMessage, type ForwardedCall, messageCall } from "./calls.ts";
 import type { ClusterCopies } from "./cluster-copies.ts";
 import type { CallTerms } from "./cluster-parts.ts";
 import type { ClusterReads } from "./cluster-reads.ts";
@@ -27,6 +20,7 @@ import type {
   Evidence,
   Inclusion,
   Integrity,
+  LogKeys,
   LogName,
   SignedCheckpoint,
   Tile,
@@ -54,8 +48,8 @@ export class ClusterIntegrity implements Integrity {
   }
 
   treeHead(log: LogName, size: bigint | undefined, profile: ProfileName): Promise<TreeHead> {
-    const local = (): Promise<TreeHead> => this.#local.treeHead(log, size, profile);
-    return this.#ask(log, forwardedTreeHead, { size, profile }, local);
+    const call = proofCall("treeHead", headOf);
+    return this.#ask(log, call, treeOf(size, profile), () => this.#local.treeHead(log, size, profile));
   }
 
   inclusion(
@@ -65,12 +59,14 @@ export class ClusterIntegrity implements Integrity {
     profile: ProfileName,
   ): Promise<Inclusion> {
     const local = (): Promise<Inclusion> => this.#local.inclusion(contextId, sequence, size, profile);
-    return this.#ask(context(contextId), forwardedInclusion, { sequence, size, profile }, local);
+    const call = proofCall("inclusion", ({ proof, leafHash }) => inclusionOf(proof, leafHash));
+    return this.#ask(context(contextId), call, { ...treeOf(size, profile), sequence }, local);
   }
 
   evidence(contextId: string, sequence: bigint): Promise<Evidence> {
     const local = (): Promise<Evidence> => this.#local.evidence(contextId, sequence);
-    return this.#ask(context(contextId), forwardedEvidence, { sequence }, local, sequence);
+    const call = proofCall("evidence", (answer) => evidenceOf(answer, answer.leafHash));
+    return this.#ask(context(contextId), call, { sequence, checkpoint: true }, local, sequence);
   }
 
   async consistency(
@@ -82,24 +78,42 @@ export class ClusterIntegrity implements Integrity {
     // Only who signed it can tell whether it is lost, whoever answers the rest.
     if (known !== undefined) await this.#local.consistency(log, 0n, undefined, known);
     const local = (): Promise<Consistency> => this.#local.consistency(log, firstSize, secondSize);
-    return await this.#ask(log, forwardedConsistency, { firstSize, secondSize }, local);
+    const call = proofCall("consistency", (answer): Consistency => ({
+      first: { size: Number(answer.firstSize), root: answer.firstRoot },
+      second: { size: Number(answer.secondSize), root: answer.secondRoot },
+      hashes: answer.hashes,
+    }));
+    return await this.#ask(log, call, { firstSize, secondSize }, local);
   }
 
   checkpoint(log: LogName): Promise<SignedCheckpoint> {
-    return this.#ask(log, forwardedCheckpoint, {}, () => this.#local.checkpoint(log), 1n);
+    const call = proofCall("checkpoint", ({ checkpoint: note, origin, ...head }) => ({
+      note,
+      origin,
+      ...headOf(head),
+    }));
+    return this.#ask(log, call, {}, () => this.#local.checkpoint(log), 1n);
   }
 
   contextEvidence(contextId: string): Promise<ContextEvidence> {
-    const local = (): Promise<ContextEvidence> => this.#local.contextEvidence(contextId);
-    return this.#ask(context(contextId), forwardedContextEvidence, {}, local, 1n);
+    const call = proofCall("contextEvidence", (answer) => ({
+      ...evidenceOf(answer, noHash),
+      generation: Number(answer.generation),
+      head: headOf(answer),
+    }));
+    return this.#ask(context(contextId), call, {}, () => this.#local.contextEvidence(contextId), 1n);
   }
 
   verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
     return log.kind === "node" ? this.#local.verify(log, signal) : this.#copies.verify(log.contextId, signal);
   }
 
-  verifierKeys(log: LogName): Promise<VerifierKeys> {
-    return this.#ask(log, forwardedVerifierKeys, {}, () => this.#local.verifierKeys(log), 1n);
+  verifierKeys(log: LogName): Promise<LogKeys> {
+    const call = proofCall("verifierKeys", ({ origin, verifierKeys }): LogKeys => ({
+      origin,
+      keys: verifierKeys,
+    }));
+    return this.#ask(log, call, {}, () => this.#local.verifierKeys(log), 1n);
   }
 
   tile(log: LogName, tile: { level: number; index: number; width: number }): Promise<Tile> {
@@ -114,7 +128,7 @@ export class ClusterIntegrity implements Integrity {
   /** What a node signs, or says of its keys, is this one's if it keeps the context, once it has the entry `signs`. */
   async #ask<Asked extends object, Output>(
     log: LogName,
-    call: AskedCall<Asked & ContextCall, Output>,
+    call: AskedCall<NoInfer<Asked> & ContextCall, Output>,
     asked: Asked,
     local: () => Promise<Output>,
     signs?: bigint,
@@ -146,6 +160,7 @@ const provers = {
 } as const;
 export const proverNames = Object.keys(provers) as (keyof typeof provers)[];
 const { method } = IntegrityService;
+type Prover<Name extends keyof typeof provers> = (typeof method)[(typeof provers)[Name]];
 
 /** Answers a call by name with what `integrity` proves. */
 export async function prove(
@@ -157,97 +172,25 @@ export async function prove(
   const answer = createIntegrityService(integrity)[provers[name]] as (
     question: unknown,
   ) => Promise<MessageInitShape<typeof output>>;
-  return toBinary(output, create(output, await answer(fromBinary(input, body))));
+  return encodeMessage(output, await answer(fromBinary(input, body)));
 }
 
-function proofCall<Question extends DescMessage, Answer extends DescMessage, Input, Output>(
-  name: keyof typeof provers,
-  schemas: { readonly input: Question; readonly output: Answer },
-  toQuestion: (input: Input) => MessageInitShape<Question>,
-  toOutput: (answer: MessageShape<Answer>) => Output,
-): AskedCall<Input, Output> {
+/** Returns the call of a name, which takes the fields of its request. */
+function proofCall<Name extends keyof typeof provers, Output>(
+  name: Name,
+  toOutput: (answer: MessageShape<Prover<Name>["output"]>) => Output,
+): AskedCall<MessageInitShape<Prover<Name>["input"]>, Output> {
+  const schemas: Prover<Name> = method[provers[name]];
   return {
     method: name,
-    encode: (given) => toBinary(schemas.input, create(schemas.input, toQuestion(given))),
-    decodeAnswer: (body) => toOutput(fromBinary(schemas.output, body)),
+    encode: (fields) => encodeMessage<Prover<Name>["input"]>(schemas.input, fields),
+    decodeAnswer: (body) => toOutput(fromBinary<Prover<Name>["output"]>(schemas.output, body)),
   };
 }
 
 export interface ContextCall {
   readonly contextId: string;
 }
-
-export interface TreeHeadCall extends ContextCall {
-  readonly size: bigint | undefined;
-  readonly profile: ProfileName;
-}
-
-export const forwardedTreeHead: AskedCall<TreeHeadCall, TreeHead> = proofCall(
-  "treeHead",
-  method.getTreeHead,
-  treeOf,
-  ({ treeSize, root }) => ({ size: Number(treeSize), root }),
-);
-
-export const forwardedInclusion: AskedCall<TreeHeadCall & { readonly sequence: bigint }, Inclusion> =
-  proofCall(
-    "inclusion",
-    method.proveInclusion,
-    ({ sequence, ...tree }) => ({ ...treeOf(tree), sequence }),
-    ({ proof, leafHash }) => inclusionOf(proof, leafHash),
-  );
-
-export const forwardedEvidence: AskedCall<ContextCall & { readonly sequence: bigint }, Evidence> = proofCall(
-  "evidence",
-  method.proveInclusion,
-  (asked) => ({ ...asked, checkpoint: true }),
-  ({ proof, leafHash, record, checkpoint }) => evidenceOf(inclusionOf(proof, leafHash), record, checkpoint),
-);
-
-export interface ConsistencyCall extends ContextCall {
-  readonly firstSize: bigint;
-  readonly secondSize: bigint | undefined;
-}
-
-export const forwardedConsistency: AskedCall<ConsistencyCall, Consistency> = proofCall(
-  "consistency",
-  method.proveConsistency,
-  ({ secondSize, ...asked }) => (secondSize === undefined ? asked : { ...asked, secondSize }),
-  ({ firstSize, firstRoot, secondSize, secondRoot, hashes }) => ({
-    first: { size: Number(firstSize), root: firstRoot },
-    second: { size: Number(secondSize), root: secondRoot },
-    hashes,
-  }),
-);
-
-export const forwardedCheckpoint: AskedCall<ContextCall, SignedCheckpoint> = proofCall(
-  "checkpoint",
-  method.getCheckpoint,
-  (asked) => asked,
-  ({ checkpoint: note, origin, treeSize, root }) => ({ note, origin, size: Number(treeSize), root }),
-);
-
-export const forwardedContextEvidence: AskedCall<ContextCall, ContextEvidence> = proofCall(
-  "contextEvidence",
-  method.proveContext,
-  (asked) => asked,
-  ({ generation, treeSize, root, record, proof, checkpoint }) => ({
-    ...evidenceOf(inclusionOf(proof, noHash), record, checkpoint),
-    ...{ generation: Number(generation), head: { size: Number(treeSize), root } },
-  }),
-);
-
-export interface VerifierKeys {
-  readonly origin: string;
-  readonly keys: readonly string[];
-}
-
-export const forwardedVerifierKeys: AskedCall<ContextCall, VerifierKeys> = proofCall(
-  "verifierKeys",
-  method.getVerifierKeys,
-  (asked) => asked,
-  ({ origin, verifierKeys }) => ({ origin, keys: verifierKeys }),
-);
 
 export interface ProveCall extends ContextCall {
   readonly entries: readonly Pick<StoredEntry, "sequence" | "contentHash">[];
@@ -295,13 +238,12 @@ export const forwardedTile: ForwardedCall<TileCall, Tile> = messageCall(
 
 const noHash = new Uint8Array();
 
-function treeOf({ contextId, size, profile: name }: TreeHeadCall): {
-  readonly contextId: string;
-  readonly profile: TreeProfile;
-  readonly treeSize?: bigint;
-} {
-  const profile = name === "seed" ? TreeProfile.SEED : TreeProfile.RFC6962;
-  return size === undefined ? { contextId, profile } : { contextId, profile, treeSize: size };
+function treeOf(treeSize: bigint | undefined, profile: ProfileName) {
+  return { treeSize, profile: profile === "seed" ? TreeProfile.SEED : TreeProfile.RFC6962 };
+}
+
+function headOf({ treeSize, root }: { readonly treeSize: bigint; readonly root: Uint8Array }): TreeHead {
+  return { size: Number(treeSize), root };
 }
 
 function inclusionOf(proof: InclusionProof | undefined, leaf: Uint8Array): Inclusion {
@@ -310,7 +252,12 @@ function inclusionOf(proof: InclusionProof | undefined, leaf: Uint8Array): Inclu
 }
 
 /** The checkpoint of evidence is of the tree that the proof is in; its first line is the origin. */
-function evidenceOf(inclusion: Inclusion, record: Uint8Array, note: string): Evidence {
+function evidenceOf(
+  answer: MessageShape<Prover<"evidence" | "contextEvidence">["output"]>,
+  leaf: Uint8Array,
+): Evidence {
+  const { proof, record, checkpoint: note } = answer;
+  const inclusion = inclusionOf(proof, leaf);
   const { size, root } = inclusion;
   const end = note.indexOf("\n");
   return { inclusion, record, checkpoint: { size, root, origin: end < 0 ? note : note.slice(0, end), note } };

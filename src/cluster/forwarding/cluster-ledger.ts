@@ -4,6 +4,7 @@
  * @module
  */
 
+import { compareCodePoints } from "../../core/entry.ts";
 import {
   forwardedAppend,
   forwardedBatch,
@@ -18,7 +19,7 @@ import { ClusterCopies, ClusterLoads } from "./cluster-copies.ts";
 import { ClusterIntegrity, forwardedProve, forwardedTile, prove, proverNames } from "./cluster-integrity.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import { ClusterReads } from "./cluster-reads.ts";
-import { ClusterWatches } from "./cluster-watches.ts";
+import { asLedgerError, ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
 import { toldToPeer } from "./outcomes.ts";
 import {
@@ -31,7 +32,7 @@ import {
 } from "./streams.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { ForwardRequest } from "../rules/peer-messages.ts";
-import { asError, LedgerError } from "../../core/errors.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
@@ -163,24 +164,21 @@ export class ClusterLedger implements LedgerApi {
   }
 
   async *#stream({ method, body }: StreamRequest, signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
-    switch (method) {
-      case "watch": {
-        const request = decodeWatchOpen(body);
-        return yield* watchMessages((sink) => this.#watches.serve(request, sink), signal);
+    const { local } = this.#parts;
+    if (method === "watch") {
+      const request = decodeWatchOpen(body);
+      yield* watchMessages((sink) => this.#watches.serve(request, sink), signal);
+    } else if (method === "snapshot") {
+      const contextId = decodeUtf8(body);
+      for await (const part of this.#copies.serve(contextId, () => local.snapshot(contextId))) {
+        if (signal.aborted) return;
+        yield encodeSnapshotPart(part);
       }
-      case "snapshot":
-        for await (const part of this.#copies.serveSnapshot(decodeUtf8(body))) {
-          if (signal.aborted) return;
-          yield encodeSnapshotPart(part);
-        }
-        return;
-      case "verify":
-        for await (const step of this.#copies.serveVerify(decodeUtf8(body), signal))
-          yield encodeVerifyStep(step);
-        return;
-      default:
-        throw unknownMethod(method);
-    }
+    } else if (method === "verify") {
+      const log = { kind: "context", contextId: decodeUtf8(body) } as const;
+      for await (const step of this.#copies.serve(log.contextId, () => local.integrity.verify(log, signal)))
+        yield encodeVerifyStep(step);
+    } else throw unknownMethod(method);
   }
 
   /** How many watches of clients read from another node. */
@@ -236,12 +234,6 @@ function on<Input, Output>(
   return [call.method, async (body, terms) => call.encodeAnswer(await answer(call.decode(body), terms))];
 }
 
-function asLedgerError(error: unknown): LedgerError {
-  if (error instanceof LedgerError) return error;
-  const cause = asError(error);
-  return refused("INTERNAL", "the server made a mistake", {}, { cause });
-}
-
 function unknownMethod(method: string): LedgerError {
   return refused("FORWARD_UNKNOWN", `this node knows no operation ${JSON.stringify(method.slice(0, 64))}`, {
     value: method.slice(0, 64),
@@ -294,16 +286,11 @@ function mergedList(pages: readonly ContextPage[], { limit }: Pick<ListRange, "l
     if (!page.more) continue;
     more = true;
     const last = page.contexts.at(-1)?.contextId;
-    if (last !== undefined && (bound === undefined || compareIds(last, bound) < 0)) bound = last;
+    if (last !== undefined && (bound === undefined || compareCodePoints(last, bound) < 0)) bound = last;
   }
-  const sorted = [...byId.values()].sort((a, b) => compareIds(a.contextId, b.contextId));
+  const sorted = [...byId.values()].sort((a, b) => compareCodePoints(a.contextId, b.contextId));
   const told =
-    bound === undefined ? sorted : sorted.filter(({ contextId }) => compareIds(contextId, bound) <= 0);
+    bound === undefined ? sorted : sorted.filter(({ contextId }) => compareCodePoints(contextId, bound) <= 0);
   const contexts = told.slice(0, entriesMax);
   return { contexts, more: more || contexts.length < sorted.length };
-}
-
-/** The byte order of UTF-8. */
-function compareIds(a: string, b: string): number {
-  return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

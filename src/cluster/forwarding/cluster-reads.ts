@@ -1,7 +1,8 @@
+import { hasReason } from "../rules/failures.ts";
 import { type AskedCall, forwardedDescribe, forwardedGet } from "./calls.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
-import { asHome, hasReason, isHomeless, notCurrent } from "./outcomes.ts";
+import { asHome, isHomeless, notCurrent } from "./outcomes.ts";
 import { forwardedProve, type ProveCall } from "./cluster-integrity.ts";
 import { notHome } from "../replication/refusals.ts";
 import { encodeResumeToken, parseResumeToken } from "../../core/cursor.ts";
@@ -184,8 +185,7 @@ export class ClusterReads {
     try {
       return await this.#parts.local.get(request, late.signal);
     } catch (error) {
-      const isLate = error instanceof LedgerError && error.facts.reason === "MIN_SEQUENCE_NOT_REACHED";
-      if (!isLate || signal?.aborted === true) throw error;
+      if (!hasReason(error, "MIN_SEQUENCE_NOT_REACHED") || signal?.aborted === true) throw error;
       return undefined;
     } finally {
       cancel();

@@ -1,4 +1,6 @@
-import { asHome, askAgain, callFailure, hasReason, isHomeless, notCurrent } from "./outcomes.ts";
+import { hasReason, ofContext } from "../rules/failures.ts";
+import { othersAlive } from "../rules/view.ts";
+import { asHome, askAgain, callFailure, isHomeless, notCurrent } from "./outcomes.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 import { decodeWatchNews, encodeStreamRequest, encodeWatchOpen, type WatchNews } from "./streams.ts";
 import type { Cursor } from "../../core/cursor.ts";
@@ -137,8 +139,7 @@ export class ClusterWatches {
   async #openAny(request: WatchRequest, nodes: readonly string[]): Promise<WatchSource> {
     const { view } = this.#parts;
     let failure: unknown = noCopy(request.contextId);
-    for (const nodeId of nodes) {
-      if (nodeId === view.selfId || !view.isAlive(nodeId)) continue;
+    for (const nodeId of othersAlive(view, nodes)) {
       try {
         return await this.#open(nodeId, request);
       } catch (error) {
@@ -174,47 +175,39 @@ export class ClusterWatches {
       gone.abort();
       messages.return?.().catch(() => {});
     };
-    const news: AsyncIterator<WatchNews> = {
-      async next() {
-        try {
-          const next = await messages.next();
-          return next.done === true
-            ? { done: true, value: undefined }
-            : { value: decodeWatchNews(next.value) };
-        } catch (error) {
-          throw callFailure(error, { node: view.nameOf(nodeId), writes: false });
-        }
-      },
+    const next = async (): Promise<WatchNews | undefined> => {
+      try {
+        const { done, value } = await messages.next();
+        return done === true ? undefined : decodeWatchNews(value);
+      } catch (error) {
+        throw callFailure(error, { node: view.nameOf(nodeId), writes: false });
+      }
     };
     try {
-      await news.next();
+      await next();
     } catch (error) {
       close();
       throw error;
     }
-    return { news, close };
+    return { next, close };
   }
 }
 
 /** A watch that ended so may go on elsewhere. */
 function mayGoOn(error: unknown): boolean {
-  if (error === undefined) return true;
-  if (!(error instanceof LedgerError)) return false;
-  const { reason } = error.facts;
-  return error.code === "UNAVAILABLE" || reason === "TOO_MANY_WATCHERS" || reason === "PEER_BUSY";
+  if (error === undefined || hasReason(error, "TOO_MANY_WATCHERS", "PEER_BUSY")) return true;
+  return error instanceof LedgerError && error.code === "UNAVAILABLE";
 }
 
 function noCopy(contextId: string): LedgerError {
-  return refused(
-    "NOT_HOME",
-    `no node that stores context ${JSON.stringify(contextId.slice(0, 64))} serves it`,
-    { field: "context_id", value: contextId.slice(0, 64), retryAfterMs: 200 },
-  );
+  const text = `no node that stores context ${JSON.stringify(contextId.slice(0, 64))} serves it`;
+  return refused("NOT_HOME", text, { ...ofContext(contextId), retryAfterMs: 200 });
 }
 
 /** One connection of a proxied watch to a node that serves it. */
 export interface WatchSource {
-  readonly news: AsyncIterator<WatchNews>;
+  /** Resolves with undefined at the end. */
+  next(): Promise<WatchNews | undefined>;
   /** The node is not wanted any more. */
   close(): void;
 }
@@ -295,10 +288,10 @@ export class WatchProxy implements Watching {
       let failure: unknown;
       try {
         for (;;) {
-          const next = await this.#source.news.next();
+          const news = await this.#source.next();
           if (this.#isOver) return;
-          if (next.done === true) break;
-          this.#give(next.value);
+          if (news === undefined) break;
+          this.#give(news);
           if (this.#isOver) return;
           // Nothing is taken from the other node while the client does not take it from this one.
           while (this.#isBlocked && !this.#isOver)
@@ -314,7 +307,7 @@ export class WatchProxy implements Watching {
         this.#source = source;
         if (this.#isOver) source.close();
       } catch (error) {
-        this.end(asEnd(error));
+        this.end(asLedgerError(error));
       }
     }
   }
@@ -368,7 +361,7 @@ export class WatchProxy implements Watching {
   }
 }
 
-function asEnd(error: unknown): LedgerError {
+export function asLedgerError(error: unknown): LedgerError {
   if (error instanceof LedgerError) return error;
   return refused("INTERNAL", "the server made a mistake", {}, { cause: error });
 }

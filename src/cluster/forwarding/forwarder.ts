@@ -1,14 +1,8 @@
 import { refused } from "../../core/reasons.ts";
 import { LedgerError } from "../../core/errors.ts";
-import {
-  afterAttempts,
-  askAgain,
-  callFailure,
-  disputed,
-  hasReason,
-  isMisrouted,
-  isUnreachable,
-} from "./outcomes.ts";
+import { hasReason } from "../rules/failures.ts";
+import { othersAlive } from "../rules/view.ts";
+import { afterAttempts, askAgain, callFailure, disputed, isMisrouted, isUnreachable } from "./outcomes.ts";
 import type { AskedCall } from "./calls.ts";
 import { type CallTerms, type ClusterParts, forwardsMax } from "./cluster-parts.ts";
 
@@ -40,6 +34,9 @@ export interface HomeCall<Input, Output> {
   /** Tells if it may be tried again after an error. */
   readonly mayRepeat: (error: unknown) => boolean;
 }
+
+/** As much of it as another node is sent. */
+type SentCall<Input, Output> = Omit<HomeCall<Input, Output>, "retryMs" | "here" | "mayRepeat">;
 
 /** Brings calls to the nodes that can answer them. */
 export class Forwarder {
@@ -79,11 +76,8 @@ export class Forwarder {
   }
 
   /** Answers a call at any other node that keeps its context, the first one that is reached. */
-  async atAny<Input, Output>(
-    asked: Pick<HomeCall<Input, Output>, "contextId" | "call" | "input" | "terms" | "answerMs" | "writes">,
-    holders: readonly string[],
-  ): Promise<Output> {
-    const { view } = this.#parts;
+  async atAny<Input, Output>(asked: SentCall<Input, Output>, holders: readonly string[]): Promise<Output> {
+    const { view, clock } = this.#parts;
     const { contextId, terms } = asked;
     const names = holders.map((nodeId) => view.nameOf(nodeId)).join(", ");
     if (terms.hops >= forwardsMax)
@@ -92,14 +86,11 @@ export class Forwarder {
       remedy: "bring one of them back",
       retryAfterMs: 1000,
     });
-    for (const nodeId of holders) {
-      if (nodeId === view.selfId || !view.isAlive(nodeId)) continue;
+    for (const nodeId of othersAlive(view, holders)) {
       try {
-        return await this.#send(nodeId, asked, this.#parts.clock.monotonicMs(), {
-          suffix: anyCopySuffix,
-        });
+        return await this.#send(nodeId, asked, clock.monotonicMs(), { suffix: anyCopySuffix });
       } catch (error) {
-        if (!anyOther.some((reason) => hasReason(error, reason))) throw error;
+        if (!hasReason(error, ...anyOther)) throw error;
         failure = error;
       }
     }
@@ -133,8 +124,8 @@ export class Forwarder {
   ): Promise<Output> {
     const { routing, view, clock } = this.#parts;
     const { timeoutMs = Number.POSITIVE_INFINITY } = asked.terms;
-    for (const nodeId of await routing.locate(asked.contextId)) {
-      if (nodeId === home || nodeId === view.selfId || !view.isAlive(nodeId)) continue;
+    for (const nodeId of othersAlive(view, await routing.locate(asked.contextId))) {
+      if (nodeId === home) continue;
       // Nobody waits for it any more.
       if (clock.monotonicMs() - beganMs >= timeoutMs) break;
       try {
@@ -148,25 +139,14 @@ export class Forwarder {
 
   async #send<Input, Output>(
     nodeId: string,
-    {
-      call,
-      input,
-      terms,
-      answerMs,
-      writes,
-    }: Pick<HomeCall<Input, Output>, "call" | "input" | "terms" | "answerMs" | "writes">,
+    { call, input, terms, answerMs, writes }: SentCall<Input, Output>,
     beganMs: number,
     { suffix = "", ...connect }: { readonly suffix?: string; readonly connectMs?: number } = {},
   ): Promise<Output> {
     const { peers, view, clock } = this.#parts;
     const leftMs =
       terms.timeoutMs === undefined ? answerMs : terms.timeoutMs - (clock.monotonicMs() - beganMs);
-    const { signal } = terms;
-    const options = {
-      timeoutMs: Math.max(1, leftMs),
-      ...connect,
-      ...(signal === undefined ? {} : { signal }),
-    };
+    const options = { timeoutMs: Math.max(1, leftMs), ...connect, signal: terms.signal };
     const request = { hops: terms.hops + 1, method: call.method + suffix, body: call.encode(input) };
     let body: Uint8Array;
     try {

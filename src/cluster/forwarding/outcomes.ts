@@ -5,6 +5,8 @@
  */
 
 import { delay } from "../replication/parts.ts";
+import { withSameKey } from "../replication/refusals.ts";
+import { hasReason, ofContext } from "../rules/failures.ts";
 import type { ClusterView } from "../rules/view.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { type ErrorFacts, LedgerError, quote } from "../../core/errors.ts";
@@ -67,15 +69,11 @@ export function isHomeless(error: unknown): boolean {
 
 /** Tells if what this node knows of a context's holders, or another node, is out of date. */
 export function isMisrouted(error: unknown): boolean {
-  return hasReason(error, "NOT_HOME") || hasReason(error, "HOME_DISPUTED");
+  return hasReason(error, "NOT_HOME", "HOME_DISPUTED");
 }
 
 export function isUnreachable(error: unknown): boolean {
   return hasReason(error, "HOME_UNREACHABLE");
-}
-
-export function hasReason(error: unknown, reason: string): boolean {
-  return error instanceof LedgerError && error.facts.reason === reason;
 }
 
 /** Returns what a call comes to that `peers` could not bring to a node, or whose answer was lost. */
@@ -123,11 +121,7 @@ export function beforeAppend(contextId: string, error: unknown): unknown {
   if (!(error instanceof LedgerError)) return error;
   if (nothingWritten.has(error.facts.reason) || storageFailed.has(error.facts.reason)) return error;
   const text = `the leader of context ${quote(contextId)} is not ready: ${error.message}`;
-  return unavailable(
-    text,
-    { reason: "HOME_NOT_READY", field: "context_id", value: contextId.slice(0, 64) },
-    error,
-  );
+  return unavailable(text, { reason: "HOME_NOT_READY", ...ofContext(contextId) }, error);
 }
 
 function homeUnreachable(node: string, cause: LedgerError): LedgerError {
@@ -164,8 +158,6 @@ export function notCurrent(cause: unknown): LedgerError {
   const text = "this node does not know yet what is committed of the context";
   return unavailable(text, { reason: "HOME_NOT_READY", remedy: "try again", retryAfterMs: 500 }, cause);
 }
-
-const withSameKey = "try again with the same idempotency_key";
 
 function unavailable(text: string, facts: ErrorFacts, cause?: unknown): LedgerError {
   return new LedgerError("UNAVAILABLE", text, { retryAfterMs: 200, ...facts }, { cause });

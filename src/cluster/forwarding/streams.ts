@@ -5,8 +5,8 @@
  * @module
  */
 
-import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { storedEntry } from "./calls.ts";
+import { fromBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { encodeMessage, storedEntry } from "./calls.ts";
 import type { Cursor } from "../../core/cursor.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import type { Frontier } from "../../core/hasher.ts";
@@ -36,7 +36,7 @@ export interface StreamRequest {
 
 /** Streams go to a node that serves them itself. */
 export function encodeStreamRequest(request: StreamRequest): Uint8Array {
-  return toBinary(StreamRequestSchema, create(StreamRequestSchema, { ...request, hops: 1 }));
+  return encodeMessage(StreamRequestSchema, { ...request, hops: 1 });
 }
 
 /** Throws if it is no message, as all that follow. */
@@ -45,7 +45,7 @@ export function decodeStreamRequest(bytes: Uint8Array): StreamRequest {
 }
 
 export function encodeSnapshotPart(part: SnapshotPart): Uint8Array {
-  return toBinary(SnapshotStreamResponseSchema, create(SnapshotStreamResponseSchema, snapshotMessage(part)));
+  return encodeMessage(SnapshotStreamResponseSchema, snapshotMessage(part));
 }
 
 /** A chunk is a view of the bytes. */
@@ -61,7 +61,7 @@ export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
 }
 
 export function encodeVerifyStep(step: VerifyStep): Uint8Array {
-  return toBinary(VerifyContextResponseSchema, create(VerifyContextResponseSchema, verifyMessage(step)));
+  return encodeMessage(VerifyContextResponseSchema, verifyMessage(step));
 }
 
 export function decodeVerifyStep(bytes: Uint8Array): VerifyStep {
@@ -91,10 +91,7 @@ export function encodeWatchOpen({ from, proofs: frontier, ...request }: WatchReq
   const { sequence: at, beyond, hashPrefix = new Uint8Array() } = from;
   const latest = at === "latest";
   const sequence = latest ? 0n : (beyond ?? BigInt(at));
-  return toBinary(
-    WatchOpenSchema,
-    create(WatchOpenSchema, { ...request, latest, sequence, hashPrefix, frontier }),
-  );
+  return encodeMessage(WatchOpenSchema, { ...request, latest, sequence, hashPrefix, frontier });
 }
 
 export function decodeWatchOpen(body: Uint8Array): WatchRequest {
@@ -129,7 +126,7 @@ export function decodeWatchNews(bytes: Uint8Array): WatchNews {
 }
 
 function encodeNews(news: NonNullable<MessageInitShape<typeof WatchMessageSchema>["news"]>): Uint8Array {
-  return toBinary(WatchMessageSchema, create(WatchMessageSchema, { news }));
+  return encodeMessage(WatchMessageSchema, { news });
 }
 
 function entriesMessage(entries: readonly StoredEntry[]): Uint8Array {
@@ -144,7 +141,7 @@ export async function* watchMessages(
   watch: (sink: WatchSink) => Promise<Watching>,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  let queue: Uint8Array[] = [encodeNews({ case: "begun", value: {} })];
+  const queue: Uint8Array[] = [encodeNews({ case: "begun", value: {} })];
   let bytes = 0;
   let failure: LedgerError | undefined;
   const bell = new Bell();
@@ -166,12 +163,8 @@ export async function* watchMessages(
       return put(entriesMessage(items.flatMap((item) => (item.kind === "entry" ? [item.entry] : []))));
     },
     heartbeat: (sequence) => put(encodeNews({ case: "heartbeat", value: BigInt(sequence) })),
-    caughtUp(sequence) {
-      put(encodeNews({ case: "caughtUp", value: BigInt(sequence) }));
-    },
-    reset(sequence) {
-      put(encodeNews({ case: "reset", value: BigInt(sequence) }));
-    },
+    caughtUp: (sequence) => put(encodeNews({ case: "caughtUp", value: BigInt(sequence) })),
+    reset: (sequence) => put(encodeNews({ case: "reset", value: BigInt(sequence) })),
     ended(error) {
       failure = error;
       bell.ring();
@@ -180,10 +173,8 @@ export async function* watchMessages(
   const source = {
     bell,
     take() {
-      const messages = queue;
-      queue = [];
       bytes = 0;
-      return messages;
+      return queue.splice(0);
     },
     failure: () => failure,
     resume: () => watcher.resume(),

@@ -1,4 +1,3 @@
-import type { ContextRouting } from "../forwarding/cluster-parts.ts";
 import { askHome, type GroupHomes, type GroupTiming, groupTiming } from "./group-answers.ts";
 import { GroupHost } from "./group-host.ts";
 import { GroupLink } from "./group-link.ts";
@@ -8,7 +7,7 @@ import { groupItem, groupOpen } from "../peers/messages.ts";
 import type { CallOptions, Peers } from "../peers/peers.ts";
 import { decode, encode } from "../peers/wire.ts";
 import { notExchanged } from "../replication/refusals.ts";
-import type { PeerAnswers } from "../replication/replication.ts";
+import type { PeerAnswers, Replication } from "../replication/replication.ts";
 import { groupHomeless, groupHomeUnreachable, sessionOver } from "../rules/group-home.ts";
 import { GroupSeats } from "../rules/group-seats.ts";
 import type { GroupNews, PeerCalls } from "../rules/peer-messages.ts";
@@ -21,16 +20,11 @@ import type { GroupJoin, Groups, GroupSeat, GroupServer, GroupView } from "../..
 import type { GroupMember, GroupMessage, GroupSink } from "../../groups/groups.ts";
 import { throwReason } from "../../rpc/shutdown.ts";
 
-/** Who keeps contexts, and thereby their groups. All reject with LedgerError. */
-interface GroupRouting extends Pick<ContextRouting, "locate" | "relocate"> {
-  /** Returns who keeps a context, or would if it began now, as far as this node knows. */
-  holdersOf(contextId: string): Promise<readonly string[]>;
-}
-
 type GroupCall = "announce" | "broadcast" | "group" | "watchers";
 
 interface ClusterGroupsParts extends NodeNames {
-  readonly routing: GroupRouting;
+  /** Who keeps contexts, and thereby their groups. */
+  readonly routing: Pick<Replication, "locate" | "relocate" | "holdersOf">;
   readonly peers: Peers;
   readonly view: ClusterView;
   readonly clock: Clock;

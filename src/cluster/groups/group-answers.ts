@@ -1,4 +1,6 @@
-import { askAgain, hasReason } from "../forwarding/outcomes.ts";
+import { askAgain } from "../forwarding/outcomes.ts";
+import { notReached } from "../peers/relays.ts";
+import { hasReason } from "../rules/failures.ts";
 import { groupHomeless, groupHomeUnreachable, messageOutcomeUnknown } from "../rules/group-home.ts";
 import type { ClusterView } from "../rules/view.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
@@ -28,13 +30,12 @@ interface GroupQuestion<Answer> {
 }
 
 /** Reasons of errors that are only given when nothing was done. */
-const nothingDone: ReadonlySet<string> = new Set([
+const nothingDone = [
   ...["PEER_UNREACHABLE", "PEER_STARTING", "PEER_BUSY"],
   ...["NOT_HOME", "NO_HOME", "NOT_JOINED", "REPLICATION_RESTARTING"],
-]);
+];
 /** Reasons for which the answer, if there was one, is not known. */
-const lost: ReadonlySet<string> = new Set(["PEER_LOST", "PEER_TIMEOUT", "PEER_CANCELLED"]);
-const notReached: ReadonlySet<string> = new Set(["PEER_UNREACHABLE", "PEER_STARTING", "PEER_CALL_UNKNOWN"]);
+const lost = ["PEER_LOST", "PEER_TIMEOUT", "PEER_CANCELLED"];
 
 /** Asks the home of a group: again, for a bounded time, if that can do nothing twice. Rejects with LedgerError. */
 export async function askHome<Answer>(
@@ -51,11 +52,7 @@ export async function askHome<Answer>(
   try {
     return await askAgain(askOnce, {
       ...{ clock, random, timing, forMs: timing.retryMs },
-      mayRepeat(error) {
-        if (!(error instanceof LedgerError) || signal.aborted) return false;
-        const { reason } = error.facts;
-        return nothingDone.has(reason) || (!writes && lost.has(reason));
-      },
+      mayRepeat: (error) => !signal.aborted && hasReason(error, ...nothingDone, ...(writes ? [] : lost)),
       prepare: async (error) => {
         if (hasReason(error, "NOT_HOME")) await relocate(contextId);
       },
@@ -63,10 +60,9 @@ export async function askHome<Answer>(
   } catch (error) {
     // The client is told what happened between two nodes in terms of its own call.
     if (!(error instanceof LedgerError)) throw asError(error);
-    const { reason } = error.facts;
     const name = home === undefined ? "" : view.nameOf(home);
-    if (writes && lost.has(reason)) throw messageOutcomeUnknown(contextId, name, error);
-    if (lost.has(reason) || notReached.has(reason)) throw groupHomeUnreachable(contextId, name, error);
+    if (writes && hasReason(error, ...lost)) throw messageOutcomeUnknown(contextId, name, error);
+    if (hasReason(error, ...lost, ...notReached)) throw groupHomeUnreachable(contextId, name, error);
     throw error;
   }
 }

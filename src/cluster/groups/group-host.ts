@@ -27,11 +27,6 @@ export class GroupHost {
     this.viewChanged();
   }
 
-  /** How many groups there are. */
-  get size(): number {
-    return this.#home.size;
-  }
-
   /** Takes what a node says of its members. Rejects with LedgerError GROUP_SESSION_OVER, NOT_JOINED. */
   async announce(nodeId: string, request: AnnounceRequest): Promise<PeerCalls["announce"]["answer"]> {
     if (!this.#parts.view.hasExchanged) throw notExchanged();

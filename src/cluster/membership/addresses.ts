@@ -95,7 +95,8 @@ export async function resolveEndpoints(
 ): Promise<readonly Endpoint[]> {
   const literal = parseIp(host);
   if (literal !== undefined) return [{ address: literal, port }];
-  const texts = await bounded(lookup(host)).catch((error: unknown) => {
+  const late = (): Promise<never> => Promise.reject(new Error(`no answer in ${lookupMsMax} ms`));
+  const texts = await within(lookupMsMax, lookup(host), late).catch((error: unknown) => {
     throw unknown(host, ofWhat, asError(error).message, error);
   });
   const found = new Map<string, Endpoint>();
@@ -107,16 +108,11 @@ export async function resolveEndpoints(
   return [...found.values()];
 }
 
-async function bounded<T>(work: Promise<T>): Promise<T> {
-  let cut: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, reject) => {
-    cut = setTimeout(() => reject(new Error(`no answer in ${lookupMsMax} ms`)), lookupMsMax);
-  });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    clearTimeout(cut);
-  }
+/** Settles as `work` does, or as `late` does if that takes longer than `ms`. */
+export function within<T>(ms: number, work: Promise<T>, late: () => T | Promise<T>): Promise<T> {
+  const { promise, resolve } = Promise.withResolvers<T>();
+  const timer = setTimeout(() => resolve(late()), ms);
+  return Promise.race([work, promise]).finally(() => clearTimeout(timer));
 }
 
 function unknown(host: string, ofWhat: string, why: string, cause?: unknown): LedgerError {

@@ -289,9 +289,7 @@ export class Admission {
 
   /** Has one more node settle on this process, for as long as it is there. */
   #settleWith(nodeId: string): Promise<void> {
-    const under = this.#settling.get(nodeId) ?? this.#trySettling(nodeId);
-    this.#settling.set(nodeId, under);
-    return under;
+    return this.#settling.getOrInsertComputed(nodeId, () => this.#trySettling(nodeId));
   }
 
   async #trySettling(nodeId: string): Promise<void> {

@@ -28,8 +28,6 @@ export interface Cluster {
    * leaves.
    */
   hasExchanged(): boolean;
-  /** Calls `listener` whenever {@link hasExchanged} becomes true, until the returned function is called. */
-  onExchanged(listener: () => void): () => void;
   /** For people: what {@link hasExchanged} waits for. */
   waitsFor(): string;
   /** Calls `listener` after each change, until the returned function is called. `listener` must not throw. */

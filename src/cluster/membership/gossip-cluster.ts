@@ -1,4 +1,5 @@
 import { refused } from "../../core/reasons.ts";
+import { hasReason } from "../rules/failures.ts";
 import type { Admission } from "./admission.ts";
 import { ClusterEntry, copyRefused, entryLog, rosterLog } from "./cluster-entry.ts";
 import {
@@ -159,6 +160,7 @@ export class GossipCluster implements Cluster {
     return !this.#hasLeft && this.#entry.isOver;
   }
 
+  /** Calls `listener` whenever {@link hasExchanged} becomes true, until the returned function is called. */
   onExchanged(listener: () => void): () => void {
     return this.#entry.onOver(listener);
   }
@@ -218,7 +220,7 @@ export class GossipCluster implements Cluster {
       this.#running.forget(name);
     } catch (error) {
       // One whose address was never heard again is known to the roster alone.
-      if (kept === undefined || !isUnknown(error)) throw error;
+      if (kept === undefined || !hasReason(error, "MEMBER_NOT_FOUND")) throw error;
     }
     if (kept === undefined) return;
     const error = await roster.update({ forgotten: [kept.nodeId] });
@@ -340,10 +342,6 @@ const words: Readonly<Record<MemberChange["kind"], string>> = {
   left: "left",
   forgotten: "been forgotten",
 };
-
-function isUnknown(error: unknown): boolean {
-  return error instanceof LedgerError && error.facts.reason === "MEMBER_NOT_FOUND";
-}
 
 function restarting(): LedgerError {
   return refused("GOSSIP_STOPPED", "gossip restarts", { retryAfterMs: 1000 });

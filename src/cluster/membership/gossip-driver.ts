@@ -15,6 +15,7 @@ import {
   lookupAddresses,
   reachesBound,
   resolveEndpoints,
+  within,
 } from "./addresses.ts";
 import { Joiner, SeedKeeper, seedPace, type SeedPace } from "./seeds.ts";
 import { TcpStreams } from "./tcp-streams.ts";
@@ -102,11 +103,6 @@ export class GossipDriver {
     return this.#bound;
   }
 
-  /** Of packets that nobody has read yet, as the system counts. */
-  get receiveBufferBytes(): number {
-    return this.#sockets?.udp.receiveBufferBytes ?? 0;
-  }
-
   /** Joins the nodes at `addresses`: every address that a name has. Never rejects because one is not reached. */
   join(addresses: readonly string[], signal: AbortSignal): Promise<readonly JoinOutcome[]> {
     return this.#joiner.join(addresses, signal);
@@ -135,13 +131,7 @@ export class GossipDriver {
     if (this.#ended !== undefined) return false;
     this.seeds.stop();
     this.#feed({ kind });
-    let cut: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise<false>((resolve) => {
-      cut = setTimeout(() => resolve(false), timeoutMs);
-    });
-    const isDeparted = await Promise.race([this.#departed.promise, late]);
-    clearTimeout(cut);
-    return isDeparted;
+    return await within(timeoutMs, this.#departed.promise, () => false);
   }
 
   /** Ends everything at once and frees the ports, without a good-bye. Never rejects. */

@@ -1,3 +1,4 @@
+import { defined } from "../../core/defined.ts";
 import type { RosterMember } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import type { GossipCounts } from "./cluster.ts";
@@ -212,10 +213,7 @@ export class GossipNode {
     for (const member of others) {
       const endpoint = await endpointOfRoster(member.gossipAddress);
       const { nodeId, rpcAddress, keepsAlone } = member;
-      const meta = encodeMemberTags({
-        ...{ nodeId, keepsAlone },
-        ...(rpcAddress === undefined ? {} : { rpcAddress }),
-      });
+      const meta = encodeMemberTags(defined({ nodeId, keepsAlone, rpcAddress }));
       if (endpoint !== undefined)
         this.#driver.command({ kind: "remember", name: member.name, endpoint, meta });
     }

@@ -65,8 +65,7 @@ export class KeyRounds {
     const keys = new Map<string, { id: string; members: string[]; primaryOf: string[] }>();
     const heard = (member: string, { ids, primary }: KeyState): void => {
       for (const id of ids) {
-        const key = keys.get(id) ?? { id, members: [], primaryOf: [] };
-        keys.set(id, key);
+        const key = keys.getOrInsert(id, { id, members: [], primaryOf: [] });
         key.members.push(member);
         if (id === primary) key.primaryOf.push(member);
       }

@@ -17,7 +17,6 @@ import {
   MemberChangeKind as KindNumber,
   MemberSchema,
   type MembershipService,
-  type WatchMembersResponse,
   WatchMembersResponseSchema,
   WriteCopies as CopiesNumber,
 } from "../../gen/converge/ledger/v1/membership_pb.ts";
@@ -30,7 +29,7 @@ export function createMembershipService(
   cluster: Cluster,
   draining: AbortSignal,
 ): ServiceImpl<typeof MembershipService> {
-  const watchers = { open: 0 };
+  const watchers = new Set<AbortSignal>();
   const command = commandGate();
   const changeKeys = (request: KeyRequest, signal: AbortSignal): Promise<GossipKeyReport> =>
     command(async () => {
@@ -48,19 +47,20 @@ export function createMembershipService(
 
     async *watchMembers({ heartbeatMs }, { signal }) {
       checkHeartbeat(heartbeatMs);
-      if (watchers.open >= limits.memberWatchersMax)
-        throw refused("TOO_MANY_WATCHERS", `the server has ${watchers.open} watchers of members`, {
-          value: watchers.open,
+      if (watchers.size >= limits.memberWatchersMax)
+        throw refused("TOO_MANY_WATCHERS", `the server has ${watchers.size} watchers of members`, {
+          value: watchers.size,
           limit: limits.memberWatchersMax,
           remedy: "retry when others have ended",
         });
       const either = AbortSignal.any([signal, draining]);
-      const release = once(() => (watchers.open -= 1));
-      watchers.open += 1;
+      const release = (): boolean => watchers.delete(either);
+      watchers.add(either);
       // A client that is gone may never ask again.
       either.addEventListener("abort", release);
       try {
-        for await (const event of memberStream(cluster, heartbeatMs, either)) yield memberEventMessage(event);
+        for await (const event of memberStream(cluster, heartbeatMs, either))
+          yield create(WatchMembersResponseSchema, { event });
       } finally {
         release();
       }
@@ -96,15 +96,6 @@ export function createMembershipService(
   };
 }
 
-function once(run: () => void): () => void {
-  let hasRun = false;
-  return () => {
-    if (hasRun) return;
-    hasRun = true;
-    run();
-  };
-}
-
 /** Returns what runs commands, so many at a time, and refuses others: each of them may speak to every member. */
 function commandGate(): <T>(run: () => Promise<T>) => Promise<T> {
   let running = 0;
@@ -136,11 +127,13 @@ function checkJoinAddresses(addresses: readonly string[]): void {
     limit,
     remedy: "name a few nodes that others know",
   };
-  if (addresses.length === 0) throw refused("JOIN_ADDRESSES_MISSING", "addresses is empty", { ...facts });
+  if (addresses.length === 0) throw refused("JOIN_ADDRESSES_MISSING", "addresses is empty", facts);
   if (addresses.length > limit)
-    throw refused("JOIN_ADDRESSES_TOO_MANY", `addresses has ${addresses.length} places, more than ${limit}`, {
-      ...facts,
-    });
+    throw refused(
+      "JOIN_ADDRESSES_TOO_MANY",
+      `addresses has ${addresses.length} places, more than ${limit}`,
+      facts,
+    );
   for (const address of addresses) requirePeerAddress(address);
 }
 
@@ -149,9 +142,9 @@ function checkMemberName(name: string): void {
   const { memberNameBytesMax: limit } = limits;
   const bytes = utf8Length(name);
   const facts = { field: "name", value: bytes, limit, remedy: "name a member as Members does" };
-  if (bytes === 0) throw refused("MEMBER_NAME_MISSING", "name is missing", { ...facts });
+  if (bytes === 0) throw refused("MEMBER_NAME_MISSING", "name is missing", facts);
   if (bytes > limit)
-    throw refused("MEMBER_NAME_TOO_LONG", `name is ${bytes} bytes, more than ${limit}`, { ...facts });
+    throw refused("MEMBER_NAME_TOO_LONG", `name is ${bytes} bytes, more than ${limit}`, facts);
 }
 
 /** Throws INVALID_ARGUMENT unless a key can be one of AES-128, AES-192 or AES-256. The error does not tell it. */
@@ -176,12 +169,7 @@ function checkGossipKeyId(id: string): void {
 }
 
 /** What a watch of the members brings. */
-type MemberEvent =
-  /** As it was when the watch began. */
-  | { readonly kind: "member"; readonly member: Member }
-  | { readonly kind: "complete" }
-  | { readonly kind: "change"; readonly change: MemberChange }
-  | { readonly kind: "heartbeat" };
+type MemberEvent = NonNullable<MessageInitShape<typeof WatchMembersResponseSchema>["event"]>;
 
 /**
  * Iterates over the members as they are, and then over their changes, at the pace of the consumer: what it has not taken
@@ -199,18 +187,18 @@ async function* memberStream(
     pending.put(change);
     bell.ring();
   });
-  const first: MemberEvent[] = members.map((member) => ({ kind: "member", member }));
-  first.push({ kind: "complete" });
+  const first: MemberEvent[] = members.map((member) => ({ case: "member", value: memberMessage(member) }));
+  first.push({ case: "complete", value: {} });
   const source = {
     bell,
     *take(): Generator<MemberEvent> {
       yield* first.splice(0);
       for (let change = pending.take(); change !== undefined; change = pending.take())
-        yield { kind: "change", change };
+        yield { case: "change", value: { kind: kinds[change.kind], member: memberMessage(change.member) } };
     },
     close: unsubscribe,
   };
-  yield* streamed(source, signal, heartbeatMs, { kind: "heartbeat" });
+  yield* streamed(source, signal, heartbeatMs, { case: "heartbeat", value: {} });
 }
 
 const copies: Readonly<Record<WriteCopies, CopiesNumber>> = {
@@ -232,28 +220,18 @@ const kinds: Readonly<Record<MemberChangeKind, KindNumber>> = {
 function memberMessage(member: Member): MemberMessage {
   const { name, state, isSelf, incarnation, stateSinceMs, gossipAddress, tags } = member;
   return create(MemberSchema, {
+    // Tags that the message has a field for are called the same there.
+    ...tags,
     name,
     state: memberStateNumber(state),
     isSelf,
     incarnation: BigInt(incarnation),
     stateSinceNs: BigInt(Math.floor(stateSinceMs)) * 1_000_000n,
     gossipAddress,
-    nodeId: tags.nodeId ?? "",
-    rpcAddress: tags.rpcAddress ?? "",
-    httpAddress: tags.httpAddress ?? "",
-    version: tags.version ?? "",
-    logName: tags.logName ?? "",
-    protocolMin: tags.protocolMin ?? 0,
-    protocolMax: tags.protocolMax ?? 0,
-    replicas: tags.replicas ?? 0,
-    writeCopies: writeCopiesNumber(tags.writeCopies),
+    writeCopies: tags.writeCopies === undefined ? CopiesNumber.UNSPECIFIED : copies[tags.writeCopies],
     readOnly: tags.canWrite === false,
     leaving: tags.isLeaving === true,
   });
-}
-
-function writeCopiesNumber(writeCopies: WriteCopies | undefined): CopiesNumber {
-  return writeCopies === undefined ? CopiesNumber.UNSPECIFIED : copies[writeCopies];
 }
 
 function outcomeMessage(outcome: JoinOutcome): MessageInitShape<typeof JoinOutcomeSchema> {
@@ -267,23 +245,6 @@ function gossipMessage(status: GossipStatus | undefined): MessageInitShape<typeo
   return { on: true, address, timing: profile, encrypted: isEncrypted, label, healthScore };
 }
 
-function memberEventMessage(event: MemberEvent): WatchMembersResponse {
-  switch (event.kind) {
-    case "member":
-      return create(WatchMembersResponseSchema, {
-        event: { case: "member", value: memberMessage(event.member) },
-      });
-    case "complete":
-      return create(WatchMembersResponseSchema, { event: { case: "complete", value: {} } });
-    case "change":
-      return create(WatchMembersResponseSchema, {
-        event: { case: "change", value: changeMessage(event.change) },
-      });
-    case "heartbeat":
-      return create(WatchMembersResponseSchema, { event: { case: "heartbeat", value: {} } });
-  }
-}
-
 function keyReportMessage({ keys, failures }: KeyReport): GossipKeyReport {
   return create(GossipKeyReportSchema, {
     keys: keys.map(({ id, members, primaryOf }) => ({
@@ -293,10 +254,6 @@ function keyReportMessage({ keys, failures }: KeyReport): GossipKeyReport {
     })),
     failures: failures.map(({ member, error }) => ({ member, error })),
   });
-}
-
-function changeMessage({ kind, member }: MemberChange): { kind: KindNumber; member: MemberMessage } {
-  return { kind: kinds[kind], member: memberMessage(member) };
 }
 
 /**

@@ -7,7 +7,6 @@ import { peerProtocol } from "../peers/hello.ts";
 import { KeyHolder } from "./key-holder.ts";
 import { RunFile } from "../peers/run-file.ts";
 import type { Cluster } from "./cluster.ts";
-import type { RunningChild } from "../../supervisor/spec.ts";
 import { GossipCluster, type LocalMember } from "./gossip-cluster.ts";
 import type { ServerInside } from "../../server/extension.ts";
 import type { ClusterNode } from "../cluster-node.ts";
@@ -17,8 +16,6 @@ export interface Membership {
   readonly cluster: Cluster;
   /** What others need to speak with the nodes found; undefined if this node does not gossip. */
   readonly gossip: { readonly cluster: GossipCluster; readonly keys: KeyHolder } | undefined;
-  /** Begins to gossip; undefined if this node does not. `isStopping` tells, when it ends, if the whole server does. */
-  readonly start: ((isStopping: () => boolean) => Promise<RunningChild>) | undefined;
   /** Resolves if the cluster that this node was told to join has other settings. */
   readonly misfit: Promise<ConfigError>;
 }
@@ -48,7 +45,7 @@ export function createMembership(
       sinceMs,
       hasOthers,
     });
-    return { cluster, gossip: undefined, start: undefined, misfit: misfit.promise };
+    return { cluster, gossip: undefined, misfit: misfit.promise };
   }
   const keys = openKeys(config.gossipKeyFile);
   const { replicas, writeCopies } = config;
@@ -65,8 +62,7 @@ export function createMembership(
     onKeysChanged: () => node()?.keysChanged(),
     copiesLeft: async (max) => (await node()?.copiesLeft(max)) ?? 0,
   });
-  const start = (isStopping: () => boolean): Promise<RunningChild> => cluster.start(isStopping);
-  return { cluster, gossip: { cluster, keys }, start, misfit: misfit.promise };
+  return { cluster, gossip: { cluster, keys }, misfit: misfit.promise };
 }
 
 function tagsOf(server: ServerInside, node: ClusterNode | undefined, host: string): MemberTags {
@@ -130,7 +126,6 @@ export function aloneCluster({ self, sinceMs, hasOthers }: AloneClusterOptions):
     counts: () => undefined,
     members: () => [member()],
     hasExchanged: () => !hasOthers(),
-    onExchanged: () => () => {},
     waitsFor: () =>
       "belongs to a cluster and does not gossip; start it with --gossip, and let it leave to be a cluster of its own",
     onChange: () => () => {},

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { asked } from "../replication/incoming-rows.ts";
 import { isHere, type Member, type MemberState } from "./member.ts";
 import type { ClusterReader, ClusterWrite, RosterMember } from "../store/tables.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
@@ -46,9 +47,7 @@ interface Known {
 }
 
 export class Roster {
-  readonly #store: RosterParts["store"];
-  readonly #committer: Committer;
-  readonly #clock: RosterParts["clock"];
+  readonly #parts: RosterParts;
   readonly #known = new Map<string, Known>();
   /** The node id that each name was seen with last. */
   readonly #byName = new Map<string, string>();
@@ -65,9 +64,7 @@ export class Roster {
   #saving: Promise<void> | undefined;
 
   constructor(parts: RosterParts) {
-    this.#store = parts.store;
-    this.#committer = parts.committer;
-    this.#clock = parts.clock;
+    this.#parts = parts;
   }
 
   /** False until `load` has read what earlier runs knew; an empty roster says nothing before. */
@@ -117,16 +114,12 @@ export class Roster {
   }
 
   async #read(): Promise<void> {
-    try {
-      for (const member of await this.#store.roster()) {
-        this.#known.set(member.nodeId, { member, state: "dead", savedAliveMs: member.lastAliveMs });
-        this.#byName.set(member.name, member.nodeId);
-      }
-    } catch (error) {
-      throw fromStoreError(error);
+    for (const member of await asked(() => this.#parts.store.roster())) {
+      this.#known.set(member.nodeId, { member, state: "dead", savedAliveMs: member.lastAliveMs });
+      this.#byName.set(member.name, member.nodeId);
     }
     this.#sorted = undefined;
-    this.#refreshedMs = this.#clock.monotonicMs();
+    this.#refreshedMs = this.#parts.clock.monotonicMs();
     this.#isLoaded = true;
   }
 
@@ -224,7 +217,7 @@ export class Roster {
   }
 
   #refresh(): void {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#refreshedMs < refreshMs) return;
     this.#refreshedMs = nowMs;
     for (const [nodeId, { member, savedAliveMs }] of this.#known) {
@@ -251,7 +244,7 @@ export class Roster {
       else put.push(known.member);
     }
     for (const member of put) also.push({ kind: "member", member });
-    await this.#committer.write({ extras: { also } });
+    await this.#parts.committer.write({ extras: { also } });
     for (const { nodeId, lastAliveMs } of put) {
       const known = this.#known.get(nodeId);
       if (known !== undefined) known.savedAliveMs = lastAliveMs;
@@ -262,7 +255,7 @@ export class Roster {
   }
 
   #nowMs(): number {
-    return Number(this.#clock.nowNs() / 1_000_000n);
+    return Number(this.#parts.clock.nowNs() / 1_000_000n);
   }
 }
 
@@ -326,11 +319,7 @@ export class GossipIncarnation {
    * once it is on disk, or cannot be written. Rejects with LedgerError if what is stored cannot be read.
    */
   async begin(): Promise<number> {
-    try {
-      this.#stored = Math.max(this.#stored, await this.#parts.store.incarnation());
-    } catch (error) {
-      throw fromStoreError(error);
-    }
+    this.#stored = Math.max(this.#stored, await asked(() => this.#parts.store.incarnation()));
     const before = Math.max(this.#stored, this.#announced);
     const seconds = Number(this.#parts.clock.nowNs() / 1_000_000_000n);
     const first = Math.min(incarnationMax, Math.max(seconds, before + 1));

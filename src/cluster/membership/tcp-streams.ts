@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { asError } from "../../core/errors.ts";
 import type { GossipCounts } from "./cluster.ts";
@@ -57,13 +58,10 @@ export class TcpStreams {
   static async open(options: TcpStreamsOptions): Promise<TcpStreams> {
     const { address, port } = options.local;
     const server = createServer({ allowHalfOpen: true });
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen({ host: formatIp(address), port, backlog: limits.gossipStreamsMax }, () => {
-        server.off("error", reject);
-        resolve();
-      });
-    });
+    await once(
+      server.listen({ host: formatIp(address), port, backlog: limits.gossipStreamsMax }),
+      "listening",
+    );
     return new TcpStreams(server, options);
   }
 
@@ -243,12 +241,6 @@ class TcpStream {
     if (this.#isClosing) return;
     this.#isClosing = true;
     this.#socket.end();
-  }
-
-  /** Ends the stream at once and without another word, whatever was written. */
-  destroy(): void {
-    this.#isClosing = true;
-    this.#socket.destroy();
   }
 
   /** Takes what was read from the socket. */

@@ -45,11 +45,6 @@ export class Timers {
     };
   }
 
-  /** Timers that have not rung, some of the cancelled included. */
-  get size(): number {
-    return this.#heap.length;
-  }
-
   /** Nothing rings any more. */
   close(): void {
     this.#isClosed = true;

@@ -96,8 +96,7 @@ export class Acceptor {
 
   #add(connection: Connection, rest: Uint8Array): void {
     const { nodeId, run } = connection.session;
-    const asking = this.#nodes.get(nodeId) ?? this.#newAsking();
-    this.#nodes.set(nodeId, asking);
+    const asking = this.#nodes.getOrInsertComputed(nodeId, () => this.#newAsking());
     // A node that comes a third time has lost one that this side still takes for alive.
     if (asking.connections.length >= limits.peerConnectionsPerNodeMax)
       asking.connections[0]?.end({ kind: "closed", text: "the node has newer connections" });

@@ -1,7 +1,9 @@
+import { defined } from "../../core/defined.ts";
 import { refused } from "../../core/reasons.ts";
-import { type ErrorCode, type ErrorFacts, LedgerError } from "../../core/errors.ts";
+import { type ErrorFacts, LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
+import { codeNames, codeNumbers } from "../../rpc/connect-error.ts";
 import type { PeerCallKind, PeerCalls } from "../rules/peer-messages.ts";
 import type { PeerStreamKind } from "./peers.ts";
 import { messages } from "./messages.ts";
@@ -70,24 +72,6 @@ export function readAnswer<Kind extends PeerCallKind>(
 
 type Fact = NonNullable<ErrorFacts["value"]>;
 
-/** As google.rpc.Code numbers them. */
-const codeNumbers: Readonly<Record<ErrorCode, number>> = {
-  CANCELLED: 1,
-  INVALID_ARGUMENT: 3,
-  DEADLINE_EXCEEDED: 4,
-  NOT_FOUND: 5,
-  ALREADY_EXISTS: 6,
-  RESOURCE_EXHAUSTED: 8,
-  FAILED_PRECONDITION: 9,
-  ABORTED: 10,
-  OUT_OF_RANGE: 11,
-  UNIMPLEMENTED: 12,
-  INTERNAL: 13,
-  UNAVAILABLE: 14,
-  DATA_LOSS: 15,
-};
-const codes = new Map(Object.entries(codeNumbers).map(([code, number]) => [number, code as ErrorCode]));
-
 const textMax = limits.peerErrorTextBytesMax;
 const words = convert(text(textMax), (value) => value, cut);
 const fact = convert(
@@ -123,11 +107,8 @@ export function writeError({ code, message: whole, facts }: LedgerError): Uint8A
 export function readError(bytes: Uint8Array): LedgerError {
   try {
     const { code, message: sentence, reason, ...rest } = decode(peerError, bytes);
-    const said = Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined));
-    return new LedgerError(codes.get(code) ?? "INTERNAL", sentence, {
-      reason: reason || "INTERNAL",
-      ...said,
-    });
+    const facts = { reason: reason || "INTERNAL", ...defined(rest) };
+    return new LedgerError(codeNames.get(code) ?? "INTERNAL", sentence, facts);
   } catch (cause) {
     const why = "another node has failed with an error that this one cannot read";
     return refused("PEER_ANSWER_INVALID", why, {}, { cause });

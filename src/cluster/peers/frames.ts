@@ -78,7 +78,6 @@ export interface RecordRoom {
 }
 
 interface Lane {
-  readonly id: number;
   readonly waiting: Outgoing[];
   /** Bytes of the first one that are sent; undefined if it has not begun. */
   sentBytes: number | undefined;
@@ -125,7 +124,7 @@ export class SendQueue {
       lane.waiting.push(message);
       return;
     }
-    const opened: Lane = { id: message.id, waiting: [message], sentBytes: undefined };
+    const opened: Lane = { waiting: [message], sentBytes: undefined };
     this.#lanes.set(message.id, opened);
     this.#turns.push(opened);
   }
@@ -171,8 +170,7 @@ export class SendQueue {
     if (message === undefined) throw new Error("a lane that has a turn has a message");
     const { id, bytes = none } = message;
     const from = lane.sentBytes ?? 0;
-    const part =
-      bytes.length - from <= bytesMax ? bytes.subarray(from) : bytes.subarray(from, from + bytesMax);
+    const part = bytes.subarray(from, from + bytesMax);
     const isFirst = lane.sentBytes === undefined;
     const total = isFirst && message.bytes !== undefined ? bytes.length : undefined;
     const kind = isFirst ? message.kind : frameKind.more;

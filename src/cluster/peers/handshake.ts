@@ -16,7 +16,7 @@ import type { Keyring } from "../swim/wire/keyring.ts";
 import { joined } from "../swim/wire/stream-codec.ts";
 import { gossipKeyId } from "../membership/key-holder.ts";
 import type { Shared } from "./shared.ts";
-import { RecordOpener, recordKey, RecordSealer, type Side, tagBytes } from "./record-cipher.ts";
+import { recordKey, RecordCipher, type Side, tagBytes } from "./record-cipher.ts";
 
 /** A refusal, or a handshake that is none: other bytes, a wrong proof, too slow, ended before it was over. */
 export type HandshakeProblem = RefusalReason | keyof typeof broken;
@@ -41,8 +41,8 @@ export interface Session {
   readonly version: number;
   /** Of the gossip key; undefined without keys: then nothing is sealed. */
   readonly keyId: string | undefined;
-  readonly sealer: RecordSealer | undefined;
-  readonly opener: RecordOpener | undefined;
+  readonly sealer: RecordCipher | undefined;
+  readonly opener: RecordCipher | undefined;
 }
 
 export interface HandshakeFailure {
@@ -139,8 +139,8 @@ export class Handshake {
       run: other.run,
       version,
       keyId: other.keyId,
-      sealer: key === undefined ? undefined : new RecordSealer(recordKey(key, hellos, this.#side)),
-      opener: key === undefined ? undefined : new RecordOpener(recordKey(key, hellos, otherSide)),
+      sealer: key === undefined ? undefined : new RecordCipher(recordKey(key, hellos, this.#side)),
+      opener: key === undefined ? undefined : new RecordCipher(recordKey(key, hellos, otherSide)),
     };
     this.#agreed = { session, transcript: new Uint8Array(transcript.digest()) };
     if (isDialer) return { kind: "wait" };

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hashBytes } from "../../core/hasher.ts";
 import { type Epoch, noEpoch } from "../rules/epoch.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { hex, unhex } from "../../core/hex.ts";
@@ -45,7 +46,6 @@ import {
 } from "./wire.ts";
 
 const noBytes: Uint8Array = new Uint8Array(0);
-const hashBytes = 32;
 export const runBytes = 8;
 const nsPerSecond = 1_000_000_000n;
 

@@ -56,11 +56,6 @@ export class PeerLink {
     return this.#caller !== undefined;
   }
 
-  /** Why the node is not reached; undefined if it is, or nobody has tried. */
-  get failure(): Error | undefined {
-    return this.#failure?.error;
-  }
-
   /** Returns the connection, or the promise of one. Throws, or rejects with, LedgerError PEER_UNREACHABLE. */
   connection(): Caller | Promise<Caller> {
     const { clock } = this.#shared;

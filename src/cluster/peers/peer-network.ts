@@ -110,11 +110,6 @@ export class PeerNetwork implements Peers {
     return { out: connected.length, in: this.#acceptor.connections };
   }
 
-  /** Why a node is not reached; undefined if it is, or nobody has asked it lately. */
-  failureOf(nodeId: string): Error | undefined {
-    return this.#links.get(nodeId)?.failure;
-  }
-
   /** What is done for others. Until it is set they are answered UNAVAILABLE PEER_STARTING. */
   setHandlers(handlers: PeerHandlers | undefined): void {
     this.#handlers = handlers;

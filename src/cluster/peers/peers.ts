@@ -8,7 +8,7 @@ export interface CallOptions {
   readonly timeoutMs: number;
   /** Nothing is sent, and PEER_UNREACHABLE comes of it, if there is no connection after so long; `timeoutMs` unless given. */
   readonly connectMs?: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Tells if a process is the one that counts as its node; `run` is undefined if it does not say which it is, as older versions. */

@@ -1,3 +1,4 @@
+import { hasReason } from "../rules/failures.ts";
 import {
   callNumber,
   callOf,
@@ -19,8 +20,7 @@ import {
 } from "./peers.ts";
 import { decode, encode } from "./wire.ts";
 import type { PeerCallKind, PeerCalls, RelayRequest } from "../rules/peer-messages.ts";
-import type { ClusterView } from "../rules/view.ts";
-import { LedgerError } from "../../core/errors.ts";
+import { type ClusterView, othersAlive } from "../rules/view.ts";
 import type { Clock } from "../../core/ports.ts";
 
 export interface RelaysParts {
@@ -39,7 +39,7 @@ const connectMs = 500;
 /** For an answer that another node waits for; it gives up before. */
 const relayMs = 60_000;
 /** Reasons of errors that say that nothing was done: the node is not reached this way. */
-const notReached: ReadonlySet<string> = new Set(["PEER_UNREACHABLE", "PEER_STARTING", "PEER_CALL_UNKNOWN"]);
+export const notReached = ["PEER_UNREACHABLE", "PEER_STARTING", "PEER_CALL_UNKNOWN"];
 /** What is answered to a node that does not reach this one. Copies of contexts have ways of their own. */
 const relayed: ReadonlySet<PeerCallKind> = new Set([
   ...(["announce", "broadcast", "group", "watchers", "forward", "claim"] as const),
@@ -81,17 +81,17 @@ export class Relays implements Peers {
       if (failure !== undefined && terms.timeoutMs <= 0) break;
       try {
         if (relay === undefined) return await peers.call(nodeId, kind, request, terms);
-        const asked = { from: view.selfId, to: nodeId, call: callNumber(kind) };
-        const { body } = await peers.call(
-          relay,
-          "relay",
-          { ...asked, body: writeRequest(kind, request) },
-          terms,
-        );
+        const asked = {
+          from: view.selfId,
+          to: nodeId,
+          call: callNumber(kind),
+          body: writeRequest(kind, request),
+        };
+        const { body } = await peers.call(relay, "relay", asked, terms);
         this.#proven.set(nodeId, relay);
         return readAnswer(kind, body);
       } catch (error) {
-        if (!isNotReached(error)) throw error;
+        if (!hasReason(error, ...notReached)) throw error;
         if (relay === undefined) failure = error;
       }
     }
@@ -121,7 +121,7 @@ export class Relays implements Peers {
         }
         return;
       } catch (error) {
-        if (hasBegun || !isNotReached(error)) throw error;
+        if (hasBegun || !hasReason(error, ...notReached)) throw error;
         if (relay === undefined) failure = error;
       }
     }
@@ -164,9 +164,7 @@ export class Relays implements Peers {
   /** Returns how to reach a node, one way after the other. */
   *#waysTo(nodeId: string): Generator<Way, void> {
     const { view } = this.#parts;
-    const isOther = (other: string): boolean =>
-      other !== view.selfId && other !== nodeId && view.isAlive(other);
-    const others = view.isAlive(nodeId) ? view.roster().filter(isOther) : [];
+    const others = view.isAlive(nodeId) ? [...othersAlive(view)].filter((other) => other !== nodeId) : [];
     if (others.length === 0) return yield {};
     yield { connectMs };
     const from = this.#next % others.length;
@@ -182,8 +180,4 @@ export class Relays implements Peers {
 /** One node in between is enough: more would pass on what goes round in circles. */
 function requireOwn(fromNodeId: string, { from, to }: RelayRequest): void {
   if (from !== fromNodeId) throw unreachable(to, "it was passed on once already");
-}
-
-function isNotReached(error: unknown): boolean {
-  return error instanceof LedgerError && notReached.has(error.facts.reason);
 }

@@ -1,3 +1,4 @@
+import { hasReason } from "../rules/failures.ts";
 import { commonPrefix, moved, peerDamaged } from "./difference.ts";
 import type { Follower } from "./follower.ts";
 import { packedHashes } from "./incoming-rows.ts";
@@ -123,7 +124,7 @@ async function pageAfter(
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
       if (error.code === "DATA_LOSS") throw peerDamaged(contextId, from, error.message);
-      const isLost = error.facts.reason === "PEER_UNREACHABLE" || error.facts.reason === "PEER_LOST";
+      const isLost = hasReason(error, "PEER_UNREACHABLE", "PEER_LOST");
       if (!isLost || retry === pageRetriesMax || !view.isAlive(from)) throw error;
     }
     await delay(clock, firstRetryMs * 2 ** retry);

@@ -1,4 +1,5 @@
-import { logFailure, type ReplicationInside, type ReplicationParts, Turns } from "./parts.ts";
+import { othersAlive } from "../rules/view.ts";
+import { logFailure, pageMax, type ReplicationInside, type ReplicationParts, Turns } from "./parts.ts";
 import type { Digested } from "./context-replica.ts";
 import { bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
 import type { BucketsRequest, BucketsResult, DigestEntry, PeerCalls } from "../rules/peer-messages.ts";
@@ -42,7 +43,7 @@ export class AntiEntropy {
   readonly #returned = new Set<string>();
   /** Where the last comparison with a node ended, because more differed than it sees to. */
   readonly #seenThrough = new Map<string, string>();
-  #alive = new Set<string>();
+  #alive: ReadonlySet<string>;
   #isRunning = false;
   #isStopped = false;
   /** Comparisons that ended well, and contexts that differed in them. */
@@ -51,13 +52,13 @@ export class AntiEntropy {
   constructor(parts: AntiEntropyParts, timing = antiEntropyTiming) {
     this.#parts = parts;
     this.#timing = timing;
-    this.#alive = new Set(this.#others());
+    this.#alive = new Set(othersAlive(parts.view));
     this.#arm(this.#timing.intervalMs);
   }
 
   /** The cluster looks different. */
   changed(): void {
-    const alive = new Set(this.#others());
+    const alive = new Set(othersAlive(this.#parts.view));
     for (const nodeId of alive) if (!this.#alive.has(nodeId)) this.#returned.add(nodeId);
     this.#alive = alive;
     if (this.#returned.size > 0 && !this.#isRunning) this.#arm(this.#timing.returnedMs);
@@ -66,11 +67,6 @@ export class AntiEntropy {
   stop(): void {
     this.#isStopped = true;
     this.#cancel?.();
-  }
-
-  #others(): string[] {
-    const { view } = this.#parts;
-    return view.roster().filter((nodeId) => nodeId !== view.selfId && view.isAlive(nodeId));
   }
 
   #arm(afterMs: number): void {
@@ -84,7 +80,7 @@ export class AntiEntropy {
 
   async #round(): Promise<void> {
     this.#isRunning = true;
-    const others = this.#others();
+    const others = [...othersAlive(this.#parts.view)];
     const [returned] = this.#returned;
     const nodeId = returned ?? others[Math.floor(this.#parts.random() * others.length)];
     if (returned !== undefined) this.#returned.delete(returned);
@@ -146,8 +142,6 @@ export class AntiEntropy {
   }
 }
 
-/** Replicas that are read at once. */
-const pageMax = 512;
 /** After so many an answer says how far it has come. */
 const pagesPerAnswerMax = 64;
 const noItem = new Uint8Array();
@@ -311,11 +305,7 @@ export class DigestKeeper {
   }
 
   #digestOf(nodeId: string): Digest {
-    const known = this.#digests.get(nodeId);
-    if (known !== undefined) return known;
-    const digest = new Digest();
-    this.#digests.set(nodeId, digest);
-    return digest;
+    return this.#digests.getOrInsertComputed(nodeId, () => new Digest());
   }
 }
 

@@ -1,3 +1,4 @@
+import { hasReason } from "../rules/failures.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import type { ForkExchange } from "./fork-exchange.ts";
 import {
@@ -16,7 +17,6 @@ import type { OfferRequest } from "../rules/peer-messages.ts";
 import { homeOf } from "../rules/view.ts";
 import type { Archive } from "../store/tables.ts";
 import { decodeEntry } from "../../core/entry-wire.ts";
-import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 
@@ -156,8 +156,7 @@ export class ArchiveKeeper {
       return isSettled;
     } catch (error) {
       logFailure(this.#parts.log, "an archive was not taken", error, { context: contextId });
-      if (error instanceof LedgerError && error.facts.reason === "NOT_HOME")
-        await routing.relocate(contextId).catch(() => {});
+      if (hasReason(error, "NOT_HOME")) await routing.relocate(contextId).catch(() => {});
       return false;
     }
   }

@@ -1,6 +1,7 @@
 import type { ClusterNode } from "../cluster-node.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { type Member, memberOf, type MemberState } from "../membership/member.ts";
+import { ofContext } from "../rules/failures.ts";
 import {
   type ContextStatus,
   type ContextSummary,
@@ -10,7 +11,7 @@ import {
   type ReplicationView,
 } from "./cluster-service.ts";
 import type { Holding } from "../rules/peer-messages.ts";
-import { ableHolder } from "../rules/view.ts";
+import { ableHolder, othersAlive } from "../rules/view.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
 import type { ForkRecord } from "../store/tables.ts";
 import { asError, quote } from "../../core/errors.ts";
@@ -43,10 +44,11 @@ export class ClusterReplication implements ReplicationView {
     const nodeIds = await replication.keepers(contextId);
     const answers = await Promise.all(nodeIds.map((nodeId) => this.#ask(nodeId, contextId, signal)));
     if (!answers.some((answer) => !("error" in answer)))
-      throw refused("CONTEXT_NOT_FOUND", `no replica that answered has context ${quote(contextId)}`, {
-        field: "context_id",
-        value: contextId.slice(0, 64),
-      });
+      throw refused(
+        "CONTEXT_NOT_FOUND",
+        `no replica that answered has context ${quote(contextId)}`,
+        ofContext(contextId),
+      );
     const holders = await Promise.all(
       nodeIds.map((nodeId, index) => this.#holder(contextId, nodeId, answers[index] ?? noCopy)),
     );
@@ -95,8 +97,7 @@ export class ClusterReplication implements ReplicationView {
     const holders = own.length === 0 ? await replication.keepers(contextId) : [];
     if (holders.includes(view.selfId)) return own;
     const question = { contextId, known: new Uint8Array(), forks: [] };
-    for (const nodeId of holders) {
-      if (!view.isAlive(nodeId)) continue;
+    for (const nodeId of othersAlive(view, holders)) {
       try {
         const { forks } = await network.call(nodeId, "forks", question, { timeoutMs: askMs });
         return forks.slice(0, limit).map((fork) => ({ ...fork, contextId }));

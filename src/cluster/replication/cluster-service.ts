@@ -1,3 +1,4 @@
+import { hashBytes } from "../../core/hasher.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { MemberState } from "../membership/member.ts";
 import { createMembershipService } from "../membership/membership-service.ts";
@@ -154,12 +155,12 @@ function contextStatusMessage(status: ContextStatus): MessageInitShape<typeof Co
   const { contextId, holders, homeNodeId = "", copiesRequired, forks } = status;
   const copies = holders.flatMap(({ copy }) => ("error" in copy ? [] : [copy]));
   const latest = Math.max(0, ...copies.map((copy) => copy.latest));
-  const epoch = latestEpoch(copies.map(({ accepted }) => accepted));
+  const epochs = copies.flatMap(({ accepted }) => accepted ?? []);
   return {
     contextId,
     holders: holders.map((holder) => holderMessage(holder, homeNodeId, latest)),
     homeNodeId,
-    epoch: epochMessage(epoch),
+    epoch: epochMessage(epochs.sort(compareEpochs).at(-1)),
     latestSequence: BigInt(latest),
     committedSequence: BigInt(Math.max(0, ...copies.map(({ committed }) => committed))),
     copiesRequired,
@@ -183,7 +184,6 @@ function forkMessage(fork: ForkStatus, withHashes: boolean): MessageInitShape<ty
   };
 }
 
-const hashBytes = 32;
 const nothing = new Uint8Array();
 
 function holderMessage(
@@ -225,13 +225,6 @@ function agreementOf({ holders, isForked }: ContextStatus, copies: readonly Copy
   if (isForked) return CopiesAgreement.DIFFERENT;
   const isComplete = copies.length === holders.length && roots.size === 1;
   return isComplete ? CopiesAgreement.EQUAL : CopiesAgreement.INCOMPLETE;
-}
-
-function latestEpoch(epochs: readonly (Epoch | undefined)[]): Epoch | undefined {
-  return epochs
-    .filter((epoch) => epoch !== undefined)
-    .sort(compareEpochs)
-    .at(-1);
 }
 
 export function epochMessage(epoch: Epoch | undefined): MessageInitShape<typeof EpochSchema> | undefined {

@@ -144,10 +144,7 @@ export class ForkExchange {
   }
 
   #prints(forks: readonly ForkRecord[]): Uint8Array {
-    const packed = new Uint8Array(printBytes * forks.length);
-    for (const [index, fork] of forks.entries())
-      packed.set(printOf(fork, this.#parts.hasher), printBytes * index);
-    return packed;
+    return new Uint8Array(forks.flatMap((fork) => [...printOf(fork, this.#parts.hasher)]));
   }
 
   /** Returns records that are not among those another node knows, as many as a message takes, at least one. */

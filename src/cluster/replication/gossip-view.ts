@@ -1,4 +1,4 @@
-import type { Member, MemberState } from "../membership/member.ts";
+import { isHere, type Member } from "../membership/member.ts";
 import { limits } from "../../core/limits.ts";
 import type { RosterMember } from "../store/tables.ts";
 import type { ClusterView } from "../rules/view.ts";
@@ -15,16 +15,6 @@ export interface GossipViewParts {
   readonly monotonicMs: () => number;
 }
 
-interface Seen {
-  readonly name: string;
-  readonly state: MemberState;
-  readonly sinceMs: number;
-  readonly canWrite: boolean;
-  readonly keepsAlone: boolean;
-  readonly placedAmong: string | undefined;
-  readonly isLeaving: boolean;
-}
-
 /** How long it takes the holders of a context, at the most, to find another one for one that left. */
 const replacedMs = 3_600_000;
 /** Whoever nobody has told of for so long is not there any more: it left before this process began. */
@@ -35,7 +25,7 @@ export class GossipView implements ClusterView {
   readonly selfId: string;
   readonly #parts: GossipViewParts;
   readonly #listeners = new Set<() => void>();
-  #seen: ReadonlyMap<string, Seen> | undefined;
+  #seen: ReadonlyMap<string, Member> | undefined;
   #roster: readonly string[] = [];
   #rosterOf: readonly RosterMember[] | undefined;
   /** Since when nodes were asked about that nobody has told of, oldest first. */
@@ -61,19 +51,19 @@ export class GossipView implements ClusterView {
   }
 
   isAlive(nodeId: string): boolean {
-    return nodeId === this.selfId || isUp(this.#members().get(nodeId)?.state);
+    return nodeId === this.selfId || isUp(this.#members().get(nodeId));
   }
 
   isLeaving(nodeId: string): boolean {
-    return this.#members().get(nodeId)?.isLeaving === true;
+    return this.#members().get(nodeId)?.tags.isLeaving === true;
   }
 
   mayKeepAlone(nodeId: string): boolean {
-    return this.#members().get(nodeId)?.keepsAlone === true;
+    return this.#members().get(nodeId)?.tags.keepsAlone === true;
   }
 
   placedAmong(nodeId: string): string | undefined {
-    return this.#members().get(nodeId)?.placedAmong;
+    return this.#members().get(nodeId)?.tags.placedAmong;
   }
 
   isGone(nodeId: string): boolean {
@@ -84,9 +74,9 @@ export class GossipView implements ClusterView {
   leftWith(dead: readonly string[]): readonly string[] {
     if (dead.length === 0) return [];
     const members = this.#members();
-    const firstMs = Math.min(...dead.map((nodeId) => members.get(nodeId)?.sinceMs ?? 0));
-    const left = [...members].flatMap(([nodeId, { state, sinceMs }]): [string, number][] =>
-      state === "left" ? [[nodeId, sinceMs]] : [],
+    const firstMs = Math.min(...dead.map((nodeId) => members.get(nodeId)?.stateSinceMs ?? 0));
+    const left = [...members].flatMap(([nodeId, { state, stateSinceMs }]): [string, number][] =>
+      state === "left" ? [[nodeId, stateSinceMs]] : [],
     );
     // Whoever was forgotten is no member, and whoever lost its name to another neither.
     const former = [...this.#parts.former()].filter(([nodeId]) => !members.has(nodeId));
@@ -97,7 +87,9 @@ export class GossipView implements ClusterView {
 
   canWrite(nodeId: string): boolean {
     if (nodeId === this.selfId) return this.#parts.canWrite();
-    return this.#members().get(nodeId)?.canWrite !== false;
+    const { canWrite = true, phase = "joined" } = this.#members().get(nodeId)?.tags ?? {};
+    // Who has just come back takes nothing before it knows who there is.
+    return canWrite && phase === "joined";
   }
 
   nameOf(nodeId: string): string {
@@ -130,28 +122,23 @@ export class GossipView implements ClusterView {
     return false;
   }
 
-  #members(): ReadonlyMap<string, Seen> {
+  #members(): ReadonlyMap<string, Member> {
     this.#seen ??= seenIn(this.#parts.members());
     return this.#seen;
   }
 }
 
 /** Of two members that say they are the same node, the one that is alive counts. */
-function seenIn(members: readonly Member[]): ReadonlyMap<string, Seen> {
-  const seen = new Map<string, Seen>();
-  for (const { name, state, stateSinceMs, tags } of members) {
-    const { nodeId, canWrite = true, keepsAlone = false, placedAmong, isLeaving = false } = tags;
-    const { phase = "joined" } = tags;
-    if (nodeId === undefined || isUp(seen.get(nodeId)?.state)) continue;
-    // Who has just come back takes nothing before it knows who there is.
-    const isAble = canWrite && phase === "joined";
-    const said = { canWrite: isAble, keepsAlone, placedAmong, isLeaving };
-    seen.set(nodeId, { name, state, sinceMs: stateSinceMs, ...said });
+function seenIn(members: readonly Member[]): ReadonlyMap<string, Member> {
+  const seen = new Map<string, Member>();
+  for (const member of members) {
+    const { nodeId } = member.tags;
+    if (nodeId !== undefined && !isUp(seen.get(nodeId))) seen.set(nodeId, member);
   }
   return seen;
 }
 
 /** A suspect may well be there. */
-function isUp(state: MemberState | undefined): boolean {
-  return state === "alive" || state === "suspect";
+function isUp(member: Member | undefined): boolean {
+  return member !== undefined && isHere(member);
 }

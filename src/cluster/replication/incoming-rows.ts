@@ -1,3 +1,4 @@
+import type { RowRange } from "./repairs.ts";
 import type { SharedContext } from "./shared-context.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
 import type { ClusterWrite, Replica } from "../store/tables.ts";
@@ -83,13 +84,10 @@ function invalidRow(contextId: string, sequence: number, problem: string): Ledge
 export async function truncatedHead(
   { hasher, clock }: Pick<LedgerInside, "hasher" | "clock">,
   contextId: string,
-  parts: {
-    readonly from: Head;
-    readonly last: StoredEntry;
-    readonly rows: (range: { after: number; through: number; bytesMax: number }) => Promise<StoredEntry[]>;
-  },
+  from: Head,
+  last: StoredEntry,
+  rows: (range: RowRange) => Promise<StoredEntry[]>,
 ): Promise<Head> {
-  const { from, last, rows } = parts;
   const [verdict] = judgeRows(contextId, [last], hasher);
   let { bytes } = from;
   for (let at = last.sequence; at < from.latest; await clock.yield()) {

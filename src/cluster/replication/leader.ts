@@ -1,7 +1,7 @@
 import { commonPrefix } from "./difference.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { askHolding, fewEntries, replicationTiming } from "./parts.ts";
-import type { PeerPipe, PipedContext } from "./peer-pipe.ts";
+import type { PeerPipe } from "./peer-pipe.ts";
 import { holdersLeft } from "./promise-round.ts";
 import { copiesMissing, isBelow, minCopiesMissing } from "./refusals.ts";
 import type { CopyCounts } from "./shared-context.ts";
@@ -27,7 +27,7 @@ interface CopyWait {
 }
 
 /** This node as the leader of one context, while it is: what it stores goes to followers, and is seen once enough have it. */
-export class Leader implements PipedContext {
+export class Leader {
   readonly #copy: LocalCopy;
   readonly #uses: LeaderUses;
   readonly #copyWaits = new Set<CopyWait>();

@@ -53,13 +53,9 @@ export class OpenContexts {
       this.#contexts.set(contextId, known);
       return Promise.resolve(known);
     }
-    const opening =
-      this.#opening.get(contextId) ??
-      this.#read(contextId).finally(() => {
-        this.#opening.delete(contextId);
-      });
-    this.#opening.set(contextId, opening);
-    return opening;
+    return this.#opening.getOrInsertComputed(contextId, () =>
+      this.#read(contextId).finally(() => this.#opening.delete(contextId)),
+    );
   }
 
   /** Does something with a context, which is not forgotten before that is over. */

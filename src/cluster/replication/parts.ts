@@ -86,7 +86,7 @@ export async function askHolding(
 }
 
 /** Contexts that are looked at in one turn. */
-const pageMax = 512;
+export const pageMax = 512;
 
 /** Gives page after page of what is stored, in the order of context ids; in between others have their turn. */
 export async function* pagesOf<Item extends { readonly contextId: string }>(

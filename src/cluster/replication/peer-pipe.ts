@@ -1,18 +1,13 @@
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { hasReason } from "../rules/failures.ts";
+import type { Leader } from "./leader.ts";
 import { logFailure, type ReplicationParts, replicationTiming, Retry } from "./parts.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { AdoptRequest, ReplicateItem } from "../rules/peer-messages.ts";
 
 /** A context that this node leads, as the pipes to its followers see it. */
-export interface PipedContext {
-  /** Undefined if this node is not the leader any more. */
-  readonly lead: Lead | undefined;
-  /** A follower found this node's copy damaged. */
-  suspect(nodeId: string): Promise<void>;
-  /** Something about a follower has changed. */
-  progressed(outcome: { readonly deposedBy?: { readonly counter: number; readonly nodeId: string } }): void;
-}
+export type PipedContext = Pick<Leader, "lead" | "suspect" | "progressed">;
 
 interface Sent {
   readonly context: PipedContext;
@@ -187,8 +182,7 @@ export class PeerPipe {
       const { log, view } = this.#parts;
       const facts = { node: view.nameOf(this.#nodeId), context: request.contextId };
       logFailure(log, "a follower did not take a history", error, facts);
-      if (error instanceof LedgerError && error.facts.reason === "PEER_COPY_DAMAGED")
-        await context.suspect(this.#nodeId).catch(() => {});
+      if (hasReason(error, "PEER_COPY_DAMAGED")) await context.suspect(this.#nodeId).catch(() => {});
       if (context.lead === lead) lead.adopted(this.#nodeId, undefined);
     } finally {
       this.#adopting -= 1;
@@ -205,8 +199,7 @@ export class PeerPipe {
   /** The follower answers, and cannot take this context for now. */
   #rest(context: PipedContext): void {
     if (this.#isStopped) return;
-    const retry = this.#resting.get(context) ?? new Retry(this.#parts, replicationTiming);
-    this.#resting.set(context, retry);
+    const retry = this.#resting.getOrInsertComputed(context, () => new Retry(this.#parts, replicationTiming));
     retry.later(() => this.wake(context, true));
     this.#ready.delete(context);
   }

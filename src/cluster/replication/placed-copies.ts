@@ -4,6 +4,7 @@ import { copiesRequired } from "../../core/write-copies.ts";
 import { type DigestKeeper, pairsWith } from "./anti-entropy.ts";
 import {
   askHolding,
+  pageMax,
   pagesOf,
   type ReplicationInside,
   type ReplicationParts,
@@ -12,11 +13,9 @@ import {
 } from "./parts.ts";
 import { isAbandoned } from "./rebalancer.ts";
 import { hasBegun, isHeld, sameHolders } from "../rules/terms.ts";
-import { rosterMark, stayingNodes } from "../rules/view.ts";
+import { othersAlive, rosterMark, stayingNodes } from "../rules/view.ts";
 
 const notLookedThrough = "copies were not looked through";
-/** Contexts that are looked at in one turn. */
-const pageMax = 512;
 /** Of 256: more than these differ where nothing is at rest yet. */
 const fewBuckets = 8;
 /** So often everything is to be equal first. */
@@ -101,8 +100,8 @@ export class PlacedCopies {
     if (round === undefined) return true;
     const { view } = this.#parts;
     if (!(await this.#arePlaced(round))) return false;
-    for (const nodeId of view.roster()) {
-      if (nodeId === view.selfId || round.knowing.has(nodeId) || !view.isAlive(nodeId)) continue;
+    for (const nodeId of othersAlive(view)) {
+      if (round.knowing.has(nodeId)) continue;
       // What it said of other nodes would count again, should these ever be the nodes again.
       const said = view.placedAmong(nodeId);
       if (said !== undefined && said !== round.mark) return false;

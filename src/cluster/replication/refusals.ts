@@ -1,19 +1,24 @@
 import { refused } from "../../core/reasons.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
+import { ofContext } from "../rules/failures.ts";
 import { fewEntries } from "./parts.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";
 
 const retryAfterMs = 200;
+export const withSameKey = "try again with the same idempotency_key";
+
+/** Returns what the first few of some nodes are called. */
+export function nodeNames(nodeIds: readonly string[], view: ClusterView): string {
+  const names = nodeIds.slice(0, 8).map((nodeId) => view.nameOf(nodeId));
+  return names.join(", ");
+}
 
 /** Another node is the leader of the context, as this node sees it. */
 export function notHome(contextId: string): LedgerError {
-  return refused("NOT_HOME", `this node does not lead context ${quote(contextId)}`, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
-    retryAfterMs,
-  });
+  const text = `this node does not lead context ${quote(contextId)}`;
+  return refused("NOT_HOME", text, { ...ofContext(contextId), retryAfterMs });
 }
 
 /** Another node became the writer while this one tried to. */
@@ -24,10 +29,7 @@ export function deposed(contextId: string): LedgerError {
 /** Another node became the writer while entries waited: nobody knows if they stand. */
 export function isBelow(contextId: string): LedgerError {
   const text = `another node has taken over context ${quote(contextId)}; the entry may or may not stand`;
-  return refused("OUTCOME_UNKNOWN", text, {
-    remedy: "try again with the same idempotency_key",
-    retryAfterMs,
-  });
+  return refused("OUTCOME_UNKNOWN", text, { remedy: withSameKey, retryAfterMs });
 }
 
 /** Nothing was written. */
@@ -38,8 +40,8 @@ export function tooFewHolders(
   view: ClusterView,
 ): LedgerError {
   const required = copiesRequired(rules.writeCopies, holders.length);
-  const missing = holders.filter((nodeId) => !view.isAlive(nodeId)).map((nodeId) => view.nameOf(nodeId));
-  const who = missing.length > 0 ? `; dead: ${missing.slice(0, 8).join(", ")}` : "";
+  const missing = holders.filter((nodeId) => !view.isAlive(nodeId));
+  const who = missing.length > 0 ? `; dead: ${nodeNames(missing, view)}` : "";
   const text = `context ${quote(contextId)} needs ${required} of its ${holders.length} replicas, and fewer answer${who}`;
   return refused("TOO_FEW_COPIES", text, {
     field: "context_id",
@@ -57,7 +59,7 @@ export function copiesMissing(contextId: string, lead: Lead, waitedMs: number): 
   return refused("OUTCOME_UNKNOWN", text, {
     value: copies,
     limit: lead.required,
-    remedy: "try again with the same idempotency_key",
+    remedy: withSameKey,
     retryAfterMs: 1000,
   });
 }
@@ -84,31 +86,24 @@ export function notExchanged(): LedgerError {
 
 /** Nothing was written: the copy of this node, or the one that stands, is damaged, and is repaired first. */
 export function copyDamaged(contextId: string): LedgerError {
-  return refused("COPY_DAMAGED", `a copy of context ${quote(contextId)} is damaged and is being repaired`, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
-  });
+  const text = `a copy of context ${quote(contextId)} is damaged and is being repaired`;
+  return refused("COPY_DAMAGED", text, ofContext(contextId));
 }
 
 /** Nobody who keeps the context is alive and can write. */
 export function nobodyHome(contextId: string, holders: readonly string[], view: ClusterView): LedgerError {
-  const names = holders.slice(0, 8).map((nodeId) => view.nameOf(nodeId));
-  const text = `no replica of context ${quote(contextId)} is alive and can write: ${names.join(", ")}`;
+  const text = `no replica of context ${quote(contextId)} is alive and can write: ${nodeNames(holders, view)}`;
   const remedy = holders.some((nodeId) => view.isAlive(nodeId))
     ? "see in /readyz of those that are alive why they cannot write"
     : "bring one of them back";
-  return refused("NO_HOME", text, { field: "context_id", value: contextId.slice(0, 64), remedy });
+  return refused("NO_HOME", text, { ...ofContext(contextId), remedy });
 }
 
 /** Nodes that did not answer may keep a context of which nobody else has anything. */
 export function unheard(contextId: string, silent: readonly string[], view: ClusterView): LedgerError {
-  const names = silent.slice(0, 8).map((nodeId) => view.nameOf(nodeId));
-  const text = `nodes that may store context ${quote(contextId)} do not answer, and it cannot begin without them: ${names.join(", ")}`;
-  return refused("NO_HOME", text, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
-    remedy: "start them, or forget those that will not return",
-  });
+  const text = `nodes that may store context ${quote(contextId)} do not answer, and it cannot begin without them: ${nodeNames(silent, view)}`;
+  const remedy = "start them, or forget those that will not return";
+  return refused("NO_HOME", text, { ...ofContext(contextId), remedy });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { othersAlive } from "../rules/view.ts";
 import type { StagedExtension } from "./incoming-rows.ts";
 import type { DamagedContext, RepairOutcome } from "./repairs.ts";
 import { sameEpoch } from "../rules/epoch.ts";
@@ -66,16 +67,12 @@ export class RepairKeeper {
     this.#forget();
   }
 
-  get #isStopped(): boolean {
-    return this.#repairing.isStopped;
-  }
-
   /** Returns true if nothing is left that can be repaired. */
   async #repairAll(): Promise<boolean> {
     const { replicas, contexts, log } = this.#parts;
     let isDone = true;
     for (const damaged of await replicas.repairs.contexts()) {
-      if (this.#isStopped) return true;
+      if (this.#repairing.isStopped) return true;
       const { contextId } = damaged;
       try {
         if (!(await contexts.use(contextId, (replica) => this.#repairCopy(replica, damaged)))) isDone = false;
@@ -91,7 +88,7 @@ export class RepairKeeper {
     let isDone = true;
     let isUnwritable = false;
     for (const sequence of sequences) {
-      if (this.#isStopped) return true;
+      if (this.#repairing.isStopped) return true;
       const outcome = await this.#repairEntry(replica, sequence);
       if (outcome === "unwritable") isUnwritable = true;
       if (outcome !== "intact") isDone = false;
@@ -136,7 +133,8 @@ export class RepairKeeper {
     // They are marked now, and repaired before the tree is looked at again.
     if (damaged > 0) return false;
     const verifies = async (): Promise<boolean> => {
-      if (!(await replicas.repairs.verifyAll(state, this.#repairing.signal))) return this.#isStopped;
+      if (!(await replicas.repairs.verifyAll(state, this.#repairing.signal)))
+        return this.#repairing.isStopped;
       this.#rewritten.delete(contextId);
       return true;
     };
@@ -176,8 +174,7 @@ async function tryRows(
   let outcome = await attempt(undefined, false);
   if (isSettled(outcome)) return { outcome };
   const offers: Offer[] = [];
-  for (const nodeId of terms?.holders ?? []) {
-    if (nodeId === view.selfId || !view.isAlive(nodeId)) continue;
+  for (const nodeId of othersAlive(view, terms?.holders ?? [])) {
     try {
       const range = { contextId, after: sequence - 1, through: sequence, bytesMax: 1 };
       const { rows } = await peers.call(nodeId, "rows", range, { timeoutMs: replicationTiming.askMs });

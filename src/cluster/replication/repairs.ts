@@ -8,7 +8,7 @@
 import { pagesOf } from "./parts.ts";
 import { asked } from "./incoming-rows.ts";
 import { checkTree } from "./tree-check.ts";
-import type { PeerRow } from "../rules/peer-messages.ts";
+import type { PeerRow, RowsRequest } from "../rules/peer-messages.ts";
 import type { ClusterWrite } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import { isTimeBased } from "../../core/entry-id.ts";
@@ -66,12 +66,8 @@ interface Proven {
   readonly isByOwn: boolean;
 }
 
-interface StoreRange {
-  readonly log: number;
-  readonly after: number;
-  readonly through: number;
-  readonly bytesMax: number;
-}
+/** Entries of one copy. */
+export type RowRange = Omit<RowsRequest, "contextId">;
 
 /** All methods throw LedgerError. Those that write leave it to the caller that nobody changes the context meanwhile. */
 export class Repairs {
@@ -117,10 +113,7 @@ export class Repairs {
    * Reads entries of this node's copy, seen or not, for somebody who relies on them: each was hashed again. Ends before the
    * first that is damaged, which is marked; throws DATA_LOSS if it would begin with one.
    */
-  async sound(
-    state: ContextState,
-    { after, through, bytesMax }: Omit<StoreRange, "log">,
-  ): Promise<readonly StoredEntry[]> {
+  async sound(state: ContextState, { after, through, bytesMax }: RowRange): Promise<readonly StoredEntry[]> {
     const { damage, hasher } = this.#parts;
     const { log, latest } = state.local ?? { log: 0, latest: 0 };
     const last = Math.min(through, latest);
@@ -324,7 +317,7 @@ export class Repairs {
     }
   }
 
-  async #page(range: StoreRange): Promise<RawPage> {
+  async #page(range: RowRange & { readonly log: number }): Promise<RawPage> {
     const { store } = this.#parts;
     try {
       const rows = await store.read({ ...range, entriesMax: limits.replicaPageEntries });

@@ -1,7 +1,7 @@
 import { newForks } from "./fork-records.ts";
 import { removing } from "./generations.ts";
 import { asked, checkedRows, StagedExtension, truncatedHead } from "./incoming-rows.ts";
-import { Repairs } from "./repairs.ts";
+import { Repairs, type RowRange } from "./repairs.ts";
 import { SharedContext, type SharedContextObserver, sharedOf } from "./shared-context.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
 import type { Archive, ClusterReader, ClusterWrite, ForkRecord, Replica } from "../store/tables.ts";
@@ -143,12 +143,7 @@ export class Replicas {
     try {
       const last = after === 0 ? undefined : await this.#entry(state, after);
       const to =
-        last === undefined
-          ? undefined
-          : await truncatedHead(this.#ledger, state.id, {
-              ...{ from, last },
-              rows: (range) => this.rows(state, range),
-            });
+        last && (await truncatedHead(this.#ledger, state.id, from, last, (range) => this.rows(state, range)));
       const log = store.newLog();
       const removals = [{ contextId: state.id, from, to, archive: log }];
       const archive: Archive = {
@@ -211,10 +206,7 @@ export class Replicas {
   }
 
   /** Reads entries of this node's copy, seen or not: at least one if there is one. */
-  async rows(
-    state: ContextState,
-    range: { after: number; through: number; bytesMax: number },
-  ): Promise<StoredEntry[]> {
+  async rows(state: ContextState, range: RowRange): Promise<StoredEntry[]> {
     const log = state.local?.log;
     if (log === undefined) return [];
     return await this.#read(log, range);
@@ -301,17 +293,12 @@ export class Replicas {
     const replica = shared && { ...shared.replica, digestItem: undefined };
     if (replica !== undefined) this.#replacing(state, replica);
     const also = [...(extras.also ?? []), ...(replica === undefined ? [] : [written(replica)])];
-    const amended = { ...extras, also };
-    await this.#unit(
-      state,
-      amended,
-      () => {
-        if (shared !== undefined && replica !== undefined) shared.replica = replica;
-        this.#ledger.proofs.trees.forget(state.local?.log ?? 0);
-        state.tree = undefined;
-      },
-      { isAlone: true },
-    );
+    const onDisk = (): void => {
+      if (shared !== undefined && replica !== undefined) shared.replica = replica;
+      this.#ledger.proofs.trees.forget(state.local?.log ?? 0);
+      state.tree = undefined;
+    };
+    await this.#unit(state, { ...extras, also }, onDisk, { isAlone: true });
   }
 
   /** What is written with a digest of its own is no news. */
@@ -340,10 +327,7 @@ export class Replicas {
     return entry;
   }
 
-  async #read(
-    log: number,
-    { after, through, bytesMax }: { after: number; through: number; bytesMax: number },
-  ): Promise<StoredEntry[]> {
+  async #read(log: number, { after, through, bytesMax }: RowRange): Promise<StoredEntry[]> {
     const range = { log, after, through, bytesMax, entriesMax: limits.replicaPageEntries };
     return await asked(() => this.#ledger.store.read(range));
   }

@@ -4,7 +4,7 @@ import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
 import { claimOf, Locations, placedHolders } from "./locations.ts";
-import { type LedCounts, OpenContexts, ReplicationCounts } from "./open-contexts.ts";
+import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, delay, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
 import { PeerPipe } from "./peer-pipe.ts";
 import { PlacedCopies } from "./placed-copies.ts";
@@ -265,25 +265,19 @@ export class Replication {
   }
 
   /** What was done so far, and how it stands with the contexts in memory. Costs a look at each of them. */
-  get reading(): {
-    readonly led: LedCounts;
-    readonly comparisons: AntiEntropy["counts"];
-    readonly holderChanges: Rebalancer["counts"];
-    /** Archives of which not everything is known to be in the history again. */
-    readonly archivesPending: number;
-    /**
-     * Nodes that are known to have everything they keep where it belongs among the nodes of today, so that others know of it; this one
-     * included.
-     */
-    readonly nodesPlaced: number;
-  } & Pick<ReplicationCounts, "takeovers" | "forks" | "repairs"> {
+  get reading() {
     const { takeovers, forks, repairs } = this.#counts;
     return {
       ...{ takeovers, forks, repairs },
       comparisons: this.#antiEntropy.counts,
       holderChanges: this.#rebalancer.counts,
       led: this.#contexts.led,
+      /** Archives of which not everything is known to be in the history again. */
       archivesPending: this.#archives.pending,
+      /**
+       * Nodes that are known to have everything they keep where it belongs among the nodes of today, so that others know of it; this one
+       * included.
+       */
       nodesPlaced: this.placedCopies.nodesPlaced,
     };
   }
@@ -347,7 +341,7 @@ export class Replication {
 
   #create(contextId: string, state: ContextState): ContextReplica {
     return new ContextReplica(this.#parts, state, {
-      pipeTo: (nodeId) => this.#pipeTo(nodeId),
+      pipeTo: (nodeId) => this.#pipes.getOrInsertComputed(nodeId, () => new PeerPipe(nodeId, this.#parts)),
       archived: () => this.#archives.wake(),
       counts: this.#counts,
       begun: () => {
@@ -356,14 +350,6 @@ export class Replication {
       },
       holdersChanged: () => this.#rebalancer.holdersChanged(contextId),
     });
-  }
-
-  #pipeTo(nodeId: string): PeerPipe {
-    const known = this.#pipes.get(nodeId);
-    if (known !== undefined) return known;
-    const pipe = new PeerPipe(nodeId, this.#parts);
-    this.#pipes.set(nodeId, pipe);
-    return pipe;
   }
 
   /** Tells the other holders of the forks of a context, if this node leads it: it is the one that all of them hear. */

@@ -3,12 +3,13 @@ import type { StoredEntry } from "../../ledger/store-port.ts";
 import type { RowsRequest } from "../rules/peer-messages.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import { delay, fewEntries, type ReplicationParts } from "./parts.ts";
+import type { RowRange } from "./repairs.ts";
 
 /** Returns entries of this node's copy for another node that compares them with its own, or copies them. */
 export async function servedRows(
   { contextId, state, leader, parts }: ContextReplica,
   pace: CopyPace,
-  { after, through, ...wanted }: Omit<RowsRequest, "contextId">,
+  { after, through, ...wanted }: RowRange,
 ): Promise<readonly StoredEntry[]> {
   const { replicas } = parts;
   const range = { after, through, bytesMax: Math.min(wanted.bytesMax, limits.replicaPageBytes) };

@@ -1,4 +1,5 @@
 import { sameEpoch } from "../rules/epoch.ts";
+import { ofContext } from "../rules/failures.ts";
 import type { Replica } from "../store/tables.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -6,6 +7,7 @@ import type { Unit } from "../../ledger/commit-unit.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
 import type { SharedState } from "../../ledger/sharing.ts";
 import type { Head, StoredEntry } from "../../ledger/store-port.ts";
+import { withSameKey } from "./refusals.ts";
 
 /** Entries that are stored here and not yet committed, as far as they are kept for watchers. */
 const freshEntriesMax = 4096;
@@ -51,7 +53,7 @@ export class SharedContext implements SharedState {
   /** Entries that follow `state.head`, without gaps, if they are all known. */
   #fresh: StoredEntry[] | undefined = [];
   #freshBytes = 0;
-  #settling: (() => void)[] = [];
+  readonly #settling: (() => void)[] = [];
   /** What could be seen before entries were hidden that are about to be taken out. */
   #hidden: number | undefined;
 
@@ -197,9 +199,7 @@ export class SharedContext implements SharedState {
 
   /** Nothing of this context is queued any more. */
   settled(): void {
-    const waiting = this.#settling;
-    this.#settling = [];
-    for (const resolve of waiting) resolve();
+    for (const resolve of this.#settling.splice(0)) resolve();
   }
 
   /** There turned out to be less on the disk than could be seen. */
@@ -268,9 +268,8 @@ export function visibleHead(local: Head | undefined, committed: number): Head | 
 function outcomeUnknown(contextId: string): LedgerError {
   const text = `this node has stopped to take entries of context ${quote(contextId)}; the entry may or may not stand`;
   return refused("OUTCOME_UNKNOWN", text, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
-    remedy: "try again with the same idempotency_key",
+    ...ofContext(contextId),
+    remedy: withSameKey,
     retryAfterMs: 200,
   });
 }

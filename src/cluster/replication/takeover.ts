@@ -2,6 +2,7 @@ import { compareEpochs, type Epoch, noEpoch, sameEpoch } from "../rules/epoch.ts
 import { LedgerError } from "../../core/errors.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
+import { hasReason } from "../rules/failures.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Follower } from "./follower.ts";
 import { askHolding, delay, fewEntries, logFailure, replicationTiming } from "./parts.ts";
@@ -17,7 +18,7 @@ import { copyDamaged, deposed, notHome, tooFewHolders } from "./refusals.ts";
 import type { Holding, PeerCalls } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, nextEpoch } from "../rules/takeover.ts";
 import { promisedTo, sameHolders, termsOf } from "../rules/terms.ts";
-import { homeOf } from "../rules/view.ts";
+import { homeOf, othersAlive } from "../rules/view.ts";
 
 const attemptsMax = 4;
 
@@ -38,8 +39,7 @@ export async function takeOver(copy: Follower, claim: NewContext): Promise<void>
     try {
       return await tryTakeover(copy, claim);
     } catch (error) {
-      const isLost = error instanceof LedgerError && error.facts.reason === "DEPOSED";
-      if (!isLost || attempt >= attemptsMax) throw error;
+      if (!hasReason(error, "DEPOSED") || attempt >= attemptsMax) throw error;
     }
     await delay(clock, replicationTiming.retryMsMin * attempt * (0.5 + random()));
   }
@@ -102,8 +102,7 @@ async function findDamage(copy: Follower, candidates: readonly Candidate[], own:
       await commonPrefix(copy, nodeId, candidate, own);
     } catch (error) {
       // Whoever has the damaged copy finds out when it is to adopt this one.
-      if (error instanceof LedgerError && error.facts.reason === "OWN_COPY_DAMAGED")
-        throw copyDamaged(copy.contextId);
+      if (hasReason(error, "OWN_COPY_DAMAGED")) throw copyDamaged(copy.contextId);
     }
   }
 }
@@ -184,7 +183,7 @@ export class CatchUp {
     const { contextId, parts } = this.#copy;
     const { view, rules } = parts;
     const own = await this.#copy.holding();
-    const others = holders.filter((nodeId) => nodeId !== view.selfId && view.isAlive(nodeId));
+    const others = [...othersAlive(view, holders)];
     const found = Promise.withResolvers<Ahead | undefined>();
     // Where one copy is enough, it may be the last that answers.
     const enough = promisesRequired(rules.writeCopies, holders.length) - 1;

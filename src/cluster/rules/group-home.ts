@@ -2,6 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { type Delivery, type GroupMember, type GroupMessage, GroupTable } from "../../groups/groups.ts";
+import { ofContext } from "./failures.ts";
 import type { AnnounceItem, AnnounceRefusal, AnnounceRequest, GroupNews } from "./peer-messages.ts";
 
 /** A node that has announced members here, for as long as it listens to what they are to hear. */
@@ -166,15 +167,14 @@ export class GroupHome {
 /** Nothing was done: another node keeps the group, as this one sees it. */
 export function notGroupHome(contextId: string): LedgerError {
   const text = `this node does not lead the group of context ${quote(contextId)}`;
-  return refused("NOT_HOME", text, { field: "context_id", value: contextId.slice(0, 64), retryAfterMs: 200 });
+  return refused("NOT_HOME", text, { ...ofContext(contextId), retryAfterMs: 200 });
 }
 
 /** Nothing was done: no node is alive that could keep the group. */
 export function groupHomeless(contextId: string): LedgerError {
   const text = `no replica of context ${quote(contextId)}, which would lead its group, is alive`;
   return refused("NO_HOME", text, {
-    field: "context_id",
-    value: contextId.slice(0, 64),
+    ...ofContext(contextId),
     remedy: "bring one of them back",
   });
 }

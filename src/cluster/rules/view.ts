@@ -60,6 +60,14 @@ export function ableHolder(holders: readonly string[], view: ClusterView): strin
   return holders.find((nodeId) => isAble(nodeId) && !view.isLeaving(nodeId)) ?? holders.find(isAble);
 }
 
+/** Yields those of some nodes, this one excepted, that are alive when their turn comes. */
+export function* othersAlive(
+  view: Pick<ClusterView, "selfId" | "isAlive" | "roster">,
+  nodeIds: Iterable<string> = view.roster(),
+): Generator<string, void> {
+  for (const nodeId of nodeIds) if (nodeId !== view.selfId && view.isAlive(nodeId)) yield nodeId;
+}
+
 /** Returns the nodes among which contexts are placed: those of the roster that stay, or all of it if none does. */
 export function stayingNodes(view: Pick<ClusterView, "roster" | "isLeaving">): readonly string[] {
   const roster = view.roster();

@@ -7,7 +7,6 @@
  */
 
 import type { ConnectError } from "@connectrpc/connect";
-import type { Compression } from "@connectrpc/connect/protocol";
 import {
   codeToHttpStatus,
   endStreamFlag,
@@ -29,7 +28,6 @@ import { AppendPipe } from "../fast/append-pipe.ts";
 import {
   appendStreamPath,
   type DirectCall,
-  type DirectMethod,
   directMethods,
   framedSink,
   onlyMessage,
@@ -77,32 +75,17 @@ export function createFastFetch(
     const { length, timeoutMs } = terms;
     const take = (bytes: Uint8Array): Promise<Response> | undefined => {
       const message = path === watchPath ? onlyMessage(bytes) : bytes;
-      return message && answered(method, message, request, timeoutMs);
+      if (message === undefined) return undefined;
+      const { promise, resolve } = Promise.withResolvers<Response>();
+      return method(message, new ConnectCall(parts, request, timeoutMs, resolve)) ? promise : undefined;
     };
-    if (length === undefined || length > uncountedBytesMax) return answerLong(request, length, take, general);
-    return request.bytes().then((bytes) => take(bytes) ?? general(request, { bytes, rest: undefined }));
+    if (length !== undefined && length <= uncountedBytesMax)
+      return request.bytes().then((bytes) => take(bytes) ?? general(request, { bytes, rest: undefined }));
+    // Where there is no room for a body that is long, or of unknown length, the general path says so.
+    return bodies
+      .read(request, length, plainBytesMax)
+      .then((body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, body));
   };
-
-  function answered(
-    method: DirectMethod,
-    message: Uint8Array,
-    request: Request,
-    timeoutMs: number | undefined,
-  ): Promise<Response> | undefined {
-    const { promise, resolve } = Promise.withResolvers<Response>();
-    return method(message, new ConnectCall(parts, request, timeoutMs, resolve)) ? promise : undefined;
-  }
-
-  /** Answers a request whose body is long, or of unknown length. Where there is no room for it, the general path says so. */
-  async function answerLong(
-    request: Request,
-    length: number | undefined,
-    take: (bytes: Uint8Array) => Promise<Response> | undefined,
-    general: General,
-  ): Promise<Response> {
-    const body = await bodies.read(request, length, plainBytesMax);
-    return (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, body);
-  }
 }
 
 class ConnectCall implements DirectCall {
@@ -244,21 +227,12 @@ export function endFrame(error: ConnectError | undefined): Uint8Array {
 function unaryResponse(request: Request, message: Uint8Array<ArrayBuffer>): Response | Promise<Response> {
   const compression =
     message.length < compressBytesMin ? undefined : answerCompression(request.headers.get("accept-encoding"));
-  return compression === undefined
-    ? new Response(message, { headers: unaryHeaders })
-    : compressedResponse(message, compression);
-}
-
-async function compressedResponse(
-  message: Uint8Array<ArrayBuffer>,
-  compression: Compression,
-): Promise<Response> {
-  try {
-    const headers = { ...unaryHeaders, "content-encoding": compression.name };
-    return new Response(await compression.compress(message), { headers });
-  } catch (error) {
-    return errorResponse(toConnectError(error));
-  }
+  if (compression === undefined) return new Response(message, { headers: unaryHeaders });
+  const headers = { ...unaryHeaders, "content-encoding": compression.name };
+  return compression.compress(message).then(
+    (body) => new Response(body, { headers }),
+    (error: unknown) => errorResponse(toConnectError(error)),
+  );
 }
 
 /** Returns the answer of a unary call that failed. */

@@ -72,7 +72,6 @@ describe("GossipDriver", () => {
     expect(driver.endpoint).toEqual(endpoint("203.0.113.7", driver.bound.port));
     expect(formatEndpoint(driver.bound)).toMatch(/^127\.0\.0\.4:\d+$/);
     expect(machine.kinds()).toEqual(["start"]);
-    expect(driver.receiveBufferBytes).toBeGreaterThan(0);
   });
 
   test("listens on the address of a name, IPv4 if it has one", async () => {

@@ -36,7 +36,6 @@ describe("Timers", () => {
     expect(rung.filter(({ afterMs, atMs }) => atMs < afterMs)).toEqual([]);
     const inOrder = rung.toSorted((one, other) => one.afterMs - other.afterMs || one.number - other.number);
     expect(rung).toEqual(inOrder);
-    expect(timers.size).toBe(0);
   });
 
   test("of one time ring in the order they were set", async () => {

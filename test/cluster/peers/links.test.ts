@@ -75,7 +75,6 @@ describe("A node that cannot be reached", () => {
       "another node is not reached",
       "another node is reached again",
     ]);
-    expect(a.network.failureOf(b.id)).toBeUndefined();
   });
 
   test("says when to try again, and is sought at longer and longer intervals", async () => {

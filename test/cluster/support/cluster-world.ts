@@ -7,9 +7,9 @@ import {
   type ClusterTiming,
   clusterTiming,
   type ContextRouting,
-  type Route,
 } from "../../../src/cluster/forwarding/cluster-parts.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
+import type { Route } from "../../../src/cluster/replication/replication.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { sharedWorld } from "./shared-world.ts";

@@ -117,7 +117,6 @@ export function fakeCluster(options: FakeClusterOptions = {}): FakeCluster {
     counts: () => counts,
     members: () => members,
     hasExchanged: () => options.hasExchanged ?? true,
-    onExchanged: () => () => {},
     waitsFor: () => "waits for others",
     onChange(listener) {
       listeners.add(listener);

@@ -1,5 +1,5 @@
 import { refused } from "../../../core/reasons.ts";
-import { LedgerError, quote } from "../../../core/errors.ts";
+import { asError, LedgerError, quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { isJsonText, isJsonType, typeName, utf8Of } from "../../../core/readable-payload.ts";
@@ -211,17 +211,9 @@ function note(
 }
 
 function malformed(cause: unknown): LedgerError {
-  const text = cause instanceof Error ? cause.message : String(cause);
-  return refused(
-    "LINE_MALFORMED",
-    text,
-    {
-      field: "entries",
-      remedy:
-        'write each entry as one JSON object on a line of its own, such as {"key":"facts","text":"hello"}',
-    },
-    { cause },
-  );
+  const remedy =
+    'write each entry as one JSON object on a line of its own, such as {"key":"facts","text":"hello"}';
+  return refused("LINE_MALFORMED", asError(cause).message, { field: "entries", remedy }, { cause });
 }
 
 /**
@@ -233,13 +225,9 @@ export function refuseForeignPage({ headers }: Request, allowed: readonly string
   const origin = headers.get("origin");
   if (site === "same-origin" || site === "none" || (site === null && origin === null)) return;
   if (origin !== null && (allowed.includes("*") || allowed.includes(origin))) return;
-  if (site === null && origin !== null && hostOf(origin) === headers.get("host")) return;
+  if (site === null && origin !== null && URL.parse(origin)?.host === headers.get("host")) return;
   throw refused("ORIGIN_NOT_ALLOWED", `pages of ${quote(origin ?? "another site")} may not write here`, {
     field: "origin",
     ...(origin === null ? {} : { value: origin.slice(0, 64) }),
   });
-}
-
-function hostOf(origin: string): string | undefined {
-  return URL.canParse(origin) ? new URL(origin).host : undefined;
 }

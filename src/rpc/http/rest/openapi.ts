@@ -154,11 +154,9 @@ function operationOf({ name, template, summary, description, parameters, body, a
 
 const ofAppends = [
   {
-    ...{
-      name: "Idempotency-Key",
-      in: "header",
-      schema: { ...text, maxLength: limits.idempotencyKeyBytesMax },
-    },
+    name: "Idempotency-Key",
+    in: "header",
+    schema: { ...text, maxLength: limits.idempotencyKeyBytesMax },
     description: "A second request with the same key adds nothing, and answers what the first one did.",
   },
 ];
