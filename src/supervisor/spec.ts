@@ -1,3 +1,4 @@
+import type { Clock } from "../core/ports.ts";
 /**
  * What a supervision tree is made of. The ideas are those of Erlang/OTP supervisors: a part that
  * fails is torn down and started again from a known state, and one that keeps failing takes its
@@ -59,13 +60,8 @@ export interface RunningChild {
   readonly crashed?: Promise<Error>;
 }
 
-/** Time as a supervisor needs it; the ledger's Clock fits. */
-export interface SupervisorClock {
-  /** Milliseconds that never step backwards. */
-  monotonicMs(): number;
-  /** Calls back once after `delayMs`, unless the returned function is called before. */
-  after(delayMs: number, callback: () => void): () => void;
-}
+/** Time as a supervisor needs it. */
+export type SupervisorClock = Pick<Clock, "monotonicMs" | "after">;
 
 export type ChildStatus = "starting" | "running" | "backing-off" | "stopping" | "stopped" | "failed";
 

@@ -126,15 +126,7 @@ function deadline<T>(
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = clock.after(timeoutMs, () => reject(late()));
-    work.then(
-      (value) => {
-        cancel();
-        resolve(value);
-      },
-      (reason: unknown) => {
-        cancel();
-        reject(reason);
-      },
-    );
+    work.then(cancel, cancel);
+    work.then(resolve, reject);
   });
 }

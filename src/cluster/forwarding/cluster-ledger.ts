@@ -32,7 +32,7 @@ import {
 } from "./streams.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { ForwardRequest } from "../rules/peer-messages.ts";
-import { LedgerError } from "../../core/errors.ts";
+import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";

@@ -20,7 +20,7 @@ import { isOwnPlace } from "./seeds.ts";
 import type { RunFile } from "../peers/run-file.ts";
 import { Turns } from "../replication/parts.ts";
 import { refusals } from "../swim/wire/messages.ts";
-import { LedgerError } from "../../core/errors.ts";
+import type { LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
 import { repeatedly } from "../../server/repeatedly.ts";

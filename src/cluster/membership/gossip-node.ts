@@ -1,4 +1,5 @@
 import { defined } from "../../core/defined.ts";
+import { systemRandom } from "../../system/system-clock.ts";
 import type { RosterMember } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import type { GossipCounts } from "./cluster.ts";
@@ -241,7 +242,7 @@ function makeSwim(options: GossipNodeOptions, endpoint: Endpoint): Swim {
     keyring: keys.ring,
     cipher: nodeCipher,
     counters: options.counters,
-    random: systemRandom,
+    random: swimRandom,
     refuses: (meta) => options.refuses(decodeMemberTags(meta)),
     // Ledger nodes are missed, whoever has seen them last: what they keep is.
     belongsEvenDead: (meta) => decodeMemberTags(meta).nodeId !== undefined,
@@ -252,11 +253,9 @@ function makeSwim(options: GossipNodeOptions, endpoint: Endpoint): Swim {
   });
 }
 
-const systemRandom: SwimRandom = {
+const swimRandom: SwimRandom = {
   below: (bound) => Math.floor(Math.random() * bound),
-  fill: (target) => {
-    crypto.getRandomValues(target as Uint8Array<ArrayBuffer>);
-  },
+  fill: (target) => systemRandom.fill(target),
 };
 
 /** The roster has addresses only, so nothing is looked up. */

@@ -1,3 +1,4 @@
+import type { CopyRules } from "../rules/view.ts";
 import { MsgpackReader } from "../swim/wire/msgpack-reader.ts";
 import { MsgpackWriter } from "../swim/wire/msgpack-writer.ts";
 import type { LedgerError } from "../../core/errors.ts";
@@ -124,11 +125,7 @@ export const joinPhases = ["joining", "reached", "returning", "joined"] as const
 export type JoinPhase = (typeof joinPhases)[number];
 
 /** What all nodes of one cluster must have in common. */
-export interface ClusterSettings {
-  /** How many nodes keep each context. */
-  readonly replicas: number;
-  readonly writeCopies: WriteCopies;
-}
+export type ClusterSettings = CopyRules;
 
 /**
  * Returns how the settings of another node differ from those of this one, naming both values and the remedy; undefined if

@@ -1,3 +1,5 @@
+import { ByteWriter } from "../../core/byte-writer.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
 import type { Epoch } from "./epoch.ts";
 import type { Position } from "./peer-messages.ts";
 import { hashBytes, type SingleHasher } from "../../core/hasher.ts";
@@ -16,19 +18,8 @@ export function digestItem(
   { committed, latest, root, accepted }: Position & { readonly committed: number; readonly accepted: Epoch },
   hasher: SingleHasher,
 ): Uint8Array {
-  const id = encodeUtf8(contextId);
-  const nodeId = encodeUtf8(accepted.nodeId);
-  const message = new Uint8Array(4 + id.length + 16 + hashBytes + 8 + nodeId.length);
-  const view = new DataView(message.buffer);
-  view.setUint32(0, id.length);
-  message.set(id, 4);
-  const at = 4 + id.length;
-  view.setBigUint64(at, BigInt(committed));
-  view.setBigUint64(at + 8, BigInt(latest));
-  message.set(root, at + 16);
-  view.setBigUint64(at + 16 + hashBytes, BigInt(accepted.counter));
-  message.set(nodeId, at + 24 + hashBytes);
-  return hasher.sha256(message);
+  const message = new ByteWriter().text(contextId).u64(committed).u64(latest).raw(root);
+  return hasher.sha256(message.u64(accepted.counter).raw(encodeUtf8(accepted.nodeId)).view());
 }
 
 /** Returns the bucket of a context. */
@@ -78,14 +69,8 @@ const wordsPerSum = 4;
 
 /** Returns the buckets in which two packed lists of sums differ. */
 export function differingBuckets(own: Uint8Array, other: Uint8Array): number[] {
-  const differing: number[] = [];
-  for (let bucket = 0; bucket < bucketCount; bucket += 1) {
-    const at = bucket * hashBytes;
-    for (let byte = at; byte < at + hashBytes; byte += 1) {
-      if (own[byte] === other[byte]) continue;
-      differing.push(bucket);
-      break;
-    }
-  }
-  return differing;
+  const sumOf = (sums: Uint8Array, bucket: number): Uint8Array =>
+    sums.subarray(bucket * hashBytes, (bucket + 1) * hashBytes);
+  const buckets = Array.from({ length: bucketCount }, (_, bucket) => bucket);
+  return buckets.filter((bucket) => !sameBytes(sumOf(own, bucket), sumOf(other, bucket)));
 }

@@ -24,10 +24,6 @@ export class GroupHome {
   /** Groups that are settling, and who is to hear of them afterwards: by the number of its last announcement. */
   readonly #settling = new Map<string, Map<GroupSession, number>>();
 
-  get size(): number {
-    return this.#table.size;
-  }
-
   has(contextId: string): boolean {
     return this.#table.has(contextId);
   }
@@ -252,11 +248,6 @@ export class GroupOutbox {
       if (count > 0 && bytes > limits.groupItemBytes) break;
       this.#bytes -= costOf(news);
       count += 1;
-    }
-    if (count === this.#news.length) {
-      const all = this.#news;
-      this.#news = [];
-      return all;
     }
     return this.#news.splice(0, count);
   }

@@ -83,8 +83,7 @@ export class GroupSeats {
 
   /** Takes one more stream, and ends the oldest of a member that has too many here. */
   add(contextId: string, member: GroupMember, sink: GroupSink, nowMs: number): LocalSeat {
-    const group = this.#groups.get(contextId) ?? newGroup();
-    this.#groups.set(contextId, group);
+    const group = this.#groups.getOrInsertComputed(contextId, newGroup);
     const { memberId } = member;
     const seat: Seat = { contextId, memberId, member, sink, announced: undefined, isIn: false };
     const seats = group.seats.get(memberId) ?? new Set();

@@ -88,10 +88,6 @@ export class Lead {
     this.#count();
   }
 
-  get contextId(): string {
-    return this.#options.contextId;
-  }
-
   get committed(): number {
     return this.#committed;
   }

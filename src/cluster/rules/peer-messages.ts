@@ -5,9 +5,10 @@
  * @module
  */
 
+import type { NodeRun } from "../../proofs/merkle/range-diff.ts";
 import type { Epoch } from "./epoch.ts";
 import type { RunClaim, RunVerdict } from "./runs.ts";
-import type { Terms } from "./terms.ts";
+import type { Refusal, Terms } from "./terms.ts";
 import type { GroupEvent, GroupMember, GroupMessage } from "../../groups/groups.ts";
 
 /** Where the history of one context ends: how many entries, and the RFC 6962 root over them. */
@@ -49,10 +50,7 @@ export type ReplicateResult =
   | { readonly kind: "not-holder"; readonly holders: readonly string[] }
   | { readonly kind: "busy" };
 
-export type PrepareResult =
-  | ({ readonly kind: "promised" } & Holding)
-  | { readonly kind: "refused"; readonly promised: Epoch }
-  | { readonly kind: "not-holder"; readonly holders: readonly string[] };
+export type PrepareResult = ({ readonly kind: "promised" } & Holding) | Refusal;
 
 /** Makes a node take over the whole history of the sender at least up to `target`. */
 export interface AdoptRequest extends Lead {
@@ -65,7 +63,7 @@ export interface NodesRequest {
   readonly contextId: string;
   /** The tree of the first `size` entries. */
   readonly size: number;
-  readonly runs: readonly { readonly level: number; readonly first: number; readonly count: number }[];
+  readonly runs: readonly NodeRun[];
 }
 
 export interface RowsRequest {

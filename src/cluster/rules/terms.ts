@@ -1,5 +1,5 @@
 import { compareEpochs, type Epoch, noEpoch } from "./epoch.ts";
-import type { Position } from "./peer-messages.ts";
+import type { Position, ReplicateItem } from "./peer-messages.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 
@@ -88,11 +88,7 @@ export type ReplicateVerdict =
 /** Judges rows that follow entry `after`, whose history has the root `rootAfter`. */
 export function judgeReplicate(
   view: HolderView,
-  item: Claim & {
-    readonly after: number;
-    readonly rootAfter: Uint8Array;
-    readonly rows: { readonly length: number };
-  },
+  item: Claim & Pick<ReplicateItem, "after" | "rootAfter"> & { readonly rows: { readonly length: number } },
 ): ReplicateVerdict {
   const refusal = refusalOf(view, item);
   if (refusal !== undefined) return refusal;

@@ -1,3 +1,4 @@
+import { sameBytes } from "../../core/same-bytes.ts";
 /** An IP address and a port. IPv4 is always 4 bytes, never mapped into 16: equal addresses have equal bytes. */
 export interface Endpoint {
   /** 4 or 16 bytes. */
@@ -14,8 +15,5 @@ export function normalAddress(address: Uint8Array): Uint8Array {
 
 /** Tells if two endpoints are the same place. */
 export function sameEndpoint(one: Endpoint, other: Endpoint): boolean {
-  if (one.port !== other.port || one.address.length !== other.address.length) return false;
-  for (let index = 0; index < one.address.length; index++)
-    if (one.address[index] !== other.address[index]) return false;
-  return true;
+  return one.port === other.port && sameBytes(one.address, other.address);
 }

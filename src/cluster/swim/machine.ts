@@ -1,4 +1,4 @@
-import type { MemberState } from "../membership/member.ts";
+import type { MemberChangeKind, MemberState } from "../membership/member.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Keyring } from "./wire/keyring.ts";
 
@@ -100,11 +100,7 @@ export type Effect =
   /** Send what was written, and close. No input about `stream` is wanted any more. */
   | { readonly kind: "close-stream"; readonly stream: StreamId }
   | { readonly kind: "set-timer"; readonly timer: Timer; readonly afterMs: number }
-  | {
-      readonly kind: "member";
-      readonly change: "joined" | "updated" | "suspected" | "recovered" | "died" | "left" | "forgotten";
-      readonly member: MemberView;
-    }
+  | { readonly kind: "member"; readonly change: MemberChangeKind; readonly member: MemberView }
   | { readonly kind: "notice"; readonly notice: Notice }
   /** The exchange that a join asked for has ended; `error` is undefined if the states are merged. */
   | {

@@ -86,10 +86,6 @@ export class MemberTable {
     return state === stateCodes.alive || state === stateCodes.suspect;
   }
 
-  isRetired(slot: number): boolean {
-    return this.#retired.has(slot);
-  }
-
   /** When a member that is not alive came to be so, in milliseconds of the node's clock. */
   since(slot: number): number | undefined {
     return this.#since.get(slot);

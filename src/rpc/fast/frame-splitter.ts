@@ -68,7 +68,7 @@ function requireFrame(bytes: Buffer): void {
 }
 
 /** The hot case is a piece that follows nothing; it is not copied. */
-function joined(pieces: readonly Buffer[], length: number): Buffer {
+export function joined(pieces: readonly Buffer[], length: number): Buffer {
   const [first] = pieces;
   return pieces.length === 1 && first !== undefined ? first : Buffer.concat(pieces, length);
 }

@@ -32,13 +32,8 @@ export interface PlainBatch {
 const empty = new Uint8Array(0);
 
 /** The fields of an entry while they are read. */
-interface EntryFields {
-  key: string;
-  payload: Uint8Array;
-  metadata: [string, string][];
-  receivedLamport: bigint;
-  idempotencyKey: string;
-}
+type EntryFields = Writable<Omit<AppendInput, "metadata">> & { metadata: [string, string][] };
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
 const emptyEntry = { key: "", payload: empty, receivedLamport: 0n, idempotencyKey: "" };
 
@@ -124,7 +119,7 @@ function readEntryField(entry: EntryFields, tag: number, reader: WireReader): bo
   }
 }
 
-type GetFields = { -readonly [Name in keyof GetRequest]: GetRequest[Name] };
+type GetFields = Writable<GetRequest>;
 
 /** Read the fields of a converge.context.v1.GetRequest that waits for nothing, by tag. */
 const getFields = new Map<number, (get: GetFields, reader: WireReader) => unknown>([

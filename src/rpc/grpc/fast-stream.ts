@@ -27,9 +27,11 @@ import {
   onlyMessage,
   OpenWatch,
 } from "../fast/direct-calls.ts";
+import { joined } from "../fast/frame-splitter.ts";
 import { frameHeaderBytes, writeFrameHeader, writeGetAnswer } from "../fast/plain-answers.ts";
 import { plainBytesMax, uncountedBytesMax } from "../fast/plain-requests.ts";
 import { watchRequest } from "../messages.ts";
+import type { Received } from "./general-stream.ts";
 import {
   answerCompressed,
   answerError,
@@ -45,11 +47,10 @@ import {
   PacedWriter,
   type Rooms,
   uncountedAnswerBytes,
-  type Unsent,
 } from "./unsent.ts";
 
-/** Hands a stream to the general path; `received` is what has been read of its body, `ended` whether that is all. */
-type General = (stream: ServerHttp2Stream, received: Buffer, ended: boolean) => void;
+/** Hands a stream to the general path, with what has been read of its body. */
+type General = (received: Received) => void;
 
 export interface FastGrpcParts {
   readonly ledger: LedgerApi;
@@ -115,8 +116,12 @@ class GrpcCall implements DirectCall {
   }
 
   answer(operation: Operation, frame: Uint8Array<ArrayBuffer>, unsent = this.#parts.rooms.appends): void {
-    this.#parts.large.message(operation, frame.length - frameHeaderBytes);
-    answerMessage(this.#stream, frame, unsent, this.#accepts);
+    const bytes = frame.length - frameHeaderBytes;
+    this.#parts.large.message(operation, bytes);
+    writeFrameHeader(frame, 0, bytes);
+    const compression = bytes >= compressBytesMin ? answerCompression(this.#accepts) : undefined;
+    if (compression === undefined) return answerOk(this.#stream, frame, unsent);
+    answerCompressed(this.#stream, frame.subarray(frameHeaderBytes), unsent, compression).catch(reportError);
   }
 
   answerGet(result: GetResult): void {
@@ -230,20 +235,6 @@ function appendStreamOverGrpc(
   stream.on("end", () => pipe.inputEnded());
 }
 
-/** Sends an answer; `frame` has room for the header of the message that it holds. */
-function answerMessage(
-  stream: ServerHttp2Stream,
-  frame: Uint8Array<ArrayBuffer>,
-  unsent: Unsent,
-  accepts: string | undefined,
-): void {
-  const bytes = frame.length - frameHeaderBytes;
-  writeFrameHeader(frame, 0, bytes);
-  const compression = bytes >= compressBytesMin ? answerCompression(accepts) : undefined;
-  if (compression === undefined) answerOk(stream, frame, unsent);
-  else answerCompressed(stream, frame.subarray(frameHeaderBytes), unsent, compression).catch(reportError);
-}
-
 function isPlain(headers: IncomingHttpHeaders): boolean {
   const type = headers["content-type"];
   const encoding = headers["grpc-encoding"];
@@ -264,8 +255,7 @@ function receive(
   const pieces: Buffer[] = [];
   let length = 0;
   let account: ByteAccount | undefined;
-  const body = (): Buffer =>
-    pieces.length === 1 && pieces[0] !== undefined ? pieces[0] : Buffer.concat(pieces, length);
+  const body = (): Buffer => joined(pieces, length);
   const leave = (): void => {
     stream.off("data", data).off("end", end);
     account?.close();
@@ -276,7 +266,7 @@ function receive(
     if (length > plainBytesMax) {
       leave();
       stream.pause();
-      general(stream, body(), false);
+      general({ bytes: body(), ended: false });
     } else if (length > uncountedBytesMax) {
       account ??= countedAccount(budget, stream);
       try {
@@ -291,7 +281,7 @@ function receive(
   const end = (): void => {
     const all = body();
     account?.close();
-    if (!take(all)) general(stream, all, true);
+    if (!take(all)) general({ bytes: all, ended: true });
   };
   stream.on("data", data).on("end", end);
 }

@@ -6,14 +6,14 @@ import { universalResponseToNodeResponse } from "@connectrpc/connect-node";
 import type { Log } from "../../core/log.ts";
 import type { Operation } from "../../core/metrics.ts";
 import { toConnectError, withoutEndlessDeadline } from "../connect-error.ts";
-import { formError, refusal } from "../http/refusals.ts";
+import { formError, refusal, rpcPath } from "../http/refusals.ts";
 import type { MethodHandler } from "../router.ts";
 import { spellMessage, type LargeAnswers, MessageMeter, errorTrailers, respond } from "./grpc-answer.ts";
 import { HeldAnswer, pieceBytes, type Unsent } from "./unsent.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 
 /** Body bytes that were read before the general path got the stream. */
-interface Received {
+export interface Received {
   readonly bytes: Buffer;
   /** True if that is the whole body. */
   readonly ended: boolean;
@@ -165,8 +165,6 @@ async function* continued({ bytes, ended }: Received, stream: ServerHttp2Stream)
   if (bytes.length > 0) yield bytes;
   if (!ended) yield* bodyOf(stream);
 }
-
-const rpcPath = /^\/[\w.]+\/\w+$/;
 
 /** Refuses a call before anything is done: `status` is for those who speak plain HTTP. Never throws. */
 export function refuse(

@@ -5,6 +5,7 @@
  */
 
 import http2 from "node:http2";
+import { once } from "node:events";
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import type { LedgerError } from "../../core/errors.ts";
@@ -13,7 +14,7 @@ import type { Log, Notices } from "../../core/log.ts";
 import type { ByteBudget } from "../byte-budget.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import { createFastGrpc, type FastGrpcParts } from "./fast-stream.ts";
-import { serveStream, pathUnknown, refuse } from "./general-stream.ts";
+import { pathUnknown, type Received, refuse, serveStream } from "./general-stream.ts";
 import type { MethodHandler } from "../router.ts";
 import { hostRefused } from "../http/refusals.ts";
 import { http2Options, OpenConnections } from "./open-connections.ts";
@@ -47,13 +48,7 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   server.on("sessionError", (error) => log.debug("a connection failed", { error }));
   server.on("tlsClientError", (error) => log.debug("a TLS handshake failed", { error }));
   server.on("stream", createDispatcher(options));
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(options.port, options.host, () => {
-      server.off("error", reject);
-      resolve();
-    });
-  });
+  await once(server.listen(options.port, options.host), "listening");
   const crashed = new Promise<Error>((resolve) => server.on("error", resolve));
   let stopped: Promise<void> | undefined;
   return {
@@ -92,12 +87,12 @@ function createDispatcher(
     const handler = handlers.get(path);
     if (handler === undefined) return refuse(stream, headers, 404, pathUnknown(path));
     if (handler.isStream && !hasPlace(stream, headers)) return;
-    const serve = (received: Parameters<typeof serveStream>[0]["received"]): void => {
+    const serve = (received: Received | undefined): void => {
       serveStream({ handler, stream, headers, received, log, large, appends: rooms.appends }).catch(
         reportError,
       );
     };
-    if (!takeFast(stream, headers, (_stream, bytes, ended) => serve({ bytes, ended }))) serve(undefined);
+    if (!takeFast(stream, headers, serve)) serve(undefined);
   };
 }
 

@@ -51,12 +51,12 @@ export function roomsOf(answers: ByteBudget): Rooms {
 
 /** What clients have not taken yet of one kind of answer, in a budget. */
 export class Unsent {
-  readonly #budget: ByteBudget;
+  readonly budget: ByteBudget;
   readonly #accounts = new WeakMap<ServerHttp2Stream, ByteAccount>();
   readonly #pages = new Map<string, Page>();
 
   constructor(budget: ByteBudget) {
-    this.#budget = budget;
+    this.budget = budget;
   }
 
   /** Counts that an account holds so many bytes. If there is no room, throws UNAVAILABLE, and the account holds nothing. */
@@ -71,19 +71,10 @@ export class Unsent {
 
   /** Returns the account of an answer that is held whole; it closes with its stream, or when that is {@link drop}ped. */
   open(stream: ServerHttp2Stream): ByteAccount {
-    const account = this.#budget.open();
+    const account = this.budget.open();
     stream.once("close", () => account.close());
     this.#accounts.set(stream, account);
     return account;
-  }
-
-  /** An answer waits for its client, until it is left. */
-  enter(answer: SlowAnswer): void {
-    this.#budget.enter(answer);
-  }
-
-  leave(answer: SlowAnswer): void {
-    this.#budget.leave(answer);
   }
 
   /** What a stream was to send is given up. */
@@ -113,7 +104,7 @@ export class Unsent {
   }
 
   #addPage(key: string, span: Span): Page {
-    const account = this.#budget.open();
+    const account = this.budget.open();
     this.hold(
       account,
       span.entries.reduce((bytes, { wire }) => bytes + wire.length, 0),
@@ -159,15 +150,15 @@ export class HeldAnswer implements SlowAnswer {
   taken(): void {
     if (this.#account === undefined) return;
     if (this.takenMs === 0) {
-      this.#unsent.enter(this);
-      this.#stream.once("close", () => this.#unsent.leave(this));
+      this.#unsent.budget.enter(this);
+      this.#stream.once("close", () => this.#unsent.budget.leave(this));
     }
     this.takenMs = performance.now();
   }
 
   /** Whoever writes the answer waits for the client, so nothing can be said at its end. */
   cut(): void {
-    this.#unsent.leave(this);
+    this.#unsent.budget.leave(this);
     this.#account?.close();
     this.#stream.close(constants.NGHTTP2_CANCEL);
   }
@@ -204,7 +195,7 @@ export class PacedWriter implements SlowAnswer {
     stream.on("drain", () => {
       if (!this.#isWriting && !this.#isOver) owner.drained();
     });
-    stream.once("close", () => unsent.leave(this));
+    stream.once("close", () => unsent.budget.leave(this));
   }
 
   /** Takes bytes; false asks the caller to wait until it is told `drained`. */
@@ -213,7 +204,7 @@ export class PacedWriter implements SlowAnswer {
     if (!this.#isWriting && bytes.length <= pieceBytes) return this.#stream.write(bytes);
     this.#waiting.push(bytes);
     if (!this.#isWriting) {
-      this.#unsent.enter(this);
+      this.#unsent.budget.enter(this);
       this.#writeNext();
     }
     return false;
@@ -227,7 +218,7 @@ export class PacedWriter implements SlowAnswer {
 
   cut(error: ConnectError): void {
     this.#waiting = [];
-    this.#unsent.leave(this);
+    this.#unsent.budget.leave(this);
     this.#unsent.drop(this.#stream);
     this.#owner.cut(error);
   }
@@ -244,7 +235,7 @@ export class PacedWriter implements SlowAnswer {
     this.#isWriting = first !== undefined;
     if (first === undefined) {
       this.#waiting = [];
-      this.#unsent.leave(this);
+      this.#unsent.budget.leave(this);
       if (this.#isEnding) this.#stream.end();
       else if (!this.#isOver) this.#owner.drained();
       return;

@@ -16,7 +16,7 @@ import { rawPath, refusal, refuseHost } from "./refusals.ts";
 import { afterBody } from "./received-body.ts";
 import { onceEnded } from "./event-stream.ts";
 import { createRest } from "./rest/routes.ts";
-import { withKeepAlive, keepAlive, VanishedClients } from "./vanished-clients.ts";
+import { withKeepAlive, VanishedClients } from "./vanished-clients.ts";
 import { createFastFetch, type FastFetchParts, type General } from "./fast-fetch.ts";
 
 interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOpen" | "rest"> {
@@ -100,7 +100,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
 
   const servers = new SuccessiveServers({
     ...{ hostname: options.host, port: options.port, tls: options.tls, fetch },
-    open: (place) => withKeepAlive(() => open(place), keepAlive),
+    open: (place) => withKeepAlive(() => open(place)),
   });
   const vanished = new VanishedClients({
     port: servers.port,

@@ -13,7 +13,7 @@ import { endFrame } from "./fast-fetch.ts";
 
 const text = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
 const pagePath = /^\/(?:healthz|readyz|metrics|v1\/contexts\/.+\/watch|tlog\/.*)$/;
-const rpcPath = /^\/[\w.]+\/\w+$/;
+export const rpcPath = /^\/[\w.]+\/\w+$/;
 
 /** Answers with an HTTP status and the words of an error: in headers for gRPC and gRPC-Web, as JSON for Connect, else as text. */
 export function refusal(request: Request, status: number, error: LedgerError): Response {

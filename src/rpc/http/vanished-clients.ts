@@ -11,8 +11,8 @@ import { readFile } from "node:fs/promises";
 import { dlopen } from "bun:ffi";
 import { readdirSync, readlinkSync } from "node:fs";
 
-/** Who is silent is given up after 25 s. */
-export const keepAlive: KeepAlive = { idleS: 10, intervalS: 5, probes: 3 };
+/** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
+const keepAlive = { idleS: 10, intervalS: 5, probes: 3 };
 
 const lookMs = 2000;
 /** Streams are resumed where they ended, so their clients are given up soon: a heartbeat later. */
@@ -132,18 +132,11 @@ const [solSocket, soKeepalive, ipprotoTcp, tcpKeepidle, tcpKeepintvl, tcpKeepcnt
   1, 9, 6, 4, 5, 6, 2,
 ];
 
-/** How TCP asks after a peer that has been silent: at first after `idleS`, then each `intervalS`, `probes` times in vain. */
-interface KeepAlive {
-  readonly idleS: number;
-  readonly intervalS: number;
-  readonly probes: number;
-}
-
 /**
  * Returns what `open` returns, and keeps the connections alive that come in on the sockets it has opened: they take over
  * the options of the socket that listens. Sockets that another thread opens meanwhile get them too.
  */
-export function withKeepAlive<T>(open: () => T, { idleS, intervalS, probes }: KeepAlive): T {
+export function withKeepAlive<T>(open: () => T, { idleS, intervalS, probes } = keepAlive): T {
   const system = load();
   if (system === undefined) return open();
   const before = sockets();

@@ -46,7 +46,7 @@ describe("GroupHome", () => {
     home.close(one);
     expect([heard(two), home.members("c").length]).toEqual([["left b", "left c"], 1]);
     home.closeNode("n2");
-    expect([home.size, home.nodeIds()]).toEqual([0, []]);
+    expect([home.contextIds().length, home.nodeIds()]).toEqual([0, []]);
     expect(two.outbox.failure).toMatchObject({ facts: { reason: "GROUP_SESSION_OVER" } });
   });
 
@@ -90,7 +90,7 @@ describe("GroupHome", () => {
     home.announce("n1", { session: 1, number: 1, items: [joins("a")] }, true);
     home.drop("c");
     home.settle();
-    expect([heard(one), home.size, home.isSettling("c")]).toEqual([["moved"], 0, false]);
+    expect([heard(one), home.contextIds().length, home.isSettling("c")]).toEqual([["moved"], 0, false]);
     home.close(one);
   });
 
@@ -118,7 +118,7 @@ describe("GroupHome", () => {
       sessions.map((_, index) => index === 0),
     );
     for (const session of sessions) home.close(session);
-    expect(home.size).toBe(0);
+    expect(home.contextIds().length).toBe(0);
   });
 
   test("cuts a node that takes nothing, and goes on for the others", () => {

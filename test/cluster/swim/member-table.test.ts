@@ -136,7 +136,14 @@ describe("MemberTable.nextInRing()", () => {
     table.setState(3, suspect, incarnation, 1000);
     expect(sorted(walk(table, 2000))).toEqual(upTo(6));
     expect(sorted(walk(table, 2000))).toEqual([2, 3, 4, 5]);
-    expect(upTo(6).map((slot) => table.isRetired(slot))).toEqual([true, true, false, false, false, false]);
+    expect(upTo(6).map((slot) => [...table.retired()].includes(slot))).toEqual([
+      true,
+      true,
+      false,
+      false,
+      false,
+      false,
+    ]);
     expect([...table.retired()].length).toBe(2);
     expect([table.size, table.known, table.active]).toEqual([4, 6, 3]);
     expect([table.find("n0"), table.stateName(0), table.stateName(1)]).toEqual([0, "dead", "left"]);
@@ -148,9 +155,13 @@ describe("MemberTable.nextInRing()", () => {
     table.setState(1, dead, incarnation, 0);
     walk(table, 1);
     table.setState(1, dead, incarnation + 1, 5);
-    expect([table.isRetired(1), sorted(walk(table))]).toEqual([true, [0, 2]]);
+    expect([[...table.retired()].includes(1), sorted(walk(table))]).toEqual([true, [0, 2]]);
     table.setState(1, alive, incarnation + 2, 6);
-    expect([table.isRetired(1), table.size, sorted(walk(table))]).toEqual([false, 3, [0, 1, 2]]);
+    expect([[...table.retired()].includes(1), table.size, sorted(walk(table))]).toEqual([
+      false,
+      3,
+      [0, 1, 2],
+    ]);
   });
 });
 
@@ -200,12 +211,9 @@ describe("MemberTable.remove()", () => {
     walk(table, 1);
     table.remove(0);
     const slot = table.insert("b", 7, true);
-    expect([slot, table.incarnationOf(slot), table.since(slot), table.isRetired(slot)]).toEqual([
-      0,
-      0,
-      7,
-      false,
-    ]);
+    expect([slot, table.incarnationOf(slot), table.since(slot), [...table.retired()].includes(slot)]).toEqual(
+      [0, 0, 7, false],
+    );
   });
 
   test("is for retired members only", () => {

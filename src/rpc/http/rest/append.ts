@@ -8,12 +8,12 @@ import { type AppendInput, checkAppend, type CheckedInput, payloadTooLarge } fro
 import { parseEntryLine } from "../../../json-lines/entry-line.ts";
 import { asUtf8, readLines } from "../../../json-lines/lines.ts";
 import type { Receipt } from "../../../ledger/append-unit.ts";
-import type { LedgerApi } from "../../../ledger/ledger-api.ts";
-import type { ByteAccount, ByteBudget } from "../../byte-budget.ts";
+import type { ByteAccount } from "../../byte-budget.ts";
 import { nextTurn } from "../../large/large-message.ts";
-import { allOf, announcedLength, type BodyReader } from "../received-body.ts";
+import { allOf, announcedLength } from "../received-body.ts";
 import { jsonAnswer, PartlyDone, timeText } from "./answers.ts";
-import type { QueryParameter, QueryValues } from "./parameters.ts";
+import type { QueryParameter } from "./parameters.ts";
+import type { Asked } from "./routes.ts";
 
 export const appendParameters: readonly QueryParameter[] = [
   {
@@ -27,20 +27,8 @@ export const appendParameters: readonly QueryParameter[] = [
 const idempotencyHeader = "idempotency-key";
 const metadataHeader = "ledger-meta-";
 
-interface AppendEntry {
-  readonly ledger: LedgerApi;
-  readonly bodies: BodyReader;
-  /** Of requests that are being received. */
-  readonly budget: ByteBudget;
-  readonly request: Request;
-  readonly contextId: string;
-  /** As it came. */
-  readonly path: string;
-  readonly query: QueryValues;
-}
-
 /** Appends the body of a request as one entry, as it is. */
-export async function appendEntry(append: AppendEntry): Promise<Response> {
+export async function appendEntry(append: Asked): Promise<Response> {
   const { ledger, bodies, budget, request, contextId, path, query } = append;
   const key = query.text("key");
   if (key === undefined || key === "") throw refused("KEY_MISSING", "key is missing", { field: "key" });
@@ -115,7 +103,7 @@ function storedType(type: string | null, payload: Uint8Array): string | undefine
  * Appends an entry for each line of a request, in batches of as many as one may have: each batch as a whole or not at all. So
  * a request that fits in one is appended as a whole or not at all.
  */
-export async function appendLines(append: AppendEntry): Promise<Response> {
+export async function appendLines(append: Asked): Promise<Response> {
   const { ledger, budget, request, contextId, query } = append;
   const key = query.text("key");
   const idempotencyKey = textOf(request.headers.get(idempotencyHeader) ?? "");

@@ -6,14 +6,14 @@ import { limits } from "../../../core/limits.ts";
 import { contentType } from "../../../core/readable-payload.ts";
 import { parsePastTime, pastTimeAdvice, sequenceBefore } from "../../../core/windows-from-end.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
-import type { ContextInfo, GetRequest, LedgerApi } from "../../../ledger/ledger-api.ts";
+import type { ContextInfo, GetRequest } from "../../../ledger/ledger-api.ts";
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
-import type { ByteBudget } from "../../byte-budget.ts";
 import { entryJson, isKnown, jsonAnswer, timeText } from "./answers.ts";
-import { acceptsLines, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
+import { acceptsLines, type QueryParameter, wrongParameter } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";
+import type { Asked } from "./routes.ts";
 
 const pageEntries = 100;
 const pageEntriesMax = 1000;
@@ -58,20 +58,10 @@ export const entriesParameters: readonly QueryParameter[] = [
   },
 ];
 
-interface EntriesRead {
-  readonly ledger: LedgerApi;
-  readonly answers: ByteBudget;
-  readonly request: Request;
-  readonly contextId: string;
-  /** As it came. */
-  readonly path: string;
-  readonly query: QueryValues;
-}
-
 type Range = Required<Omit<GetRequest, "maxBytes" | "hold" | "anyCopy">>;
 
 /** Answers a page of entries, or, to clients that accept them, a line for each entry that was asked for. */
-export async function readEntries(read: EntriesRead): Promise<Response> {
+export async function readEntries(read: Asked): Promise<Response> {
   const { query, request } = read;
   const last = query.number("last");
   const limit = last ?? query.number("limit");
@@ -88,7 +78,7 @@ export async function readEntries(read: EntriesRead): Promise<Response> {
 }
 
 /** Returns where to begin: after a sequence, after an entry that is named with its hash, as `next` does, or at a time. */
-async function startOf(read: EntriesRead): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
+async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
   const since = read.query.text("since");
   const after = read.query.text("after");
   if (since !== undefined && after !== undefined)
@@ -103,7 +93,7 @@ async function startOf(read: EntriesRead): Promise<Pick<Range, "afterSequence" |
 }
 
 /** Returns the newest sequence before a time. */
-async function sequenceAt({ ledger, contextId, request }: EntriesRead, since: string): Promise<bigint> {
+async function sequenceAt({ ledger, contextId, request }: Asked, since: string): Promise<bigint> {
   // Answers show UTC, so a time without a zone is one of those.
   const timeMs = parsePastTime(/T[\d:.]+$/.test(since) ? `${since}Z` : since, Date);
   if (timeMs === undefined) throw wrongParameter("since", since, "is no time", pastTimeAdvice);
@@ -119,7 +109,7 @@ async function sequenceAt({ ledger, contextId, request }: EntriesRead, since: st
   return step.value;
 }
 
-async function answerPage(read: EntriesRead, range: Range, isTurned: boolean): Promise<Response> {
+async function answerPage(read: Asked, range: Range, isTurned: boolean): Promise<Response> {
   using outgoing = new OutgoingAnswer(read.answers);
   const page = await readPage(read, range, outgoing);
   const next = nextPath(read, range, page);
@@ -139,7 +129,7 @@ function* pageTexts(entries: readonly StoredEntry[], end: string): Generator<str
   yield `${entries.length === 0 ? "" : "\n"}${end}`;
 }
 
-async function readPage(read: EntriesRead, range: Range, outgoing: OutgoingAnswer): Promise<GetResult> {
+async function readPage(read: Asked, range: Range, outgoing: OutgoingAnswer): Promise<GetResult> {
   const hold = (bytes: number): void => outgoing.add(bytes);
   const page = await read.ledger.get({ ...range, maxBytes: pageBytes, hold }, read.request.signal);
   outgoing.take(page.entries);
@@ -149,7 +139,7 @@ async function readPage(read: EntriesRead, range: Range, outgoing: OutgoingAnswe
 
 /** Returns the path of the next page in the direction of reading; undefined if there is none. */
 function nextPath(
-  { path, query }: EntriesRead,
+  { path, query }: Asked,
   { limit, afterSequence, newestFirst }: Range,
   { entries, more, latestSequence }: GetResult,
 ): string | undefined {
@@ -171,7 +161,7 @@ function nextPath(
 }
 
 /** Answers one line for each entry up to the newest there is now, however many: page by page, as the client takes them. */
-async function answerLines(read: EntriesRead, range: Range, isTurned: boolean): Promise<Response> {
+async function answerLines(read: Asked, range: Range, isTurned: boolean): Promise<Response> {
   using outgoing = new OutgoingAnswer(read.answers);
   const inOrder = isTurned ? { ...range, ...(await startOfLast(read, range)), newestFirst: false } : range;
   const first = await readPage(read, pageRange(inOrder), outgoing);
@@ -188,12 +178,12 @@ async function answerLines(read: EntriesRead, range: Range, isTurned: boolean): 
 }
 
 async function* linePieces(
-  read: EntriesRead,
+  read: Asked,
   range: Range,
   first: GetResult,
   outgoing: OutgoingAnswer,
 ): AsyncGenerator<Uint8Array, void> {
-  let left = range.limit === 0 ? Number.POSITIVE_INFINITY : range.limit;
+  let left = range.limit || Number.POSITIVE_INFINITY;
   for (let page = first; ;) {
     const last = page.entries.at(-1);
     if (last === undefined) return;
@@ -203,11 +193,7 @@ async function* linePieces(
     outgoing.clear();
     const resumeToken = encodeResumeToken(last.sequence, last.contentHash);
     const next = range.newestFirst ? { beforeSequence: BigInt(last.sequence) } : { resumeToken };
-    page = await readPage(
-      read,
-      pageRange({ ...range, ...next, limit: left === Number.POSITIVE_INFINITY ? 0 : left }),
-      outgoing,
-    );
+    page = await readPage(read, pageRange({ ...range, ...next, limit: left }), outgoing);
     // Throws if the page is of another history than the entries before it.
     if (range.newestFirst)
       await read.ledger.get({ ...range, resumeToken, beforeSequence: 1n, limit: 1, maxBytes: 1 });
@@ -219,10 +205,7 @@ function pageRange(range: Range): Range {
 }
 
 /** Finds where the last entries begin. */
-async function startOfLast(
-  read: EntriesRead,
-  range: Range,
-): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
+async function startOfLast(read: Asked, range: Range): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
   let { beforeSequence } = range;
   for (let left = range.limit; left > 0;) {
     const { entries, more } = await read.ledger.get({
@@ -240,21 +223,17 @@ async function startOfLast(
   return { afterSequence: beforeSequence - 1n, resumeToken: new Uint8Array(0) };
 }
 
-interface PayloadRead {
-  readonly ledger: LedgerApi;
-  readonly answers: ByteBudget;
-  readonly request: Request;
-}
-
 /**
  * Answers the payload of one entry as it was stored. It may be a page or a script that somebody else wrote: browsers show it in an
  * origin of its own, where it runs nothing.
  */
-export async function readPayloadOf(
-  { ledger, answers, request }: PayloadRead,
-  contextId: string,
-  sequence: number,
-): Promise<Response> {
+export async function readPayloadOf({
+  ledger,
+  answers,
+  request,
+  contextId,
+  sequence,
+}: Asked): Promise<Response> {
   const one = { key: "", limit: 1, maxBytes: 1, minSequence: 0n, resumeToken: new Uint8Array(0) };
   using outgoing = new OutgoingAnswer(answers);
   const hold = (bytes: number): void => outgoing.add(bytes);
@@ -303,7 +282,7 @@ export const contextsParameters: readonly QueryParameter[] = [
   },
 ];
 
-export async function listContexts(ledger: LedgerApi, query: QueryValues): Promise<Response> {
+export async function listContexts({ ledger, query }: Asked): Promise<Response> {
   const prefix = query.text("prefix") ?? "";
   const limit = query.number("limit") ?? limits.listContextsDefault;
   const page = await ledger.list({ prefix, startAfter: query.text("after") ?? "", limit });
@@ -320,7 +299,7 @@ export async function listContexts(ledger: LedgerApi, query: QueryValues): Promi
   return jsonAnswer(body);
 }
 
-export async function describeContext(ledger: LedgerApi, contextId: string): Promise<Response> {
+export async function describeContext({ ledger, contextId }: Asked): Promise<Response> {
   try {
     return jsonAnswer(describe(await ledger.describe(contextId)));
   } catch (error) {

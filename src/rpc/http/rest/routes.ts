@@ -37,6 +37,7 @@ import {
 interface RestParts {
   readonly ledger: LedgerApi;
   readonly metrics: Metrics;
+  /** Of requests that are being received. */
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
   /** Origins whose pages may write; `*` for all. */
@@ -46,8 +47,7 @@ interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-interface Asked {
-  readonly parts: RestParts;
+export interface Asked extends Pick<RestParts, "ledger" | "budget" | "answers" | "corsOrigins"> {
   readonly bodies: BodyReader;
   readonly request: Request;
   /** As it came, without the query. */
@@ -85,7 +85,7 @@ export const routes: readonly Route[] = [
     ...{ name: "listContexts", summary: "List contexts in the byte order of their ids" },
     parameters: contextsParameters,
     answers: { 200: { description: "A page of contexts.", content: { "application/json": "Contexts" } } },
-    answer: ({ parts, query }) => listContexts(parts.ledger, query),
+    answer: listContexts,
   },
   {
     ...{ method: "GET", template: "/v1/contexts/{context}/entries", operation: "Get" },
@@ -98,7 +98,7 @@ export const routes: readonly Route[] = [
         content: { "application/json": "Entries" },
       },
     },
-    answer: (asked) => readEntries({ ...asked, ...asked.parts }),
+    answer: readEntries,
   },
   {
     ...{ method: "POST", template: "/v1/contexts/{context}/entries", operation: "Append" },
@@ -116,7 +116,7 @@ export const routes: readonly Route[] = [
         content: { "application/json": "Receipt" },
       },
     },
-    answer: (asked) => append(asked),
+    answer: append,
   },
   {
     ...{ method: "GET", template: "/v1/contexts/{context}/entries/{sequence}", operation: "Get" },
@@ -126,24 +126,22 @@ export const routes: readonly Route[] = [
       200: { description: "The payload, with its own type.", content: { "*/*": undefined } },
       304: { description: "The client has it." },
     },
-    answer: ({ parts, request, contextId, sequence }) =>
-      readPayloadOf({ ...parts, request }, contextId, sequence),
+    answer: readPayloadOf,
   },
   {
     ...{ method: "GET", template: "/v1/contexts/{context}", operation: "GetContext" },
     ...{ name: "describeContext", summary: "Describe a context" },
     parameters: [],
     answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
-    answer: ({ parts, contextId }) => describeContext(parts.ledger, contextId),
+    answer: describeContext,
   },
 ];
 
 async function append(asked: Asked): Promise<Response> {
-  const { parts, request } = asked;
-  refuseForeignPage(request, parts.corsOrigins);
+  const { corsOrigins, request } = asked;
+  refuseForeignPage(request, corsOrigins);
   refusePacked(request);
-  const { ledger, budget } = parts;
-  return await (sendsLines(request) ? appendLines : appendEntry)({ ...asked, ledger, budget });
+  return await (sendsLines(request) ? appendLines : appendEntry)(asked);
 }
 
 /** Payloads are kept as they come, and nothing would tell readers that one is packed. */
@@ -160,7 +158,8 @@ function refusePacked({ headers }: Request): void {
 export type Rest = (request: Request, path: string) => Promise<Response> | undefined;
 
 export function createRest(parts: RestParts): Rest {
-  const bodies = new BodyReader(parts.budget);
+  const { ledger, budget, answers, corsOrigins } = parts;
+  const shared = { ledger, budget, answers, corsOrigins, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   return (request, path) => {
     return answerTo(request, path)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
@@ -184,8 +183,7 @@ export function createRest(parts: RestParts): Rest {
         const query = readParameters(request.url, route.parameters, route.method === "POST");
         const contextId = unescaped("context_id", id);
         if (contextId !== "") checkContextId(contextId);
-        const asked = { parts, bodies, request, path, contextId, sequence: Number(sequence), query };
-        return await route.answer(asked);
+        return await route.answer({ ...shared, request, path, contextId, sequence: Number(sequence), query });
       } catch (error) {
         code = callCode(toConnectError(error instanceof PartlyDone ? error.cause : error));
         return problem(error);
