@@ -184,9 +184,9 @@ afterAll(async () => {
 describe("every client is told the same about", () => {
   test.each(mistakes.map((mistake) => [mistake.name, mistake] as const))("%s", async (_, mistake) => {
     const able = usable.filter(({ streams }) => mistake.streams !== true || streams);
-    const told = await Promise.all(
-      able.map(async ({ name }) => ({ name, error: await toldTo(name, mistake) })),
-    );
+    // One after the other: the server refuses more than a few loads at once, with another error.
+    const told = [];
+    for (const { name } of able) told.push({ name, error: await toldTo(name, mistake) });
     // The last client speaks Connect in JSON, where nothing is encoded.
     const reference = told.at(-1)?.error;
     expect(told.filter(({ error }) => !Bun.deepEquals(error, reference))).toEqual([]);

@@ -92,6 +92,7 @@ test("2^64-1 brings only what is appended later", async () => {
   expect(answers.map(({ entry }) => entry)).toContainEqual(
     JSON.parse((seen.value as SentEvent).data) as Json,
   );
+  await events.return(undefined);
 });
 
 test.each([

@@ -648,7 +648,8 @@ describe("bodies that are no single message are answered the same on both paths:
 
   test.each(combinations)("%s, over %s to %s", async (_, name, _method, one, body) => {
     // Some of these are a valid watch, which would go on for ever.
-    const headers = name === "gRPC" ? { "grpc-timeout": "100m" } : { "connect-timeout-ms": "100" };
+    const ms = one.method === "Watch" ? 100 : 10_000;
+    const headers = name === "gRPC" ? { "grpc-timeout": `${ms}m` } : { "connect-timeout-ms": `${ms}` };
     const { answered, expected } = await both(protocols[name] as Protocol, one, (call) => ({
       ...call,
       headers: { ...call.headers, ...headers },

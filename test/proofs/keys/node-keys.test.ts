@@ -285,10 +285,11 @@ describe("rotate() and retire()", () => {
     const children = Array.from({ length: 3 }, () => child("rotate", "4"));
     const outputs = await Promise.all(children.map(async ({ stdout }) => await new Response(stdout).text()));
     expect(await Promise.all(children.map(async ({ exited }) => await exited))).toEqual([0, 0, 0]);
-    const added = outputs.flatMap((output) => output.trim().split("\n"));
+    const seen = outputs.flatMap((output) => output.trim().split("\n"));
     const { active } = named((await open()).current());
-    expect(active.slice(0, -1).sort()).toEqual(added.sort());
-    expect(added).toHaveLength(12);
+    // The newest key that a process sees may be one that another has added right after its own.
+    expect(active.slice(0, -1)).toEqual(expect.arrayContaining(seen));
+    expect([seen.length, active.length, new Set(active).size]).toEqual([12, 13, 13]);
   });
 });
 
