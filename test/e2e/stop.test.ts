@@ -108,6 +108,7 @@ test("a watcher sees no gap over three SIGTERMs", async () => {
   const reading = (async () => {
     for await (const { data } of eventSource(
       `http://127.0.0.1:${ports.httpPort}/v1/contexts/${contextId}/watch`,
+      { retryMs: 50 },
     )) {
       if (seen.push(Number((JSON.parse(data) as Json)["sequence"])) === 30) return;
     }

@@ -77,6 +77,7 @@ describe("the Worker of the storage dies for real", () => {
       const watching = (async () => {
         for await (const { type, data } of eventSource(
           `${server.url}/v1/contexts/${encodeURIComponent(contextId)}/watch`,
+          { retryMs: 50 },
         )) {
           if (type === "entry" && seen.push(JSON.parse(data) as Json) === 3) return;
         }
@@ -205,7 +206,7 @@ function watchOverGrpc(client: LineClient, contextId: string, isOver: () => bool
 function watchOverSse(url: string, contextId: string): Watching {
   const seen: Json[] = [];
   const ended = (async () => {
-    const events = eventSource(`${url}/v1/contexts/${encodeURIComponent(contextId)}/watch`);
+    const events = eventSource(`${url}/v1/contexts/${encodeURIComponent(contextId)}/watch`, { retryMs: 50 });
     for await (const { type, data } of events) {
       if (type !== "entry") continue;
       const entry = JSON.parse(data) as Json;

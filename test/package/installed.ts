@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
-import { cp } from "node:fs/promises";
+import { cp, utimes } from "node:fs/promises";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 
@@ -23,6 +23,9 @@ export async function copyProject(folder: string): Promise<void> {
   const paths = listed.trim().split("\n");
   const present = paths.filter((path) => existsSync(`${projectRoot}/${path}`));
   await Promise.all(present.map((path) => cp(`${projectRoot}/${path}`, `${folder}/${path}`)));
+  // Copies have new times, in any order. test/project/check.test.ts shows that building the core again gives the same.
+  const later = new Date(Date.now() + 1000);
+  await utimes(`${folder}/src/hash/core-bytes.ts`, later, later);
   symlinkSync(`${projectRoot}/node_modules`, `${folder}/node_modules`);
 }
 

@@ -1,5 +1,5 @@
 import { buf } from "../../scripts/steps/buf.ts";
-import { projectRoot } from "../../scripts/steps/project.ts";
+import { descriptorSet } from "./descriptor-set.ts";
 import { errorOfConnect, type InteropClient, type Json, type Outcome } from "./interop-client.ts";
 import { lines } from "./lines.ts";
 
@@ -21,9 +21,9 @@ export function bufCurlClient({
   reflection = false,
 }: BufCurlOptions): InteropClient {
   const children = new Set<Bun.Subprocess>();
-  const schema = reflection ? [] : ["--schema", `${projectRoot}/proto`];
   return {
     async call(method, requests, { answersMax = Infinity, timeoutMs, gzip, onAnswer } = {}) {
+      const schema = reflection ? [] : ["--schema", await descriptorSet()];
       const target = ["--protocol", protocol, ...schema, ...flags, "-d", "@-", `${url}/${method}`];
       if (timeoutMs !== undefined || gzip !== undefined)
         throw new Error("buf curl has neither deadlines nor compressed requests");

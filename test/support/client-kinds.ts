@@ -1,7 +1,7 @@
-import { buf } from "../../scripts/steps/buf.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { bufCurlClient, type BufCurlOptions } from "./buf-curl-client.ts";
 import { curlClient, curlFeatures } from "./curl-client.ts";
+import { descriptorSet } from "./descriptor-set.ts";
 import type { InteropClient } from "./interop-client.ts";
 import { type LineClient, startLineClient } from "./line-client.ts";
 import { pythonWith } from "./python.ts";
@@ -56,7 +56,8 @@ export const grpcio = {
   takesLarge: true,
   open: async ({ grpc, ca }: Target): Promise<LineClient> => {
     const script = `${projectRoot}/test/support/python_grpc_client.py`;
-    const command = [python ?? "", script, grpc, await descriptorSet()];
+    const descriptors = await Bun.file(await descriptorSet()).bytes();
+    const command = [python ?? "", script, grpc, descriptors.toBase64()];
     return startLineClient(ca === undefined ? command : [...command, ca]);
   },
 } satisfies ClientKind;
@@ -104,30 +105,4 @@ function curlKind(name: string, flag: string, feature: string | undefined): Clie
   };
   const lacks = isThere ? undefined : `curl${feature === undefined ? "" : ` with ${feature}`}`;
   return { name, lacks, streams: false, sendsStreams: false, takesLarge: true, open };
-}
-
-let descriptors: Promise<string> | undefined;
-
-/** Returns the descriptors of all protos and of what they import, in base64. */
-function descriptorSet(): Promise<string> {
-  return (descriptors ??= buildDescriptorSet());
-}
-
-async function buildDescriptorSet(): Promise<string> {
-  const command = [
-    buf(),
-    "build",
-    "--as-file-descriptor-set",
-    "--exclude-source-info",
-    "-o",
-    "-#format=binpb",
-  ];
-  const child = Bun.spawn(command, { cwd: projectRoot, stdio: ["ignore", "pipe", "pipe"] });
-  const [bytes, report, exitCode] = await Promise.all([
-    child.stdout.bytes(),
-    child.stderr.text(),
-    child.exited,
-  ]);
-  if (exitCode !== 0) throw new Error(`buf build failed: ${report}`);
-  return bytes.toBase64();
 }

@@ -16,6 +16,8 @@ export interface EventSourceOptions {
   /** Sent with the first request, as a page does that kept it. */
   readonly lastEventId?: string;
   readonly init?: BunFetchRequestInit;
+  /** How long to wait before connecting again, whatever the server says. */
+  readonly retryMs?: number;
   /** Told every comment line. */
   readonly onComment?: (text: string) => void;
 }
@@ -37,7 +39,7 @@ export async function* eventSource(url: string, options: EventSourceOptions = {}
     } finally {
       abort.abort();
     }
-    await Bun.sleep(stream.retryMs);
+    await Bun.sleep(options.retryMs ?? stream.retryMs);
   }
 }
 

@@ -26,10 +26,15 @@ const definitions = loader.loadSync(files, {
 });
 const credentials =
   ca === undefined ? grpc.credentials.createInsecure() : grpc.credentials.createSsl(readFileSync(ca));
-const unlimited = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
-const plain = new grpc.Client(address, credentials, unlimited);
+const settings = {
+  "grpc.max_receive_message_length": -1,
+  "grpc.max_send_message_length": -1,
+  // A second by default, for which tests of restarts would wait under full load.
+  "grpc.initial_reconnect_backoff_ms": 100,
+};
+const plain = new grpc.Client(address, credentials, settings);
 const gzipping = new grpc.Client(address, credentials, {
-  ...unlimited,
+  ...settings,
   "grpc.default_compression_algorithm": grpc.compressionAlgorithms.gzip,
 });
 

@@ -2,7 +2,7 @@
 export const patienceMs = 30_000;
 
 /** Whoever is asked is to have time for something else. */
-const pauseMsMax = 50;
+const pauseMsMax = 100;
 
 /** Asks until the answer is neither false nor undefined, and returns it; an error counts as no. Throws after `timeoutMs`. */
 export async function until<T>(

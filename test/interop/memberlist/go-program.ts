@@ -33,7 +33,8 @@ async function build(): Promise<string> {
   mkdirSync(directory, { recursive: true });
   const program = join(directory, "memberlist-peer");
   const env = {
-    CGO_ENABLED: "0",
+    // Without cgo, Go compiles much of its standard library anew.
+    CGO_ENABLED: Bun.which("gcc") === null ? "0" : "1",
     GO111MODULE: "off",
     GOCACHE: join(directory, "go-cache"),
     GOFLAGS: "",
