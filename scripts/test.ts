@@ -9,9 +9,10 @@
 import { installDependencies } from "./steps/install.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun, run } from "./steps/run.ts";
+import { testEnvironment } from "./steps/test-environment.ts";
 
 /** More than there are cores in small machines: a test of servers mostly waits for them. */
-const workers = 4;
+const workers = 6;
 /** How long each file takes, so that the longest begin first. `npm test -- --update-timings` measures them anew. */
 const timings = "test/timings.json";
 
@@ -23,4 +24,7 @@ else {
 }
 // Every file gets its own process state: files that share one have been seen to leak into each other.
 const settings = [`--parallel=${workers}`, "--timeout=30000", `--timings=${timings}`];
-process.exit(await run([bun, "test", ...settings, ...options]));
+using environment = testEnvironment();
+// Ctrl-C reaches the tests too; this process outlives them to remove their files.
+process.once("SIGINT", () => {});
+process.exitCode = await run([bun, "test", ...settings, ...options], { env: environment.env });

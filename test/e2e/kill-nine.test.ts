@@ -6,7 +6,7 @@
  */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { onDisk, temporaryDirectory } from "../store/temporary-directory.ts";
 import { grpcJs } from "../support/client-kinds.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { Journal } from "../support/journal.ts";
@@ -19,7 +19,7 @@ const rounds = isLong ? 50 : 8;
 setDefaultTimeout(rounds * 20_000);
 
 test(`${rounds} times kill -9 under load loses, repeats and reorders nothing that was acknowledged`, async () => {
-  using directory = temporaryDirectory();
+  using directory = temporaryDirectory(onDisk);
   const journal = new Journal();
   for (let round = 1; round <= rounds; round += 1) {
     await using server = await startServerProcess({ data: directory.path });

@@ -3,7 +3,7 @@ import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { sampleHead, sampleRow, sequencesOf, workerUrl } from "./sample-rows.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
+import { onDisk, temporaryDirectory } from "./temporary-directory.ts";
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { join } from "node:path";
 const rounds = 8;
 
 test("a process killed in the middle of commits loses none that it acknowledged, and keeps none in part", async () => {
-  using directory = temporaryDirectory();
+  using directory = temporaryDirectory(onDisk);
   for (let round = 0; round < rounds; round += 1) {
     const acknowledged = await appendUntilKilled(directory.path, 3 + round * 5);
     const latest = await checkLedger(directory.path);
@@ -88,5 +88,5 @@ async function waitUntilTidy(path: string, entries: number): Promise<void> {
   using db = new Database(path, { readonly: true });
   const left = () =>
     Number(queryOnce(db, "SELECT (SELECT count(*) FROM entry) + (SELECT count(*) FROM staging)")[0]?.[0]);
-  while (left() !== entries) await Bun.sleep(5);
+  while (left() !== entries) await Bun.sleep(50);
 }

@@ -7,7 +7,10 @@ export interface TemporaryDirectory extends Disposable {
   readonly path: string;
 }
 
-export function temporaryDirectory(): TemporaryDirectory {
-  const path = mkdtempSync(join(tmpdir(), "ledger-store-"));
+/** For tests whose subject is durability: `npm test` may have other temporary files in memory. */
+export const onDisk = process.env["TEST_DISK_TMPDIR"] ?? tmpdir();
+
+export function temporaryDirectory(parent = tmpdir()): TemporaryDirectory {
+  const path = mkdtempSync(join(parent, "ledger-store-"));
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }

@@ -1,0 +1,52 @@
+import { accessSync, chmodSync, constants, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+
+/** The variables of one run of the tests. Disposing of it removes the temporary files that are left in memory. */
+export interface TestEnvironment extends Disposable {
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/**
+ * Runtimes are tuned for programs that run long, and those of tests end within seconds. Servers that
+ * test/support/server-process.ts and the trials start inherit none of this: they run as they do for users.
+ */
+const shortLived = {
+  // Garbage is collected when the heap has grown, and not by the clock as well.
+  BUN_GC_TIMER_DISABLE: "1",
+  // The last tier of the compiler costs more than it saves, but for the hottest code.
+  BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
+  // The linter, tsc, buf and the Go compiler.
+  GOGC: "400",
+};
+
+const sharedMemory = "/dev/shm";
+/** Containers often have 64 MiB there. */
+const freeBytesMin = 4 * 2 ** 30;
+
+/** Puts temporary files in memory, where fsync costs nothing, unless TMPDIR is set. TEST_DISK_TMPDIR names the usual place. */
+export function testEnvironment(): TestEnvironment {
+  const folder = process.env["TMPDIR"] === undefined ? folderInMemory() : undefined;
+  if (folder === undefined) return { env: shortLived, [Symbol.dispose]() {} };
+  return {
+    env: { ...shortLived, TMPDIR: folder, TEST_DISK_TMPDIR: tmpdir() },
+    [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+/** Returns a new folder in memory; undefined if there is too little room, or programs cannot be run from it. */
+function folderInMemory(): string | undefined {
+  let folder: string | undefined;
+  try {
+    const { bavail, bsize } = statfsSync(sharedMemory);
+    if (bavail * bsize < freeBytesMin) return undefined;
+    folder = mkdtempSync(`${sharedMemory}/ledger-`);
+    // As /tmp: some tests run programs as another user.
+    chmodSync(folder, 0o1777);
+    writeFileSync(`${folder}/program`, "", { mode: 0o700, flag: "wx" });
+    accessSync(`${folder}/program`, constants.X_OK);
+    return folder;
+  } catch {
+    if (folder !== undefined) rmSync(folder, { recursive: true });
+    return undefined;
+  }
+}
