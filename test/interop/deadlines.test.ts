@@ -57,6 +57,8 @@ const kinds = clientKinds.filter(({ name }) => !name.startsWith("buf"));
 
 describe("a deadline", () => {
   testEachClient(kinds, "ends a Get of %s that waits", async (kind) => {
+    // A client that has yet to connect may use up its deadline before the server hears of the call.
+    expect((await clients.of(kind).call("grpc.health.v1.Health/Check", {})).error).toBeUndefined();
     const startMs = performance.now();
     const error = await errorOf(clients.of(kind), `${service}/Get`, waiting, { timeoutMs });
     expect(error.code).toBe("DEADLINE_EXCEEDED");
