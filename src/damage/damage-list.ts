@@ -104,6 +104,17 @@ export class DamageList implements KnownDamage {
     await this.#loading;
   }
 
+  /** Reads the marks again, which another process has changed. Throws StoreError. */
+  async reload(): Promise<void> {
+    const marks = await this.#store.damaged(limits.damagedEntriesMax);
+    this.#byLog.clear();
+    this.#entries = 0;
+    for (const { log, sequence } of marks) this.#add(log, sequence);
+    for (const { log, sequence, damaged } of this.#unsaved.values())
+      if (damaged) this.#add(log, sequence);
+      else this.#remove(log, sequence);
+  }
+
   first(log: number, after: number, through: number): number | undefined {
     if (this.#entries === 0) return undefined;
     const sequences = this.#byLog.get(log);

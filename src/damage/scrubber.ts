@@ -10,10 +10,12 @@ import type { DamageList } from "./damage-list.ts";
 import { isDamage } from "./verification-page.ts";
 import type { Verification } from "./verification.ts";
 import type { DamageObserver } from "../ledger/observer.ts";
-import { nodeLogId, type Store, StoreError } from "../ledger/store-port.ts";
+import { nodeLogId, type OtherWriters, type Store, StoreError } from "../ledger/store-port.ts";
 
 export interface ScrubberParts {
   readonly store: Pick<Store, "head" | "list" | "totals">;
+  /** Of the processes that share a store, one scrubs. */
+  readonly others?: Pick<OtherWriters, "doesUpkeep"> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly verification: Verification;
@@ -123,6 +125,7 @@ export class Scrubber {
       position += 1;
       if (position <= skipped || this.#isStopped) return;
       if (log !== undefined) see(log);
+      while (this.#parts.others?.doesUpkeep === false && !this.#isStopped) await this.#pace.wait(retryMs);
       await this.#untilDone(() => this.#verify(contextId));
     };
     const node = await this.#untilDone(async () => ({ head: await store.head(nodeLogId) }));

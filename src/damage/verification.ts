@@ -21,7 +21,8 @@ import type { VerifyStep } from "../proofs/integrity.ts";
 
 export interface VerificationParts {
   readonly store: Pick<Store, "head" | "read" | "subtreeRoots" | "signedHead">;
-  readonly contexts: Pick<ContextTable, "peek">;
+  /** Undefined if only the store knows the heads. */
+  readonly contexts: Pick<ContextTable, "peek"> | undefined;
   readonly clock: Pick<Clock, "yield">;
   readonly hasher: Hasher;
   readonly damage: Pick<DamageList, "load" | "verified" | "troubled">;
@@ -88,7 +89,7 @@ export class Verification {
 
   /** Does not put the context in memory: a walk over all contexts would drive out those in use. */
   async #headsOf(contextId: string): Promise<Heads> {
-    const state = this.#parts.contexts.peek(contextId);
+    const state = this.#parts.contexts?.peek(contextId);
     if (state !== undefined) return { head: state.head, local: state.local };
     const local = await this.#parts.store.head(contextId);
     return { head: local, local };
@@ -105,6 +106,14 @@ interface Heads {
 interface Interruption {
   readonly contextId: string;
   isCut: boolean;
+}
+
+/** Returns a verification of a store without a ledger: what is found is told to the caller, and kept nowhere. */
+export function bareVerification(store: VerificationParts["store"], hasher: Hasher): Verification {
+  const nothing = async (): Promise<void> => {};
+  const damage = { load: nothing, verified: nothing, troubled: () => {} };
+  const clock = { yield: () => new Promise<void>((resolve) => setImmediate(resolve)) };
+  return new Verification({ store, contexts: undefined, clock, hasher, damage });
 }
 
 /** The verification of one log, up to the head it has at the beginning. */

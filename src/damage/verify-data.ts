@@ -1,5 +1,5 @@
 /**
- * Verifies the data directory of a stopped node: every context, the log of logs, and what they say of each other.
+ * Verifies the data directory of a stopped node, or a database: every context, the log of logs, and what they say of each other.
  * Writes nothing there.
  *
  * @module
@@ -9,9 +9,9 @@ import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { readHeadRecord } from "./read-head-record.ts";
-import { Verification } from "./verification.ts";
+import { bareVerification, type Verification } from "./verification.ts";
 import { verifyHeadLeaves } from "./verify-head-leaves.ts";
-import { type Head, nodeLogId, StoreError } from "../ledger/store-port.ts";
+import { type Head, nodeLogId, StoreError, type WholeStore } from "../ledger/store-port.ts";
 import { signedHeadOf } from "../proofs/checkpoints.ts";
 import type { DataLog, DataStep } from "../proofs/integrity.ts";
 import { firstGeneration } from "../proofs/tlog/origin.ts";
@@ -24,8 +24,17 @@ const theFile: DataLog = { kind: "file" };
 /** Yields what is found in a directory. Throws StoreOpenError if it is no ledger's, or in use. */
 export async function* verifyData(directory: string, hasher: Hasher): AsyncGenerator<DataStep, void> {
   using store = openOfflineStore(directory);
+  yield* verifyStore(store, hasher, store);
+}
+
+/** Yields what is found in a store. Unless it is a `file`, it may grow meanwhile. */
+export async function* verifyStore(
+  store: WholeStore,
+  hasher: Hasher,
+  file?: OfflineStore,
+): AsyncGenerator<DataStep, void> {
   const found = { contexts: 0, entries: 0, bytes: 0, damaged: 0 };
-  for await (const step of new DataVerification(store, hasher).steps(found)) {
+  for await (const step of new DataVerification(store, hasher).steps(found, file)) {
     if (step.kind === "damage") found.damaged += 1;
     yield step;
   }
@@ -40,34 +49,25 @@ interface Sums {
 }
 
 class DataVerification {
-  readonly #store: OfflineStore;
+  readonly #store: WholeStore;
   readonly #hasher: Hasher;
   readonly #verification: Verification;
   #total = 0;
   #verified = 0;
 
-  constructor(store: OfflineStore, hasher: Hasher) {
+  constructor(store: WholeStore, hasher: Hasher) {
     this.#store = store;
     this.#hasher = hasher;
-    // What is found is told to the caller, and not kept in the file.
-    const damage = { load: nothing, verified: nothing, troubled: () => {} };
-    const clock = { yield: () => new Promise<void>((resolve) => setImmediate(resolve)) };
-    this.#verification = new Verification({
-      store,
-      contexts: { peek: () => undefined },
-      clock,
-      hasher,
-      damage,
-    });
+    this.#verification = bareVerification(store, hasher);
   }
 
   /** Yields all but the result, and adds up what it reads. */
-  async *steps(sums: Sums): AsyncGenerator<DataStep, void> {
+  async *steps(sums: Sums, file: OfflineStore | undefined): AsyncGenerator<DataStep, void> {
     const nodeHead = yield* this.#tried(theFile, () => this.#store.head(nodeLogId));
     const totals = yield* this.#tried(theFile, () => this.#store.totals());
     this.#total = (totals?.entries ?? 0) + (nodeHead?.latest ?? 0);
     yield { kind: "progress", verified: 0, total: this.#total };
-    const faults = yield* this.#tried(theFile, () => Promise.resolve(this.#store.faults()));
+    const faults = yield* this.#tried(theFile, () => Promise.resolve(file?.faults()));
     for (const detail of faults ?? []) yield { kind: "damage", log: theFile, sequence: 0, detail };
     for await (const { contextId, head } of this.#contexts()) {
       if (typeof head === "string") {
@@ -88,7 +88,7 @@ class DataVerification {
     yield* this.#strayLeaves(nodeHead);
     yield* this.#straySignatures();
     for (const name of ["contexts", "entries", "bytes"] as const) {
-      if (totals === undefined || totals[name] === sums[name]) continue;
+      if (file === undefined || totals === undefined || totals[name] === sums[name]) continue;
       const detail = `the sum kept of all ${name} is ${totals[name]}, and there are ${sums[name]}`;
       yield { kind: "damage", log: theFile, sequence: 0, detail };
     }
@@ -117,7 +117,7 @@ class DataVerification {
     for (;;) {
       let page: readonly { readonly contextId: string; readonly head: Head }[];
       try {
-        page = this.#store.contexts(after, contextsPerPage);
+        page = await this.#store.contexts(after, contextsPerPage);
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         return yield { contextId: "", head: `the contexts after ${JSON.stringify(after)}: ${error.message}` };
@@ -224,5 +224,3 @@ class DataVerification {
     }
   }
 }
-
-async function nothing(): Promise<void> {}

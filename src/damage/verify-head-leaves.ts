@@ -3,13 +3,12 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "./read-head-record.ts";
-import type { Head } from "../ledger/store-port.ts";
+import type { Head, Store } from "../ledger/store-port.ts";
 import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
-import type { OfflineStore } from "../store/offline-store.ts";
 
 export interface HeadLeavesParts {
-  readonly store: Pick<OfflineStore, "read" | "contentHashes">;
+  readonly store: Pick<Store, "read" | "contentHashes">;
   readonly hasher: Hasher;
   readonly contextId: string;
   /** Of the context. */

@@ -3,6 +3,7 @@ import { assert } from "../core/assert.ts";
 import { clientMetadata, type Entry } from "../core/entry.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
 import type { CheckedInput } from "../core/validate.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
 import type { Unit } from "./commit-unit.ts";
 import {
   type ContextState,
@@ -11,7 +12,7 @@ import {
   type PlannedEntry,
   type Reservation,
 } from "./context-state.ts";
-import { decodeStored } from "./data-loss.ts";
+import { decodeStored, entryDamaged } from "./data-loss.ts";
 import type { Head, NewRow, StoredEntry } from "./store-port.ts";
 
 /** What is told of an acknowledged entry. */
@@ -32,7 +33,8 @@ export interface Appended extends Receipt, StoredEntry {}
 
 /** How one input of a unit with idempotency keys is answered. */
 export type Slot =
-  | { readonly kind: "new"; readonly input: CheckedInput }
+  /** `id` is set if the input has an idempotency key. */
+  | { readonly kind: "new"; readonly input: CheckedInput; readonly id?: string }
   /** An entry that is on disk. */
   | { readonly kind: "stored"; readonly appended: Appended }
   /** An entry that is queued before this one. */
@@ -40,13 +42,17 @@ export type Slot =
   /** An entry of the same unit: the one that its `index`th new slot becomes. */
   | { readonly kind: "repeated"; readonly index: number };
 
+const noSlots: readonly Slot[] = [];
+
 /** Inputs that become consecutive entries of one context, or answers to retries. */
 export class AppendUnit implements Unit {
   readonly state: ContextState;
   readonly entries: number;
   readonly bytes: number;
-  readonly #inputs: readonly CheckedInput[];
-  readonly #slots: readonly Slot[] | undefined;
+  /** The slots, of which none is `repeated`. */
+  #given: readonly Slot[];
+  #inputs: readonly CheckedInput[];
+  #slots: readonly Slot[] | undefined;
   readonly #origin: Origin;
   readonly #resolve: (appended: Appended[]) => void;
   readonly #reject: (error: Error) => void;
@@ -63,6 +69,7 @@ export class AppendUnit implements Unit {
     reject: (error: Error) => void;
   }) {
     this.state = parts.state;
+    this.#given = parts.slots ?? noSlots;
     this.#slots = parts.slots && markRepeated(parts.slots);
     this.#inputs = this.#slots === undefined ? parts.inputs : newInputs(this.#slots);
     this.#origin = parts.origin;
@@ -79,6 +86,28 @@ export class AppendUnit implements Unit {
     this.#planned = planEntries(this.state, this.#inputs, this.#origin);
     this.#after = this.#planned.length === 0 ? undefined : this.state.planned;
     for (const entry of this.#planned) if (entry.idempotent) this.#reserve(entry);
+  }
+
+  newIds(): readonly string[] {
+    return [...this.#reservations.keys()];
+  }
+
+  found(stored: ReadonlyMap<string, StoredEntry>): void {
+    if (this.#slots === undefined) return;
+    this.#given = this.#given.map((slot) => {
+      if (slot.kind !== "new" && slot.kind !== "pending") return slot;
+      const id = slot.kind === "new" ? slot.id : slot.reservation.entry.id;
+      const entry = id === undefined ? undefined : stored.get(id);
+      return entry === undefined ? slot : storedSlot(this.state, entry, slot.input, this.#origin);
+    });
+    this.#slots = markRepeated(this.#given);
+    this.#inputs = newInputs(this.#slots);
+    for (const [id, reservation] of this.#reservations) {
+      if (!stored.has(id)) continue;
+      reservation.failed = true;
+      this.#reservations.delete(id);
+      this.state.pendingIds.delete(id);
+    }
   }
 
   rows(): readonly NewRow[] {
@@ -119,7 +148,7 @@ export class AppendUnit implements Unit {
       this.#slots.map((slot) => {
         switch (slot.kind) {
           case "stored":
-            return withCopies(slot.appended, this.state);
+            return withCopies(slot.appended, this.state, this.#origin);
           case "pending":
             return this.#appended(slot.reservation.entry, true);
           case "repeated":
@@ -133,9 +162,7 @@ export class AppendUnit implements Unit {
 
   #appended(entry: PlannedEntry, duplicate: boolean): Appended {
     const { sequence, contentHash, wire, id, appendedAtNs, lamport } = entry;
-    const { shared } = this.state;
-    const copies = shared === undefined ? 1 : shared.copiesOf(sequence);
-    const holders = shared === undefined ? 1 : shared.holders;
+    const { copies, holders } = durabilityOf(sequence, this.state, this.#origin);
     return { sequence, contentHash, wire, id, appendedAtNs, lamport, duplicate, copies, holders };
   }
 
@@ -168,20 +195,33 @@ export class AppendUnit implements Unit {
 }
 
 /**
- * Returns the stored entry as the answer to a retry, as one node alone gives it. Throws ALREADY_EXISTS if the retry has other
- * content than the entry.
+ * Returns the stored entry as the answer to a retry. Throws ALREADY_EXISTS if the retry has other content than the entry, and
+ * DATA_LOSS if the entry is damaged: a retry must not be told that its content is another then.
  */
-export function duplicateOf(stored: StoredEntry, input: CheckedInput): Appended {
+export function storedSlot(
+  state: ContextState,
+  stored: StoredEntry,
+  input: CheckedInput,
+  origin: Origin,
+): Slot {
+  const [verdict] = judgeRows(state.id, [stored], origin.hasher);
+  if (verdict?.problem !== undefined) throw entryDamaged(stored.sequence);
   const entry = decodeStored(stored);
   checkSameContent(entry, input);
   const { id, appendedAtNs, lamport } = entry;
-  return { ...stored, id, appendedAtNs, lamport, duplicate: true, copies: 1, holders: 1 };
+  return { kind: "stored", appended: { ...stored, id, appendedAtNs, lamport, duplicate: true, ...oneCopy } };
 }
 
 /** Returns an entry with what is known of its copies now. */
-export function withCopies(entry: Appended, { shared }: ContextState): Appended {
-  if (shared === undefined) return entry;
-  return { ...entry, copies: shared.copiesOf(entry.sequence), holders: shared.holders };
+export function withCopies(entry: Appended, state: ContextState, origin: Origin): Appended {
+  return { ...entry, ...durabilityOf(entry.sequence, state, origin) };
+}
+
+const oneCopy = { copies: 1, holders: 1 };
+
+function durabilityOf(sequence: number, { shared }: ContextState, { others }: Origin): typeof oneCopy {
+  if (shared === undefined) return others?.durability ?? oneCopy;
+  return { copies: shared.copiesOf(sequence), holders: shared.holders };
 }
 
 function checkPending(slot: Extract<Slot, { kind: "pending" }>): void {

@@ -8,11 +8,9 @@
 import { idempotentId } from "../core/entry-id.ts";
 import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
-import { judgeRows } from "../damage/verification-rows.ts";
-import { type Appended, AppendUnit, duplicateOf, type Slot, withCopies } from "./append-unit.ts";
+import { type Appended, AppendUnit, type Slot, storedSlot, withCopies } from "./append-unit.ts";
 import type { Committer } from "./committer.ts";
 import type { ContextState, ContextTable, Origin, Reservation } from "./context-state.ts";
-import { entryDamaged } from "./data-loss.ts";
 import { fromStoreError, overloaded } from "./store-failure.ts";
 import type { Store, StoredEntry } from "./store-port.ts";
 
@@ -48,10 +46,14 @@ export class Appender {
     return new Promise((resolve, reject) => {
       const waiting = this.#waiting.get(contextId);
       const state = this.#contexts.peek(contextId);
-      const isReady = waiting === undefined && state !== undefined && !inputs.some(hasKnownId);
+      const isReady =
+        waiting === undefined && state !== undefined && !needsHead(state) && !inputs.some(hasKnownId);
       // The committer knows only of what it has.
       if (!isReady || this.#waitingEntries > 0) this.#requireRoom(inputs);
-      if (isReady) return this.#enqueue(state, { inputs, resolve, reject }, undefined);
+      if (isReady) {
+        state.catchUp();
+        return this.#enqueue(state, { inputs, resolve, reject }, undefined);
+      }
       this.#waitingEntries += inputs.length;
       this.#waitingBytes += bytesOf(inputs);
       if (waiting === undefined) {
@@ -92,9 +94,11 @@ export class Appender {
       }
       this.#waiting.set(contextId, []);
       try {
-        const state = await this.#contexts.load(contextId);
+        const state = await this.#contexts.cached(contextId);
         state.pins += 1;
         try {
+          if (needsHead(state)) await this.#contexts.refresh(state);
+          state.catchUp();
           await this.#admitGroup(state, group);
         } finally {
           state.pins -= 1;
@@ -120,7 +124,16 @@ export class Appender {
       if (reservation !== undefined) pending.set(id, reservation);
       ids.add(id);
     }
-    const stored = ids.size === 0 ? noEntries : await this.#lookUp(state, [...ids]);
+    let stored = noEntries;
+    // What is found holds only as long as nothing but the queue adds to the context.
+    for (let isCertain = ids.size === 0; !isCertain;) {
+      await (state.publishing ?? state.rebasing);
+      // Entries that are not committed yet are found too: a retry must not become another.
+      const { rebases, local } = state;
+      stored = local === undefined ? noEntries : await this.#store.findByIds(local.log, [...ids]);
+      const isSettled = state.publishing === undefined && state.rebasing === undefined;
+      isCertain = isSettled && state.rebases === rebases && state.local?.log === local?.log;
+    }
     for (const waiting of group) {
       this.#release(waiting);
       try {
@@ -132,27 +145,16 @@ export class Appender {
               if (reservation?.failed === false) return { kind: "pending", input, reservation };
               const found = stored.get(id);
               return found === undefined
-                ? { kind: "new", input }
-                : { kind: "stored", appended: duplicateOf(this.#intact(state, found), input) };
+                ? { kind: "new", input, id }
+                : storedSlot(state, found, input, this.#origin);
             })
           : undefined;
         const known = slots && allStored(slots, state.head?.latest ?? 0);
         if (known === undefined) this.#enqueue(state, waiting, slots);
-        else waiting.resolve(known.map((one) => withCopies(one, state)));
+        else waiting.resolve(known.map((one) => withCopies(one, state, this.#origin)));
       } catch (error) {
         waiting.reject(fromStoreError(error));
       }
-    }
-  }
-
-  /** Finds entries by id, in the log that the context has when they are found. */
-  async #lookUp(state: ContextState, ids: readonly string[]): Promise<ReadonlyMap<string, StoredEntry>> {
-    for (;;) {
-      await state.publishing;
-      // Entries that are not committed yet are found too: a retry must not become another.
-      const log = state.local?.log;
-      const stored = log === undefined ? noEntries : await this.#store.findByIds(log, ids);
-      if (state.publishing === undefined && state.local?.log === log) return stored;
     }
   }
 
@@ -170,13 +172,6 @@ export class Appender {
     }
   }
 
-  /** Returns the entry. Throws DATA_LOSS if it is damaged: a retry must not be told that its content is another. */
-  #intact(state: ContextState, entry: StoredEntry): StoredEntry {
-    const [verdict] = judgeRows(state.id, [entry], this.#origin.hasher);
-    if (verdict?.problem !== undefined) throw entryDamaged(entry.sequence);
-    return entry;
-  }
-
   #idOf(state: ContextState, input: CheckedInput): string {
     return input.id ?? idempotentId(state.id, input.idempotencyKey, this.#origin.hasher);
   }
@@ -192,6 +187,11 @@ function allStored(slots: readonly Slot[], latest: number): Appended[] | undefin
     answers.push(slot.appended);
   }
   return answers;
+}
+
+/** Reading a head costs less than a commit that is refused. */
+function needsHead({ isBehind, queuedUnits }: ContextState): boolean {
+  return isBehind && queuedUnits === 0;
 }
 
 function bytesOf(inputs: readonly CheckedInput[]): number {

@@ -1,6 +1,6 @@
 import type { LedgerError } from "../core/errors.ts";
 import type { ContextState } from "./context-state.ts";
-import type { Commit, CommitExtras, Head, HeadChange, NewRow } from "./store-port.ts";
+import type { Commit, CommitExtras, Head, HeadChange, NewRow, StoredEntry } from "./store-port.ts";
 
 /** Something that is written whole or not at all, in the order of the queue. */
 export interface Unit {
@@ -15,9 +15,13 @@ export interface Unit {
   readonly isAlone?: boolean;
   /**
    * Decides what to write, on top of `state.planned`. Called when the unit is queued, and again
-   * whenever a commit before it failed. Throws LedgerError, having changed nothing, to leave the queue.
+   * whenever a commit before it failed or another writer came first. Throws LedgerError, having changed nothing, to leave the queue.
    */
   plan(): void;
+  /** The findable ids that it takes to be missing from the store. */
+  newIds?(): readonly string[];
+  /** Another writer has stored these, by id; `plan` follows. Throws LedgerError to leave the queue. */
+  found?(stored: ReadonlyMap<string, StoredEntry>): void;
   /** The rows of the last plan. */
   rows(): readonly NewRow[];
   /** The context's head after this unit; undefined if it does not move it. */

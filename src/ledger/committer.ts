@@ -1,6 +1,6 @@
 /**
  * Group commit: everything that arrives while one commit runs becomes the next, across contexts.
- * The only caller of `Store.commit`, and the only writer of `ContextState.local`.
+ * The ledger's only caller of `Store.commit`.
  *
  * @module
  */
@@ -9,24 +9,16 @@ import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
-import {
-  type Change,
-  gather,
-  type Gathered,
-  isEmpty,
-  type Planned,
-  type Unit,
-  type Write,
-} from "./commit-unit.ts";
-import type { ContextState } from "./context-state.ts";
+import { type Change, gather, isEmpty, type Planned, type Unit, type Write } from "./commit-unit.ts";
+import type { ContextState, HeadObserver } from "./context-state.ts";
+import { wasWritten } from "./lost-answer.ts";
+import { Rebaser } from "./rebaser.ts";
 import { fromStoreError, headMoved, overloaded } from "./store-failure.ts";
-import { type Commit, type Head, type Store, type StoredEntry, StoreError } from "./store-port.ts";
+import { type Commit, type Head, type OtherWriters, type Store, StoreError } from "./store-port.ts";
 import { completedSubtrees, completesSubtrees } from "../proofs/completed-subtrees.ts";
 
 /** Learns what commits did; called after each, before their units are answered. */
-export interface CommitObserver {
-  /** The context's committed head has moved; `rows` are its new entries, or none if its log was replaced. */
-  advanced(state: ContextState, rows: readonly StoredEntry[]): void;
+export interface CommitObserver extends HeadObserver {
   /** The newest entry that this node has of a context is of `appendedAtNs`. */
   dated?(contextId: string, appendedAtNs: bigint): void;
   measured(commit: { entries: number; bytes: number; syncSeconds: number; totalSeconds: number }): void;
@@ -44,15 +36,20 @@ const diskReasons: ReadonlySet<string | undefined> = new Set(["DISK_FULL", "STOR
 
 const nothing = (): void => {};
 
-/** How long the committer waits for a restarted store to say whether a commit was written. */
-const recoveryMsMax = 30_000;
-const recoveryRetryMs = 20;
+interface CommitterParts {
+  readonly store: Store;
+  readonly others?: OtherWriters | undefined;
+  readonly clock: Clock;
+  readonly hasher: Hasher;
+  readonly observer: CommitObserver;
+}
 
 export class Committer {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #hasher: Hasher;
   readonly #observer: CommitObserver;
+  readonly #rebaser: Rebaser;
   #queue: Unit[] = [];
   #queuedEntries = 0;
   #queuedBytes = 0;
@@ -68,11 +65,20 @@ export class Committer {
   /** Contexts whose committed head may be another than they know. */
   readonly #unsure = new Set<ContextState>();
 
-  constructor(parts: { store: Store; clock: Clock; hasher: Hasher; observer: CommitObserver }) {
+  constructor(parts: CommitterParts) {
     this.#store = parts.store;
     this.#clock = parts.clock;
     this.#hasher = parts.hasher;
     this.#observer = parts.observer;
+    this.#rebaser = new Rebaser({
+      ...{ store: parts.store, others: parts.others, observer: parts.observer },
+      // First, because other writers wait for them.
+      requeue: (units) => {
+        this.#queue = units.concat(this.#queue);
+        this.#running ??= this.#run();
+      },
+      fail: (unit, error) => this.#leave(unit).failed(error),
+    });
   }
 
   /** What waits, including the commit in progress. */
@@ -92,6 +98,7 @@ export class Committer {
     this.#queuedEntries += unit.entries;
     this.#queuedBytes += unit.bytes;
     if (unit.state !== undefined) unit.state.queuedUnits += 1;
+    if (this.#rebaser.joins(unit)) return;
     this.#queue.push(unit);
     this.#running ??= this.#run();
   }
@@ -132,7 +139,7 @@ export class Committer {
 
   /** Resolves when everything queued so far has been answered. */
   async drained(): Promise<void> {
-    while (this.#running !== undefined) await this.#running;
+    while ((this.#running ?? this.#rebaser.next) !== undefined) await (this.#running ?? this.#rebaser.next);
   }
 
   async #run(): Promise<void> {
@@ -196,7 +203,10 @@ export class Committer {
 
   /** Writes a batch. Returns how to answer its units, or why nothing was written, with no unit answered. */
   async #commit(batch: readonly Unit[]): Promise<{ answer?: () => void; refused?: LedgerError }> {
-    const { commit, changes, after } = gather(batch);
+    const gathered = gather(batch);
+    const { commit, changes, after } = gathered;
+    let written = batch;
+    let moved: ReadonlySet<ContextState> | undefined;
     if (!isEmpty(commit)) {
       const startMs = this.#clock.monotonicMs();
       try {
@@ -204,22 +214,36 @@ export class Committer {
           completesSubtrees(commit.rows) ? await this.#withSubtrees(commit) : commit,
         );
         if (outcome.kind === "head-moved") {
+          moved = ownAmong(after.keys(), [outcome.contextId]);
+          if (moved.size > 0 && commit.removals === undefined) {
+            this.#queue = this.#rebaser.take([...batch, ...this.#queue], moved);
+            return {};
+          }
           for (const state of after.keys()) this.#unsure.add(state);
           return { refused: headMoved(outcome.contextId) };
         }
-        this.#measure(commit, outcome.syncMicros, startMs);
+        if (outcome.moved !== undefined) {
+          moved = ownAmong(after.keys(), outcome.moved);
+          written = this.#rebaser.take(batch, moved);
+          this.#queue = this.#rebaser.take(this.#queue, moved);
+        }
+        this.#measure(moved === undefined ? commit : gather(written).commit, outcome.syncMicros, startMs);
       } catch (cause) {
-        const written =
-          cause instanceof StoreError && cause.failure === "unknown" && (await this.#wasWritten(after));
-        if (!written) return { refused: fromStoreError(cause) };
+        const isUnknown = cause instanceof StoreError && cause.failure === "unknown";
+        if (!isUnknown || !(await wasWritten(gathered, this.#store, this.#clock))) {
+          if (isUnknown) for (const state of after.keys()) this.#unsure.add(state);
+          return { refused: fromStoreError(cause) };
+        }
       }
     }
-    for (const unit of batch) unit.written?.();
-    const announce = [...changes].map(([state, change]) => this.#advance(state, change));
+    for (const unit of written) unit.written?.();
+    const announce = [...changes].map(([state, change]) =>
+      moved?.has(state) === true ? nothing : this.#advance(state, change),
+    );
     return {
       answer: () => {
         for (const tell of announce) tell();
-        for (const unit of batch) answerUnit(this.#leave(unit));
+        for (const unit of written) answerUnit(this.#leave(unit));
       },
     };
   }
@@ -246,35 +270,19 @@ export class Committer {
       (before === undefined || before.log === to.log) && rows.length === to.latest - (before?.latest ?? 0);
     const { shared } = state;
     if (shared !== undefined) return () => shared.stored(follows ? rows : undefined);
+    state.conflicts = 0;
+    // A read may have seen this commit before it was answered, and those of other writers after it.
+    const seen = state.head?.latest ?? 0;
+    if (seen > (before?.latest ?? 0) && seen >= to.latest) return nothing;
     state.head = to;
     if (follows) state.tree?.advanced(rows);
     else state.tree = undefined;
     return () => this.#observer.advanced(state, follows ? rows : []);
   }
 
-  /** After the writer died: the heads tell, because a commit is one transaction. */
-  async #wasWritten(after: Gathered["after"]): Promise<boolean> {
-    const giveUpMs = this.#clock.monotonicMs() + recoveryMsMax;
-    for (;;) {
-      try {
-        await this.#reload(after.keys());
-        return (
-          after.size > 0 &&
-          [...after].every(([{ local }, to]) => local?.latest === to?.latest && local?.log === to?.log)
-        );
-      } catch (error) {
-        if (!(error instanceof StoreError) || this.#clock.monotonicMs() >= giveUpMs) {
-          for (const state of after.keys()) this.#unsure.add(state);
-          return false;
-        }
-      }
-      await new Promise<void>((resolve) => this.#clock.after(recoveryRetryMs, resolve));
-    }
-  }
-
   /**
-   * Reads the heads that are in doubt; returns why it cannot. What is queued for a head that has moved fails,
-   * because it was planned without the entries that moved it: among them may be its own first attempt.
+   * Reads the heads that are in doubt; returns why it cannot. What is queued for a head that has moved was planned without the
+   * entries that moved it, among which may be its own first attempt: it is rebased, or fails if other nodes keep the context too.
    */
   async #settle(): Promise<LedgerError | undefined> {
     if (this.#unsure.size === 0) return undefined;
@@ -286,31 +294,26 @@ export class Committer {
     }
     for (const { shared } of this.#unsure) shared?.known();
     this.#unsure.clear();
-    const waiting = this.#queue;
+    const waiting = this.#rebaser.take(this.#queue, ownAmong(moved));
     this.#queue = [];
     for (const unit of waiting) {
       if (unit.state === undefined || !moved.has(unit.state)) this.#queue.push(unit);
       else this.#leave(unit).failed(headMoved(unit.state.id));
     }
-    for (const state of moved) if (state.queuedUnits === 0) state.planned = state.local;
     return undefined;
   }
 
   /** Reads the heads of contexts, all or none, tells the observer of those that have moved, and returns them. */
   async #reload(states: Iterable<ContextState>): Promise<ReadonlySet<ContextState>> {
-    const heads: [ContextState, Head | undefined][] = [];
-    for (const state of states) heads.push([state, await this.#store.head(state.id)]);
+    const heads: [ContextState, known: Head | undefined, Head | undefined][] = [];
+    for (const state of states) heads.push([state, state.head, await this.#store.head(state.id)]);
     const moved = new Set<ContextState>();
-    for (const [state, head] of heads) {
+    for (const [state, known, head] of heads) {
       if (head?.log === state.local?.log && head?.latest === state.local?.latest) continue;
-      state.local = head;
+      state.baseOn(head);
       moved.add(state);
-      if (state.shared !== undefined) state.shared.stored(undefined);
-      else {
-        state.head = head;
-        state.tree = undefined;
-        this.#observer.advanced(state, []);
-      }
+      if (state.shared === undefined) state.learn(head, known, this.#observer);
+      else state.shared.stored(undefined);
     }
     return moved;
   }
@@ -342,6 +345,12 @@ export class Committer {
     }
     return unit;
   }
+}
+
+/** Returns the contexts that no other node keeps, of those with one of `ids` if any are given. */
+function ownAmong(states: Iterable<ContextState>, ids?: readonly string[]): ReadonlySet<ContextState> {
+  const named = ids && new Set(ids);
+  return new Set([...states].filter(({ id, shared }) => shared === undefined && (named?.has(id) ?? true)));
 }
 
 /** Answers a unit that is on this node's disk, once it is on enough others. */

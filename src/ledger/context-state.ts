@@ -8,7 +8,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import type { CheckedInput } from "../core/validate.ts";
 import type { SharedState, Sharing } from "./sharing.ts";
-import type { Head, SignedHead, Store } from "./store-port.ts";
+import type { Head, OtherWriters, SignedHead, Store, StoredEntry } from "./store-port.ts";
 import type { ContextTree } from "../proofs/context-tree.ts";
 
 /** What gives a planned entry its time, id, hash and log. */
@@ -16,7 +16,16 @@ export interface Origin {
   readonly clock: Clock;
   readonly ids: IdSource;
   readonly hasher: Hasher;
+  readonly others?: OtherWriters | undefined;
   newLog(): number;
+}
+
+/** Learns how the heads that anybody may see move. */
+export interface HeadObserver {
+  /** `rows` are the context's new entries, or none if they are not at hand. */
+  advanced(state: ContextState, rows: readonly StoredEntry[]): void;
+  /** The store has lost entries that could be seen. */
+  rewound?(state: ContextState): void;
 }
 
 /** An entry that has its place in the context and is not yet on disk. */
@@ -41,9 +50,10 @@ export interface Reservation {
 }
 
 /**
- * What this process knows of one context. The committer alone writes `local`; whoever plans entries moves `planned`,
+ * What this process knows of one context. While anything is queued the committer alone writes `local`; whoever plans entries moves `planned`,
  * which runs ahead of `local` by what is queued and falls back to it when a commit fails. `head` is `local`, unless other
- * nodes keep the context too: then it follows once enough of them have the entries.
+ * nodes keep the context too: then it follows once enough of them have the entries. If other processes write to the same
+ * store, it runs ahead of `local` by what they have written.
  */
 export class ContextState {
   /** The newest head that anybody may see; undefined if there are no entries to see. */
@@ -64,6 +74,14 @@ export class ContextState {
   signed: SignedHead | undefined;
   /** Settles when the load that is about to replace the context's log has done so, or has failed. */
   publishing: Promise<void> | undefined;
+  /** Settles when what is queued has been compared with what another writer has added. */
+  rebasing: Promise<void> | undefined;
+  /** How often `local` has moved by other entries than the queued ones: who looks for ids in the store compares. */
+  rebases = 0;
+  /** Commits in a row that another writer came before. */
+  conflicts = 0;
+  /** True if another writer is known to have moved the head since it was read. */
+  isBehind = false;
   /** How often entries that anybody could see were taken out: who reads through several turns compares. */
   cuts = 0;
   /** Watchers, loads and the like that need this object to stay the only one of its context. */
@@ -86,6 +104,33 @@ export class ContextState {
         this.pins -= 1;
       },
     };
+  }
+
+  /** Takes what the store has answered; `known` is what `head` was when it was asked. An answer that was overtaken changes nothing. */
+  learn(head: Head | undefined, known: Head | undefined, observer: HeadObserver): void {
+    const hasGrown = (head?.latest ?? 0) > (this.head?.latest ?? 0);
+    const isSame = head?.latest === known?.latest && head?.appendedAtNs === known?.appendedAtNs;
+    if (!hasGrown && (isSame || this.head !== known)) return;
+    this.head = head;
+    this.tree = undefined;
+    if (!hasGrown) {
+      this.cuts += 1;
+      observer.rewound?.(this);
+    }
+    observer.advanced(this, []);
+  }
+
+  /** What is planned from now on follows a head that was read from the store. */
+  baseOn(head: Head | undefined): void {
+    this.local = head;
+    this.planned = head;
+    this.rebases += 1;
+  }
+
+  /** What is planned from now on follows what other writers are known to have added, unless something is queued already. */
+  catchUp(): void {
+    if (this.head !== this.local && this.queuedUnits === 0 && this.shared === undefined)
+      this.baseOn(this.head);
   }
 
   /** True if nothing is lost by forgetting this object. */
@@ -188,6 +233,7 @@ export class IdSource {
  */
 export class ContextTable {
   readonly #store: Store;
+  readonly #observer: HeadObserver | undefined;
   /** Least recently used first. */
   readonly #states = new Map<string, ContextState>();
   readonly #loading = new Map<string, Promise<ContextState>>();
@@ -195,8 +241,19 @@ export class ContextTable {
   /** Set before the first context is read. */
   sharing: Sharing | undefined;
 
-  constructor(store: Store) {
+  /** Takes an observer if other processes write to the store too. */
+  constructor(store: Store, observer?: HeadObserver) {
     this.#store = store;
+    this.#observer = observer;
+  }
+
+  /** True if what is in memory may be out of date at any time. */
+  get hasOtherWriters(): boolean {
+    return this.#observer !== undefined;
+  }
+
+  all(): Iterable<ContextState> {
+    return this.#states.values();
   }
 
   /** Returns the context if it is in memory. */
@@ -204,8 +261,30 @@ export class ContextTable {
     return this.#states.get(contextId);
   }
 
-  /** Returns the context, reading its head on first touch. Throws StoreError. */
+  /** Returns the context with all that was acknowledged before the call, by whichever process. Throws StoreError. */
   load(contextId: string): Promise<ContextState> {
+    const mayBeOld = this.hasOtherWriters && (this.#states.has(contextId) || this.#loading.has(contextId));
+    const cached = this.cached(contextId);
+    return mayBeOld ? cached.then((state) => this.refresh(state)) : cached;
+  }
+
+  /** Reads what other processes have made of a context's head, if there are any. Throws StoreError. */
+  async refresh(state: ContextState): Promise<ContextState> {
+    if (this.#observer === undefined) return state;
+    using _ = state.pin();
+    const known = state.head;
+    state.isBehind = false;
+    state.learn(await this.#store.head(state.id), known, this.#observer);
+    return state;
+  }
+
+  /** Likewise for those who wait for the context to grow. If it fails, the next poll does it. */
+  refreshSoon(state: ContextState): void {
+    this.refresh(state).catch(() => {});
+  }
+
+  /** Returns the context, reading its head on first touch. Throws StoreError. */
+  cached(contextId: string): Promise<ContextState> {
     const state = this.#states.get(contextId);
     if (state !== undefined) {
       this.#states.delete(contextId);

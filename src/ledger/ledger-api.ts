@@ -99,7 +99,7 @@ export interface LedgerApi {
    * returned function is called. It must be quick, and must not throw.
    */
   onChange(listener: (contextId: string) => void): () => void;
-  /** True if other nodes may keep contexts that this one does not. */
+  /** True if contexts may change elsewhere without `onChange` telling of it. */
   readonly hasOthers: boolean;
   /** Describes one context. Throws NOT_FOUND if it has no entries. */
   describe(contextId: string): Promise<ContextInfo>;

@@ -24,7 +24,13 @@ import { Verification } from "../damage/verification.ts";
 import type { Appended } from "./append-unit.ts";
 import { Appender } from "./appender.ts";
 import { Committer } from "./committer.ts";
-import { type ContextState, ContextTable, IdSource, type Origin } from "./context-state.ts";
+import {
+  type ContextState,
+  ContextTable,
+  type HeadObserver,
+  IdSource,
+  type Origin,
+} from "./context-state.ts";
 import { DatesAhead } from "./dates-ahead.ts";
 import type {
   AppendTerms,
@@ -35,11 +41,19 @@ import type {
   WatchRequest,
 } from "./ledger-api.ts";
 import type { DamageObserver, DateObserver, LedgerObserver } from "./observer.ts";
+import { followOthers, historyInDoubt } from "./other-writers.ts";
 import { type GetResult, Reader } from "./reader.ts";
 import { checkCopies, checkHeartbeat, checkListLimit } from "./request-checks.ts";
 import { SequenceWaits } from "./sequence-waits.ts";
 import { fromStoreError } from "./store-failure.ts";
-import { type ListRange, nodeLogId, type Store, type StoredEntry, type Totals } from "./store-port.ts";
+import {
+  type ListRange,
+  nodeLogId,
+  type OtherWriters,
+  type Store,
+  type StoredEntry,
+  type Totals,
+} from "./store-port.ts";
 import { beginWatch, WatchRegistry } from "./watch-registry.ts";
 import type { Watcher, WatchSink } from "./watcher.ts";
 import { contextNotFound } from "../proofs/checkpoints.ts";
@@ -51,6 +65,8 @@ import { type SnapshotPart, Snapshots } from "../snapshots/snapshots.ts";
 
 export interface LedgerParts {
   readonly store: Store;
+  /** Set if other processes write to the store too. */
+  readonly others?: OtherWriters | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly hasher: Hasher;
@@ -79,9 +95,10 @@ export interface LedgerInside {
 }
 
 export class Ledger implements LedgerApi {
-  readonly hasOthers = false;
+  readonly hasOthers: boolean;
   protected readonly inside: LedgerInside;
   readonly #store: Store;
+  readonly #others: OtherWriters | undefined;
   readonly #contexts: ContextTable;
   readonly #committer: Committer;
   readonly #appender: Appender;
@@ -96,20 +113,28 @@ export class Ledger implements LedgerApi {
   readonly #hasher: Hasher;
 
   constructor(parts: LedgerParts) {
-    const { store, clock, hasher, zstd, inflate, observer, signer } = parts;
-    const origin: Origin = { clock, hasher, ids: new IdSource(parts.random), newLog: () => store.newLog() };
+    const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
+    const ids = new IdSource(parts.random);
+    const origin: Origin = { clock, hasher, others, ids, newLog: () => store.newLog() };
     this.#store = store;
     this.#hasher = hasher;
-    this.#contexts = new ContextTable(store);
+    this.#others = others;
+    this.hasOthers = others !== undefined;
+    const heads: HeadObserver = {
+      advanced: (state, rows) => this.#advanced(state, rows),
+      rewound: (state) => {
+        this.#proofs.trees.forget();
+        this.#watches.endOf(state, historyInDoubt());
+      },
+    };
+    this.#contexts = new ContextTable(store, others && heads);
     this.#waits = new SequenceWaits(clock);
     this.#watches = new WatchRegistry({ clock, read: (state, range) => this.#reader.page(state, range) });
     const dates = new DatesAhead(clock, observer);
     this.#committer = new Committer({
-      store,
-      clock,
-      hasher,
+      ...{ store, others, clock, hasher },
       observer: {
-        advanced: (state, rows) => this.#advanced(state, rows),
+        ...heads,
         dated: (contextId, appendedAtNs) => dates.saw(contextId, appendedAtNs),
         measured: (commit) => observer.commit(commit),
         refused: (error) => observer.refused?.(error),
@@ -128,15 +153,21 @@ export class Ledger implements LedgerApi {
       hasher,
     };
     this.#loader = new Loader({ ...shared, zstd, inflate });
-    const verification = new Verification({ ...shared, damage });
+    const verification = new Verification({
+      ...shared,
+      damage,
+      contexts: this.hasOthers ? undefined : this.#contexts,
+    });
     this.#proofs = createProofs({ ...shared, signer, verification });
     this.inside = {
       ...{ ...shared, appender: this.#appender, damage, verification },
       ...{ proofs: this.#proofs, watches: this.#watches },
       advanced: (state, rows) => this.#advanced(state, rows),
     };
+    others?.tell(followOthers({ ...this.inside, waits: this.#waits, trees: this.#proofs.trees }));
     const scrubberParts = {
       store,
+      others,
       clock,
       random: parts.random,
       verification,
@@ -159,7 +190,7 @@ export class Ledger implements LedgerApi {
     try {
       checkContextId(contextId);
       const checked = checkAppend(input);
-      checkCopies(minCopies);
+      checkCopies(minCopies, this.#others?.durability.copies);
       return this.#appender.append(contextId, [checked]).then(theOnly);
     } catch (error) {
       return Promise.reject(fromStoreError(error));
@@ -176,12 +207,13 @@ export class Ledger implements LedgerApi {
     if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
     const checked = inputs.map(checkAppend);
     checkBatch(checked);
-    checkCopies(minCopies);
+    checkCopies(minCopies, this.#others?.durability.copies);
     return this.#appender.append(contextId, checked);
   }
 
-  /** Takes every context that has grown into the log of logs, and signs it. */
+  /** Takes every context that has grown into the log of logs, and signs it, unless that is for another process to do. */
   async updateNodeLog(): Promise<void> {
+    if (this.#others?.doesUpkeep === false) return;
     try {
       await this.#proofs.nodeLog.update();
       const state = await this.#contexts.load(nodeLogId);
@@ -215,6 +247,8 @@ export class Ledger implements LedgerApi {
     checkKeyFilter(request.key);
     if (request.minSequence > 0n) {
       const state = await this.#load(request.contextId);
+      // A hint that came before the wait began has woken nobody.
+      this.#contexts.refreshSoon(state);
       await this.#waits.until(state, request.minSequence, signal);
     }
     return this.#reader.get(request);
@@ -232,7 +266,9 @@ export class Ledger implements LedgerApi {
     const { trees } = this.#proofs;
     const parts = { reader: this.#reader, trees, watches: this.#watches, hasher: this.#hasher };
     try {
-      return await beginWatch(parts, state, request, sink);
+      const watcher = await beginWatch(parts, state, request, sink);
+      this.#contexts.refreshSoon(state);
+      return watcher;
     } catch (error) {
       throw fromStoreError(error);
     }

@@ -3,13 +3,14 @@ import { type Cursor, parseResumeToken, sequenceCursor } from "../core/cursor.ts
 import { limits } from "../core/limits.ts";
 
 /** Throws FAILED_PRECONDITION for more copies than there can be. */
-export function checkCopies(minCopies: number): void {
-  if (minCopies <= 1) return;
-  throw refused("TOO_FEW_HOLDERS", `min_copies is ${minCopies}, and this server stores 1 copy`, {
+export function checkCopies(minCopies: number, copies = 1): void {
+  if (minCopies <= copies) return;
+  const stored = copies === 1 ? "1 copy" : `${copies} copies`;
+  throw refused("TOO_FEW_HOLDERS", `min_copies is ${minCopies}, and this server stores ${stored}`, {
     field: "min_copies",
     value: minCopies,
-    limit: 1,
-    remedy: "set min_copies to 0 or 1",
+    limit: copies,
+    remedy: `set min_copies to ${copies === 1 ? "0 or 1" : `${copies} or less`}`,
   });
 }
 

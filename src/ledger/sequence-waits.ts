@@ -45,6 +45,15 @@ export class SequenceWaits {
     });
   }
 
+  /** The contexts that somebody waits for. */
+  contexts(): Iterable<ContextState> {
+    return this.#waits.keys();
+  }
+
+  has(state: ContextState): boolean {
+    return this.#waits.has(state);
+  }
+
   /** The context has a new head. */
   advanced(state: ContextState): void {
     const waits = this.#waits.get(state);

@@ -114,8 +114,11 @@ export interface CommitExtras {
    */
   readonly unneeded?: readonly number[];
   readonly subtrees?: readonly NewSubtree[];
-  /** Each takes the place of the one its context had. */
-  readonly signed?: readonly SignedHead[];
+  /**
+   * Each takes the place of the one its context had. Among {@link OtherWriters} only if it is newer than that, or if it
+   * `isContradiction`: signed here, and not what the log has.
+   */
+  readonly signed?: readonly (SignedHead & { readonly isContradiction?: boolean })[];
   /** Contexts of which the log of logs now has a leaf of this size. */
   readonly logged?: readonly { readonly contextId: string; readonly size: number }[];
   readonly damage?: readonly DamageMark[];
@@ -124,8 +127,11 @@ export interface CommitExtras {
 }
 
 export type CommitOutcome =
-  /** Everything is on disk. */
-  | { readonly kind: "committed"; readonly syncMicros: number }
+  /**
+   * Everything is on disk, but for the contexts in `moved`, where {@link OtherWriters} came first: their heads, rows and subtrees
+   * were left out, and `logged` if the log of logs is among them.
+   */
+  | { readonly kind: "committed"; readonly syncMicros: number; readonly moved?: readonly string[] }
   /** Nothing was written: `contextId` has another head than the change was based on. */
   | { readonly kind: "head-moved"; readonly contextId: string };
 
@@ -231,3 +237,61 @@ export interface Store {
   /** Deletes rows of one log that neither a head nor an archive covers, a bounded number; returns true while more are left. */
   discard(log: number, after: number): Promise<boolean>;
 }
+
+/** A store that is open, as whoever has opened it sees it. */
+export interface OpenStore extends Store {
+  /** Resolves with the reason if it cannot go on: call `abort` and open it again. */
+  readonly crashed: Promise<Error>;
+  /** Waits for the commits under way, and releases the storage. */
+  close(): Promise<void>;
+  /** Releases the storage in the middle of whatever it does, as a crash would. */
+  abort(): Promise<void>;
+}
+
+/**
+ * What a store has besides if other processes write to it too. Every head in memory may then be out of date, so a log that a load
+ * has replaced is read as the one in its place, which begins with the same entries.
+ */
+export interface OtherWriters {
+  /** On how many disks a commit is when it is acknowledged, and on how many it is meant to be. */
+  readonly durability: { readonly copies: number; readonly holders: number };
+  /** True while it is for this process to do what one does for all. For a moment two may believe that. */
+  readonly doesUpkeep: boolean;
+  /**
+   * Resolves with the head of a context once this process is the next to write to it. The turn ends with that commit, or after a
+   * short time that grows with `conflicts`, the number of commits in a row that came too late. Rejects with StoreError.
+   */
+  takeTurn(contextId: string, conflicts: number): Promise<Head | undefined>;
+  /** Ends a turn without a commit. */
+  passTurn(contextId: string): void;
+  /** Called once, before the store is opened. */
+  tell(news: StoreNews): void;
+}
+
+/** What a ledger learns of {@link OtherWriters}. Promises reject with StoreError. */
+export interface StoreNews {
+  /** A context has a new head. A hint, which may be lost. */
+  changed(contextId: string): void;
+  /** Reads the heads that somebody waits for. */
+  poll(): Promise<void>;
+  damageChanged(): Promise<void>;
+  /** The store was away, and may be another copy of it now. */
+  reconnected(): void;
+  /** The store may have lost commits that it had acknowledged. */
+  rolledBack(): void;
+}
+
+/** Reads of all that a store has, for those who verify or copy it. They reject with StoreError. */
+export interface WholeStore extends Pick<
+  Store,
+  "head" | "read" | "totals" | "contentHashes" | "subtreeRoots" | "signedHead" | "nodeId"
+> {
+  /** Returns contexts after an id in the byte order of their ids; the log of logs is not among them. */
+  contexts(startAfter: string, limit: number): Awaitable<readonly StoredContext[]>;
+  /** Returns at most 100 sequences of entries that are found under an id that is not their own. */
+  misplacedIds(log: number): Awaitable<readonly number[]>;
+  /** Returns signed heads in the byte order of their contexts; the empty id is the log of logs. */
+  signedHeads(startAfter: string | undefined, limit: number): Awaitable<readonly SignedHead[]>;
+}
+
+type Awaitable<T> = T | Promise<T>;

@@ -109,9 +109,19 @@ export class WatchRegistry {
     return () => this.#listeners.delete(listener);
   }
 
+  /** The contexts that somebody watches. */
+  contexts(): Iterable<ContextState> {
+    return this.#groups.keys();
+  }
+
+  /** Tells those who listen for changes of a context. */
+  announce(contextId: string): void {
+    for (const listener of this.#listeners) listener(contextId);
+  }
+
   /** The context has a new head. `rows` are the entries that made it, or none if they are not at hand. */
   advanced(state: ContextState, rows: readonly StoredEntry[]): void {
-    for (const listener of this.#listeners) listener(state.id);
+    this.announce(state.id);
     const group = this.#groups.get(state);
     if (group === undefined) return;
     this.#tailBytes -= group.tail.bytes;

@@ -3,7 +3,8 @@ import { type LedgerError, quote } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Committer } from "../ledger/committer.ts";
-import type { ContextState } from "../ledger/context-state.ts";
+import type { ContextState, ContextTable } from "../ledger/context-state.ts";
+import { historyReplaced } from "../ledger/store-failure.ts";
 import { nodeLogId, type SignedHead, type Store } from "../ledger/store-port.ts";
 import type { CheckpointSigner, SignedCheckpoint, TreeHead } from "./integrity.ts";
 import { emptyRoot } from "./merkle/tree-profile.ts";
@@ -20,6 +21,7 @@ import type { Trees } from "./trees.ts";
 
 export interface CheckpointsParts {
   readonly store: Pick<Store, "signedHead">;
+  readonly contexts: Pick<ContextTable, "hasOtherWriters" | "refresh">;
   readonly committer: Committer;
   readonly trees: Trees;
   readonly hasher: Hasher;
@@ -53,9 +55,12 @@ export class Checkpoints {
 
   /** Returns the newest state that was signed in the log's generation; undefined if nothing ever was. */
   async signed(state: ContextState): Promise<SignedHead | undefined> {
-    const { store, hasher } = this.#parts;
-    state.signed ??= await signedHeadOf(store, state.id, hasher);
-    return state.signed;
+    const { store, contexts, hasher } = this.#parts;
+    if (!contexts.hasOtherWriters) return (state.signed ??= await signedHeadOf(store, state.id, hasher));
+    const signed = await signedHeadOf(store, state.id, hasher);
+    // Another process may have signed entries that this one has not seen.
+    if ((signed?.size ?? 0) > (state.head?.latest ?? 0)) await contexts.refresh(state);
+    return signed;
   }
 
   /**
@@ -73,8 +78,7 @@ export class Checkpoints {
       if (generation === current && (await this.#has(state, { size, root }))) return;
       const head = { contextId: state.id, generation, size, root };
       // From now on it is what must be there before anything else is signed.
-      await this.#parts.committer.write({ extras: { signed: [head] } });
-      state.signed = head;
+      await this.#keep(state, head, { isContradiction: true });
       throw this.#notTheSigned(head);
     });
   }
@@ -145,6 +149,7 @@ export class Checkpoints {
     const size = state.head?.latest ?? 0;
     if (size === 0) throw contextNotFound(state.id);
     const tree = { log: state.head?.log ?? 0, size };
+    const { cuts } = state;
     const before = await this.signed(state);
     if (before !== undefined && before.size > 0) {
       if (!(await this.#has(state, before))) throw this.#notTheSigned(before);
@@ -153,9 +158,20 @@ export class Checkpoints {
     const root = await this.#parts.trees.root(tree);
     const generation = before?.generation ?? firstGeneration;
     const head = { contextId: state.id, generation, size, root };
-    await this.#parts.committer.write({ extras: { signed: [head] } });
-    state.signed = head;
+    // The root may be of another history than the generation is.
+    if (state.cuts !== cuts) throw historyReplaced(state.head?.latest ?? 0);
+    await this.#keep(state, head);
     return head;
+  }
+
+  async #keep(
+    state: ContextState,
+    head: SignedHead,
+    how?: { readonly isContradiction: true },
+  ): Promise<void> {
+    const { committer, contexts } = this.#parts;
+    await committer.write({ extras: { signed: [{ ...head, ...how }] } });
+    if (!contexts.hasOtherWriters) state.signed = head;
   }
 
   /** Tells whether a log begins with what has this size and root. */

@@ -138,7 +138,7 @@ export class LedgerIntegrity implements Integrity {
   tile(log: LogName, tile: { level: number; index: number; width: number }): Promise<Tile> {
     const { level, index, width } = tile;
     return this.#with(log, async (state) => {
-      const tree = { log: state.head?.log ?? 0, size: await this.#signedSize(state) };
+      const tree = { size: await this.#signedSize(state), log: state.head?.log ?? 0 };
       checkSigned(Math.floor(tree.size / subtreeWidth ** level), index, width);
       const bytes = await this.#parts.trees.tile(tree, level, index, width);
       return { bytes: bytes.slice(0, hashBytes * width), isFull: width === subtreeWidth };

@@ -5,6 +5,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
+import { headMoved } from "../ledger/store-failure.ts";
 import { type Head, nodeLogId, type ReadRange, type Store, type StoredEntry } from "../ledger/store-port.ts";
 import { type Checkpoints, contextNotFound, signedHeadOf } from "./checkpoints.ts";
 import type { ContextEvidence } from "./integrity.ts";
@@ -100,7 +101,9 @@ export class NodeLog {
     const isCurrent = (await this.logged(contextId, generation)) >= head.latest;
     const state = isCurrent ? await contexts.load(nodeLogId) : await this.current();
     // A context that has not grown since the ledger was restored has no leaf of the new generation yet.
-    if ((await this.logged(contextId, generation)) === 0) await this.#add(state, [{ contextId, head }]);
+    await this.#add(state, async () =>
+      (await this.logged(contextId, generation)) === 0 ? [{ contextId, head: context.head ?? head }] : [],
+    );
     const checkpoint = await checkpoints.sign(state);
     const log = state.head?.log ?? 0;
     const newest = await newestLeafOf(store, { log, key: contextId, through: checkpoint.size });
@@ -135,25 +138,41 @@ export class NodeLog {
     this.#updatedMs = clock.monotonicMs();
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
+    const grown = (): Promise<GrownContext[]> => store.unlogged(limits.loggedContextsMax);
+    while ((await this.#add(state, grown)) === limits.loggedContextsMax);
+  }
+
+  /** Writes the leaves of the contexts that `find` returns. Returns how many those are; 0 if there was nothing to write. */
+  async #add(state: ContextState, find: () => Promise<readonly GrownContext[]>): Promise<number> {
     for (;;) {
-      const grown = await store.unlogged(limits.loggedContextsMax);
-      if (grown.length === 0) return;
-      if (!(await this.#add(state, grown))) return;
-      if (grown.length < limits.loggedContextsMax) return;
+      state.catchUp();
+      const { rebases, planned } = state;
+      const grown = await find();
+      const leaves = await this.#leaves(grown);
+      if (leaves.length === 0) return 0;
+      try {
+        // Another process may have added newer leaves meanwhile, which older ones must not follow.
+        await this.#write(
+          state,
+          leaves,
+          () => state.rebases === rebases || state.planned?.latest === planned?.latest,
+        );
+        return grown.length;
+      } catch (error) {
+        if (!(error instanceof LedgerError) || error.facts.reason !== "HEAD_MOVED") throw error;
+      }
     }
   }
 
-  /** Writes the leaves of contexts; returns whether there were any to write. */
-  async #add(state: ContextState, grown: readonly GrownContext[]): Promise<boolean> {
+  async #write(state: ContextState, leaves: readonly HeadLeaf[], areCurrent: () => boolean): Promise<void> {
     const { store, committer, clock } = this.#parts;
-    const leaves = await this.#leaves(grown);
-    if (leaves.length === 0) return false;
     const entries = leaves.length;
     const bytes = leaves.reduce((sum, { record }) => sum + record.length, 0);
     await committer.write({
       ...{ state, entries, bytes },
       extras: { logged: leaves.map(({ contextId, size }) => ({ contextId, size })) },
       plan() {
+        if (!areCurrent()) throw headMoved(nodeLogId);
         const before = state.planned;
         const nowNs = clock.nowNs();
         const to: Head = {
@@ -172,36 +191,39 @@ export class NodeLog {
         return { rows, to };
       },
     });
-    return true;
+  }
+
+  async #leaves(grown: readonly GrownContext[]): Promise<HeadLeaf[]> {
+    const leaves: HeadLeaf[] = [];
+    for (let at = 0; at < grown.length; at += contextsPerTurn) {
+      if (at > 0) await this.#parts.clock.yield();
+      const made = await Promise.all(grown.slice(at, at + contextsPerTurn).map((one) => this.#leaf(one)));
+      for (const leaf of made)
+        if (leaf !== undefined && !this.#leftOut.has(leaf.contextId)) leaves.push(leaf);
+    }
+    return leaves;
   }
 
   /**
-   * Leaves are of what anybody may see. A context that cannot be read, that a load has replaced meanwhile, or of which
+   * A leaf is of what anybody may see. A context that cannot be read, that a load has replaced meanwhile, or of which
    * something is being taken out, is left for the next time.
    */
-  async #leaves(grown: readonly GrownContext[]): Promise<HeadLeaf[]> {
-    const { trees, hasher, clock } = this.#parts;
-    const leaves: HeadLeaf[] = [];
-    for (const [i, { contextId, head: local }] of grown.entries()) {
-      if (i % contextsPerTurn === contextsPerTurn - 1) await clock.yield();
-      try {
-        const seen = [{ contextId, head: local }];
-        const [visible] = (await this.#parts.contexts.sharing?.visible(seen)) ?? seen;
-        if (visible === undefined || this.#leftOut.has(contextId)) continue;
-        const { head } = visible;
-        const size = head.latest;
-        const generation = await this.#generationOf(contextId);
-        // What is not committed keeps it unlogged, and is not to bring the same leaf again and again.
-        if (size < local.latest && (await this.logged(contextId, generation)) >= size) continue;
-        const root = await trees.root({ log: head.log, size });
-        if (this.#leftOut.has(contextId)) continue;
-        const record = headRecord({ contextId, generation, size, root });
-        leaves.push({ contextId, size, record, contentHash: leafHash(record, hasher) });
-      } catch (error) {
-        if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
-      }
+  async #leaf(grown: GrownContext): Promise<HeadLeaf | undefined> {
+    const { contexts, trees, hasher } = this.#parts;
+    const { contextId, head: local } = grown;
+    try {
+      const [visible] = (await contexts.sharing?.visible([grown])) ?? [grown];
+      if (visible === undefined || this.#leftOut.has(contextId)) return undefined;
+      const { log, latest: size } = visible.head;
+      const generation = await this.#generationOf(contextId);
+      // What is not committed keeps it unlogged, and is not to bring the same leaf again and again.
+      if (size < local.latest && (await this.logged(contextId, generation)) >= size) return undefined;
+      const record = headRecord({ contextId, generation, size, root: await trees.root({ log, size }) });
+      return { contextId, size, record, contentHash: leafHash(record, hasher) };
+    } catch (error) {
+      if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
+      return undefined;
     }
-    return leaves;
   }
 
   /** Does not put the context in memory. */

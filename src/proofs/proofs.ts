@@ -39,14 +39,14 @@ export interface Proofs {
 }
 
 export function createProofs(parts: ProofsParts): Proofs {
-  const { store, committer, clock, hasher, reader, signer } = parts;
+  const { store, committer, clock, hasher, reader } = parts;
   const trees = new Trees({
     store,
     hasher,
     turn: () => clock.yield(),
     found: (subtrees) => keep(committer, subtrees),
   });
-  const checkpoints = new Checkpoints({ store, committer, trees, hasher, signer });
+  const checkpoints = new Checkpoints({ ...parts, trees });
   const nodeLog = new NodeLog({ ...parts, trees, checkpoints });
   const integrity = new LedgerIntegrity({
     ...parts,

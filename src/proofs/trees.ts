@@ -97,9 +97,10 @@ export class Trees {
     return packHashes(await this.#complete(tree, refs));
   }
 
-  /** Forgets the tiles of a log whose rows have changed. */
-  forget(log: number): void {
+  /** Forgets the tiles of a log whose rows have changed, or of all logs. */
+  forget(log?: number): void {
     this.#changes += 1;
+    if (log === undefined) return this.#tiles.clear();
     for (const key of this.#tiles.keys()) if (key.startsWith(`${log}/`)) this.#tiles.delete(key);
   }
 

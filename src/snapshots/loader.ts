@@ -77,6 +77,7 @@ export class Loader {
     try {
       const state = await this.#parts.contexts.load(input.contextId);
       using _ = state.pin();
+      state.catchUp();
       const load = new Load(this.#parts, state, input, () => this.#hold(load));
       try {
         return await load.run(chunks);

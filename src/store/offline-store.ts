@@ -7,26 +7,26 @@
 import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../core/hasher.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type { Head, ReadRange, SignedHead, Store, StoredEntry } from "../ledger/store-port.ts";
+import type {
+  Head,
+  ReadRange,
+  SignedHead,
+  StoredContext,
+  StoredEntry,
+  WholeStore,
+} from "../ledger/store-port.ts";
 import { dataPaths } from "./data-directory.ts";
 import { FactsReader } from "./facts.ts";
 import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
 import { queryOnce, toStoreError } from "./sqlite-failure.ts";
 
-type Reads = Pick<
-  Store,
-  "head" | "read" | "totals" | "contentHashes" | "subtreeRoots" | "signedHead" | "nodeId"
->;
-
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
-export interface OfflineStore extends Reads, Disposable {
+export interface OfflineStore extends WholeStore, Disposable {
   /** Returns at most 100 things that SQLite finds wrong with the file: pages, trees and indexes. Reads all of it. */
   faults(): readonly string[];
-  /** Returns contexts after an id in the byte order of their ids; the log of logs is not among them. */
-  contexts(startAfter: string, limit: number): readonly { readonly contextId: string; readonly head: Head }[];
-  /** Returns at most 100 sequences of entries that are found under an id that is not their own. */
-  misplacedIds(log: number): readonly number[];
-  /** Returns signed heads in the byte order of their contexts; the empty id is the log of logs. */
+  /** Tells whether it is one node of a cluster of several. */
+  isOfCluster(): boolean;
+  contexts(startAfter: string, limit: number): readonly StoredContext[];
   signedHeads(startAfter: string | undefined, limit: number): readonly SignedHead[];
 }
 
@@ -44,6 +44,7 @@ export function openOfflineStore(directory: string): OfflineStore {
 const faultsMax = 100;
 /** The migration that added subtrees, signed heads and the node's id. */
 const integritySchema = 2;
+const rosterSchema = 3;
 
 function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
   const sql = prepareAll(db);
@@ -84,6 +85,9 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
           .map(([text]) => String(text))
           .filter((text) => text !== "ok"),
       ),
+    isOfCluster: () =>
+      schema >= rosterSchema &&
+      attempt("read the roster", () => Number(queryOnce(db, "SELECT count(*) FROM roster")[0]?.[0]) > 1),
     misplacedIds: (log) =>
       attempt(`read ids of log ${log}`, () =>
         sql.misplacedIds.values(log, faultsMax).map(([sequence]) => Number(sequence)),

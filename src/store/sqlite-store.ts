@@ -6,7 +6,7 @@
 
 import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
-import type { Store, Totals } from "../ledger/store-port.ts";
+import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
@@ -36,17 +36,8 @@ export interface TablesReader {
   query(action: string, sql: string, ...parameters: readonly SQLQueryBindings[]): Promise<unknown[][]>;
 }
 
-export interface SqliteStore extends Store, TablesReader {
-  /**
-   * Resolves with the reason if the writer dies. Commits and `head` then fail, other reads go on;
-   * call `abort` and open the store again.
-   */
-  readonly crashed: Promise<Error>;
-  /** Waits for the commits under way, empties the write-ahead log and releases the directory. */
-  close(): Promise<void>;
-  /** Ends the writer in the middle of whatever it does and releases the directory, as a crash would. */
-  abort(): Promise<void>;
-}
+/** It has crashed if its writer dies: commits and `head` then fail, other reads go on. Closing empties the write-ahead log. */
+export type SqliteStore = OpenStore & TablesReader;
 
 /**
  * Opens the ledger of a directory, or creates it. One that exists and cannot be written for want of space, or because its

@@ -34,14 +34,6 @@ const unknown = {
   remedy: "retry with the same idempotency_key",
   retryAfterMs: 100,
 };
-const headMoved = {
-  code: "UNAVAILABLE",
-  reason: "HEAD_MOVED",
-  field: "context_id",
-  value: "c",
-  remedy: "retry with the same idempotency_key",
-  retryAfterMs: 10,
-};
 
 describe("a commit that fails and was not written", () => {
   test.each<[string, CommitFault, object]>([
@@ -49,7 +41,6 @@ describe("a commit that fails and was not written", () => {
     ["io", { kind: "fails", failure: "io", written: false }, io],
     ["closed", { kind: "fails", failure: "closed", written: false }, closed],
     ["unknown", { kind: "fails", failure: "unknown", written: false }, unknown],
-    ["head moved", { kind: "head-moved" }, headMoved],
   ])("(%s) fails its appends, and those that waited take their places", async (_, fault, facts) => {
     const { ledger, store } = ledgerWorld();
     await append(ledger, "c", { payload: "first", receivedLamport: 10n });
@@ -158,7 +149,6 @@ describe("a commit whose outcome is unknown", () => {
     expect(await appending).toEqual(unknown);
     expect(await factsOf(append(ledger, "c"))).toEqual(closed);
     store.closedHeads = 0;
-    expect(await factsOf(append(ledger, "c"))).toEqual(headMoved);
     expect(await append(ledger, "c", { payload: "3" })).toMatchObject({ sequence: 3, lamport: 3n });
     expect((await entriesOf(ledger, "c")).map(payloadText)).toEqual(["1", "2", "3"]);
     for (let turns = 0; turns < 10; turns += 1) await nextTurn();

@@ -1,0 +1,55 @@
+/**
+ * Keeps a ledger up to date with what other processes write to its store.
+ *
+ * @module
+ */
+
+import { refused } from "../core/reasons.ts";
+import type { DamageList } from "../damage/damage-list.ts";
+import type { Trees } from "../proofs/trees.ts";
+import type { ContextTable } from "./context-state.ts";
+import type { SequenceWaits } from "./sequence-waits.ts";
+import type { StoreNews } from "./store-port.ts";
+import type { WatchRegistry } from "./watch-registry.ts";
+
+interface Followers {
+  readonly contexts: ContextTable;
+  readonly watches: WatchRegistry;
+  readonly waits: SequenceWaits;
+  readonly trees: Trees;
+  readonly damage: DamageList;
+}
+
+export function followOthers({ contexts, watches, waits, trees, damage }: Followers): StoreNews {
+  return {
+    changed(contextId) {
+      const state = contexts.peek(contextId);
+      if (state !== undefined) state.isBehind = true;
+      if (state !== undefined && (watches.watchersOf(state) > 0 || waits.has(state)))
+        contexts.refreshSoon(state);
+      else watches.announce(contextId);
+    },
+    async poll() {
+      const awaited = [...watches.contexts(), ...waits.contexts()];
+      await Promise.all(awaited.map((state) => contexts.refresh(state)));
+    },
+    damageChanged: () => damage.reload(),
+    reconnected() {
+      trees.forget();
+      for (const state of contexts.all()) {
+        state.isBehind = true;
+        state.tree = undefined;
+      }
+    },
+    rolledBack() {
+      this.reconnected();
+      for (const state of contexts.all()) state.cuts += 1;
+      watches.endAll(historyInDoubt());
+    },
+  };
+}
+
+/** Returns the end of a watch that may have sent entries which are gone: its cursor tells when the client resumes. */
+export function historyInDoubt(): ReturnType<typeof refused> {
+  return refused("WATCH_RESTARTED", "the server's database may have lost its newest entries");
+}
