@@ -182,7 +182,9 @@ function resolveField(
   if (given !== undefined && "remedy" in reading) {
     const { source, accepts, shown } = given;
     const { remedy } = reading;
-    problems.push(badValue({ field: field.name, source, value: shown, accepts, remedy }));
+    problems.push(
+      badValue({ field: field.name, source, value: field.kind.conceal?.(shown) ?? shown, accepts, remedy }),
+    );
   }
   const value = "value" in reading ? reading.value : undefined;
   const text = value === undefined ? undefined : field.kind.toText(value);
@@ -233,12 +235,12 @@ function fromFile(
 const kubernetes = /_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$/;
 
 function warningsOf(env: ConfigInput["env"]): string[] {
-  const known = new Set<string>([configFileField.env, ...fields.map((field) => field.env)]);
+  const known = new Map<string, Field["kind"]>(fields.map((field) => [field.env, field.kind]));
   return Object.entries(env).flatMap(([name, value]) => {
     if (!name.startsWith("CONVERGE_LEDGER_")) return [];
-    if (known.has(name))
+    if (known.has(name) || name === configFileField.env)
       return value?.includes("\u{FFFD}") === true
-        ? `environment variable ${name} is not in UTF-8, and is read as ${quote(value)}`
+        ? `environment variable ${name} is not in UTF-8, and is read as ${quote(known.get(name)?.conceal?.(value) ?? value)}`
         : [];
     return kubernetes.test(name) ? [] : `environment variable ${name} is not a setting and is not used`;
   });

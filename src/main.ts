@@ -13,12 +13,17 @@ import { ConfigError, formatHostPort, type Resolved, type ServerConfig } from ".
 import { asError } from "./core/errors.ts";
 import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
+import { withoutPassword } from "./core/postgres-url.ts";
+import type { OpenStore } from "./ledger/store-port.ts";
 import { NoticeBoard } from "./server/notice-board.ts";
 import type { Server } from "./server/server.ts";
-import { openSqliteStore, type SqliteStore } from "./store/sqlite-store.ts";
+import type { Postgres, PostgresOptions } from "./store/postgres/postgres-store.ts";
+import { openSqliteStore } from "./store/sqlite-store.ts";
 import type { Within } from "./supervisor/spec.ts";
 import { createLog, lineOutput, logStyle } from "./system/log.ts";
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
+
+const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
 
 // A full pipe on stderr that nobody reads would keep the event loop alive for ever: the process ends by itself.
 process.exit(await runCli(process.argv.slice(2), processIo(process), tools()));
@@ -33,15 +38,44 @@ function tools(): Tools {
       const { verifyData } = await import("./damage/verify-data.ts");
       yield* verifyData(directory, await loadHasher());
     },
+    async *verifyDatabase(url, passwordFile) {
+      const { verifyStore } = await import("./damage/verify-data.ts");
+      await using store = await (await postgresAt(url, passwordFile, { mayCreate: false })).open();
+      yield* verifyStore(store, await loadHasher());
+    },
+    async copy(request) {
+      const { copyLedger } = await import("./copy/copy-ledger.ts");
+      const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };
+      return await copyLedger(request, access, await loadHasher());
+    },
     async changeKeys(config, change) {
       const { changeKeys } = await import("./server/node-key-tools.ts");
-      return await changeKeys(config, change, await loadHasher());
+      const postgres = await postgresOf(config, { mayCreate: change === "make" });
+      return await changeKeys({ ...config, postgres }, change, await loadHasher());
     },
     async storedKeys(config, contextId) {
       const { storedKeys } = await import("./server/node-key-tools.ts");
       return await storedKeys(config, contextId, await loadHasher());
     },
   };
+}
+
+type PostgresUse = Omit<PostgresOptions, "address">;
+
+async function postgresAt(
+  url: string,
+  passwordFile: string | undefined,
+  use: PostgresUse,
+): Promise<Postgres> {
+  const { Postgres } = await import("./store/postgres/postgres-store.ts");
+  return new Postgres({ ...use, address: { url, passwordFile, env: process.env } });
+}
+
+async function postgresOf(
+  { store, storePasswordFile }: ServerConfig,
+  use: PostgresUse,
+): Promise<Postgres | undefined> {
+  return store === undefined ? undefined : await postgresAt(store, storePasswordFile, use);
 }
 
 /** Runs a server until a signal or a part that keeps failing ends it. */
@@ -52,10 +86,12 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
   const hangUps = hasTerminal() ? undefined : listenForHangUps(log);
   const notices = new NoticeBoard(log, () => performance.now());
   let wasOpen = false;
-  const openStore = async (): Promise<SqliteStore> => {
+  const postgres = await postgresOf(config, { mayCreate: true, notices, log });
+  const openStore = async (): Promise<OpenStore> => {
+    if (postgres !== undefined) return await postgres.open();
     const store = await openSqliteStore({
       directory: config.data,
-      workerUrl: new URL("./server/store-writer.ts", import.meta.url),
+      workerUrl,
       expectExisting: wasOpen,
       notices,
       onProblem: (problem) => log.warn("the storage has a problem", { problem }),
@@ -82,6 +118,7 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
         early = undefined;
         return opening;
       },
+      postgres,
       process,
       notices,
       within,
@@ -182,10 +219,11 @@ async function announce(config: ServerConfig, server: Server): Promise<void> {
   const scheme = config.tlsCert === undefined ? "http" : "https";
   const grpc = formatHostPort({ ...config.grpc, port: server.grpcPort });
   const http = formatHostPort({ ...config.http, port: server.httpPort });
+  const kept = config.store === undefined ? `data ${config.data}` : `store ${withoutPassword(config.store)}`;
   const places = server.places.map(([label, place]) => `├─ ${label.padEnd(30)}${place}`);
   process.stdout.write(
     [
-      `converge-ledger ${buildInfo.version}  data ${config.data} (fsync before every answer)`,
+      `converge-ledger ${buildInfo.version}  ${kept} (fsync before every answer)`,
       `├─ gRPC                          ${scheme}://${grpc}`,
       `├─ HTTP, Connect, gRPC-Web, SSE  ${scheme}://${http}`,
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,

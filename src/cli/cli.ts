@@ -100,6 +100,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   ls: async () => (await import("./commands/ls.ts")).lsCommand,
   snapshot: async () => (await import("./commands/snapshot.ts")).snapshotCommand,
   load: async () => (await import("./commands/load.ts")).loadCommand,
+  copy: async () => (await import("./commands/copy.ts")).copyCommand,
   prove: async () => (await import("./commands/prove.ts")).proveCommand,
   verify: async () => (await import("./commands/verify.ts")).verifyCommand,
   checkpoint: async () => (await import("./commands/checkpoint.ts")).checkpointCommand,

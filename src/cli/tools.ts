@@ -1,4 +1,5 @@
 import type { Resolved, ServerConfig } from "../config.ts";
+import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../proofs/integrity.ts";
 
@@ -12,6 +13,10 @@ export interface Tools {
    * Throws an Error that says why if the directory cannot be read or is in use.
    */
   verifyData(directory: string): AsyncIterable<DataStep>;
+  /** Does the same with a PostgreSQL database, whose servers may run. */
+  verifyDatabase(url: string, passwordFile: string | undefined): AsyncIterable<DataStep>;
+  /** Copies a whole ledger and verifies the copy. Throws an Error that says why it cannot. */
+  copy(request: CopyRequest): Promise<CopyResult>;
   /**
    * Makes, rotates or retires the keys of a data directory, also beside a server that runs on it; or lets its next server sign
    * in a new generation, because it was restored from a copy.

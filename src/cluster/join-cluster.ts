@@ -6,6 +6,7 @@ import {
   replicationLines,
   replicationTrouble,
 } from "./cluster-metrics.ts";
+import { Ledger } from "../ledger/ledger.ts";
 import type { Check } from "../rpc/health-service.ts";
 import { aloneReplication, ClusterReplication } from "./replication/cluster-replication.ts";
 import { ClusterNode } from "./cluster-node.ts";
@@ -19,10 +20,12 @@ const membershipStopMs = 10_000;
 
 /** Makes the server a node of a cluster, if it gossips; else one that could be, with the same services. */
 export function joinCluster(server: ServerInside): Extension {
-  const { draining } = server;
-  const local = new SharedLedger(server.ledgerParts);
-  const { cluster, gossip, misfit } = createMembership(server, local, () => node);
-  const node = gossip === undefined ? undefined : new ClusterNode(server, local, gossip);
+  const { draining, ledgerParts } = server;
+  // A store that several servers share keeps copies itself, and has no tables of a cluster.
+  const shared = ledgerParts.others === undefined ? new SharedLedger(ledgerParts) : undefined;
+  const local = shared ?? new Ledger(ledgerParts);
+  const { cluster, gossip, misfit } = createMembership(server, shared, () => node);
+  const node = gossip && shared && new ClusterNode(server, shared, gossip);
   const early: ExtensionPart[] = [];
   const late: ExtensionPart[] = [];
   // It answers others once gossip takes their connections.
@@ -36,7 +39,7 @@ export function joinCluster(server: ServerInside): Extension {
       start: () => gossip.cluster.start(() => draining.aborted),
     });
   const replication =
-    node === undefined ? aloneReplication(local, cluster) : new ClusterReplication(node, local, cluster);
+    node && shared ? new ClusterReplication(node, shared, cluster) : aloneReplication(local, cluster);
   const withCopies = (check: Check): Check => {
     const reading = check.name === "replication" ? node?.reading : undefined;
     return check.ok && reading !== undefined ? { ...check, ...replicationTrouble(reading) } : check;
@@ -47,7 +50,7 @@ export function joinCluster(server: ServerInside): Extension {
     groups: node?.groups,
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.
-    opened: () => local.roster.load(),
+    opened: async () => await shared?.roster.load(),
     checks: (parts) => [...parts.map(withCopies), ...membershipChecks(cluster)],
     report: () => ({ membership: membershipReport(cluster) }),
     metrics: () => membershipLines(cluster) + replicationLines(node?.reading),

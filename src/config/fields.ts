@@ -12,6 +12,7 @@ import {
   origins,
   path,
   peerAddresses,
+  postgresUrl,
   serverUrl,
 } from "./kinds.ts";
 
@@ -92,6 +93,22 @@ const clusterNodes: EnvAlias = {
 /** The settings of a server, by their names in the program. The order is that of the help text. */
 const server = {
   data: setting(path("DIR"), "./ledger-data", "data directory; created if it does not exist"),
+  /** May hold a password. */
+  store: setting(
+    postgresUrl,
+    undefined,
+    "keep the ledger in this PostgreSQL database, which several servers may share, and not in the data directory",
+  ),
+  storePasswordFile: setting(
+    path("FILE"),
+    undefined,
+    "the password of the database; without it that of the address, of PGPASSWORD or of ~/.pgpass",
+  ),
+  keyFile: setting(
+    path("FILE"),
+    undefined,
+    "keys that sign checkpoints, the same for all servers of a database; without it node.key in the data directory",
+  ),
   grpc: setting(
     hostPort,
     { host: "127.0.0.1", port: 50_051 },

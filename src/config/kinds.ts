@@ -1,6 +1,7 @@
 import { canonicalHost } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
+import { parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
 
@@ -20,6 +21,8 @@ export interface Kind<T> {
   /** Reads what a TOML file holds. */
   fromToml(value: unknown): Reading<T>;
   toText(value: T): string;
+  /** Returns a text without what is secret in it, for a setting that may hold a secret. */
+  conceal?(text: string): string;
 }
 
 /** A value, or what to do about what is none. */
@@ -65,6 +68,15 @@ export const serverUrl: Kind<string> = text("URL", "a URL with http or https", (
   if (url.username !== "" || url.password !== "") return { remedy: "leave name and password out" };
   return { value: url.href.replace(/\/+$/, "") };
 });
+
+export const postgresUrl: Kind<string> = {
+  ...text("URL", "a postgres:// address", (value) => {
+    const reading = parsePostgresUrl(value);
+    return "value" in reading ? { value: value.trim() } : reading;
+  }),
+  toText: withoutPassword,
+  conceal: withoutPassword,
+};
 
 export const origins: Kind<readonly string[]> = list(
   "ORIGIN",

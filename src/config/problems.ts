@@ -56,7 +56,8 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
   const listeners = [byName.get("grpc"), byName.get("http")].filter((setting) => setting !== undefined);
   if (byName.get("insecure")?.value !== true) problems.push(...listeners.flatMap(openBind));
   problems.push(...longLogName(byName.get("logName"), byName.get("nodeName")));
-  problems.push(...gossipProblems(byName));
+  const hasStore = byName.get("store")?.value !== undefined;
+  problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(byName)));
   const gossip = withImpliedGossip(settings).find(({ field }) => field.name === "gossip");
   problems.push(...portClashes(gossip === undefined ? listeners : [...listeners, gossip]));
   return problems;
@@ -115,6 +116,14 @@ function gossipProblems(settings: ByName): ConfigProblem[] {
     ...unreachable(gossip, settings.get("join")),
     ...notAPlace(settings.get("gossipAdvertise")),
   ];
+}
+
+function clusterBesideStore(settings: readonly Setting[]): ConfigProblem[] {
+  const ofCluster = ["gossip", "join", "replicas", "writeCopies", ...details];
+  const why = "is for the embedded cluster, and with --store PostgreSQL keeps the copies";
+  return settings
+    .filter(({ field, from, text }) => ofCluster.includes(field.name) && from !== "default" && text !== "")
+    .map((setting) => settingProblem(setting, `${setting.field.flag} ${why}`, "leave one of the two out"));
 }
 
 /** Returns a sentence for each setting that says how to gossip while gossip is off. */

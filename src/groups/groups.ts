@@ -134,6 +134,10 @@ export class GroupTable<Link> {
     return { delivery: { links, event: { kind: "message", message } }, members: group?.members.size ?? 0 };
   }
 
+  member(contextId: string, memberId: string): GroupMember | undefined {
+    return this.#groups.get(contextId)?.members.get(memberId)?.member;
+  }
+
   has(contextId: string): boolean {
     return this.#groups.has(contextId);
   }

@@ -264,7 +264,7 @@ export interface OtherWriters {
   takeTurn(contextId: string, conflicts: number): Promise<Head | undefined>;
   /** Ends a turn without a commit. */
   passTurn(contextId: string): void;
-  /** Called once, before the store is opened. */
+  /** Called once, before the ledger uses the store. */
   tell(news: StoreNews): void;
 }
 

@@ -1,29 +1,33 @@
 /**
- * The keys of a data directory without a server, or beside one that runs.
+ * The keys of a ledger without a server, or beside one that runs.
  *
  * @module
  */
 
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import type { ServerConfig } from "../config.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { nodeLogId, type Store } from "../ledger/store-port.ts";
 import { signedHeadOf } from "../proofs/checkpoints.ts";
 import type { ChangedKeys, KeyChange, LogKeys } from "../proofs/integrity.ts";
-import { createCheckpointSigner } from "../proofs/keys/ed25519.ts";
+import { createCheckpointSigner, publicKeysOf } from "../proofs/keys/ed25519.ts";
 import { askedGeneration, askForGeneration } from "../proofs/keys/new-generation.ts";
-import { nodeKeyFile, type NodeKeys, openNodeKeys } from "../proofs/keys/node-keys.ts";
+import { keyPath, type NodeKeys, openNodeKeys } from "../proofs/keys/node-keys.ts";
 import { derivedNodeName } from "../proofs/keys/node-signer.ts";
 import { contextOrigin, firstGeneration, nodeOrigin } from "../proofs/tlog/origin.ts";
 import { prepareForService } from "./prepare-for-service.ts";
 import { dataPaths, fileBytes } from "../store/data-directory.ts";
 import { openOfflineStore } from "../store/offline-store.ts";
+import type { Postgres } from "../store/postgres/postgres-store.ts";
 import { StoreOpenError } from "../store/sqlite-failure.ts";
 import { SqliteReader } from "../store/sqlite-reader.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 
-export type KeyConfig = Pick<ServerConfig, "data" | "logName" | "nodeName">;
+export interface KeyConfig extends Pick<ServerConfig, "data" | "logName" | "nodeName"> {
+  readonly keyFile?: string | undefined;
+  /** Set if the ledger is there, and not in the data directory. */
+  readonly postgres?: Postgres | undefined;
+}
 
 /** Returns the keys of a context's log, or of the log of logs. Rejects with LedgerError, StoreOpenError or StoreError. */
 export async function storedKeys(
@@ -45,15 +49,21 @@ export async function storedKeys(
  */
 export async function changeKeys(config: KeyConfig, change: KeyChange, hasher: Hasher): Promise<ChangedKeys> {
   const paths = dataPaths(config.data);
-  if (change === "make") prepareForService(paths);
-  const hadKeys = existsSync(join(paths.directory, nodeKeyFile));
+  if (change === "make" && config.keyFile === undefined) prepareForService(paths);
+  const hadKeys = existsSync(keyPath({ ...config, ...paths }));
   const keys = await openKeys(config, change === "make");
-  const outcome = change === "restored" ? await restored(config) : await apply(keys, change, hadKeys);
+  const outcome = change === "restored" ? await restored(config, keys) : await apply(keys, change, hadKeys);
   return { outcome, log: await logKeys(config, { keys, contextId: undefined, hasher }) };
 }
 
-async function restored({ data }: KeyConfig): Promise<"restored"> {
-  const signed = await readStored(data, (store) => store.signedHead(nodeLogId));
+async function restored(config: KeyConfig, keys: NodeKeys): Promise<"restored"> {
+  const { data, postgres } = config;
+  if (postgres !== undefined) {
+    await using _ = await postgres.open();
+    await postgres.beginGeneration(publicKeysOf(keys.current()));
+    return "restored";
+  }
+  const signed = await readStored(config, (store) => store.signedHead(nodeLogId));
   if (signed === undefined)
     throw new Error(`${data} has no ledger that anything was signed of, so go on without`);
   askForGeneration(dataPaths(data).directory, signed.generation, createSystemClock().nowNs());
@@ -78,8 +88,13 @@ async function apply(
   }
 }
 
-function openKeys({ data }: KeyConfig, mayCreate: boolean): Promise<NodeKeys> {
-  return openNodeKeys({ directory: dataPaths(data).directory, mayCreate, clock: createSystemClock() });
+function openKeys({ data, keyFile }: KeyConfig, mayCreate: boolean): Promise<NodeKeys> {
+  return openNodeKeys({
+    directory: dataPaths(data).directory,
+    keyFile,
+    mayCreate,
+    clock: createSystemClock(),
+  });
 }
 
 interface LogChoice {
@@ -89,15 +104,16 @@ interface LogChoice {
 }
 
 async function logKeys(
-  { data, logName, nodeName }: KeyConfig,
+  config: KeyConfig,
   { keys, contextId, hasher }: LogChoice,
 ): Promise<LogKeys | undefined> {
-  const name = nodeName ?? (await storedNodeName(data));
+  const { data, logName, nodeName, postgres } = config;
+  const name = nodeName ?? (await storedNodeName(config));
   if (name === undefined) return undefined;
   const signer = createCheckpointSigner({ logName: `${logName}/${name}`, keys, hasher });
-  const signed = await readStored(data, (store) => signedHeadOf(store, contextId ?? nodeLogId, hasher));
-  const asked = askedGeneration(dataPaths(data).directory) ?? firstGeneration;
-  const generation = Math.max(signed?.generation ?? firstGeneration, asked);
+  const signed = await readStored(config, (store) => signedHeadOf(store, contextId ?? nodeLogId, hasher));
+  const asked = postgres === undefined ? askedGeneration(dataPaths(data).directory) : undefined;
+  const generation = Math.max(signed?.generation ?? firstGeneration, asked ?? firstGeneration);
   const origin =
     contextId === undefined
       ? nodeOrigin(signer.logName, generation)
@@ -106,17 +122,21 @@ async function logKeys(
 }
 
 /** Returns the name that is derived from a directory; undefined if it has no ledger yet. */
-async function storedNodeName(data: string): Promise<string | undefined> {
-  const nodeId = await readStored(data, (store) => store.nodeId());
+async function storedNodeName(config: KeyConfig): Promise<string | undefined> {
+  const nodeId = await readStored(config, (store) => store.nodeId());
   // A file of an older version gets its id from the first server of this version.
   return nodeId === undefined || nodeId.length === 0 ? undefined : derivedNodeName(nodeId);
 }
 
 /** Returns what `read` finds in a ledger, also beside a server that runs; undefined if there is none yet. */
 async function readStored<T>(
-  data: string,
+  { data, postgres }: KeyConfig,
   read: (store: Pick<Store, "nodeId" | "signedHead">) => Promise<T>,
 ): Promise<T | undefined> {
+  if (postgres !== undefined) {
+    await using store = await postgres.open();
+    return await read(store);
+  }
   const paths = dataPaths(data);
   if ((fileBytes(paths.ledger) ?? 0) === 0) return undefined;
   try {

@@ -52,7 +52,9 @@ export class NoticeBoard implements Notices {
 export interface TreeReadinessParts {
   readonly tree: () => ChildState;
   readonly ledger: Pick<Ledger, "appendTrouble" | "scrubbed">;
-  readonly extension: Pick<Extension, "checks" | "report"> | undefined;
+  readonly extension: Pick<Extension, "checks"> | undefined;
+  /** Returns what `/readyz?verbose` tells besides. */
+  readonly report: () => object;
   readonly notices: Pick<NoticeBoard, "checks">;
 }
 
@@ -81,7 +83,7 @@ export class TreeReadiness implements Readiness {
       ready: checks.every(({ ok }) => ok),
       degraded: checks.some(({ degraded }) => degraded),
       checks,
-      ...this.#parts.extension?.report(),
+      ...this.#parts.report(),
       tree: this.#parts.tree(),
     };
   }

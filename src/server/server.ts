@@ -12,6 +12,7 @@ import { discoveryOf } from "../groups/discovery-service.ts";
 import { LocalGroups } from "../groups/local-groups.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
 import { Ledger } from "../ledger/ledger.ts";
+import type { OpenStore } from "../ledger/store-port.ts";
 import { NodeSigner } from "../proofs/keys/node-signer.ts";
 import { answerBudget } from "../rpc/byte-budget.ts";
 import { PrometheusMetrics } from "../rpc/metrics.ts";
@@ -21,11 +22,12 @@ import { DescriptorGuard } from "./descriptor-guard.ts";
 import type { ServerInside } from "./extension.ts";
 import { listenerParts } from "./listening.ts";
 import { type NoticeBoard, TreeReadiness } from "./notice-board.ts";
+import { onPostgres } from "./on-postgres.ts";
 import { plugged } from "./plugged.ts";
 import { damageReports, dateReports, RefusalLog, WriteAbility } from "./reports.ts";
 import { supervisedParts } from "./supervised-parts.ts";
 import { ReplaceableStore } from "../store/replaceable-store.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
+import type { Postgres } from "../store/postgres/postgres-store.ts";
 import type { SupervisionEvent, Within } from "../supervisor/spec.ts";
 import { SupervisionTree } from "../supervisor/supervision-tree.ts";
 import { createZstd, inflate } from "../system/decoders.ts";
@@ -42,7 +44,9 @@ export interface ServerOptions {
   readonly log: Log;
   readonly build: { readonly version: string; readonly runtime: string };
   /** Opens the storage; called once for every start of that part. Rejects with StoreOpenError. */
-  readonly openStore: () => Promise<SqliteStore>;
+  readonly openStore: () => Promise<OpenStore>;
+  /** Set if that is what `openStore` opens. */
+  readonly postgres?: Postgres | undefined;
   readonly process: Pick<NodeJS.Process, "cpuUsage" | "memoryUsage">;
   /** Where all parts say what somebody should look after. */
   readonly notices: NoticeBoard;
@@ -77,7 +81,7 @@ export interface Server {
  * setting names cannot be used; with ListenError or, for gossip, LedgerError if an address cannot be used.
  */
 export async function startServer(options: ServerOptions): Promise<Server> {
-  const { config, log, notices } = options;
+  const { config, log, notices, postgres } = options;
   const answers = answerBudget();
   const clock = createSystemClock();
   const storage = new ReplaceableStore();
@@ -96,15 +100,17 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     watches: () => ledger.watchCounts(),
     process: readProcess,
     scrub: () => ledger.scrubbed,
-    further: () => extension?.metrics() ?? "",
+    further: () => (extension?.metrics() ?? "") + (database?.metrics() ?? ""),
     checks: () => readiness.checks(),
   });
   const refusals = new RefusalLog({ log, notices, nowMs: () => clock.monotonicMs() });
   const hasher = await loadHasher();
-  const { logName, nodeName } = config;
-  const signer = new NodeSigner({ directory: config.data, logName, nodeName, clock, hasher, notices });
+  const { data: directory, keyFile, logName, nodeName } = config;
+  const isShared = postgres !== undefined;
+  const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
   const ledgerParts: ServerInside["ledgerParts"] = {
     store,
+    others: postgres,
     clock,
     random: systemRandom,
     hasher,
@@ -139,26 +145,31 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const readiness: TreeReadiness = new TreeReadiness({
     ...{ ledger, extension, notices },
     tree: () => tree.state(),
+    report: () => ({ ...extension?.report(), database: postgres?.reading }),
   });
   notices.subscribe(() => readiness.changed());
   const shutdown = { draining: draining.signal, over: over.signal };
-  const groups =
-    extension?.groups ??
-    new LocalGroups({
-      ...{ clock, watchersOf: (contextId) => ledger.watchersOf(contextId) },
-      self: () => ({
-        ...{ nodeId: signer.identity.nodeId, name: signer.identity.nodeName },
-        rpcAddress: formatHostPort({ ...config.grpc, port: ports().grpc }),
-        httpAddress: formatHostPort({ ...config.http, port: ports().http }),
-      }),
-    });
+  const local = {
+    ...{ clock, watchersOf: (contextId: string) => ledger.watchersOf(contextId) },
+    self: () => ({
+      ...{ nodeId: signer.identity.nodeId, name: signer.identity.nodeName },
+      rpcAddress: formatHostPort({ ...config.grpc, port: ports().grpc }),
+      httpAddress: formatHostPort({ ...config.http, port: ports().http }),
+    }),
+  };
+  const database = postgres && onPostgres(postgres, signer, local);
+  const groups = database?.groups ?? extension?.groups ?? new LocalGroups(local);
   const discovery = { groups, clock, random: systemRandom, draining: draining.signal };
   const services: Served[] = [...(extension?.services ?? []), discoveryOf(discovery)];
   const common = { metrics, readiness, shutdown, answers, notices };
   const answering = { ledger: extension?.ledger ?? ledger, services, ...common };
   const listening = listenerParts({ config, log, ...answering, version: options.build.version });
   const parts = { config, notices, storage, ledger, signer, clock, listening, extension };
-  const root = supervisedParts({ ...parts, openStore: options.openStore, draining: draining.signal });
+  const opened = async (): Promise<void> => {
+    await database?.opened();
+    await extension?.opened();
+  };
+  const root = supervisedParts({ ...parts, opened, openStore: options.openStore, draining: draining.signal });
   const tree = new SupervisionTree(root, {
     clock,
     ...(options.within === undefined ? {} : { within: options.within }),
@@ -169,6 +180,8 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     },
   });
   await tree.start();
+  // The listeners have their ports now. The next heartbeat tells them otherwise.
+  await postgres?.announce().catch(() => {});
   const guard = new DescriptorGuard({
     ...{ open: openFiles, max: openFilesMax, clock, notices },
     close: () => {

@@ -1,4 +1,5 @@
 import { LedgerError, systemErrorText } from "../core/errors.ts";
+import { StoreError } from "../ledger/store-port.ts";
 import { StoreOpenError } from "../store/sqlite-failure.ts";
 import { ListenError } from "./listening.ts";
 
@@ -6,5 +7,6 @@ import { ListenError } from "./listening.ts";
 export function startFailure(error: unknown): string | undefined {
   if (error instanceof ListenError || error instanceof StoreOpenError || error instanceof LedgerError)
     return error.message;
+  if (error instanceof StoreError) return error.message;
   return error instanceof Error && "code" in error ? systemErrorText(error) : undefined;
 }

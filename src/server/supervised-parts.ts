@@ -4,11 +4,11 @@ import { asError, LedgerError } from "../core/errors.ts";
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Ledger } from "../ledger/ledger.ts";
+import type { OpenStore } from "../ledger/store-port.ts";
 import type { NodeSigner } from "../proofs/keys/node-signer.ts";
 import type { Extension, ExtensionPart } from "./extension.ts";
 import { ClosableListener, type Listening } from "./listening.ts";
 import type { ReplaceableStore } from "../store/replaceable-store.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { ChildSpec, Group, RestartPolicy, RunningChild } from "../supervisor/spec.ts";
 
 const restartPolicy: RestartPolicy = {
@@ -24,7 +24,9 @@ export interface SupervisedParts {
   readonly config: ServerConfig;
   readonly notices: Notices;
   /** Opens the storage; called once for every start of that part. Rejects with StoreOpenError. */
-  readonly openStore: () => Promise<SqliteStore>;
+  readonly openStore: () => Promise<OpenStore>;
+  /** The storage is open and the keys are read, and nobody is served yet. */
+  readonly opened: () => Promise<void>;
   readonly storage: ReplaceableStore;
   readonly ledger: Ledger;
   readonly signer: NodeSigner;
@@ -58,7 +60,7 @@ export function supervisedParts(parts: SupervisedParts): Group {
     };
     await signer.begin(opened).catch(failed);
     replaceable.attach(opened);
-    await extension?.opened().catch(failed);
+    await parts.opened().catch(failed);
     let hasCrashed = false;
     const crashed = opened.crashed.finally(() => (hasCrashed = true));
     return {

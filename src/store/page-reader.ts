@@ -71,7 +71,7 @@ function prepareAll(db: Database, columns: string): Statements {
 /** As many bytes as any row has. */
 const blankBytes = new Uint8Array(limits.entryWireBytesMax);
 
-function toLengths([sequence, bytes]: readonly unknown[]): StoredEntry {
+export function toLengths([sequence, bytes]: readonly unknown[]): StoredEntry {
   return { sequence: Number(sequence), contentHash: blank(hashBytes), wire: blank(Number(bytes)) };
 }
 

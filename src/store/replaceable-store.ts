@@ -1,4 +1,4 @@
-import { StoreError } from "../ledger/store-port.ts";
+import { type Store, StoreError } from "../ledger/store-port.ts";
 import type { SqliteStore } from "./sqlite-store.ts";
 
 /** What of a store outlives its restarts. */
@@ -31,8 +31,9 @@ export class ReplaceableStore {
     });
   }
 
-  attach(store: LastingStore): void {
-    this.#attached = store;
+  /** Only a cluster calls `query`, and it runs on SQLite alone. */
+  attach(store: Store): void {
+    this.#attached = store as LastingStore;
   }
 
   detach(): void {

@@ -62,7 +62,7 @@ export function remedyOf(code: string): string {
 export type StoreOpenFailure =
   "locked" | "newer-schema" | "not-a-ledger" | "damaged" | "read-only" | "no-space" | "io";
 
-/** A data directory that cannot be opened; the message names the path and the remedy. */
+/** A data directory or database that cannot be opened; the message names it and the remedy. */
 export class StoreOpenError extends Error {
   override readonly name = "StoreOpenError";
 

@@ -140,13 +140,15 @@ export class SqliteReader {
   }
 }
 
+export const headColumns = "log, latest, lamport, appended_at_ns, bytes, created_at_ns";
+
 /** Reads a row of the id and `headColumns`. */
-function toContext(row: readonly unknown[]): { readonly contextId: string; readonly head: Head } {
+export function toContext(row: readonly unknown[]): { readonly contextId: string; readonly head: Head } {
   return { contextId: decodeUtf8(row[0] as Uint8Array), head: toHead(row, 1) };
 }
 
 /** Reads the columns of `headColumns` from `offset` on. */
-function toHead(row: readonly unknown[], offset: number): Head {
+export function toHead(row: readonly unknown[], offset: number): Head {
   const [log, latest, lamport, appendedAtNs, bytes, createdAtNs] = row.slice(offset) as bigint[];
   return {
     log: Number(log),
@@ -159,7 +161,7 @@ function toHead(row: readonly unknown[], offset: number): Head {
 }
 
 /** Returns the first bytes after every id that begins with `prefix`. 0xff begins no UTF-8 text. */
-function endOfPrefix(prefix: Uint8Array): Uint8Array {
+export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   const end = prefix.slice();
   const last = end.at(-1);
   if (last === undefined) return new Uint8Array([0xff]);
@@ -170,7 +172,6 @@ function endOfPrefix(prefix: Uint8Array): Uint8Array {
 type Statements = ReturnType<typeof prepareAll>;
 
 function prepareAll(db: Database) {
-  const headColumns = "log, latest, lamport, appended_at_ns, bytes, created_at_ns";
   const prepare = (sql: string): Statement => db.prepare(sql);
   return {
     head: prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),

@@ -7,7 +7,7 @@
 import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
 import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
-import { dataPaths, fileBytes } from "./data-directory.ts";
+import { dataPaths, fileBytes, requireFinishedCopy } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
 import { StoreAccess } from "./store-access.ts";
@@ -22,6 +22,8 @@ export interface SqliteStoreOptions {
   readonly workerUrl: URL | string;
   /** True if the directory had a ledger when this process opened it before: then a missing file is not a fresh start. */
   readonly expectExisting?: boolean;
+  /** True for the one who copies a ledger into it. */
+  readonly isCopy?: boolean;
   /** Learns once of a risk; and of failures in the background that are tried again, if there are no `notices`. */
   readonly onProblem?: (problem: string) => void;
   /** Where it says what somebody should look after, such as a full disk. */
@@ -46,6 +48,7 @@ export type SqliteStore = OpenStore & TablesReader;
 export async function openSqliteStore(options: SqliteStoreOptions): Promise<SqliteStore> {
   const { directory, workerUrl, notices, expectExisting = false, synchronous = "FULL" } = options;
   const { onProblem = ignore } = options;
+  if (options.isCopy !== true) requireFinishedCopy(directory);
   const given = { directory, workerUrl, notices, expectExisting, synchronous, onProblem };
   return sqliteStore(await StoreAccess.open(given), dataPaths(directory).wal);
 }

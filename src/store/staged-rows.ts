@@ -164,7 +164,8 @@ function joined(log: number, staged: Span | undefined, added: Span | undefined):
   return { first: staged.first, next: added.next };
 }
 
-function spansOf(rows: readonly RowPosition[]): Map<number, Span> {
+/** Returns the rows of each log. Throws StoreError if they have a gap. */
+export function spansOf(rows: readonly RowPosition[]): Map<number, Span> {
   const nexts = new Map<number, { first: number; next: number }>();
   let log = -1;
   let span: { first: number; next: number } | undefined;

@@ -8,6 +8,10 @@ export const clientTools: Tools = {
   verifyData: () => {
     throw new Error("verifyData was called");
   },
+  verifyDatabase: () => {
+    throw new Error("verifyDatabase was called");
+  },
+  copy: () => Promise.reject(new Error("copy was called")),
   changeKeys: () => Promise.reject(new Error("changeKeys was called")),
   storedKeys: () => Promise.reject(new Error("storedKeys was called")),
 };

@@ -31,7 +31,14 @@ const rules: Readonly<Record<string, Rule>> = {
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
   snapshots: { mayUse: ["core", "ledger", "proofs"], packages: none },
   damage: { mayUse: ["core", "ledger", "proofs", "store"], packages: ["node:"] },
-  store: { mayUse: ["core", "ledger/store-port.ts", ...files], packages: ["bun:sqlite", "node:"] },
+  store: {
+    mayUse: ["core", "ledger/store-port.ts", "groups/journal-port.ts", ...files],
+    packages: ["bun", "bun:sqlite", "node:"],
+  },
+  copy: {
+    mayUse: ["core", "ledger", "proofs", "damage", "store", "system"],
+    packages: ["bun:sqlite", "node:"],
+  },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   rpc: {
     mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "gen", "json-lines"],
@@ -48,7 +55,17 @@ const rules: Readonly<Record<string, Rule>> = {
   client: { mayUse: ["core", "hash", "proofs", "gen"], packages: [...connect, "@connectrpc/connect-web"] },
   // The flags of serve and config are the table of settings, which itself uses core alone.
   cli: {
-    mayUse: ["core", "client", "proofs", "gen", "json-lines", "config.ts", "config", ...files],
+    mayUse: [
+      "core",
+      "client",
+      "proofs",
+      "gen",
+      "json-lines",
+      "config.ts",
+      "config",
+      "copy/copy-ledger.ts",
+      ...files,
+    ],
     // proto/ is the project's own folder: the executable carries the text of its files.
     packages: [...connect, "@connectrpc/connect-node", "commander", "node:", "proto/"],
   },

@@ -22,9 +22,9 @@ import { testStoreReads } from "./store-reads-contract.ts";
 export type WithStore = (use: (store: Store) => Promise<void>) => Promise<void>;
 
 /** Runs the contract against stores of one implementation. */
-export function testStoreContract(withStore: WithStore): void {
+export function testStoreContract(withStore: WithStore, { hasOtherWriters = false } = {}): void {
   testStoreReads(withStore);
-  testStoreIntegrity(withStore);
+  testStoreIntegrity(withStore, hasOtherWriters);
 
   describe("commit()", () => {
     test("makes rows and head readable as they were given", () =>
@@ -90,7 +90,7 @@ export function testStoreContract(withStore: WithStore): void {
       ["it has fewer entries", (head: Head) => sampleAppend("c", { ...head, latest: 3 }, head.log, 4)],
       ["it is in another log", (head: Head, log: number) => sampleAppend("c", { ...head, log }, log, 3)],
       ["there is no such context", (head: Head, log: number) => sampleAppend("d", { ...head, log }, log, 3)],
-    ] as const)("answers head-moved and writes nothing if %s", (_name, commitOn) =>
+    ] as const)("writes nothing of a context, and says so, if %s", (_name, commitOn) =>
       withStore(async (store) => {
         const head = await append(store, "c", 2);
         const log = store.newLog();
@@ -100,15 +100,19 @@ export function testStoreContract(withStore: WithStore): void {
           rows: [...bystander.rows, ...stale.rows],
           heads: [...bystander.heads, ...stale.heads],
         };
-        expect(await store.commit(commit)).toEqual({
-          kind: "head-moved",
-          contextId: stale.heads[0]?.contextId ?? "",
-        });
+        const contextId = stale.heads[0]?.contextId ?? "";
+        expect(await store.commit(commit)).toEqual(
+          hasOtherWriters
+            ? { kind: "committed", syncMicros: expect.any(Number), moved: [contextId] }
+            : { kind: "head-moved", contextId },
+        );
         expect(await store.head("c")).toEqual(head);
-        expect(await store.head("other")).toBeUndefined();
+        expect(await store.head("other")).toEqual(hasOtherWriters ? bystander.heads[0]?.to : undefined);
         expect(await sequencesOf(store, head.log)).toEqual([1, 2]);
         expect(await sequencesOf(store, log)).toEqual([]);
-        expect(await store.totals()).toEqual({ contexts: 1, entries: 2, bytes: 32 });
+        expect(await store.totals()).toEqual(
+          hasOtherWriters ? { contexts: 2, entries: 3, bytes: 48 } : { contexts: 1, entries: 2, bytes: 32 },
+        );
         expect((await append(store, "c", 1)).latest).toBe(3);
       }),
     );
@@ -164,7 +168,7 @@ export function testStoreContract(withStore: WithStore): void {
         expect(await store.head("c")).toEqual(sampleHead(log, 5));
         expect(await store.totals()).toEqual({ contexts: 1, entries: 5, bytes: 80 });
         while (await store.discard(from.log, 0));
-        expect(await sequencesOf(store, from.log)).toEqual([]);
+        expect(await sequencesOf(store, from.log)).toEqual(hasOtherWriters ? [1, 2, 3, 4, 5] : []);
         expect(await sequencesOf(store, log)).toEqual([1, 2, 3, 4, 5]);
       }));
   });

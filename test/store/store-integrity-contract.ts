@@ -19,8 +19,8 @@ import { testSubtreeContract } from "./store-subtrees-contract.ts";
 const root = (seed: number) => new Uint8Array(32).fill(seed);
 
 /** Runs this part of the contract against stores of one implementation. */
-export function testStoreIntegrity(withStore: WithStore): void {
-  testSubtreeContract(withStore);
+export function testStoreIntegrity(withStore: WithStore, hasOtherWriters: boolean): void {
+  testSubtreeContract(withStore, hasOtherWriters);
 
   describe("contentHashes()", () => {
     test.each([
@@ -274,11 +274,32 @@ export function testStoreIntegrity(withStore: WithStore): void {
         logged: [{ contextId: "c", size: 300 }],
         damage: [{ log, sequence: 5, damaged: true }],
       });
-      expect(outcome.kind).toBe("head-moved");
+      expect(outcome).toMatchObject(hasOtherWriters ? { moved: ["c"] } : { kind: "head-moved" });
       expect((await store.subtreeRoots(log, 1, 0, 9)).length).toBe(0);
+      // There the rest does not depend on the context's head.
+      if (hasOtherWriters) return;
       expect(await store.signedHead("c")).toBeUndefined();
       expect((await store.unlogged(9)).length).toBe(1);
       expect(await store.damaged(9)).toEqual([]);
+    }));
+
+  test("nothing counts as logged if the head of the log of logs has moved", () =>
+    withStore(async (store) => {
+      await append(store, "c", 1);
+      await append(store, nodeLogId, 1);
+      const stale = sampleAppend(nodeLogId, undefined, store.newLog(), 1);
+      await store.commit({ ...stale, logged: [{ contextId: "c", size: 1 }] });
+      expect((await store.unlogged(9)).length).toBe(1);
+    }));
+
+  test("among other writers only a contradiction takes the place of a newer signed head", () =>
+    withStore(async (store) => {
+      const head = (size: number) => ({ contextId: "c", generation: 1, size, root: root(size) });
+      await store.commit({ rows: [], heads: [], signed: [head(7)] });
+      await store.commit({ rows: [], heads: [], signed: [head(5)] });
+      expect(await store.signedHead("c")).toEqual(head(hasOtherWriters ? 7 : 5));
+      await store.commit({ rows: [], heads: [], signed: [{ ...head(3), isContradiction: true }] });
+      expect(await store.signedHead("c")).toEqual(head(3));
     }));
 
   test("a commit with rows and all that belongs to them is one", () =>

@@ -25,7 +25,7 @@ async function indexesOf(store: Store, log: number, level = 1): Promise<number[]
 }
 
 /** Runs this part of the contract against stores of one implementation. */
-export function testSubtreeContract(withStore: WithStore): void {
+export function testSubtreeContract(withStore: WithStore, hasOtherWriters: boolean): void {
   describe("subtreeRoots()", () => {
     test.each([
       ["all of a level", 0, 10, [0, 1, 2, 3, 4]],
@@ -116,7 +116,8 @@ export function testSubtreeContract(withStore: WithStore): void {
         await store.commit({ rows: [], heads: [], damage: [late] });
         while (await store.discard(from.log, 0));
         await store.commit({ rows: [], heads: [], subtrees: subtrees(from.log, [0]), damage: [late] });
-        expect(await indexesOf(store, from.log)).toEqual([]);
+        expect(await indexesOf(store, from.log)).toEqual(hasOtherWriters ? [0, 1] : []);
+        if (hasOtherWriters) expect(await store.subtreeRoots(from.log, 1, 0, 1)).toEqual(rootOf(0, 9));
         expect(await store.damaged(10)).toEqual([]);
         expect(await store.subtreeRoots(log, 1, 1, 1)).toEqual(rootOf(1, 9));
       }));

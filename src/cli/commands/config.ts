@@ -35,7 +35,7 @@ function settingsJson(settings: readonly Setting[]): string {
   const described = settings.map(({ field, value, text, from, source }) => ({
     name: field.fileKey,
     scope: field.scope,
-    value: value ?? null,
+    value: (field.kind.conceal === undefined ? value : text) ?? null,
     text: text ?? null,
     from,
     source,

@@ -29,7 +29,7 @@ export function keyCommand(io: CliIo, tools: Tools): Command {
     "--data <DIR>",
     "read the key file of this data directory instead of asking a server",
   );
-  addSettings(command, "log-name", "node-name").addHelpText("after", examples);
+  addSettings(command, "key-file", "log-name", "node-name").addHelpText("after", examples);
   return command.action(async (context: string | undefined, options: KeyOptions) => {
     if (context === "") throw new UsageError("CTX is empty; leave it out for the log of logs");
     if (options.data !== undefined) {

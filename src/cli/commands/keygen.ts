@@ -17,6 +17,7 @@ Examples:
   converge-ledger keygen --data /var/lib/ledger --rotate
   converge-ledger keygen --data /var/lib/ledger --retire
   converge-ledger keygen --data /var/lib/ledger --restored
+  converge-ledger keygen --key-file ledger.key
   converge-ledger keygen --gossip -o gossip.key
 
 A server makes its key when it starts for the first time. After --rotate it signs with the new key and the
@@ -25,7 +26,7 @@ server follows both without a restart.
 
 After a data directory was restored from a copy, run --restored before its server starts. What was signed after the copy was
 made is not in it, and signing other entries under the same names would look like a forgery. From its next start on the
-server signs under new names; what was signed before stays valid.
+server signs under new names; what was signed before stays valid. For a database that was restored, give --store and --key-file.
 
 With --gossip it makes a key that encrypts the gossip of a cluster, for --gossip-key-file of every node and for
 "keyring add". It has nothing to do with the keys of a data directory.`;
@@ -47,7 +48,9 @@ export function keygenCommand(io: CliIo, tools: Tools): Command {
       "-o, --output <FILE>",
       "with --gossip: write the key to a new file that its owner alone can read",
     );
-  addConfigOption(addSettings(command, "data", "log-name", "node-name"))
+  addConfigOption(
+    addSettings(command, "data", "store", "store-password-file", "key-file", "log-name", "node-name"),
+  )
     .option("--json", "print JSON, errors included")
     .addHelpText("after", examples);
   return command.action(async (flags: Flags) => {
@@ -86,7 +89,7 @@ function changeOf({ rotate, retire, restored }: Flags): KeyChange {
 }
 
 const noName =
-  "the node has no name yet, so its verifier key cannot be printed: start a server on the directory, or give --node-name";
+  "the node has no name yet, so its verifier key cannot be printed: start a server with it, or give --node-name";
 
 function outcomeText(change: KeyChange, outcome: ChangedKeys["outcome"]): string {
   switch (outcome) {

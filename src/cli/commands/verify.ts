@@ -2,10 +2,11 @@ import { Command } from "commander";
 import { open, stat } from "node:fs/promises";
 import { defined } from "../../core/defined.ts";
 import { hex } from "../../core/hex.ts";
+import { withoutPassword } from "../../core/postgres-url.ts";
 import { decodeTextFile } from "../../core/text-file.ts";
 import type { CliIo } from "../cli-io.ts";
 import { DamagedError, UsageError } from "../errors.ts";
-import { collect } from "../options.ts";
+import { addSettings, collect, loadSettings } from "../options.ts";
 import { BarLine, countLine } from "../progress.ts";
 import { addServerOptions, logChoice, type Session, type SessionOptions, withSession } from "../session.ts";
 import { countText, damageLine, escapeText, row } from "../text.ts";
@@ -51,13 +52,14 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       "--data <DIR>",
       "verify everything in this data directory; its server must be stopped; nothing is written",
     )
+    .option("--store <URL>", "verify everything in this PostgreSQL database; its servers may run")
     .option("--old <FILE>", "with --new: verify that a log only grew from this saved checkpoint")
     .option("--new <FILE>", "with --old: to this one")
     .option(
       "--proof <FILE>",
       "with --old and --new: what prove --from saved; without it the server is asked",
     );
-  addServerOptions(command).addHelpText("after", examples);
+  addServerOptions(addSettings(command, "store-password-file")).addHelpText("after", examples);
   return command.action(async (target: string | undefined, options: VerifyOptions) => {
     const choice = await verifyChoice(target, options);
     const { json = false } = options;
@@ -71,7 +73,17 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
           printSteps(io, choice.contextId ?? nodeLogName, logSteps(session, choice.contextId)),
         );
       case "data":
-        return await printSteps(io, choice.directory, directorySteps(tools, choice.directory, json));
+        return await printSteps(
+          io,
+          choice.directory,
+          storeSteps(tools.verifyData(choice.directory), choice.directory, json),
+        );
+      case "database": {
+        const { config } = await loadSettings(io, "server", options);
+        const name = withoutPassword(choice.url);
+        const steps = tools.verifyDatabase(choice.url, config.storePasswordFile);
+        return await printSteps(io, name, storeSteps(steps, name, json));
+      }
     }
   });
 }
@@ -82,7 +94,8 @@ type VerifyChoice =
   /** By the server; the log of logs without a context. */
   | { readonly kind: "log"; readonly contextId?: string }
   | CheckpointsChoice
-  | { readonly kind: "data"; readonly directory: string };
+  | { readonly kind: "data"; readonly directory: string }
+  | { readonly kind: "database"; readonly url: string };
 
 export interface EvidenceChoice {
   readonly kind: "evidence";
@@ -109,6 +122,7 @@ export interface VerifyFlags {
   readonly context?: boolean;
   readonly node?: boolean;
   readonly data?: string;
+  readonly store?: string;
   readonly old?: string;
   readonly new?: string;
   readonly proof?: string;
@@ -123,6 +137,7 @@ export async function verifyChoice(target: string | undefined, flags: VerifyFlag
     target !== undefined && "FILE or CTX",
     flags.node && "--node",
     flags.data !== undefined && "--data",
+    flags.store !== undefined && "--store",
     (flags.old !== undefined || flags.new !== undefined) && "--old and --new",
   ].filter((name) => typeof name === "string");
   if (asked.length > 1) throw new UsageError(`${asked.join(", ")}: these exclude each other`);
@@ -137,6 +152,7 @@ export async function verifyChoice(target: string | undefined, flags: VerifyFlag
   if (flags.old !== undefined || flags.new !== undefined) return checkpoints(flags);
   if (target !== undefined) return await evidenceOrContext(target, flags);
   refuseEvidenceOptions(flags);
+  if (flags.store !== undefined) return { kind: "database", url: flags.store };
   return flags.data === undefined ? { kind: "log" } : { kind: "data", directory: flags.data };
 }
 
@@ -250,18 +266,22 @@ async function* logSteps(
   }
 }
 
-/** Hashes everything in the data directory of a stopped server anew. Ctrl-C ends the process where it is: there is nothing to undo. */
-async function* directorySteps(tools: Tools, directory: string, json: boolean): AsyncGenerator<Step> {
-  for await (const step of tools.verifyData(directory)) {
+/** Hashes everything in a data directory or a database anew. Ctrl-C ends the process where it is: there is nothing to undo. */
+async function* storeSteps(
+  steps: AsyncIterable<DataStep>,
+  place: string,
+  json: boolean,
+): AsyncGenerator<Step> {
+  for await (const step of steps) {
     if (step.kind === "progress") yield { done: step.verified, total: step.total };
     else {
-      const line = json ? `${JSON.stringify(stepFacts(step))}\n` : stepText(directory, step);
+      const line = json ? `${JSON.stringify(stepFacts(step))}\n` : stepText(place, step);
       yield { line, ...(step.kind === "result" ? { damaged: step.damaged } : {}) };
     }
   }
 }
 
-function stepText(directory: string, step: Exclude<DataStep, { kind: "progress" }>): string {
+function stepText(place: string, step: Exclude<DataStep, { kind: "progress" }>): string {
   switch (step.kind) {
     case "damage":
       return damageLine(nameOf(step.log), step.sequence, step.detail);
@@ -269,7 +289,7 @@ function stepText(directory: string, step: Exclude<DataStep, { kind: "progress" 
       return row([escapeText(nameOf(step.log)), "read", `${step.size}:${hex(step.root)}`]);
     case "result": {
       const contexts = countText(step.contexts, "context", "contexts");
-      return row([escapeText(directory), verdict(step.damaged), contexts, countText(step.entries)]);
+      return row([escapeText(place), verdict(step.damaged), contexts, countText(step.entries)]);
     }
   }
 }

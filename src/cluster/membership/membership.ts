@@ -23,7 +23,7 @@ export interface Membership {
 /** Returns this node's part in a cluster; `node` speaks with others, if it gossips. Throws ConfigError if the file of gossip keys cannot be used. */
 export function createMembership(
   server: ServerInside,
-  ledger: SharedLedger,
+  ledger: SharedLedger | undefined,
   node: () => ClusterNode | undefined,
 ): Membership {
   const { config, log, ledgerParts, identity, changed } = server;
@@ -34,8 +34,9 @@ export function createMembership(
     return { name, nodeId, tags: (host) => ({ ...tagsOf(server, node(), host), ...runs.tag }) };
   };
   const misfit = Promise.withResolvers<ConfigError>();
-  if (config.gossip === undefined) {
+  if (config.gossip === undefined || ledger === undefined) {
     const hasOthers = (): boolean => {
+      if (ledger === undefined) return false;
       const { roster } = ledger;
       return !roster.isLoaded || roster.members().some(({ nodeId }) => nodeId !== self().nodeId);
     };

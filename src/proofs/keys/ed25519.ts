@@ -177,6 +177,6 @@ export function createCheckpointSigner(options: CheckpointSignerOptions): Checkp
 }
 
 /** Returns all that ever signed, newest first. */
-function publicKeysOf({ active, retired }: NodeKeySet): readonly Uint8Array[] {
+export function publicKeysOf({ active, retired }: NodeKeySet): readonly Uint8Array[] {
   return [...active.map(({ publicKey }) => publicKey), ...retired];
 }

@@ -1,5 +1,5 @@
 /**
- * The keys that a node signs its checkpoints with: one file in its data directory, whose text is that of
+ * The keys that a node signs its checkpoints with: one file, usually in its data directory, whose text is that of
  * `ed25519.ts`. It is replaced as a whole, so that whoever reads it, or is killed while changing it, finds all
  * keys of before or all of after.
  *
@@ -8,8 +8,17 @@
 
 import { refused } from "../../core/reasons.ts";
 import { generateKeyPairSync } from "node:crypto";
-import { closeSync, constants, fstatSync, openSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { join } from "node:path";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 import { asError, type ErrorFacts, LedgerError, systemErrorText } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
@@ -22,8 +31,10 @@ import { keyFileText, removeLeftovers, replaceFile } from "../../system/replace-
 export const nodeKeyFile = "node.key";
 
 export interface NodeKeysOptions {
-  /** Of the data directory, which must exist. */
+  /** The data directory. */
   readonly directory: string;
+  /** Where the file is, if not in there. */
+  readonly keyFile?: string | undefined;
   /** False if this node has signed before: then a missing file is a loss to be told, not a first start. */
   readonly mayCreate: boolean;
   readonly clock: Pick<Clock, "monotonicMs" | "after">;
@@ -42,10 +53,19 @@ export interface NodeKeys {
 
 const checkEveryMs = 1000;
 
-/** Opens the key file of a data directory, and makes it with one new key if there is none. */
+export function keyPath({ directory, keyFile }: Pick<NodeKeysOptions, "directory" | "keyFile">): string {
+  return keyFile ?? join(directory, nodeKeyFile);
+}
+
+/** Returns what a key file has now. Throws LedgerError. */
+export function readNodeKeys(path: string): NodeKeySet {
+  return load(path).keys;
+}
+
+/** Opens a key file, and makes it with one new key if there is none. */
 export async function openNodeKeys(options: NodeKeysOptions): Promise<NodeKeys> {
-  const { directory, mayCreate, clock } = options;
-  const path = join(directory, nodeKeyFile);
+  const { mayCreate, clock } = options;
+  const path = keyPath(options);
   if (mayCreate && identityOf(path) === undefined) {
     await change(path, clock, () =>
       identityOf(path) === undefined ? newestAdded(undefined, path) : undefined,
@@ -168,6 +188,7 @@ async function change(
   next: () => NodeKeySet | undefined,
 ): Promise<void> {
   try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     // A link to a file elsewhere stays a link.
     const target = identityOf(path) === undefined ? path : realpathSync(path);
     await withLockFile(`${target}.lock`, clock, (isHeld) => {

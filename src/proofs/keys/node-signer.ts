@@ -8,14 +8,17 @@ import type { Clock } from "../../core/ports.ts";
 import { nodeLogId, type Store, StoreError } from "../../ledger/store-port.ts";
 import { signedHistoryRemedy } from "../checkpoints.ts";
 import type { CheckpointSigner } from "../integrity.ts";
-import { createCheckpointSigner, type NodeKeySet } from "./ed25519.ts";
+import { createCheckpointSigner, type NodeKeySet, publicKeysOf } from "./ed25519.ts";
 import { askedGeneration, generationBegun } from "./new-generation.ts";
-import { type NodeKeys, openNodeKeys } from "./node-keys.ts";
+import { keyPath, type NodeKeys, openNodeKeys } from "./node-keys.ts";
 import { emptyRoot } from "../merkle/tree-profile.ts";
 import { firstGeneration } from "../tlog/origin.ts";
 
 interface NodeSignerOptions {
   readonly directory: string;
+  readonly keyFile?: string | undefined;
+  /** True if the ledger is in a database that other servers share: the directory says nothing of it then. */
+  readonly isShared?: boolean;
   readonly logName: string;
   /** Derived from the data directory if it is undefined. */
   readonly nodeName: string | undefined;
@@ -37,6 +40,7 @@ export class NodeSigner implements CheckpointSigner {
   readonly #options: NodeSignerOptions;
   #signer: CheckpointSigner | undefined;
   #identity: NodeIdentity | undefined;
+  #publicKeys: readonly Uint8Array[] = [];
   /** Why nothing may be signed until the next start. */
   #obstacle: LedgerError | undefined;
 
@@ -46,15 +50,19 @@ export class NodeSigner implements CheckpointSigner {
 
   /** Reads the keys, or makes the first one. Rejects with LedgerError if there were keys and they cannot be read. */
   async begin(store: Pick<Store, "nodeId" | "signedHead" | "commit">): Promise<void> {
-    const { directory, clock, hasher, logName, notices } = this.#options;
+    const { directory, keyFile, isShared = false, clock, hasher, logName, notices } = this.#options;
     const before = await store.signedHead(nodeLogId);
     const mayCreate = before === undefined;
     // Later starts of the storage change nothing that parts of this process may know already.
-    const asked = this.#signer === undefined ? askedGeneration(directory) : undefined;
+    const asked = this.#signer === undefined && !isShared ? askedGeneration(directory) : undefined;
     const keys = new WatchedKeys({
-      keys: await openNodeKeys({ directory, mayCreate, clock }),
+      keys: await openNodeKeys({ directory, keyFile, mayCreate, clock }).catch((error: unknown) => {
+        const isMissing = error instanceof LedgerError && error.facts.reason === "NODE_KEY_MISSING";
+        throw isMissing && isShared ? sharedKeyMissing(keyPath(this.#options)) : error;
+      }),
       ...{ store, clock, notices },
     });
+    this.#publicKeys = publicKeysOf(keys.current());
     const generation = Math.max(before?.generation ?? firstGeneration, asked ?? firstGeneration);
     if (generation !== before?.generation) {
       // From now on a missing key is a loss and no first start. Size 0 is the beginning of any generation.
@@ -78,6 +86,11 @@ export class NodeSigner implements CheckpointSigner {
   get identity(): NodeIdentity {
     assert(this.#identity !== undefined, "nothing is known of the node before the storage was opened");
     return this.#identity;
+  }
+
+  /** As they were when the storage was opened. */
+  get keys(): { readonly keyFile: string; readonly publicKeys: readonly Uint8Array[] } {
+    return { keyFile: keyPath(this.#options), publicKeys: this.#publicKeys };
   }
 
   get logName(): string {
@@ -118,6 +131,12 @@ async function written(commit: Promise<unknown>): Promise<StoreError | undefined
     if (error instanceof StoreError && (error.failure === "full" || error.failure === "io")) return error;
     throw error;
   }
+}
+
+function sharedKeyMissing(path: string): LedgerError {
+  const remedy = "give every server a copy of the key file of the first with --key-file";
+  const text = `${path} does not exist, and the ledger in the database has a key already`;
+  return new LedgerError("FAILED_PRECONDITION", text, { reason: "NODE_KEY_MISSING", remedy });
 }
 
 function notBegun(cause: StoreError): LedgerError {

@@ -1,0 +1,82 @@
+import { Command } from "commander";
+import { resolve } from "node:path";
+import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../../core/postgres-url.ts";
+import type { CliIo } from "../cli-io.ts";
+import { UsageError } from "../errors.ts";
+import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
+import { BarLine, countLine } from "../progress.ts";
+import { countText, escapeText, row } from "../text.ts";
+import type { Tools } from "../tools.ts";
+
+const examples = `
+Examples:
+  converge-ledger copy --from ./ledger-data --to postgres://ledger@db.example.org/ledger
+  converge-ledger copy --from postgres://ledger@db.example.org/ledger --to ./ledger-data --key-file node.key
+
+Stop the servers of both sides first. The target must be empty, or an earlier copy of the same ledger; the source is not
+changed. Everything is read back, and the root of each context is compared. If the command is interrupted, run it
+again: it goes on where it was, and until then no server starts on the target.
+
+Servers of the copy need the key file of the source, and its --log-name and --node-name if it had them. Then proofs and
+checkpoints that were made before stay valid. Do not serve both sides afterwards: they would sign two histories under one name.`;
+
+/** How often progress is a line of its own where there is no terminal. */
+const lineMs = 5000;
+
+/** `copy`: copies a whole ledger between data directories and PostgreSQL databases. */
+export function copyCommand(io: CliIo, tools: Tools): Command {
+  const command = new Command("copy")
+    .description("copy a whole ledger from a data directory to PostgreSQL, or back, and verify the copy")
+    .requiredOption("--from <DIR|URL>", "the data directory or postgres:// address to read")
+    .requiredOption("--to <DIR|URL>", "the data directory or postgres:// address to write");
+  addConfigOption(addSettings(command, "key-file", "store-password-file"))
+    .option("--json", "print JSON, errors included")
+    .addHelpText("after", examples);
+  return command.action(async (flags: Flags) => {
+    const json = flags["json"] === true;
+    const [from, to] = [placeOf(flags, "from"), placeOf(flags, "to")];
+    if (resolve(from) === resolve(to))
+      throw new UsageError("--from and --to are the same; name another target");
+    const { config } = await loadSettings(io, "server", flags);
+    await using bar = new BarLine(io.stderr);
+    let told = { phase: "", sinceMs: 0, atMs: 0 };
+    const { keyFile, ...sums } = await tools.copy({
+      ...{ from, to, keyFile: config.keyFile, passwordFile: config.storePasswordFile },
+      async progress(phase, done, total) {
+        const nowMs = performance.now();
+        if (phase !== told.phase) told = { phase, sinceMs: nowMs, atMs: Number.NEGATIVE_INFINITY };
+        const seconds = Math.max(0.1, (nowMs - told.sinceMs) / 1000);
+        if (io.stderr.isTerminal)
+          return await bar.draw(() => `${phase} ${countLine({ done, total, seconds })}`);
+        if (nowMs - told.atMs < lineMs) return;
+        told.atMs = nowMs;
+        const line = json
+          ? JSON.stringify({ phase, done, total })
+          : `${phase}: ${done} of ${countText(total)}`;
+        await io.stderr.write(`${line}\n`);
+      },
+    });
+    await bar.clear();
+    if (json) return await io.stdout.write(`${JSON.stringify({ ...sums, verified: true, keyFile })}\n`);
+    const counts = [
+      countText(sums.contexts, "context", "contexts"),
+      countText(sums.entries),
+      `${sums.added} new`,
+    ];
+    await io.stdout.write(row([escapeText(withoutPassword(to)), "verified", ...counts]));
+    if (keyFile === undefined)
+      await io.stderr.write("give its servers the key file of the source with --key-file\n");
+    else if (isPostgresUrl(to)) await io.stderr.write(`give its servers --key-file ${escapeText(keyFile)}\n`);
+  });
+}
+
+function placeOf(flags: Flags, name: "from" | "to"): string {
+  const place = String(flags[name]);
+  if (place === "")
+    throw new UsageError(`--${name} is empty; name a data directory or a postgres:// address`);
+  // A mistyped address must not become a directory.
+  if (!/:\/\/|^\s*postgres(?:ql)?:|\b(?:host|dbname)=/i.test(place)) return place;
+  const reading = parsePostgresUrl(place);
+  if ("value" in reading) return place.trim();
+  throw new UsageError(`--${name}: cannot use ${JSON.stringify(withoutPassword(place))}; ${reading.remedy}`);
+}

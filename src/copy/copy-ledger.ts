@@ -1,0 +1,208 @@
+/**
+ * Copies a whole ledger between data directories and databases: entries, the log of logs, what was signed, and its identity.
+ *
+ * @module
+ */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Hash, Hasher } from "../core/hasher.ts";
+import { isPostgresUrl } from "../core/postgres-url.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { bareVerification } from "../damage/verification.ts";
+import {
+  nodeLogId,
+  type SignedHead,
+  type Store,
+  type StoredContext,
+  type WholeStore,
+} from "../ledger/store-port.ts";
+import { formatKeyText, type NodeKeySet, publicKeysOf } from "../proofs/keys/ed25519.ts";
+import { nodeKeyFile, readNodeKeys } from "../proofs/keys/node-keys.ts";
+import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
+import { Trees } from "../proofs/trees.ts";
+import { inLanes } from "../system/in-lanes.ts";
+import { replaceFile } from "../system/replace-file.ts";
+import { LogCopier, logText } from "./log-copier.ts";
+import { type Access, openSource, openTarget, type Source } from "./places.ts";
+
+export interface CopyRequest extends Pick<Access, "passwordFile"> {
+  /** Each is a directory or a `postgres://` address. */
+  readonly from: string;
+  readonly to: string;
+  /** That of the source, unless it is in its directory. */
+  readonly keyFile: string | undefined;
+  /** Is told how many of all entries are done. */
+  readonly progress: (phase: "copying" | "verifying", done: number, total: number) => Promise<void>;
+}
+
+export interface CopyResult {
+  readonly contexts: number;
+  readonly entries: number;
+  /** Those that the target did not have. */
+  readonly added: number;
+  /** What servers of the copy sign with; undefined if it is not known where that is. */
+  readonly keyFile: string | undefined;
+}
+
+const contextsPerPage = 512;
+/** Logs that are compared at the same time, so that small ones share their round trips. */
+const lanes = 32;
+
+/** Rejects with an Error that says why. A target that is refused is unchanged. */
+export async function copyLedger(request: CopyRequest, access: Access, hasher: Hasher): Promise<CopyResult> {
+  await using source = await openSource(request.from, access);
+  const keyFile = request.keyFile ?? keyFileIn(request.from);
+  const keys = keyFile === undefined ? undefined : fittingKeys(keyFile, source.publicKeys);
+  const publicKeys = keys === undefined ? source.publicKeys : publicKeysOf(keys);
+  await using target = await openTarget(request.to, access);
+  const present = keyFileIn(request.to);
+  if (present !== undefined) fittingKeys(present, publicKeys);
+  const copy = new Copy(source.store, target.store, hasher, request.progress);
+  const ledgerId = await copy.check();
+  await target.begin(ledgerId, publicKeys);
+  const sums = await copy.copyLogs();
+  await copy.copySigned(source);
+  await copy.verify(sums.entries);
+  await source.requireUnused();
+  const isDirectory = !isPostgresUrl(request.to);
+  if (isDirectory && keys !== undefined) replaceFile(join(request.to, nodeKeyFile), formatKeyText(keys));
+  await target.finish();
+  return { ...sums, keyFile: keyFileIn(request.to) ?? keyFile };
+}
+
+function keyFileIn(place: string): string | undefined {
+  const path = join(place, nodeKeyFile);
+  return !isPostgresUrl(place) && existsSync(path) ? path : undefined;
+}
+
+function fittingKeys(path: string, known: readonly Uint8Array[]): NodeKeySet {
+  const keys = readNodeKeys(path);
+  const fits = publicKeysOf(keys).some((key) => known.some((other) => sameBytes(key, other)));
+  if (fits || known.length === 0) return keys;
+  throw new Error(
+    `${path} has the key of another ledger; name that of the source with --key-file, and an empty target`,
+  );
+}
+
+class Copy {
+  constructor(
+    readonly source: WholeStore,
+    readonly target: Store,
+    readonly hasher: Hasher,
+    readonly progress: CopyRequest["progress"],
+  ) {}
+
+  /** Returns the id of the ledger. Throws unless the target is empty or an earlier state of the source. */
+  async check(): Promise<Uint8Array> {
+    const { source, target } = this;
+    const [ours, theirs] = await Promise.all([source.nodeId(), target.nodeId()]);
+    // A file of the first format has none.
+    const ledgerId = ours.length === 0 ? theirs : ours;
+    const contexts: WholeStore["contexts"] = (startAfter, limit) =>
+      target.list({ prefix: "", startAfter, limit });
+    for await (const page of logsOf({ contexts, head: (id) => target.head(id) })) {
+      if (!sameBytes(ledgerId, theirs)) throw new Error("the target holds another ledger; name an empty one");
+      await inLanes(page, lanes, async ({ contextId, head: { log, latest } }) => {
+        const head = await source.head(contextId);
+        const isThere = head !== undefined && head.latest >= latest;
+        if (
+          isThere &&
+          sameBytes(await this.#root(source, head.log, latest), await this.#root(target, log, latest))
+        )
+          return;
+        throw new Error(
+          `the target has entries in ${logText(contextId)} that the source has not; name an empty target`,
+        );
+      });
+    }
+    return ledgerId;
+  }
+
+  async copyLogs(): Promise<Omit<CopyResult, "keyFile">> {
+    const { source, target } = this;
+    const copier = new LogCopier(source, target, this.hasher);
+    const { entries: total } = await source.totals();
+    const sums = { contexts: 0, entries: 0, added: 0 };
+    for await (const page of logsOf(source)) {
+      const heads = await Promise.all(page.map(({ contextId }) => target.head(contextId)));
+      for (const [index, context] of page.entries()) {
+        const weight = context.contextId === nodeLogId ? 0 : 1;
+        sums.contexts += weight;
+        sums.entries += weight * (heads[index]?.latest ?? 0);
+        for await (const count of copier.copy(context, heads[index])) {
+          sums.entries += weight * count;
+          sums.added += weight * count;
+          await this.progress("copying", sums.entries, total);
+        }
+      }
+    }
+    await copier.flush();
+    return sums;
+  }
+
+  /** With these the copy refuses to sign what contradicts the checkpoints of the source. */
+  async copySigned({ generation }: Source): Promise<void> {
+    for (let after: string | undefined; ;) {
+      const page = await this.source.signedHeads(after, contextsPerPage);
+      if (page.length === 0) break;
+      await this.#sign(page);
+      after = page.at(-1)?.contextId;
+    }
+    if (generation !== undefined)
+      await this.#sign([{ contextId: nodeLogId, generation, size: 0, root: emptyRoot(this.hasher) }]);
+  }
+
+  /** Reads all of the target, hashes it anew, and compares each root with that of the source. */
+  async verify(total: number): Promise<void> {
+    const verification = bareVerification(this.target, this.hasher);
+    let done = 0;
+    for await (const page of logsOf(this.source)) {
+      await inLanes(page, lanes, async ({ contextId, head }) => {
+        const wrong = (what: string): Error =>
+          new Error(
+            `the copy of ${logText(contextId)} does not verify: ${what}; verify the source, and copy to an empty target`,
+          );
+        const root = await this.#root(this.source, head.log, head.latest);
+        for await (const step of verification.steps(contextId, undefined)) {
+          if (step.kind === "damage")
+            throw wrong(step.sequence > 0 ? `entry ${step.sequence}: ${step.detail}` : step.detail);
+          if (step.kind === "result" && !sameBytes(step.head.root, root)) throw wrong("it has another root");
+          if (step.kind === "progress" && contextId !== nodeLogId)
+            await this.progress("verifying", (done += step.pageEntries), total);
+        }
+      });
+    }
+  }
+
+  async #sign(heads: readonly SignedHead[]): Promise<void> {
+    const known = await Promise.all(heads.map(({ contextId }) => this.target.signedHead(contextId)));
+    const signed = heads.filter(({ generation, size }, index) => {
+      const has = known[index];
+      return has === undefined || (generation - has.generation || size - has.size) > 0;
+    });
+    await this.target.commit({ rows: [], heads: [], signed });
+  }
+
+  #root(store: Pick<Store, "contentHashes" | "subtreeRoots">, log: number, size: number): Promise<Hash> {
+    return new Trees({ store, hasher: this.hasher, turn: () => Bun.sleep(0), found() {} }).root({
+      log,
+      size,
+    });
+  }
+}
+
+/** Yields all contexts in pages, then the log of logs. */
+async function* logsOf(
+  store: Pick<WholeStore, "contexts" | "head">,
+): AsyncGenerator<readonly StoredContext[], void> {
+  for (let after = ""; ;) {
+    const page = await store.contexts(after, contextsPerPage);
+    const last = page.at(-1);
+    if (last === undefined) break;
+    yield page;
+    after = last.contextId;
+  }
+  const head = await store.head(nodeLogId);
+  if (head !== undefined) yield [{ contextId: nodeLogId, head }];
+}

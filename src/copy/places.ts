@@ -1,0 +1,131 @@
+/**
+ * The two ends of a copy: data directories and PostgreSQL databases that no server has open.
+ *
+ * @module
+ */
+
+import { Database } from "bun:sqlite";
+import { rmSync } from "node:fs";
+import { unhex } from "../core/hex.ts";
+import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
+import type { Store, WholeStore } from "../ledger/store-port.ts";
+import { askedGeneration } from "../proofs/keys/new-generation.ts";
+import { dataPaths, requireFinishedCopy } from "../store/data-directory.ts";
+import { openOfflineStore } from "../store/offline-store.ts";
+import type { PostgresAddress } from "../store/postgres/endpoints.ts";
+import { Postgres, type PostgresStore } from "../store/postgres/postgres-store.ts";
+import { theRow } from "../store/postgres/presence.ts";
+import { openSqliteStore, type SqliteStoreOptions } from "../store/sqlite-store.ts";
+import { replaceFile, syncDirectory } from "../system/replace-file.ts";
+
+export type Access = Omit<PostgresAddress, "url"> & Pick<SqliteStoreOptions, "workerUrl">;
+
+export interface Source extends AsyncDisposable {
+  readonly store: WholeStore;
+  /** The public keys that a database knows its servers by; none for a directory. */
+  readonly publicKeys: readonly Uint8Array[];
+  /** What `keygen --restored` has asked for, and no server has begun. */
+  readonly generation: number | undefined;
+  /** Throws if a server has opened it since. */
+  requireUnused(): Promise<void>;
+}
+
+export interface Target extends AsyncDisposable {
+  readonly store: Store;
+  /** Gives it the identity of the source. No server starts on it until `finish`. */
+  begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
+  finish(): Promise<void>;
+}
+
+export async function openSource(place: string, access: Access): Promise<Source> {
+  if (isPostgresUrl(place)) {
+    const { postgres, store } = await openDatabase(place, access, false);
+    // Each process that opens it takes log numbers.
+    const look = async (): Promise<[string[], bigint]> =>
+      theRow(await postgres.execute("SELECT keys, next_log FROM ledger.ledger"));
+    const [keys, opened] = await look();
+    return {
+      ...{ store, publicKeys: keys.flatMap((key) => unhex(key) ?? []), generation: undefined },
+      [Symbol.asyncDispose]: () => store.close(),
+      async requireUnused() {
+        if ((await look())[1] === opened) return;
+        throw new Error(
+          `another process has opened ${withoutPassword(place)} meanwhile; stop it, and copy again`,
+        );
+      },
+    };
+  }
+  requireFinishedCopy(place);
+  const generation = askedGeneration(place);
+  const store = openOfflineStore(place);
+  const close = async (): Promise<void> => store[Symbol.dispose]();
+  if (store.isOfCluster()) {
+    await close();
+    throw ofCluster(place);
+  }
+  // Its lock keeps servers out.
+  return { store, publicKeys: [], generation, requireUnused: async () => {}, [Symbol.asyncDispose]: close };
+}
+
+export async function openTarget(place: string, access: Access): Promise<Target> {
+  if (isPostgresUrl(place)) {
+    const { postgres, store } = await openDatabase(place, access, true);
+    return {
+      ...{ store, [Symbol.asyncDispose]: () => store.close() },
+      async begin(ledgerId, publicKeys) {
+        if (!(await postgres.beginCopy(ledgerId, publicKeys))) throw inUse(place);
+      },
+      async finish() {
+        await postgres.execute("UPDATE ledger.ledger SET is_copying = false");
+      },
+    };
+  }
+  const paths = dataPaths(place);
+  const store = await openSqliteStore({ directory: place, workerUrl: access.workerUrl, isCopy: true });
+  return {
+    ...{ store, [Symbol.asyncDispose]: () => store.close() },
+    async begin(ledgerId) {
+      if ((await store.query("read the roster", "SELECT 1 FROM roster")).length > 1) throw ofCluster(place);
+      replaceFile(paths.unfinishedCopy, "");
+      using db = new Database(paths.ledger);
+      db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL");
+      db.run("UPDATE node SET id = ?", [ledgerId]);
+    },
+    async finish() {
+      rmSync(paths.unfinishedCopy);
+      syncDirectory(paths.directory);
+    },
+  };
+}
+
+/** A server that was killed counts for 5 seconds. */
+const goneMs = 5500;
+
+async function openDatabase(
+  url: string,
+  access: Access,
+  isCopy: boolean,
+): Promise<{ postgres: Postgres; store: PostgresStore }> {
+  const postgres = new Postgres({ address: { ...access, url }, mayCreate: isCopy, isCopy });
+  const store = await postgres.open();
+  for (
+    const endMs = performance.now() + goneMs;
+    (await postgres.journal.servers()).length > 0;
+    await Bun.sleep(250)
+  ) {
+    if (performance.now() < endMs) continue;
+    await store.close();
+    throw inUse(url);
+  }
+  return { postgres, store };
+}
+
+function inUse(url: string): Error {
+  return new Error(`a server has ${withoutPassword(url)} open; stop all of its servers, and copy again`);
+}
+
+function ofCluster(directory: string): Error {
+  return new Error(
+    `${directory} is one node of a cluster, which need not have every context; let the other nodes leave first, or move contexts with snapshot and load`,
+  );
+}

@@ -1,0 +1,38 @@
+/**
+ * Returns a function that asks one thing, where `run` asks many with one statement: what is asked while one is under way goes into
+ * the next, so every answer is from after its question. `run` answers in the order of the questions.
+ */
+export function batched<Question, Answer>(
+  sizeMax: number,
+  run: (questions: readonly Question[]) => Promise<readonly (Answer | undefined)[]>,
+): (question: Question) => Promise<Answer | undefined> {
+  interface Batch extends PromiseWithResolvers<readonly (Answer | undefined)[]> {
+    readonly questions: Question[];
+  }
+  const waiting: Batch[] = [];
+  let isRunning = false;
+  const runAll = async (): Promise<void> => {
+    await new Promise((resolve) => setImmediate(resolve));
+    for (let batch = waiting.shift(); batch !== undefined; batch = waiting.shift())
+      await run(batch.questions).then(batch.resolve, batch.reject);
+    isRunning = false;
+  };
+  return (question) => {
+    let batch = waiting.at(-1);
+    if (batch === undefined || batch.questions.length >= sizeMax)
+      waiting.push((batch = { ...Promise.withResolvers(), questions: [] }));
+    const index = batch.questions.push(question) - 1;
+    if (!isRunning) runAll().catch(reportError);
+    isRunning = true;
+    return batch.promise.then((answers) => answers[index]);
+  };
+}
+
+/** Puts rows at the place of their question, whose number from 1 on is their first column. */
+export function byNumber<Columns extends unknown[]>(
+  rows: readonly [number, ...Columns][],
+): (Columns | undefined)[] {
+  const answers: (Columns | undefined)[] = [];
+  for (const [number, ...columns] of rows) answers[number - 1] = columns;
+  return answers;
+}

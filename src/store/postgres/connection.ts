@@ -1,0 +1,86 @@
+/**
+ * One connection to PostgreSQL, and how values are written for it.
+ *
+ * @module
+ */
+
+import { SQL } from "bun";
+import type { Endpoint } from "./endpoints.ts";
+
+export type Parameter = string | number | bigint | boolean | Uint8Array | null;
+
+/** Answers rows as arrays of columns, with int8 as bigint. */
+export type Query = <Row extends readonly unknown[]>(text: string, ...values: Parameter[]) => Promise<Row[]>;
+
+/** So many bytes are sent and written in a millisecond at least. */
+const bytesPerMsMin = 1000;
+
+/** It is never opened again: the same address may lead to another server then. */
+export class Connection {
+  /** Statements that wait for their answers. */
+  pending = 0;
+  onLost = (): void => {};
+  readonly #sql: SQL;
+  #isClosed = false;
+  /** Since when an answer is due. */
+  #dueMs = 0;
+
+  constructor(endpoint: Endpoint) {
+    this.#sql = endpoint.client(() => {
+      if (!this.#isClosed) this.onLost();
+    });
+  }
+
+  /** For how long it has owed an answer and given none. */
+  get silentMs(): number {
+    return this.pending === 0 ? 0 : performance.now() - this.#dueMs;
+  }
+
+  /** Rejects with what the client throws. */
+  readonly query: Query = async (text, ...values) => {
+    if (this.pending === 0) this.#dueMs = performance.now();
+    for (const value of values) if (value instanceof Uint8Array) this.#dueMs += value.length / bytesPerMsMin;
+    this.pending += 1;
+    try {
+      return (await this.#sql.unsafe(text, values).values()) as never;
+    } finally {
+      this.pending -= 1;
+      this.#dueMs = performance.now();
+    }
+  };
+
+  /** Listens on a further connection, which the client opens again by itself and closes with this one. */
+  async listen(channel: string, heard: (payload: string) => void, began: () => void): Promise<void> {
+    await this.#sql.listen(channel, heard, began);
+  }
+
+  /** What is pending rejects. */
+  close(): void {
+    this.#isClosed = true;
+    this.#sql.close({ timeout: 0 }).catch(() => {});
+  }
+}
+
+/** Returns the SQLSTATE of an error that the server has sent; undefined for any other. */
+export function sqlState(error: unknown): string | undefined {
+  return error instanceof SQL.PostgresError && error.code === "ERR_POSTGRES_SERVER_ERROR"
+    ? error.errno
+    : undefined;
+}
+
+/** A text is a word of this program, of letters and digits. What clients have chosen is bytes. */
+type Field = Exclude<Parameter, null> | undefined;
+
+/** Returns the text of an array. */
+export function array(items: readonly NonNullable<Field>[]): string {
+  return `{${items.map((item) => (item instanceof Uint8Array ? `\\\\x${item.toHex()}` : item)).join(",")}}`;
+}
+
+/** Returns the text of an array of a composite type; undefined is NULL. */
+export function records<Item>(items: readonly Item[], fieldsOf: (item: Item) => readonly Field[]): string {
+  return `{${items.map((item) => `"(${fieldsOf(item).map(fieldText).join(",")})"`).join(",")}}`;
+}
+
+function fieldText(field: Field): Exclude<Field, Uint8Array> {
+  return field instanceof Uint8Array ? `\\\\\\\\x${field.toHex()}` : field;
+}

@@ -1,0 +1,306 @@
+/**
+ * The Store in a PostgreSQL database, which any number of processes share.
+ *
+ * @module
+ */
+
+import { randomBytes } from "node:crypto";
+import type { Notices } from "../../core/log.ts";
+import {
+  type Commit,
+  type CommitOutcome,
+  type OpenStore,
+  type OtherWriters,
+  StoreError,
+  type StoreNews,
+  type WholeStore,
+} from "../../ledger/store-port.ts";
+import { copyUnfinished } from "../data-directory.ts";
+import { StoreOpenError } from "../sqlite-failure.ts";
+import { commitArguments, commitSql } from "./commit-statement.ts";
+import { array, type Query } from "./connection.ts";
+import { Database } from "./database.ts";
+import type { PostgresAddress } from "./endpoints.ts";
+import { Hints } from "./hints.ts";
+import { PostgresJournal } from "./journal.ts";
+import { Presence, type PresenceParts, theRow } from "./presence.ts";
+import { promisesOf } from "./primary.ts";
+import { postgresReads } from "./reads.ts";
+import { migrate } from "./schema.ts";
+import { turnsOf } from "./turns.ts";
+
+const beatMs = 1000;
+const pollMs = { withHints: 1000, without: 25 };
+/** Polling rests so many times as long as it takes, at least, and for no longer than this. */
+const pollRest = { factor: 4, maxMs: 5000 };
+const goodByeMs = 500;
+
+export interface PostgresOptions {
+  readonly address: PostgresAddress;
+  /** False if a database without a ledger is refused. */
+  readonly mayCreate: boolean;
+  /** True for the one who copies a ledger into it. */
+  readonly isCopy?: boolean;
+  readonly notices?: Notices;
+  readonly log?: PresenceParts["log"];
+}
+
+/** What all servers of a ledger have in common, and what this one tells the others. */
+export interface ServerClaim {
+  readonly name: string;
+  readonly publicKeys: readonly Uint8Array[];
+  readonly keyFile: string;
+  readonly describe: () => string;
+}
+
+export type PostgresStore = OpenStore & WholeStore & AsyncDisposable;
+
+const ignore = (): void => {};
+
+/** One process's share of the database. It outlives the stores that it opens, one after the other. */
+export class Postgres implements OtherWriters {
+  readonly processId: string = randomBytes(16).toHex();
+  readonly journal: PostgresJournal;
+  readonly takeTurn: OtherWriters["takeTurn"];
+  readonly passTurn: OtherWriters["passTurn"];
+  readonly #options: Required<PostgresOptions>;
+  readonly #presence: Presence;
+  readonly #hints: Hints;
+  /** Logs that this process could not discard. */
+  readonly #leftOver = new Set<number>();
+  #database: Database | undefined;
+  #news: StoreNews | undefined;
+  #commits = 0;
+  #conflicts = 0;
+  #damage = "";
+
+  constructor(options: PostgresOptions) {
+    this.#options = {
+      isCopy: false,
+      notices: { raise: ignore, clear: ignore },
+      log: { warn: ignore, error: ignore },
+      ...options,
+    };
+    const { processId } = this;
+    const query = this.#lane("signal");
+    this.#presence = new Presence({ ...this.#options, processId, news: () => this.#news });
+    this.#hints = new Hints({
+      ...{ processId, query },
+      contextChanged: (contextId) => this.#news?.changed(contextId),
+      groupsChanged: () => this.journal.changed(),
+    });
+    this.journal = new PostgresJournal(processId, this.#lane("read"), () => this.#hints.groupsChanged());
+    ({ takeTurn: this.takeTurn, passTurn: this.passTurn } = turnsOf(this.#lane("turn"), processId));
+  }
+
+  get durability(): OtherWriters["durability"] {
+    return this.#presence.durability;
+  }
+
+  get doesUpkeep(): boolean {
+    return this.#presence.doesUpkeep;
+  }
+
+  get reading(): PostgresReading {
+    const { servers, doesUpkeep, durability } = this.#presence;
+    return {
+      ...{ primary: this.#database?.primary?.endpoint.name, servers, doesUpkeep, copies: durability.copies },
+      ...{ reconnects: this.#database?.losses ?? 0, conflicts: this.#conflicts },
+      wakesBy: this.#hints.arrive === false ? "polling" : "notifications",
+    };
+  }
+
+  tell(news: StoreNews): void {
+    this.#news = news;
+  }
+
+  /** Runs a statement that is on disk when it resolves, and that may be repeated. Rejects with StoreError. */
+  readonly execute: Query = this.#lane("commit");
+
+  /** Connects, and makes or migrates the schema. Rejects with StoreOpenError. */
+  async open(): Promise<PostgresStore> {
+    const presence = this.#presence;
+    const database = new Database({
+      ...this.#options,
+      arrive: async (connection, primary) => {
+        await migrate(connection.query, this.#options.mayCreate && presence.ledgerId === undefined);
+        this.#hints.listen(connection, await presence.arrive(connection.query, primary));
+      },
+    });
+    this.#database = database;
+    await database.open();
+    const crash = Promise.withResolvers<Error>();
+    this.#repeat(database, "heartbeat", () => this.#beat(database)).catch(crash.resolve);
+    this.#repeat(database, "polling", () => this.#poll()).catch(crash.resolve);
+    this.#repeat(database, "cleaning", () => this.#clean(database)).catch(crash.resolve);
+    const abort = async (): Promise<void> => {
+      if (this.#database === database) this.#database = undefined;
+      database.close();
+    };
+    const close = async (): Promise<void> => {
+      this.#database = undefined;
+      const goodBye = database.signal("SELECT ledger.forget($1)", this.processId).catch(ignore);
+      await Promise.race([goodBye, Bun.sleep(goodByeMs)]);
+      await abort();
+    };
+    return {
+      ...postgresReads(database.read),
+      ...{ crashed: crash.promise, close, abort, [Symbol.asyncDispose]: close },
+      nodeId: async () => new Uint8Array(presence.ledgerId ?? []),
+      newLog: () => presence.newLog(),
+      commit: (commit) => this.#commit(database, commit),
+      discard: (log, after) => this.#discard(database, log, after),
+    };
+  }
+
+  /** Makes this process a server of the ledger. Rejects with StoreOpenError if it does not sign as the others do. */
+  async serve({ name, publicKeys, keyFile, describe }: ServerClaim): Promise<void> {
+    const query = this.#lane("signal");
+    const claim = [this.processId, describe(), name, keyList(publicKeys)];
+    const [refusal, has] = theRow(
+      await query<["copying" | "key" | "name" | null, string]>(
+        "SELECT * FROM ledger.serve($1, $2, $3, $4)",
+        ...claim,
+      ),
+    );
+    const why = {
+      copying: copyUnfinished,
+      key: `its ledger signs with another key than that in ${keyFile}; give every server the same file with --key-file`,
+      name: `its other servers sign as ${has}, and this one would as ${name}; give every server the same --log-name and --node-name`,
+    };
+    if (refusal !== null)
+      throw new StoreOpenError("io", `Cannot use ${this.#database?.name}: ${why[refusal]}`);
+    this.#presence.describe = describe;
+    await this.announce();
+  }
+
+  /** Gives the database the identity of another ledger, and keeps servers out. False if one is there. Rejects with StoreError. */
+  async beginCopy(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<boolean> {
+    const [isFree] = theRow(
+      await this.execute<[boolean]>("SELECT ledger.begin_copy($1, $2)", ledgerId, keyList(publicKeys)),
+    );
+    if (isFree) this.#presence.ledgerId = ledgerId;
+    return isFree;
+  }
+
+  /** From now on its servers sign in a new generation, and new ones need one of these keys. Rejects with StoreError. */
+  async beginGeneration(publicKeys: readonly Uint8Array[]): Promise<void> {
+    await this.execute(
+      "UPDATE ledger.ledger SET keys = $1 RETURNING ledger.begin_generation()",
+      keyList(publicKeys),
+    );
+  }
+
+  /** Tells the others now, and not with the next heartbeat, how this server is described. Rejects with StoreError. */
+  announce(): Promise<void> {
+    return this.#presence.beat(this.#lane("signal"), this.#presence);
+  }
+
+  async #commit(database: Database, commit: Commit): Promise<CommitOutcome> {
+    const number = ++this.#commits;
+    const values = [this.processId, number, ...commitArguments(commit)];
+    const startMs = performance.now();
+    const [logs, isFlushed, hasListeners] = theRow(
+      await database.commit<[bigint[], boolean, boolean]>(commitSql, ...values),
+    );
+    const syncMicros = Math.round(1000 * (performance.now() - startMs));
+    if (isFlushed) this.#presence.acknowledged = number;
+    const late = new Set(logs.map(Number));
+    const moved: string[] = [];
+    for (const { contextId, to } of commit.heads) {
+      if (late.has(to.log)) moved.push(contextId);
+      else if (hasListeners) this.#hints.contextChanged(contextId);
+    }
+    this.#conflicts += moved.length;
+    return { kind: "committed", syncMicros, ...(moved.length > 0 ? { moved } : {}) };
+  }
+
+  async #discard(database: Database, log: number, after: number): Promise<boolean> {
+    try {
+      return theRow(await database.read<[boolean]>("SELECT ledger.discard($1, $2)", log, after))[0];
+    } catch (error) {
+      if (after === 0) this.#leftOver.add(log);
+      throw error;
+    }
+  }
+
+  async #beat(database: Database): Promise<number> {
+    const { notices } = this.#options;
+    // Settings change while a server runs, and a pooler may lead to another one without closing a connection.
+    const promises = await promisesOf(database.signal);
+    if (typeof promises === "string") database.drop(promises);
+    else if (promises.startedAt !== database.primary?.startedAt) database.drop("another server answers");
+    else await this.#presence.beat(database.signal, promises);
+    if (this.#hints.arrive === false) notices.raise("notifications", { ok: true, detail: noHints });
+    else notices.clear("notifications");
+    this.#hints.echo();
+    return beatMs;
+  }
+
+  async #poll(): Promise<number> {
+    const { arrive } = this.#hints;
+    const { damage } = this.#presence;
+    const startMs = performance.now();
+    this.journal.changed();
+    await this.#news?.poll();
+    if (damage !== this.#damage) await this.#news?.damageChanged();
+    this.#damage = damage;
+    const restMs = Math.min(pollRest.maxMs, pollRest.factor * (performance.now() - startMs));
+    return Math.max(arrive === true ? pollMs.withHints : pollMs.without, restMs);
+  }
+
+  async #clean(database: Database): Promise<number> {
+    if (this.doesUpkeep) {
+      await this.journal.tidy();
+      for (const [log] of await database.read("SELECT ledger.forget(NULL)")) this.#leftOver.add(Number(log));
+    }
+    const endMs = performance.now() + beatMs;
+    for (const log of this.#leftOver) {
+      while (await this.#discard(database, log, 0)) if (performance.now() > endMs) return beatMs;
+      this.#leftOver.delete(log);
+    }
+    return beatMs;
+  }
+
+  /** Works as long as the database is open, and rests as long as `work` says. Rejects only for a mistake of this program. */
+  async #repeat(database: Database, name: string, work: () => Promise<number>): Promise<void> {
+    const { notices } = this.#options;
+    while (this.#database === database) {
+      let restMs = beatMs;
+      try {
+        restMs = await work();
+        notices.clear(name);
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error;
+        // That it is away is said already.
+        const isThere = this.#database?.primary !== undefined;
+        if (isThere) notices.raise(name, { ok: name !== "heartbeat", detail: error.message });
+      }
+      await Bun.sleep(restMs);
+    }
+  }
+
+  #lane(name: "read" | "commit" | "turn" | "signal"): Query {
+    return (text, ...values) =>
+      this.#database?.[name](text, ...values) ??
+      Promise.reject(new StoreError("closed", "the storage is not open"));
+  }
+}
+
+function keyList(publicKeys: readonly Uint8Array[]): string {
+  return array(publicKeys.map((key) => key.toHex()));
+}
+
+const noHints = `none arrive from the database, so watches poll every ${pollMs.without} ms; connect without a pooler of transactions`;
+
+/** For `/readyz` and `/metrics`. */
+export interface PostgresReading {
+  /** HOST:PORT; undefined while there is none. */
+  readonly primary: string | undefined;
+  readonly servers: number;
+  readonly doesUpkeep: boolean;
+  readonly copies: number;
+  readonly reconnects: number;
+  readonly conflicts: number;
+  readonly wakesBy: "notifications" | "polling";
+}

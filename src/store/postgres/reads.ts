@@ -1,0 +1,155 @@
+/**
+ * The reads of the store in PostgreSQL; their SQL is in `migrations/0003-reads.sql`.
+ *
+ * @module
+ */
+
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
+import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../../ledger/store-port.ts";
+import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
+import { toLengths } from "../page-reader.ts";
+import { endOfPrefix, headColumns, toContext, toHead } from "../sqlite-reader.ts";
+import { batched, byNumber } from "./batched.ts";
+import { array, type Query, records } from "./connection.ts";
+
+export type PostgresReads = Omit<Store & WholeStore, "newLog" | "commit" | "discard" | "nodeId">;
+
+type EntryRow = [sequence: bigint, contentHash: Buffer, wire: Buffer];
+type SignedRow = [generation: bigint, size: bigint, root: Buffer];
+
+const questionsMax = 1000;
+const runsMax = 64;
+
+export function postgresReads(query: Query): PostgresReads {
+  const byContext = <Row extends unknown[]>(name: string) =>
+    batched(questionsMax, async (ids: readonly string[]) =>
+      byNumber<Row>(await query(`SELECT * FROM ledger.${name}($1)`, array(ids.map(encodeUtf8)))),
+    );
+  const head = byContext("heads");
+  const signed = byContext<SignedRow>("signed_heads");
+  const byId = batched(questionsMax, async (asked: readonly (readonly [log: number, id: string])[]) => {
+    const columns = [array(asked.map(([log]) => log)), array(asked.map(([, id]) => encodeUtf8(id)))];
+    return byNumber<EntryRow>(await query("SELECT * FROM ledger.by_ids($1, $2)", ...columns));
+  });
+  const run = batched(runsMax, async (runs: readonly (readonly number[])[]) =>
+    byNumber<[Buffer]>(
+      await query(
+        "SELECT * FROM ledger.hashes($1)",
+        records(runs, (fields) => fields),
+      ),
+    ),
+  );
+  const subtreeRoots: Store["subtreeRoots"] = async (...asked) =>
+    new Uint8Array((await run(asked))?.[0] ?? []);
+  const list: Store["list"] = async ({ prefix, startAfter, limit }) => {
+    const [low, next] = [encodeUtf8(prefix), encodeUtf8(`${startAfter}\0`)];
+    const range = [Buffer.compare(next, low) > 0 ? next : low, endOfPrefix(low), limit];
+    return (await query(`SELECT id, ${headColumns} FROM ledger.contexts($1, $2, $3)`, ...range)).map(
+      toContext,
+    );
+  };
+  return {
+    list,
+    subtreeRoots,
+    read: sharedPages(query),
+    contexts: (startAfter, limit) => list({ prefix: "", startAfter, limit }),
+    contentHashes: (log, first, count) => subtreeRoots(log, 0, first, count),
+    async head(contextId) {
+      const row = await head(contextId);
+      return row && toHead(row, 0);
+    },
+    async findByIds(log, ids) {
+      const rows = await Promise.all(ids.map((id) => byId([log, id])));
+      return new Map(rows.flatMap((row, i) => (row === undefined ? [] : [[ids[i] as string, toEntry(row)]])));
+    },
+    async signedHead(contextId) {
+      const row = await signed(contextId);
+      return row && toSigned(contextId, row);
+    },
+    async signedHeads(startAfter, limit) {
+      const rows = await query<[Buffer, ...SignedRow]>(
+        "SELECT context, generation, size, root FROM ledger.signed WHERE context >= $1 ORDER BY context LIMIT $2",
+        encodeUtf8(startAfter === undefined ? "" : `${startAfter}\0`),
+        limit,
+      );
+      return rows.map(([context, ...row]) => toSigned(decodeUtf8(context), row));
+    },
+    async totals() {
+      const [row = []] = await query("SELECT contexts, entries, bytes FROM ledger.count_all()");
+      return { contexts: Number(row[0]), entries: Number(row[1]), bytes: Number(row[2]) };
+    },
+    async repeatedId(log, after) {
+      const rows = await query<[Buffer]>(
+        "SELECT ledger.ids($1, $2, $3)",
+        log,
+        encodeUtf8(after),
+        idsLookedAtMax,
+      );
+      return repeatedAmong(rows.map(([id]) => id));
+    },
+    async unlogged(limit) {
+      const text = `SELECT id, ${headColumns} FROM ledger.context WHERE NOT logged AND id > '' ORDER BY id LIMIT $1`;
+      return (await query(text, limit)).map(toContext);
+    },
+    async damaged(limit) {
+      const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
+      return rows.map(([log, sequence]) => ({ log: Number(log), sequence: Number(sequence) }));
+    },
+    async misplacedIds(log) {
+      const found: number[] = [];
+      for (let after = 0; found.length < misplacedMax; after += idsLookedAtMax) {
+        const [row] = await query<[number, bigint[] | null]>(
+          misplacedSql,
+          log,
+          after,
+          after + idsLookedAtMax,
+        );
+        found.push(...(row?.[1] ?? []).map(Number));
+        if (row?.[0] !== idsLookedAtMax) break;
+      }
+      return found.slice(0, misplacedMax);
+    },
+  };
+}
+
+const misplacedMax = 100;
+/** An encoded entry begins with its id: a tag, the length as one byte or two, the text. */
+const misplacedSql = `
+  SELECT count(*)::int, array_agg(sequence) FILTER (WHERE substr(wire, 3 + length(id) / 128, length(id)) <> id)
+  FROM ledger.entry WHERE log = $1 AND sequence > $2 AND sequence <= $3`;
+
+/** Returns a reader of pages that asks once for all who want the same page at the same time, as the watchers of a context do. */
+function sharedPages(query: Query): Store["read"] {
+  const reading = new Map<string, Promise<StoredEntry[]>>();
+  return async (range) => {
+    const name = JSON.stringify(range);
+    let page = reading.get(name);
+    if (page === undefined)
+      reading.set(name, (page = readPage(query, range).finally(() => reading.delete(name))));
+    return [...(await page)];
+  };
+}
+
+async function readPage(query: Query, range: ReadRange): Promise<StoredEntry[]> {
+  const { log, key, after, through, newestFirst = false, entriesMax, bytesMax, lengthsOnly = false } = range;
+  const most = Number.MAX_SAFE_INTEGER;
+  const rows = await query<EntryRow>(
+    `SELECT ${lengthsOnly ? "sequence, length(wire)" : "*"} FROM ledger.page($1, $2, $3, $4, $5, $6, $7)`,
+    ...[log, key === undefined ? null : encodeUtf8(key), after, through, newestFirst],
+    ...[Math.min(entriesMax, most), lengthsOnly ? most : Math.max(1, Math.min(bytesMax, most))],
+  );
+  return rows.map(lengthsOnly ? toLengths : toEntry);
+}
+
+function toEntry([sequence, contentHash, wire]: EntryRow): StoredEntry {
+  return { sequence: Number(sequence), contentHash: plain(contentHash), wire: plain(wire) };
+}
+
+function toSigned(contextId: string, [generation, size, root]: SignedRow): SignedHead {
+  return { contextId, generation: Number(generation), size: Number(size), root: plain(root) };
+}
+
+/** `slice` of a Buffer does not copy. */
+function plain(bytes: Buffer): Uint8Array {
+  return new Uint8Array(bytes);
+}

@@ -1,0 +1,66 @@
+/**
+ * The schema, as ordered steps that are never edited once released.
+ *
+ * @module
+ */
+
+import { type Query, sqlState } from "./connection.ts";
+import tables from "./migrations/0001-tables.sql" with { type: "text" };
+import writes from "./migrations/0002-writes.sql" with { type: "text" };
+import reads from "./migrations/0003-reads.sql" with { type: "text" };
+import processes from "./migrations/0004-processes.sql" with { type: "text" };
+import groups from "./migrations/0005-groups.sql" with { type: "text" };
+
+export const steps: readonly string[] = [tables, writes, reads, processes, groups];
+
+/** "CLgr". */
+const lockNumber = 0x434c6772;
+
+// CREATE SCHEMA IF NOT EXISTS needs the right to create one even if it exists.
+const beginning = `
+  DO $$ BEGIN IF to_regnamespace('ledger') IS NULL THEN CREATE SCHEMA ledger; END IF; END $$;
+  CREATE TABLE ledger.migration (step int PRIMARY KEY, sha256 text NOT NULL, applied_at timestamptz NOT NULL DEFAULT now());`;
+
+/** Brings the schema to the last of `wanted`, while other processes wait. Throws an Error that says why it cannot. */
+export async function migrate(query: Query, mayCreate: boolean, wanted = steps): Promise<void> {
+  const checksums = wanted.map((sql) => Bun.SHA256.hash(sql.replaceAll("\r\n", "\n"), "hex"));
+  for (let applied = await appliedSteps(query); ;) {
+    const { length } = applied;
+    if (length > wanted.length)
+      throw new Error(
+        `its schema is version ${length}, and this program knows versions up to ${wanted.length}; use the newer program that wrote it`,
+      );
+    const other = applied.findIndex((checksum, index) => checksum !== checksums[index]);
+    if (other >= 0)
+      throw new Error(
+        `step ${other + 1} of its schema is not that of this program; use the program that wrote it`,
+      );
+    if (length === wanted.length) return;
+    if (length === 0 && !mayCreate) throw new Error("it holds no ledger; name the database that does");
+    const rest = wanted.map(
+      (sql, i) => `INSERT INTO ledger.migration VALUES (${i + 1}, '${checksums[i]}');\n${sql}`,
+    );
+    try {
+      // One message is one transaction, which ends without another word from this process.
+      await query(
+        `SELECT pg_advisory_xact_lock(${lockNumber});${length === 0 ? beginning : ""}${rest.slice(length).join("\n")}`,
+      );
+      return;
+    } catch (error) {
+      // It fails at once for all but the first to get the lock.
+      if (sqlState(error) !== undefined) applied = await appliedSteps(query);
+      if (applied.length === length) throw error;
+    }
+  }
+}
+
+async function appliedSteps(query: Query): Promise<string[]> {
+  const found = await query<[string]>(
+    "SELECT relname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE nspname = 'ledger'",
+  );
+  const names = found.flat();
+  if (names.length === 0) return [];
+  if (!names.includes("migration") || !names.includes("gate"))
+    throw new Error("its schema ledger has tables of another program; give the ledger a database of its own");
+  return (await query<[string]>("SELECT sha256 FROM ledger.migration ORDER BY step")).flat();
+}
