@@ -93,22 +93,6 @@ const clusterNodes: EnvAlias = {
 /** The settings of a server, by their names in the program. The order is that of the help text. */
 const server = {
   data: setting(path("DIR"), "./ledger-data", "data directory; created if it does not exist"),
-  /** May hold a password. */
-  store: setting(
-    postgresUrl,
-    undefined,
-    "keep the ledger in this PostgreSQL database, which several servers may share, and not in the data directory",
-  ),
-  storePasswordFile: setting(
-    path("FILE"),
-    undefined,
-    "the password of the database; without it that of the address, of PGPASSWORD or of ~/.pgpass",
-  ),
-  keyFile: setting(
-    path("FILE"),
-    undefined,
-    "keys that sign checkpoints, the same for all servers of a database; without it node.key in the data directory",
-  ),
   grpc: setting(
     hostPort,
     { host: "127.0.0.1", port: 50_051 },
@@ -127,6 +111,22 @@ const server = {
     bool,
     false,
     "allow addresses other than loopback, although anyone who can reach them can read and append; also allow gossip there without a key",
+  ),
+  /** May hold a password. */
+  store: setting(
+    postgresUrl,
+    undefined,
+    "keep the ledger in this PostgreSQL database, which several servers may share, and not in the data directory",
+  ),
+  storePasswordFile: setting(
+    path("FILE"),
+    undefined,
+    "the password of the database; without it that of the address, of PGPASSWORD or of ~/.pgpass",
+  ),
+  keyFile: setting(
+    path("FILE"),
+    undefined,
+    "keys that sign checkpoints, the same for all servers of a database; without it node.key in the data directory",
   ),
   /** Undefined if this node does not gossip. */
   gossip: setting(

@@ -47,9 +47,9 @@ export class Verification {
     this.#parts = parts;
   }
 
-  /** Entries were taken out of a context: what is found of it may be half of one history and half of another. */
-  interrupt(contextId: string): void {
-    for (const run of this.#running) if (run.contextId === contextId) run.isCut = true;
+  /** Entries were taken out of a context, or of any: what is found of it may be half of one history and half of another. */
+  interrupt(contextId?: string): void {
+    for (const run of this.#running) if (run.contextId === (contextId ?? run.contextId)) run.isCut = true;
   }
 
   /**
@@ -78,8 +78,11 @@ export class Verification {
         const signed = await signedHeadOf(store, contextId, this.#parts.hasher);
         const heads = await this.#headsOf(contextId);
         const run = new LogVerification(this.#parts, contextId, heads, signed);
-        const isCurrent = async (): Promise<boolean> =>
-          (await this.#headsOf(contextId)).head?.log === heads.head?.log && !interruption.isCut;
+        const isCurrent = async (): Promise<boolean> => {
+          const { head } = await this.#headsOf(contextId);
+          const hasShrunk = (head?.latest ?? 0) < (heads.head?.latest ?? 0);
+          return head?.log === heads.head?.log && !hasShrunk && !interruption.isCut;
+        };
         isOver = yield* run.steps(signal, isCurrent);
       } finally {
         this.#running.delete(interruption);

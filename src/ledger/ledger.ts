@@ -110,14 +110,12 @@ export class Ledger implements LedgerApi {
   readonly #proofs: Proofs;
   readonly #newScrubber: () => Scrubber;
   #scrubber: Scrubber;
-  readonly #hasher: Hasher;
 
   constructor(parts: LedgerParts) {
     const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
     const ids = new IdSource(parts.random);
     const origin: Origin = { clock, hasher, others, ids, newLog: () => store.newLog() };
     this.#store = store;
-    this.#hasher = hasher;
     this.#others = others;
     this.hasOthers = others !== undefined;
     const heads: HeadObserver = {
@@ -264,7 +262,7 @@ export class Ledger implements LedgerApi {
     checkHeartbeat(request.heartbeatMs);
     const state = await this.#load(request.contextId);
     const { trees } = this.#proofs;
-    const parts = { reader: this.#reader, trees, watches: this.#watches, hasher: this.#hasher };
+    const parts = { ...this.inside, reader: this.#reader, trees };
     try {
       const watcher = await beginWatch(parts, state, request, sink);
       this.#contexts.refreshSoon(state);

@@ -5,7 +5,9 @@
  */
 
 import { refused } from "../core/reasons.ts";
+import type { LedgerError } from "../core/errors.ts";
 import type { DamageList } from "../damage/damage-list.ts";
+import type { Verification } from "../damage/verification.ts";
 import type { Trees } from "../proofs/trees.ts";
 import type { ContextTable } from "./context-state.ts";
 import type { SequenceWaits } from "./sequence-waits.ts";
@@ -17,10 +19,18 @@ interface Followers {
   readonly watches: WatchRegistry;
   readonly waits: SequenceWaits;
   readonly trees: Trees;
+  readonly verification: Verification;
   readonly damage: DamageList;
 }
 
-export function followOthers({ contexts, watches, waits, trees, damage }: Followers): StoreNews {
+export function followOthers({
+  contexts,
+  watches,
+  waits,
+  trees,
+  damage,
+  verification,
+}: Followers): StoreNews {
   return {
     changed(contextId) {
       const state = contexts.peek(contextId);
@@ -43,13 +53,17 @@ export function followOthers({ contexts, watches, waits, trees, damage }: Follow
     },
     rolledBack() {
       this.reconnected();
-      for (const state of contexts.all()) state.cuts += 1;
+      verification.interrupt();
+      for (const state of contexts.all()) {
+        state.cuts += 1;
+        if (state.pins > 0) contexts.refreshSoon(state);
+      }
       watches.endAll(historyInDoubt());
     },
   };
 }
 
 /** Returns the end of a watch that may have sent entries which are gone: its cursor tells when the client resumes. */
-export function historyInDoubt(): ReturnType<typeof refused> {
+export function historyInDoubt(): LedgerError {
   return refused("WATCH_RESTARTED", "the server's database may have lost its newest entries");
 }

@@ -114,6 +114,7 @@ export class Reader {
       const intact = damaged === undefined ? range : { ...range, ...upTo(damaged, range.newestFirst) };
       if (damaged !== undefined && intact.after >= intact.through) throw entryDamaged(damaged);
       const entries = await this.#store.read({ log, ...intact });
+      if (state.cuts !== cuts) await this.#contexts.refresh(state);
       // The rows of a replaced log are deleted only after the head has moved.
       if (state.head?.log !== log || state.cuts !== cuts) continue;
       const page = range.key === undefined ? consecutive(entries, intact) : wellFormed(entries);
@@ -200,6 +201,7 @@ export class Reader {
       } catch (cause) {
         throw this.#isDamaged(state, sequence) ? entryDamaged(sequence, { cause }) : cause;
       }
+      if (state.cuts !== cuts) await this.#contexts.refresh(state);
       if (state.head?.log !== log || state.cuts !== cuts) continue;
       if (entry === undefined) throw entryMissing(sequence);
       if (!isWellFormed(entry)) throw entryDamaged(sequence);

@@ -3,7 +3,7 @@ import { asError, type LedgerError } from "../core/errors.ts";
 import type { Frontier, Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
-import type { ContextState } from "./context-state.ts";
+import type { ContextState, ContextTable } from "./context-state.ts";
 import type { WatchRequest } from "./ledger-api.ts";
 import type { Reader } from "./reader.ts";
 import { isHistoryReplaced } from "./store-failure.ts";
@@ -197,6 +197,7 @@ export class WatchRegistry {
 }
 
 export interface BeginWatchParts {
+  readonly contexts: Pick<ContextTable, "refresh">;
   readonly reader: Pick<Reader, "resolve">;
   readonly trees: Pick<Trees, "frontier">;
   readonly watches: WatchRegistry;
@@ -220,6 +221,7 @@ export async function beginWatch(
       const begun = await prepared(parts, state, request, sink).catch((error: unknown) => {
         if (state.cuts === cuts) throw error;
       });
+      if (state.cuts !== cuts) await parts.contexts.refresh(state);
       // Entries that were taken out meanwhile may be among those before the cursor.
       if (begun === undefined || state.cuts !== cuts) continue;
       const { key, heartbeatMs, resets, proofs } = request;

@@ -158,8 +158,9 @@ export class Checkpoints {
     const root = await this.#parts.trees.root(tree);
     const generation = before?.generation ?? firstGeneration;
     const head = { contextId: state.id, generation, size, root };
-    // The root may be of another history than the generation is.
-    if (state.cuts !== cuts) throw historyReplaced(state.head?.latest ?? 0);
+    // A shared store loses entries without waiting for this: the root may be of another history than the generation.
+    if (this.#parts.contexts.hasOtherWriters && state.cuts !== cuts)
+      throw historyReplaced(state.head?.latest ?? 0);
     await this.#keep(state, head);
     return head;
   }

@@ -180,10 +180,13 @@ export class LedgerIntegrity implements Integrity {
         const began = state.head?.log;
         const { cuts } = state;
         try {
-          return await work(state);
+          const result = await work(state);
+          // What a shared store answers before and after it has lost entries does not fit together.
+          if (state.cuts === cuts || !this.#parts.contexts.hasOtherWriters) return result;
         } catch (error) {
           if (state.head?.log === began && state.cuts === cuts) throw error;
         }
+        await this.#parts.contexts.refresh(state);
       }
     } catch (error) {
       throw fromStoreError(error);

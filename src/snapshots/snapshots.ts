@@ -4,7 +4,7 @@ import type { Clock, Zstd } from "../core/ports.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
-import { fromStoreError } from "../ledger/store-failure.ts";
+import { fromStoreError, historyReplaced } from "../ledger/store-failure.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
 import type { SnapshotSummary } from "./format/snapshot-format.ts";
 import { SnapshotWriter } from "./format/snapshot-writer.ts";
@@ -91,9 +91,12 @@ export class Snapshots {
 
   async *#pages(state: ContextState): AsyncGenerator<readonly StoredEntry[], void> {
     const through = state.head?.latest ?? 0;
+    const { cuts } = state;
     const bounds = { entriesMax: limits.snapshotTurnEntries, bytesMax: limits.readPageBytes };
     for (let after = 0; after < through;) {
       const page = await this.#parts.reader.page(state, { after, through, ...bounds });
+      // Other entries may have taken the places of lost ones already.
+      if (state.cuts !== cuts && this.#parts.contexts.hasOtherWriters) throw historyReplaced(0);
       yield page;
       after += page.length;
       await this.#parts.clock.yield();

@@ -103,6 +103,8 @@ describe("resolveConfig()", () => {
       "tls-cert": ["c.pem", "c.pem", '"c.pem"'],
       "tls-key": ["k.pem", "k.pem", '"k.pem"'],
       insecure: [true, "1", "true"],
+      "store-password-file": ["p", "p", '"p"'],
+      "key-file": ["k", "k", '"k"'],
       gossip: ["10.0.0.1:7946", "10.0.0.1:7946", '"10.0.0.1:7946"'],
       "gossip-advertise": ["203.0.113.7:1", "203.0.113.7:1", '"203.0.113.7:1"'],
       join: [
@@ -126,12 +128,14 @@ describe("resolveConfig()", () => {
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
-    const serverFields = fields.filter(({ scope }) => scope === "server");
+    // --store excludes the cluster, and has tests of its own.
+    const serverFields = fields.filter(({ scope, name }) => scope === "server" && name !== "store");
     expect(Object.keys(texts)).toEqual(serverFields.map(({ fileKey }) => fileKey));
     const flags = Object.fromEntries(serverFields.map(({ name, fileKey }) => [name, texts[fileKey]?.[0]]));
     const env = Object.fromEntries(serverFields.map((field) => [field.env, texts[field.fileKey]?.[1]]));
     const text = Object.entries(texts).map(([key, [, , value]]) => `${key} = ${value}\n`);
     const expected = {
+      ...{ store: undefined, storePasswordFile: "p", keyFile: "k" },
       data: "/d",
       grpc: { host: "0.0.0.0", port: 0 },
       http: { host: "::1", port: 81 },

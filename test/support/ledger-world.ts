@@ -30,6 +30,7 @@ export interface LedgerWorld<Kind extends Ledger = Ledger> {
 }
 
 export interface LedgerWorldParts {
+  readonly others?: LedgerParts["others"];
   readonly store?: FaultyStore;
   readonly clock?: LedgerClock;
   readonly random?: Random;
@@ -59,6 +60,7 @@ export function ledgerWorld(
   return {
     ledger: create({
       store,
+      others: parts.others,
       clock,
       random: parts.random ?? sharedRandom,
       hasher,

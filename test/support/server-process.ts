@@ -49,7 +49,8 @@ export async function startServerProcess(options: ServerProcessOptions = {}): Pr
     await kill();
     directory?.[Symbol.dispose]();
   };
-  const ended = child.process.exited.then((code) => {
+  const ended = child.process.exited.then(async (code) => {
+    await child.drained;
     throw new Error(`The server ended with ${code} before it was ready:\n${child.stderr()}`);
   });
   try {

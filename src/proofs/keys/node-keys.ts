@@ -8,17 +8,8 @@
 
 import { refused } from "../../core/reasons.ts";
 import { generateKeyPairSync } from "node:crypto";
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-} from "node:fs";
-import { dirname, join } from "node:path";
+import { closeSync, constants, fstatSync, openSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { asError, type ErrorFacts, LedgerError, systemErrorText } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
@@ -188,7 +179,6 @@ async function change(
   next: () => NodeKeySet | undefined,
 ): Promise<void> {
   try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     // A link to a file elsewhere stays a link.
     const target = identityOf(path) === undefined ? path : realpathSync(path);
     await withLockFile(`${target}.lock`, clock, (isHeld) => {

@@ -39,8 +39,8 @@ CREATE TABLE ledger.entry (
   PRIMARY KEY (log, sequence)
 );
 ALTER TABLE ledger.entry ALTER COLUMN wire SET STORAGE EXTERNAL;
--- Each index has the log in another form, so that a query fits one alone, whatever the statistics say of a log that is new.
-CREATE INDEX entry_by_key ON ledger.entry ((-log), key, sequence);
+-- Each index has its columns in another form, so that a query fits one alone, whatever the statistics say of a log that is new.
+CREATE INDEX entry_by_key ON ledger.entry ((-log), key, (sequence + 0));
 CREATE INDEX entry_by_id ON ledger.entry ((~log), id, sequence) WHERE id IS NOT NULL;
 
 CREATE TABLE ledger.subtree (

@@ -49,8 +49,8 @@ BEGIN
     SELECT e.sequence, e.content_hash, e.wire FROM ledger.entry e
     WHERE _key IS NULL AND e.log = _log AND e.sequence > _after AND e.sequence <= _through
   ), of_key AS NOT MATERIALIZED (
-    SELECT e.sequence, e.content_hash, e.wire FROM ledger.entry e
-    WHERE _key IS NOT NULL AND -e.log = -_log AND e.key = _key AND e.sequence > _after AND e.sequence <= _through
+    SELECT e.sequence + 0, e.content_hash, e.wire FROM ledger.entry e
+    WHERE _key IS NOT NULL AND -e.log = -_log AND e.key = _key AND e.sequence + 0 > _after AND e.sequence + 0 <= _through
   ), chosen AS (
     (SELECT * FROM of_log WHERE NOT _newest_first ORDER BY 1 LIMIT _rows) UNION ALL
     (SELECT * FROM of_log WHERE _newest_first ORDER BY 1 DESC LIMIT _rows) UNION ALL

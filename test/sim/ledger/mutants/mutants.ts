@@ -156,8 +156,8 @@ export const mutants: readonly Mutant[] = [
     rule: "An idempotency key is one entry on every node and after every merge",
     edits: [
       {
-        find: "const stored = ids.size === 0 ? noEntries : await this.#lookUp(state, [...ids]);",
-        replace: "const stored = ids.size < 0 ? await this.#lookUp(state, [...ids]) : noEntries;",
+        find: "let isCertain = ids.size === 0;",
+        replace: "let isCertain = ids.size >= 0;",
       },
     ],
     finds: ["twice"],

@@ -1,0 +1,122 @@
+import { Database } from "bun:sqlite";
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { cpSync } from "node:fs";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { copyLedger } from "../../src/copy/copy-ledger.ts";
+import { workerUrl } from "../store/sample-rows.ts";
+import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
+import { hasher } from "../support/ledger-world.ts";
+import {
+  type Ended,
+  runExecutable,
+  type ServerProcess,
+  startServerProcess,
+} from "../support/server-process.ts";
+import { describePostgres } from "./with-postgres.ts";
+
+describePostgres("copy", (database) => {
+  let folder: TemporaryDirectory;
+  let source: string;
+  let nodeCheckpoint: string;
+  const run = (...args: string[]): Promise<Ended> => runExecutable(args, { cwd: folder.path });
+  const copy = (from: string, to: string, ...flags: string[]) =>
+    run("copy", "--from", from, "--to", to, ...flags);
+  const serve = (place: string): Promise<ServerProcess> =>
+    startServerProcess(
+      place.startsWith("/")
+        ? { data: place }
+        : { flags: ["--store", place, "--key-file", `${source}/node.key`] },
+    );
+  const stop = async (server: ServerProcess): Promise<void> => {
+    server.signal("SIGTERM");
+    await server.exited;
+  };
+  const appendOnce = ({ url }: ServerProcess, idempotencyKey: string) =>
+    createLedgerClient({ url }).append("a", "k", "x", { idempotencyKey });
+
+  beforeAll(async () => {
+    folder = temporaryDirectory();
+    source = `${folder.path}/source`;
+    await using server = await serve(source);
+    const batch = Array.from({ length: 1000 }, () => ({ key: "k", payload: new Uint8Array(1) }));
+    for (let i = 0; i < 9; i += 1) await createLedgerClient({ url: server.url }).appendBatch("long", batch);
+    await appendOnce(server, "first");
+    await run("checkpoint", "a", "-o", "old", "--url", server.url);
+    await Bun.write(`${folder.path}/a.vkey`, (await run("key", "a", "--url", server.url)).stdout);
+    nodeCheckpoint = (await run("checkpoint", "--node", "--url", server.url)).stdout;
+  });
+  afterAll(() => folder[Symbol.dispose]());
+
+  test("there and back keeps entries, idempotency keys, the log of logs, and what was signed", async () => {
+    const url = await database().newDatabase();
+    const back = `${folder.path}/back`;
+    const there = await copy(source, url);
+    expect(there).toMatchObject({
+      code: 0,
+      stdout: `${url}\tverified\t2 contexts\t9001 entries\t9001 new\n`,
+    });
+    expect(there.stderr).toMatch(/^copying: \d+ of 9001 entries\n/);
+    expect(await database().sql("SELECT size::int FROM ledger.signed WHERE context = 'a'", url)).toEqual([
+      [1],
+    ]);
+    await using server = await serve(url);
+    expect((await run("checkpoint", "--node", "--url", server.url)).stdout).toBe(nodeCheckpoint);
+    expect(await appendOnce(server, "first")).toMatchObject({ duplicate: true });
+    await appendOnce(server, "second");
+    expect((await copy(url, back)).stderr).toContain("stop all of its servers");
+    await stop(server);
+    expect((await copy(source, url)).stderr).toContain('entries in context "a" that the source has not');
+    expect((await copy(url, back, "--key-file", `${source}/node.key`)).code).toBe(0);
+    expect((await run("verify", "--data", back)).code).toBe(0);
+    await using again = await serve(back);
+    expect(await appendOnce(again, "second")).toMatchObject({ duplicate: true });
+    await run("checkpoint", "a", "-o", "new", "--url", again.url);
+    const grown = await run("verify", "--old", "old", "--new", "new", "--key", "a.vkey", "--url", again.url);
+    expect(grown.code).toBe(0);
+  });
+
+  test.each(["database", "directory"])(
+    "into a %s goes on where it was cut off, and no server starts until then",
+    async (kind) => {
+      const to = kind === "database" ? await database().newDatabase() : `${folder.path}/resumed`;
+      const progress = async (_: string, done: number): Promise<void> => {
+        if (done > 8000) throw new Error("cut off");
+      };
+      const cut = copyLedger(
+        { from: source, to, keyFile: undefined, progress },
+        { workerUrl, env: {} },
+        hasher,
+      );
+      await expect(cut).rejects.toThrow("cut off");
+      await expect(serve(to)).rejects.toThrow("a copy into it is not finished");
+      const result = JSON.parse((await copy(source, to, "--json")).stdout) as { added: number };
+      expect(result).toMatchObject({ entries: 9001, verified: true });
+      expect(result.added).toBeWithin(1, 5000);
+      await using server = await serve(to);
+      expect((await run("checkpoint", "--node", "--url", server.url)).stdout).toBe(nodeCheckpoint);
+    },
+  );
+
+  test("leaves another ledger alone, and takes a mistyped address for no directory", async () => {
+    const url = await database().newDatabase();
+    await using other = await serve(url);
+    await appendOnce(other, "other");
+    await stop(other);
+    expect((await copy(source, url)).stderr).toContain("the target holds another ledger");
+    expect(await database().sql("SELECT is_copying FROM ledger.ledger", url)).toEqual([[false]]);
+    expect((await copy(source, "postgress://h/db")).code).toBe(2);
+  });
+
+  test("finds a changed byte in the source, and one in the target", async () => {
+    const url = await database().newDatabase();
+    cpSync(source, `${folder.path}/damaged`, { recursive: true });
+    const db = new Database(`${folder.path}/damaged/ledger.db`);
+    db.run("UPDATE entry SET content_hash = zeroblob(32) WHERE sequence = 8500");
+    db.close();
+    expect((await copy("damaged", url)).stderr).toContain(
+      'entry 8500 of context "long" is damaged in the source',
+    );
+    await database().sql("UPDATE ledger.entry SET wire = set_byte(wire, 5, 33) WHERE sequence = 7", url);
+    expect((await copy(source, url)).stderr).toContain('the copy of context "long" does not verify: entry 7');
+  });
+});
