@@ -55,5 +55,8 @@ test("only these examples are not run", () => {
     "docs/operations.md: needs files of a release, and root",
     "docs/operations.md: needs Docker",
     "docs/operations.md: needs three machines",
+    "docs/scaling.md: needs a database; test/postgres starts servers so",
+    "docs/scaling.md: needs Docker",
+    "docs/scaling.md: needs a database; test/postgres copies so",
   ]);
 });
