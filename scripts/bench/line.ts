@@ -38,3 +38,9 @@ export function verdictOf({ bar }: Line): Verdict {
 function reaches({ score, better }: Bar, mark: number): boolean {
   return better === "more" ? score.value >= mark : score.value <= mark;
 }
+
+/** A count of what must never happen. */
+export function noneAllowed(what: string, count: number, note: string): Line {
+  const found = { value: count, unit: "found" } as const;
+  return { what, ours: found, bar: { score: found, better: "less", atLeast: 0 }, note };
+}

@@ -25,6 +25,7 @@ import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
 import { hashing } from "./rows/hashing.ts";
 import { memory } from "./rows/memory.ts";
+import { postgresRows } from "./rows/postgres.ts";
 import { proofs } from "./rows/proofs.ts";
 import { readWhileAppend } from "./rows/read-while-append.ts";
 import { ready } from "./rows/ready.ts";
@@ -58,6 +59,7 @@ const rows: readonly Row[] = [
   snapshot,
   snapshotLarge,
   ...clusterRows,
+  ...postgresRows,
   swim,
   swimLoopback,
   swimSoak,
@@ -73,8 +75,9 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
-  --failovers N      row cluster-failover: how often the home is killed, for each timing; default 5
+  --failovers N      rows cluster-failover (for each timing), postgres-failover and -pause: how many faults; default 5
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
+  --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
 
@@ -93,6 +96,7 @@ export async function main(): Promise<number> {
       seconds: { type: "string", default: "2" },
       failovers: { type: "string", default: "5" },
       "cluster-entries": { type: "string", default: "100000" },
+      "postgres-contexts": { type: "string", default: "100000" },
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
       help: { type: "boolean", default: false },
@@ -122,6 +126,7 @@ export async function main(): Promise<number> {
     seconds: Number(values.seconds),
     failovers: Number(values.failovers),
     clusterEntries: Number(values["cluster-entries"]),
+    postgresContexts: Number(values["postgres-contexts"]),
     log: (text: string) => console.error(text),
   };
   const facts = await machineFacts(scratch.path);
@@ -157,8 +162,11 @@ async function runRows(bench: Bench, chosen: readonly Row[]): Promise<{ lines: L
 async function openScratch(parent: string): Promise<AsyncDisposable & { readonly path: string }> {
   const path = await mkdtemp(join(parent, "converge-ledger-bench-"));
   const remove = async () => {
-    killChildren();
-    await rm(path, { recursive: true, force: true, maxRetries: 5 });
+    // A row that fails removes its own directories meanwhile, which can end `rm` early.
+    do {
+      await killChildren();
+      await rm(path, { recursive: true, force: true, maxRetries: 5 });
+    } while (existsSync(path));
   };
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.once(signal, () => void remove().then(() => process.exit(130)));

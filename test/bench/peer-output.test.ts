@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { parseTransactionRate } from "../../scripts/bench/peers/postgres.ts";
 import { parseRate } from "../../scripts/bench/peers/redis.ts";
 import { parseSummary } from "../../scripts/bench/run/h2load.ts";
 
@@ -28,4 +29,10 @@ test("parseRate() reads the requests a second, not a latency, of redis-benchmark
     '"test","rps","avg_latency_ms","max_latency_ms"\n"XADD bench * facts x","266666.66","6.390","12.431"\n';
   expect(parseRate(csv)).toBe(266_666.66);
   expect(() => parseRate("Could not connect")).toThrow("redis-benchmark");
+});
+
+test("parseTransactionRate() reads the transactions a second of pgbench", () => {
+  const report = "latency average = 3.104 ms\ntps = 10309.25 (without initial connection time)\n";
+  expect(parseTransactionRate(report)).toBe(10_309.25);
+  expect(() => parseTransactionRate("connection refused")).toThrow("pgbench");
 });

@@ -41,7 +41,7 @@ static void closed(h2_stream *s, bool ok) {
   call *c = s->owner;
   uint64_t now = now_ns();
   if (!ok || !c->good) {
-    if (failed++ > 1000) exit(1);
+    failed++;
   } else if (now >= measure_from && now < measure_until) {
     done++;
     last_answer = now;
@@ -51,6 +51,16 @@ static void closed(h2_stream *s, bool ok) {
 }
 
 static const h2_events events = {.data = data, .closed = closed};
+
+/* How long the oldest call had waited when the time was over. */
+static uint64_t unanswered_ns(const h2_connection *all, int connections, int streams) {
+  uint64_t oldest = measure_until;
+  for (int i = 0; i < connections * streams; i++) {
+    const call *c = all[i / streams].streams[i % streams].owner;
+    if (c->began_ns < oldest) oldest = c->began_ns;
+  }
+  return measure_until - oldest;
+}
 
 int unary_main(void) {
   int connections = (int)option_number("connections", 1), streams = (int)option_number("streams", 1);
@@ -81,6 +91,7 @@ int unary_main(void) {
     for (int i = 0; i < count; i++) h2_turn(ready[i].data.ptr);
   }
   printf("{\"done\":%lu,\"failed\":%lu,\"seconds\":%.6f,", done, failed, (double)(measure_until - measure_from) / 1e9);
+  printf("\"unanswered_us\":%.1f,", (double)unanswered_ns(all, connections, streams) / 1000);
   times_print();
   printf("}\n");
   return 0;

@@ -15,10 +15,12 @@ export interface Bench {
   readonly rounds: number;
   /** How long one measurement takes. */
   readonly seconds: number;
-  /** How often the home of a cluster is killed, for each timing. */
+  /** How often a process is killed or stopped for one figure. */
   readonly failovers: number;
   /** Entries that a node that joins a cluster has to fetch. */
   readonly clusterEntries: number;
+  /** Contexts of the large ledger in PostgreSQL. */
+  readonly postgresContexts: number;
   log(text: string): void;
 }
 

@@ -1,5 +1,3 @@
-import type { Subprocess } from "bun";
-
 /** A process of the benchmark, ended with the scope that started it. */
 export interface Child extends AsyncDisposable {
   readonly pid: number;
@@ -10,12 +8,19 @@ export interface Child extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-const running = new Set<Subprocess>();
+const running = new Set<{ kill(signal: "SIGKILL"): unknown }>();
 const outputKeptChars = 16_384;
 
 /** Ends every process that is still there, at once: for the end of the benchmark by a signal. */
-export function killChildren(): void {
-  for (const child of running) child.kill("SIGKILL");
+export async function killChildren(): Promise<void> {
+  await Promise.all([...running].map((child) => child.kill("SIGKILL")));
+}
+
+/** Lets {@link killChildren} end a process that was started elsewhere, and wait for its end. */
+export function adoptChild(kill: () => Promise<void>): Disposable {
+  const child = { kill };
+  running.add(child);
+  return { [Symbol.dispose]: () => void running.delete(child) };
 }
 
 /** Starts a process in the background. Its standard output and error are read together. */

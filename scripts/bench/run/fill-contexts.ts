@@ -2,7 +2,7 @@ import { payload } from "./requests.ts";
 import { checkAppend } from "../../../src/core/validate.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { ContextState, IdSource, type Origin, planEntries } from "../../../src/ledger/context-state.ts";
-import type { HeadChange, NewRow } from "../../../src/ledger/store-port.ts";
+import type { HeadChange, NewRow, Store } from "../../../src/ledger/store-port.ts";
 import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
 import { createSystemClock, systemRandom } from "../../../src/system/system-clock.ts";
 
@@ -18,6 +18,15 @@ export interface Contexts {
 export async function fillContexts({ directory, contexts, entriesEach }: Contexts): Promise<void> {
   const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
   const store = await openSqliteStore({ directory, workerUrl, onProblem: console.error });
+  await fillStore(store, contexts, entriesEach);
+  await store.close();
+}
+
+export function filledContextId(index: number): string {
+  return `context-${index}`;
+}
+
+export async function fillStore(store: Store, contexts: number, entriesEach: number): Promise<void> {
   const origin: Origin = {
     clock: createSystemClock(),
     ids: new IdSource(systemRandom),
@@ -32,7 +41,6 @@ export async function fillContexts({ directory, contexts, entriesEach }: Context
     writing = store.commit(planned);
   }
   await writing;
-  await store.close();
 }
 
 function planContexts(origin: Origin, first: number, count: number, entriesEach: number) {
@@ -47,7 +55,7 @@ function planContexts(origin: Origin, first: number, count: number, entriesEach:
   const rows: NewRow[] = [];
   const heads: HeadChange[] = [];
   for (let index = first; index < first + count; index++) {
-    const state = new ContextState(`context-${index}`, undefined);
+    const state = new ContextState(filledContextId(index), undefined);
     const entries = planEntries(state, inputs, origin);
     const to = state.planned;
     if (to === undefined) throw new Error("a context with entries has a head");

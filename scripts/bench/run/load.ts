@@ -4,13 +4,15 @@ import { firstHeaderBlock, laterHeaderBlock } from "./hpack.ts";
 import { callHeaders, envelope, type Protocol } from "./protocol.ts";
 import { paths } from "./requests.ts";
 
-const warmUpMs = 500;
+export const warmUpMs = 500;
 
 export interface LoadResult {
   readonly done: number;
   readonly failed: number;
   /** Streams that stopped being answered. */
   readonly silent?: number;
+  /** How long the oldest unary call had waited at the end. */
+  readonly unanswered_us?: number;
   readonly seconds: number;
   readonly p50_us: number;
   readonly p99_us: number;
@@ -30,6 +32,11 @@ export interface UnaryLoad {
 
 /** Closed-loop unary calls. Throws if any was refused. */
 export async function unaryLoad(bench: Bench, load: UnaryLoad): Promise<LoadResult> {
+  return allAnswered(await fallibleUnaryLoad(bench, load));
+}
+
+/** The same, but refusals are only counted. */
+export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<LoadResult> {
   const framed = load.bodies.map((body) => (load.protocol === "grpc" ? envelope(body) : body));
   return await finished(bench, [
     "unary",
@@ -61,7 +68,7 @@ export interface PipeLoad {
 /** AppendStream with messages in flight. Throws if any was refused. */
 export async function pipeLoad(bench: Bench, load: PipeLoad): Promise<LoadResult> {
   const message = envelope(load.message);
-  return await finished(bench, [
+  const result = await finished(bench, [
     "pipe",
     ...(await heads(bench, load.protocol, "stream", load.port, paths.appendStream)),
     ...(await fileOptions(bench, "body", [message])),
@@ -73,6 +80,7 @@ export async function pipeLoad(bench: Bench, load: PipeLoad): Promise<LoadResult
     `warm_ms=${load.total === undefined ? warmUpMs : 0}`,
     `measure_ms=${Math.round(load.seconds * 1000)}`,
   ]);
+  return allAnswered(result);
 }
 
 /** What watchers have seen so far. */
@@ -151,7 +159,10 @@ function watchersOf(child: Child): Watchers {
 }
 
 async function finished(bench: Bench, options: readonly string[]): Promise<LoadResult> {
-  const result = JSON.parse(await runChild([bench.load, ...options])) as LoadResult;
+  return JSON.parse(await runChild([bench.load, ...options])) as LoadResult;
+}
+
+function allAnswered(result: LoadResult): LoadResult {
   if (result.failed > 0) throw new Error(`${result.failed} requests of the load were refused`);
   if (result.done === 0 || (result.silent ?? 0) > 0)
     throw new Error(`${result.silent ?? "all"} streams of the load are not answered any more`);

@@ -1,5 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { cpus, release, totalmem } from "node:os";
+import { postgresProgram } from "../peers/postgres.ts";
 
 /** What the figures depend on, one fact a line. */
 export async function machineFacts(scratch: string): Promise<readonly string[]> {
@@ -7,6 +8,7 @@ export async function machineFacts(scratch: string): Promise<readonly string[]> 
     [
       ["etcd", "--version"],
       ["redis-server", "--version"],
+      [postgresProgram("postgres"), "--version"],
       ["h2load", "--version"],
     ].map(firstLine),
   );

@@ -7,6 +7,7 @@ import {
 import {
   AppendBatchRequestSchema,
   AppendStreamRequestSchema,
+  ListContextsRequestSchema,
 } from "../../../src/gen/converge/ledger/v1/ledger_pb.ts";
 
 export const paths = {
@@ -15,10 +16,11 @@ export const paths = {
   watch: "/converge.context.v1.ContextService/Watch",
   appendBatch: "/converge.ledger.v1.LedgerService/AppendBatch",
   appendStream: "/converge.ledger.v1.LedgerService/AppendStream",
+  list: "/converge.ledger.v1.LedgerService/ListContexts",
 } as const;
 
 export const payloadBytes = 256;
-const key = "facts";
+export const key = "facts";
 
 /** A payload that does not compress, the same in every run. */
 export function payload(bytes = payloadBytes): Uint8Array {
@@ -60,6 +62,10 @@ export function getBody(contextId: string, afterSequence: number, limit: number)
 export function newestBody(contextId: string, limit: number, isOfKey: boolean): Uint8Array {
   const request = { contextId, limit, newestFirst: true, key: isOfKey ? key : "" };
   return toBinary(GetRequestSchema, create(GetRequestSchema, request));
+}
+
+export function listBody(startAfter: string, limit: number): Uint8Array {
+  return toBinary(ListContextsRequestSchema, create(ListContextsRequestSchema, { startAfter, limit }));
 }
 
 export function watchBody(contextId: string): Uint8Array {

@@ -2,7 +2,7 @@ import { checkHistory } from "../../../trials/check/check-history.ts";
 import { Recorder } from "../../../trials/record/recorder.ts";
 import { contextNames } from "../../../trials/world/context-names.ts";
 import { homeOf } from "../../../trials/world/home.ts";
-import type { Line } from "../../line.ts";
+import { type Line, noneAllowed } from "../../line.ts";
 import { percentile } from "../../measure/statistics.ts";
 import type { Bench } from "../../run/bench.ts";
 import { until } from "../../run/until.ts";
@@ -53,7 +53,6 @@ function lines(
   acknowledged: number,
 ): readonly Line[] {
   const p95 = { value: percentile(tookMs, 0.95), unit: "ms" } as const;
-  const found = { value: violations, unit: "found" } as const;
   return [
     {
       what: `failover, ${timing} timing: from the home's death to its successor's first answer, p95`,
@@ -61,11 +60,10 @@ function lines(
       bar: { score: p95, better: "less", atLeast: atLeastMs[timing] },
       note: `${tookMs.length} times, at most ${Math.round(Math.max(...tookMs))} ms`,
     },
-    {
-      what: `promises broken in these failovers, ${timing} timing`,
-      ours: found,
-      bar: { score: found, better: "less", atLeast: 0 },
-      note: `${acknowledged} entries acknowledged`,
-    },
+    noneAllowed(
+      `promises broken in these failovers, ${timing} timing`,
+      violations,
+      `${acknowledged} entries acknowledged`,
+    ),
   ];
 }
