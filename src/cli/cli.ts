@@ -5,6 +5,7 @@
  */
 
 import { Command, type OutputConfiguration } from "commander";
+import { withoutPassword } from "../core/postgres-url.ts";
 import { withoutControls } from "../core/utf8.ts";
 import { versionText } from "./build-info.ts";
 import type { CliIo, Sink } from "./cli-io.ts";
@@ -39,12 +40,18 @@ export async function runCli(args: readonly string[], terminal: CliIo, tools: To
     const said = json && report.exitCode !== 0 ? report.text : `${err}${report.text}`;
     try {
       await io.stdout.write(out);
-      await io.stderr.write(said);
+      await io.stderr.write(withoutPasswordsOf(args, said));
     } catch {
       // Nobody reads it.
     }
     return report.exitCode;
   }
+}
+
+/** Errors repeat arguments, and the address of a database may stand where none is expected. */
+function withoutPasswordsOf(args: readonly string[], text: string): string {
+  const addresses = args.flatMap((argument) => /postgres(?:ql)?:\/\/(.*)/is.exec(argument)?.[1] ?? []);
+  return addresses.reduce((rest, address) => rest.replaceAll(address, () => withoutPassword(address)), text);
 }
 
 /** Scripts that call the program in this way get on with the names that they have always got. */

@@ -1,7 +1,7 @@
 import { canonicalHost } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
-import { parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
+import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
 
@@ -44,9 +44,11 @@ export const bool: Kind<boolean> = {
 /** A file or directory. */
 export function path(placeholder: "FILE" | "DIR"): Kind<string> {
   const what = placeholder === "FILE" ? "a file" : "a directory";
-  return text(placeholder, what, (value) =>
-    value === "" || value.includes("\0") ? { remedy: `name ${what}` } : { value },
-  );
+  const kind = text(placeholder, what, (value) => {
+    if (isPostgresUrl(value)) return { remedy: `name ${what}, and the database with --store` };
+    return value === "" || value.includes("\0") ? { remedy: `name ${what}` } : { value };
+  });
+  return { ...kind, conceal: (given) => (isPostgresUrl(given) ? withoutPassword(given) : given) };
 }
 
 export const hostPort: Kind<HostPort> = {

@@ -52,12 +52,15 @@ const lanes = 32;
 /** Rejects with an Error that says why. A target that is refused is unchanged. */
 export async function copyLedger(request: CopyRequest, access: Access, hasher: Hasher): Promise<CopyResult> {
   await using source = await openSource(request.from, access);
-  const keyFile = request.keyFile ?? keyFileIn(request.from);
-  const keys = keyFile === undefined ? undefined : fittingKeys(keyFile, source.publicKeys);
-  const publicKeys = keys === undefined ? source.publicKeys : publicKeysOf(keys);
+  const own = keyFileIn(request.from);
+  const known = own === undefined ? source.publicKeys : publicKeysOf(readNodeKeys(own));
+  const keyFile = request.keyFile ?? own;
+  const keys = keyFile === undefined ? undefined : fittingKeys(keyFile, known);
+  const publicKeys = keys === undefined ? known : publicKeysOf(keys);
   await using target = await openTarget(request.to, access);
+  await source.requireUnused();
   const present = keyFileIn(request.to);
-  if (present !== undefined) fittingKeys(present, publicKeys);
+  const kept = present === undefined ? [] : publicKeysOf(fittingKeys(present, publicKeys));
   const copy = new Copy(source.store, target.store, hasher, request.progress);
   const ledgerId = await copy.check();
   await target.begin(ledgerId, publicKeys);
@@ -65,8 +68,9 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
   await copy.copySigned(source);
   await copy.verify(sums.entries);
   await source.requireUnused();
-  const isDirectory = !isPostgresUrl(request.to);
-  if (isDirectory && keys !== undefined) replaceFile(join(request.to, nodeKeyFile), formatKeyText(keys));
+  const areNewer = kept.length < publicKeys.length && kept.every((key) => isAmong(key, publicKeys));
+  if (!isPostgresUrl(request.to) && areNewer && keys !== undefined)
+    replaceFile(join(request.to, nodeKeyFile), formatKeyText(keys));
   await target.finish();
   return { ...sums, keyFile: keyFileIn(request.to) ?? keyFile };
 }
@@ -78,11 +82,15 @@ function keyFileIn(place: string): string | undefined {
 
 function fittingKeys(path: string, known: readonly Uint8Array[]): NodeKeySet {
   const keys = readNodeKeys(path);
-  const fits = publicKeysOf(keys).some((key) => known.some((other) => sameBytes(key, other)));
+  const fits = publicKeysOf(keys).some((key) => isAmong(key, known));
   if (fits || known.length === 0) return keys;
   throw new Error(
     `${path} has the key of another ledger; name that of the source with --key-file, and an empty target`,
   );
+}
+
+function isAmong(key: Uint8Array, keys: readonly Uint8Array[]): boolean {
+  return keys.some((other) => sameBytes(key, other));
 }
 
 class Copy {

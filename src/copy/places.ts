@@ -26,7 +26,7 @@ export interface Source extends AsyncDisposable {
   readonly publicKeys: readonly Uint8Array[];
   /** What `keygen --restored` has asked for, and no server has begun. */
   readonly generation: number | undefined;
-  /** Throws if a server has opened it since. */
+  /** Throws if another process has used it since it was opened. */
   requireUnused(): Promise<void>;
 }
 
@@ -37,12 +37,14 @@ export interface Target extends AsyncDisposable {
   finish(): Promise<void>;
 }
 
+/** The second column changes when a process opens the ledger, and when one that stood still goes on. */
+const sourceSql = `SELECT keys,
+  concat_ws(' ', next_log, (SELECT sum(commits) FROM ledger.gate), (SELECT count(*) FROM ledger.server)) FROM ledger.ledger`;
+
 export async function openSource(place: string, access: Access): Promise<Source> {
   if (isPostgresUrl(place)) {
     const { postgres, store } = await openDatabase(place, access, false);
-    // Each process that opens it takes log numbers.
-    const look = async (): Promise<[string[], bigint]> =>
-      theRow(await postgres.execute("SELECT keys, next_log FROM ledger.ledger"));
+    const look = async (): Promise<[string[], string]> => theRow(await postgres.execute(sourceSql));
     const [keys, opened] = await look();
     return {
       ...{ store, publicKeys: keys.flatMap((key) => unhex(key) ?? []), generation: undefined },
@@ -50,7 +52,7 @@ export async function openSource(place: string, access: Access): Promise<Source>
       async requireUnused() {
         if ((await look())[1] === opened) return;
         throw new Error(
-          `another process has opened ${withoutPassword(place)} meanwhile; stop it, and copy again`,
+          `another process uses ${withoutPassword(place)}, or it is the target too; stop that one, or name another target`,
         );
       },
     };

@@ -62,6 +62,8 @@ export class JournalGroups implements Groups {
   readonly #questions = new Map<string, (serverId: string, watchers: number) => void>();
   #lastId = 0;
   #unsentBytes = 0;
+  /** Leaves that the journal has not taken yet. */
+  #leavesOwed = 0;
 
   constructor(options: JournalGroupsOptions) {
     this.#options = options;
@@ -70,6 +72,7 @@ export class JournalGroups implements Groups {
 
   async join({ contextId, ...who }: GroupJoin, sink: GroupSink): Promise<GroupSeat> {
     const { journal, clock } = this.#options;
+    requireRoom(this.#leavesOwed, limits.groupStreamsMax, "members that have left");
     // A server that starts later may find this join alone.
     const known = this.#table.member(contextId, who.memberId);
     const member = { ...who, nodeId: journal.serverId, joinedAtNs: known?.joinedAtNs ?? clock.nowNs() };
@@ -96,11 +99,7 @@ export class JournalGroups implements Groups {
   }
 
   async broadcast(contextId: string, message: GroupMessage): Promise<number> {
-    const { groupNodeUnsentBytesMax: limit } = limits;
-    if (this.#unsentBytes > limit) {
-      const facts = { value: this.#unsentBytes, limit, remedy: "send it again later", retryAfterMs: 200 };
-      throw refused("OVERLOADED", `${this.#unsentBytes} bytes for groups wait for the database`, facts);
-    }
+    requireRoom(this.#unsentBytes, limits.groupNodeUnsentBytesMax, "bytes for groups");
     const body = encode({ ...message, payload: message.payload.toBase64(), sentAtNs: `${message.sentAtNs}` });
     return await this.#post({ kind: "message", id: ++this.#lastId, contextId, body });
   }
@@ -172,9 +171,14 @@ export class JournalGroups implements Groups {
   #leave({ id, contextId }: OwnSeat): void {
     const { journal, clock } = this.#options;
     const tell = (): void => {
-      journal.post({ kind: "leave", id, contextId, body: noBody }).catch(() => clock.after(retryMs, tell));
+      journal.post({ kind: "leave", id, contextId, body: noBody }).then(
+        () => (this.#leavesOwed -= 1),
+        () => clock.after(retryMs, tell),
+      );
     };
-    if (this.#seats.delete(id)) tell();
+    if (!this.#seats.delete(id)) return;
+    this.#leavesOwed += 1;
+    tell();
   }
 
   #restart(): void {
@@ -257,6 +261,11 @@ export class JournalGroups implements Groups {
 }
 
 const unseen = refused("STORAGE_RESTARTING", "the server's database has restarted, and forgotten its groups");
+
+function requireRoom(value: number, limit: number, what: string): void {
+  const facts = { value, limit, remedy: "retry later", retryAfterMs: 200 };
+  if (value > limit) throw refused("OVERLOADED", `${value} ${what} wait for the database`, facts);
+}
 
 function nameOf({ serverId, id }: Pick<JournalEvent, "serverId" | "id">): string {
   return `${serverId}/${id}`;

@@ -49,6 +49,8 @@ export class Committer {
   readonly #clock: Clock;
   readonly #hasher: Hasher;
   readonly #observer: CommitObserver;
+  /** Where others write too, what can be read need not be durable. Such a store resolves lost answers itself. */
+  readonly #readsProve: boolean;
   readonly #rebaser: Rebaser;
   #queue: Unit[] = [];
   #queuedEntries = 0;
@@ -70,6 +72,7 @@ export class Committer {
     this.#clock = parts.clock;
     this.#hasher = parts.hasher;
     this.#observer = parts.observer;
+    this.#readsProve = parts.others === undefined;
     this.#rebaser = new Rebaser({
       ...{ store: parts.store, others: parts.others, observer: parts.observer },
       // First, because other writers wait for them.
@@ -230,7 +233,7 @@ export class Committer {
         this.#measure(moved === undefined ? commit : gather(written).commit, outcome.syncMicros, startMs);
       } catch (cause) {
         const isUnknown = cause instanceof StoreError && cause.failure === "unknown";
-        if (!isUnknown || !(await wasWritten(gathered, this.#store, this.#clock))) {
+        if (!isUnknown || !this.#readsProve || !(await wasWritten(gathered, this.#store, this.#clock))) {
           if (isUnknown) for (const state of after.keys()) this.#unsure.add(state);
           return { refused: fromStoreError(cause) };
         }

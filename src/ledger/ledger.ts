@@ -156,7 +156,7 @@ export class Ledger implements LedgerApi {
       damage,
       contexts: this.hasOthers ? undefined : this.#contexts,
     });
-    this.#proofs = createProofs({ ...shared, signer, verification });
+    this.#proofs = createProofs({ ...shared, others, signer, verification });
     this.inside = {
       ...{ ...shared, appender: this.#appender, damage, verification },
       ...{ proofs: this.#proofs, watches: this.#watches },

@@ -264,6 +264,12 @@ export interface OtherWriters {
   takeTurn(contextId: string, conflicts: number): Promise<Head | undefined>;
   /** Ends a turn without a commit. */
   passTurn(contextId: string): void;
+  /**
+   * A commit can be seen before it is on enough disks, if its wait for them was cut off. So who makes a promise of what it reads calls
+   * this before, and the returned function after: that resolves once all of it is durable, or rejects with StoreError. `findByIds` does
+   * so itself.
+   */
+  beginReading(): () => Promise<void>;
   /** Called once, before the ledger uses the store. */
   tell(news: StoreNews): void;
 }

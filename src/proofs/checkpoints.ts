@@ -5,7 +5,7 @@ import { sameBytes } from "../core/same-bytes.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { historyReplaced } from "../ledger/store-failure.ts";
-import { nodeLogId, type SignedHead, type Store } from "../ledger/store-port.ts";
+import { nodeLogId, type OtherWriters, type SignedHead, type Store } from "../ledger/store-port.ts";
 import type { CheckpointSigner, SignedCheckpoint, TreeHead } from "./integrity.ts";
 import { emptyRoot } from "./merkle/tree-profile.ts";
 import { checkpointBody, parseCheckpoint } from "./tlog/checkpoint.ts";
@@ -21,6 +21,7 @@ import type { Trees } from "./trees.ts";
 
 export interface CheckpointsParts {
   readonly store: Pick<Store, "signedHead">;
+  readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
   readonly contexts: Pick<ContextTable, "hasOtherWriters" | "refresh">;
   readonly committer: Committer;
   readonly trees: Trees;
@@ -150,14 +151,16 @@ export class Checkpoints {
     if (size === 0) throw contextNotFound(state.id);
     const tree = { log: state.head?.log ?? 0, size };
     const { cuts } = state;
+    const confirm = this.#parts.others?.beginReading();
     const before = await this.signed(state);
     if (before !== undefined && before.size > 0) {
       if (!(await this.#has(state, before))) throw this.#notTheSigned(before);
-      if (before.size >= size) return before;
+      if (before.size >= size) return confirm?.().then(() => before) ?? before;
     }
     const root = await this.#parts.trees.root(tree);
     const generation = before?.generation ?? firstGeneration;
     const head = { contextId: state.id, generation, size, root };
+    await confirm?.();
     // A shared store loses entries without waiting for this: the root may be of another history than the generation.
     if (this.#parts.contexts.hasOtherWriters && state.cuts !== cuts)
       throw historyReplaced(state.head?.latest ?? 0);

@@ -6,7 +6,14 @@ import type { Clock } from "../core/ports.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { headMoved } from "../ledger/store-failure.ts";
-import { type Head, nodeLogId, type ReadRange, type Store, type StoredEntry } from "../ledger/store-port.ts";
+import {
+  type Head,
+  nodeLogId,
+  type OtherWriters,
+  type ReadRange,
+  type Store,
+  type StoredEntry,
+} from "../ledger/store-port.ts";
 import { type Checkpoints, contextNotFound, signedHeadOf } from "./checkpoints.ts";
 import type { ContextEvidence } from "./integrity.ts";
 import { leafHash } from "./tlog/evidence.ts";
@@ -21,6 +28,7 @@ const contextsPerTurn = 16;
 
 export interface NodeLogParts {
   readonly store: Store;
+  readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
   readonly clock: Clock;
   readonly hasher: Hasher;
   readonly contexts: ContextTable;
@@ -147,9 +155,11 @@ export class NodeLog {
     for (;;) {
       state.catchUp();
       const { rebases, planned } = state;
+      const confirm = this.#parts.others?.beginReading();
       const grown = await find();
       const leaves = await this.#leaves(grown);
       if (leaves.length === 0) return 0;
+      await confirm?.();
       try {
         // Another process may have added newer leaves meanwhile, which older ones must not follow.
         await this.#write(

@@ -10,7 +10,7 @@ import type { Verification } from "../damage/verification.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextTable } from "../ledger/context-state.ts";
 import type { Reader } from "../ledger/reader.ts";
-import type { NewSubtree, Store } from "../ledger/store-port.ts";
+import type { NewSubtree, OtherWriters, Store } from "../ledger/store-port.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { EntryProofs } from "./context-tree.ts";
 import type { CheckpointSigner, Integrity } from "./integrity.ts";
@@ -21,6 +21,7 @@ import { Trees } from "./trees.ts";
 
 export interface ProofsParts {
   readonly store: Store;
+  readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
   readonly contexts: ContextTable;
   readonly committer: Committer;
   readonly reader: Reader;

@@ -29,7 +29,7 @@ import { createMemoryStore } from "../support/memory-store.ts";
 function twoWriters(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
   const shared = createMemoryStore();
   const others: OtherWriters = {
-    ...{ durability: { copies: 2, holders: 3 }, doesUpkeep: true },
+    ...{ durability: { copies: 2, holders: 3 }, doesUpkeep: true, beginReading: () => async () => {} },
     ...{ takeTurn: (contextId) => shared.head(contextId), passTurn() {}, tell: (told) => news.push(told) },
   };
   const world = (): LedgerWorld => ledgerWorld({ store: new FaultyStore(shared), others });
@@ -41,14 +41,21 @@ async function payloads({ ledger }: LedgerWorld, contextId = "c"): Promise<strin
 }
 
 test("a commit without an answer is not acknowledged because the other's entry has its place", async () => {
-  const [a, b] = twoWriters();
+  const a = ledgerWorld();
+  const b = ledgerWorld({ store: a.store });
   await append(a.ledger, "c", { payload: "1" });
   await append(b.ledger, "c", { payload: "of b" });
   a.store.faults.push({ kind: "fails", failure: "unknown", written: false });
   expect(await factsOf(append(a.ledger, "c", { payload: "of a" }))).toMatchObject({
     reason: "OUTCOME_UNKNOWN",
   });
-  expect(await payloads(a)).toEqual(["1", "of b"]);
+  expect(await payloads(b)).toEqual(["1", "of b"]);
+});
+
+test("nor because it can be read, where that does not show that it is durable", async () => {
+  const [a] = twoWriters();
+  a.store.faults.push({ kind: "fails", failure: "unknown", written: true });
+  expect(await factsOf(append(a.ledger, "c"))).toMatchObject({ reason: "OUTCOME_UNKNOWN" });
 });
 
 test("appends follow what the other has added, in their order, and other contexts notice nothing", async () => {

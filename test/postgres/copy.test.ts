@@ -5,14 +5,15 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { copyLedger } from "../../src/copy/copy-ledger.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
-import { hasher } from "../support/ledger-world.ts";
+import { FaultyStore } from "../support/ledger-store.ts";
+import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import {
   type Ended,
   runExecutable,
   type ServerProcess,
   startServerProcess,
 } from "../support/server-process.ts";
-import { describePostgres } from "./with-postgres.ts";
+import { describePostgres, openAt } from "./with-postgres.ts";
 
 describePostgres("copy", (database) => {
   let folder: TemporaryDirectory;
@@ -103,8 +104,45 @@ describePostgres("copy", (database) => {
     await appendOnce(other, "other");
     await stop(other);
     expect((await copy(source, url)).stderr).toContain("the target holds another ledger");
+    expect((await copy(url, url.replace("postgres:", "postgresql:"))).stderr).toContain(
+      "it is the target too",
+    );
     expect(await database().sql("SELECT is_copying FROM ledger.ledger", url)).toEqual([[false]]);
     expect((await copy(source, "postgress://h/db")).code).toBe(2);
+  });
+
+  test("takes no key of another ledger, and keeps a newer one that the target has", async () => {
+    await run("keygen", "--key-file", "foreign.key");
+    expect((await copy(source, "keyed", "--key-file", "foreign.key")).stderr).toContain(
+      "key of another ledger",
+    );
+    cpSync(source, `${folder.path}/keyed`, { recursive: true });
+    const rotated = await run("keygen", "--data", "keyed", "--rotate");
+    expect((await copy(source, "keyed")).stdout).toContain("\t0 new");
+    expect((await run("key", "--data", "keyed")).stdout).toBe(rotated.stdout);
+  });
+
+  test("fails if a process that seemed gone writes to the source meanwhile", async () => {
+    const from = await database().newDatabase();
+    await using silent = await openAt(from);
+    await append(
+      ledgerWorld({ store: new FaultyStore({ ...silent.store, query: async () => [] }) }).ledger,
+      "c",
+    );
+    const progress = async (): Promise<void> => void (await silent.store.commit({ rows: [], heads: [] }));
+    const request = { from, to: `${folder.path}/overtaken`, keyFile: undefined, progress };
+    await expect(copyLedger(request, { workerUrl, env: {} }, hasher)).rejects.toThrow("another process uses");
+  });
+
+  test.each([
+    ["serve", "--data"],
+    ["serve", "--"],
+    ["verify", "--data"],
+  ])("%s %s refuses an address, and hides its password", async (command, flag) => {
+    const { code, stderr } = await run(command, flag, "postgres://u:secret@h/db");
+    expect(code).not.toBe(0);
+    expect(stderr).toContain("u:***@h");
+    expect(stderr).not.toContain("secret");
   });
 
   test("finds a changed byte in the source, and one in the target", async () => {

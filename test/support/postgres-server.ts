@@ -20,6 +20,8 @@ const isRoot = process.getuid?.() === 0;
 export interface PostgresServerOptions {
   /** Lines of postgresql.conf. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** Where its folder is made; among the temporary files unless given. */
+  readonly parent?: string;
   /** Makes it a streaming standby of the server at this port. */
   readonly standbyOf?: number;
 }
@@ -45,8 +47,9 @@ export interface PostgresServer extends AsyncDisposable {
 export async function startPostgres({
   settings = {},
   standbyOf,
+  parent,
 }: PostgresServerOptions = {}): Promise<PostgresServer> {
-  const directory = temporaryDirectory();
+  const directory = temporaryDirectory(parent);
   giveToPostgres(directory.path);
   const data = join(directory.path, "data");
   const log = Bun.file(join(directory.path, "log"));

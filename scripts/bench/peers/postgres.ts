@@ -1,5 +1,4 @@
 import { chmod } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   type PostgresServer,
@@ -22,13 +21,11 @@ export function postgresProgram(name: string): string {
 
 /** Starts PostgreSQL with its default settings in the scratch directory: with an empty database, or as a standby of `primary`. */
 export async function startDatabase({ scratch }: Bench, primary?: Database): Promise<Database> {
-  // It may run as another user, and puts its data among the temporary files.
+  // It may run as another user.
   await chmod(scratch, 0o711);
-  const temporary = tmpdir();
-  process.env["TMPDIR"] = scratch;
   await using stack = new AsyncDisposableStack();
   const options = primary === undefined ? {} : { standbyOf: primary.server.port };
-  const server = stack.use(await startPostgres(options).finally(() => (process.env["TMPDIR"] = temporary)));
+  const server = stack.use(await startPostgres({ ...options, parent: scratch }));
   stack.use(adoptChild(async () => await server.stop()));
   // The address of a standby names both hosts.
   const url = primary?.url.replace(/:\d+/, `$&,127.0.0.1:${server.port}`) ?? (await server.newDatabase());

@@ -17,6 +17,7 @@ import {
 } from "../../ledger/store-port.ts";
 import { copyUnfinished } from "../data-directory.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
+import { batched } from "./batched.ts";
 import { commitArguments, commitSql } from "./commit-statement.ts";
 import { array, type Query } from "./connection.ts";
 import { Database } from "./database.ts";
@@ -114,6 +115,19 @@ export class Postgres implements OtherWriters {
     this.#news = news;
   }
 
+  beginReading(): () => Promise<void> {
+    const { primary } = this.#presence;
+    return async () => {
+      if (this.durability.copies > 1) await this.#confirm(undefined);
+      if (this.#presence.primary?.timeline !== primary?.timeline)
+        throw new StoreError("closed", "another server is the primary");
+    };
+  }
+
+  readonly #confirm = batched(Number.POSITIVE_INFINITY, () =>
+    this.execute("SELECT ledger.confirm($1)", this.processId),
+  );
+
   /** Runs a statement that is on disk when it resolves, and that may be repeated. Rejects with StoreError. */
   readonly execute: Query = this.#lane("commit");
 
@@ -143,8 +157,15 @@ export class Postgres implements OtherWriters {
       await Promise.race([goodBye, Bun.sleep(goodByeMs)]);
       await abort();
     };
+    const reads = postgresReads(database.read);
     return {
-      ...postgresReads(database.read),
+      ...reads,
+      findByIds: async (log, ids) => {
+        const confirm = this.beginReading();
+        const found = await reads.findByIds(log, ids);
+        if (found.size > 0) await confirm();
+        return found;
+      },
       ...{ crashed: crash.promise, close, abort, [Symbol.asyncDispose]: close },
       nodeId: async () => new Uint8Array(presence.ledgerId ?? []),
       newLog: () => presence.newLog(),

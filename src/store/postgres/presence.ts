@@ -35,6 +35,8 @@ export class Presence {
   /** Set once this process is a server. */
   describe: (() => string) | undefined;
   ledgerId: Uint8Array | undefined;
+  /** The one that it was connected to last. */
+  primary: Primary | undefined;
   readonly #parts: PresenceParts;
   #generation = 0;
   #nextLog = 0;
@@ -62,12 +64,14 @@ export class Presence {
       throw new Error(
         "it holds another ledger than before; if that is the right one, start this server again",
       );
-    const known = [processId, this.acknowledged, this.#generation, primary.timeline];
-    const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4)", ...known));
+    const doubts = primary.timeline > (this.primary ?? primary).timeline && this.durability.copies === 1;
+    const known = [processId, this.acknowledged, this.#generation, primary.timeline, doubts];
+    const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4, $5)", ...known));
     if (hasLost) {
       log.error("the database has lost commits that it had acknowledged", { host: primary.endpoint.name });
       this.acknowledged = 0;
     }
+    this.primary = primary;
     await this.beat(query, primary);
     news()?.reconnected();
     return channel;

@@ -129,6 +129,11 @@ BEGIN
   END LOOP;
 END $$;
 
+-- A write that changes nothing. When it is answered, all that could be seen before it is on the synchronous standbys.
+CREATE FUNCTION ledger.confirm(_me text) RETURNS void LANGUAGE sql SET lock_timeout = '2s' AS $$
+  INSERT INTO ledger.gate (process, commits) VALUES (_me, 0) ON CONFLICT (process) DO UPDATE SET left_at = NULL
+$$;
+
 CREATE TYPE ledger.turn AS (id bytea, ms int);
 
 -- Puts a process in line for contexts, in the order of their ids, and answers the heads of those where it is the first; 0 ms take it

@@ -18,8 +18,9 @@ CREATE FUNCTION ledger.take_logs(_count int) RETURNS bigint LANGUAGE sql AS $$
 $$;
 
 -- The first thing that a process does on a primary. If commits are lost, or may be, nothing more is signed under the old names.
--- `_commits` is its last commit that was acknowledged, in `_generation`.
-CREATE FUNCTION ledger.arrive(_me text, _commits bigint, _generation bigint, _timeline bigint, OUT _has_lost boolean)
+-- `_commits` is its last commit that was acknowledged, in `_generation`. `_doubts` if it knows that the former primary waited for no
+-- standby, which that standby may never have learnt.
+CREATE FUNCTION ledger.arrive(_me text, _commits bigint, _generation bigint, _timeline bigint, _doubts boolean, OUT _has_lost boolean)
 LANGUAGE plpgsql AS $$
 DECLARE
   l ledger.ledger;
@@ -27,7 +28,8 @@ BEGIN
   SET LOCAL synchronous_commit = off;
   SELECT * INTO l FROM ledger.ledger FOR UPDATE;
   _has_lost := coalesce((SELECT commits FROM ledger.gate WHERE process = _me), 0) < _commits OR ledger.generation() < _generation;
-  IF (_has_lost AND ledger.generation() <= _generation) OR (l.timeline > 0 AND _timeline > l.timeline AND NOT l.was_synchronous) THEN
+  IF ((_has_lost OR _doubts) AND ledger.generation() <= _generation)
+    OR (l.timeline > 0 AND _timeline > l.timeline AND NOT l.was_synchronous) THEN
     PERFORM ledger.begin_generation();
   END IF;
   UPDATE ledger.ledger SET timeline = _timeline WHERE timeline <> _timeline;
@@ -40,6 +42,10 @@ CREATE FUNCTION ledger.beat(
 ) LANGUAGE plpgsql AS $$
 BEGIN
   SET LOCAL synchronous_commit = off;
+  -- A server that stood still for long was taken for gone.
+  IF _description IS NOT NULL AND (SELECT is_copying FROM ledger.ledger) THEN
+    RAISE 'a ledger is being copied into it' USING ERRCODE = 'read_only_sql_transaction';
+  END IF;
   UPDATE ledger.ledger SET was_synchronous = _is_synchronous WHERE was_synchronous <> _is_synchronous;
   INSERT INTO ledger.process AS p (id, description) VALUES (_me, _description) ON CONFLICT (id) DO UPDATE
   SET seen_at = now(), description = coalesce(_description, p.description),
