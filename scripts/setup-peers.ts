@@ -31,6 +31,7 @@ const peers: readonly Peer[] = [
   { debianPackage: "libprotobuf-dev", probe: ["test", "-f", "/usr/include/google/protobuf/any.proto"] },
   { debianPackage: "nats-server", probe: ["nats-server", "--version"] },
   { debianPackage: "nghttp2-client", probe: ["h2load", "--version"] },
+  { debianPackage: "nginx", probe: ["nginx", "-v"] },
   { debianPackage: "postgresql", probe: ["sh", "-c", "ls /usr/lib/postgresql/*/bin/initdb"] },
   { debianPackage: "prometheus", probe: ["promtool", "--version"] },
   { debianPackage: "protobuf-compiler-grpc", probe: ["sh", "-c", "command -v grpc_python_plugin"] },

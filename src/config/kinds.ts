@@ -48,7 +48,7 @@ export function path(placeholder: "FILE" | "DIR"): Kind<string> {
     if (isPostgresUrl(value)) return { remedy: `name ${what}, and the database with --store` };
     return value === "" || value.includes("\0") ? { remedy: `name ${what}` } : { value };
   });
-  return { ...kind, conceal: (given) => (isPostgresUrl(given) ? withoutPassword(given) : given) };
+  return { ...kind, conceal: concealMisplaced };
 }
 
 export const hostPort: Kind<HostPort> = {
@@ -61,7 +61,12 @@ export const hostPort: Kind<HostPort> = {
   toText: formatHostPort,
 };
 
-export const serverUrl: Kind<string> = text("URL", "a URL with http or https", (value) => {
+/** The address of a database may be given where something else belongs. */
+function concealMisplaced(given: string): string {
+  return isPostgresUrl(given) ? withoutPassword(given) : given;
+}
+
+const httpUrl: Kind<string> = text("URL", "a URL with http or https", (value) => {
   // "localhost:8080" would be an address of the scheme "localhost".
   const url = URL.parse(/^[\w.-]+:\d+(?:\/|$)|^\[[\da-f:]+\]/i.test(value) ? `http://${value}` : value);
   if (url === null || !/^https?:$/.test(url.protocol) || url.search !== "" || url.hash !== "") {
@@ -70,6 +75,8 @@ export const serverUrl: Kind<string> = text("URL", "a URL with http or https", (
   if (url.username !== "" || url.password !== "") return { remedy: "leave name and password out" };
   return { value: url.href.replace(/\/+$/, "") };
 });
+
+export const serverUrl: Kind<string> = { ...httpUrl, conceal: concealMisplaced };
 
 export const postgresUrl: Kind<string> = {
   ...text("URL", "a postgres:// address", (value) => {

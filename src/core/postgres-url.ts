@@ -69,7 +69,7 @@ export function parsePostgresUrl(
 
 /** Returns any text without what may be a password, also if it is no address. */
 export function withoutPassword(text: string): string {
-  const named = text.replace(/(password\s*=)(?:.*?(?=&[a-z_]+=)|.*)/gis, "$1***");
+  const named = text.replace(/((?:pas+w?o?r?d?|pwd)\s*=)(?:.*?(?=&[a-z_]+=)|.*)/gis, "$1***");
   const scheme = /^\s*[a-z+:]*:\/\//i.exec(named)?.[0] ?? "";
   const colon = named.indexOf(":", scheme.length);
   const at = named.lastIndexOf("@");

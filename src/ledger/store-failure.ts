@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import { StoreError } from "./store-port.ts";
+import { DatabaseError, StoreError } from "./store-port.ts";
 
 /** Returns what a client is told when the store fails; anything but a StoreError is INTERNAL. */
 export function fromStoreError(cause: unknown): LedgerError {
@@ -9,22 +9,19 @@ export function fromStoreError(cause: unknown): LedgerError {
   if (!(cause instanceof StoreError)) {
     return refused("INTERNAL", "the server made a mistake", {}, { cause });
   }
+  const said = (usually: string): string => (cause instanceof DatabaseError ? cause.message : usually);
+  const unwritten = (usually: string): string => `${said(usually)}; nothing was written`;
   switch (cause.failure) {
     case "full":
-      return refused("DISK_FULL", "the server's disk is full; nothing was written", {}, { cause });
+      return refused("DISK_FULL", unwritten("the server's disk is full"), {}, { cause });
     case "io":
       return refused("STORAGE_FAILED", `the server's storage failed: ${cause.message}`, {}, { cause });
     case "closed":
-      return refused(
-        "STORAGE_RESTARTING",
-        "the server's storage is restarting; nothing was written",
-        {},
-        { cause },
-      );
+      return refused("STORAGE_RESTARTING", unwritten("the server's storage is restarting"), {}, { cause });
     case "unknown":
       return refused(
         "OUTCOME_UNKNOWN",
-        "the server's storage restarted while writing; the outcome is unknown",
+        `${said("the server's storage restarted while writing")}; the outcome is unknown`,
         { remedy: "retry with the same idempotency_key", retryAfterMs: 100 },
         { cause },
       );

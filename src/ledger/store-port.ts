@@ -156,6 +156,9 @@ export class StoreError extends Error {
   }
 }
 
+/** A failure of a database elsewhere. Clients are told its message, since nothing is wrong with the server's own storage. */
+export class DatabaseError extends StoreError {}
+
 /** Which rows of one log to read: ascending, `after` exclusive, `through` inclusive. */
 export interface ReadRange {
   readonly log: number;

@@ -131,6 +131,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   };
   const draining = new AbortController();
   const over = new AbortController();
+  over.signal.addEventListener("abort", () => postgres?.stopWaiting());
   const ports = (): { grpc: number; http: number } => ({
     grpc: listening.grpc.port,
     http: listening.http.port,

@@ -73,7 +73,7 @@ function lockShared({ directory, lock: path }: DataPaths): Database | undefined 
     if (!sqliteCode(error).startsWith("SQLITE_BUSY")) throw lockError(directory, path, error);
     throw new StoreOpenError(
       "locked",
-      `Cannot read the data directory ${directory}: a server has it open; stop that server, or, to verify it while it runs, name a context instead`,
+      `Cannot read the data directory ${directory}: a server has it open; stop that server first ("verify CTX" works while it runs)`,
       { cause: error },
     );
   }

@@ -5,13 +5,15 @@
  */
 
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { copyFileSync, existsSync } from "node:fs";
+import { freePort } from "../../scripts/bench/run/free-port.ts";
 import type { GroupItem } from "../../src/client/group-calls.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
 import { GroupChangeKind } from "../../src/gen/converge/ledger/v1/discovery_pb.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { clientKinds } from "../support/client-kinds.ts";
 import { answerOf } from "../support/interop-client.ts";
+import { callHttp2, frame } from "../support/ledger-listeners.ts";
 import { openClients } from "../support/open-clients.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
@@ -25,8 +27,10 @@ describePostgres("servers of one database", (database) => {
   let url: string;
   let a: Server;
   let b: Server;
-  const start = async (store = url): Promise<Server> => {
-    const server = await startServerProcess({ flags: ["--store", store, "--key-file", `${folder}/key`] });
+  const start = async (store = url, ...more: string[]): Promise<Server> => {
+    const server = await startServerProcess({
+      flags: ["--store", store, "--key-file", `${folder}/key`, ...more],
+    });
     return { ...server, client: createLedgerClient({ url: server.url }) };
   };
   const run = async (server: Server, ...args: string[]): Promise<string> => {
@@ -60,6 +64,57 @@ describePostgres("servers of one database", (database) => {
     await refusal("--key-file", `${folder}/other`).toThrow("signs with another key");
     await refusal("--key-file", `${folder}/key`, "--node-name", "x").toThrow("its other servers sign as");
   });
+
+  test("refuse one that has only a retired key", async () => {
+    const other = await database().newDatabase();
+    copyFileSync(`${folder}/key`, `${folder}/newer`);
+    for (const step of ["--rotate", "--retire"])
+      await runExecutable(["keygen", "--key-file", "newer", step], { cwd: folder });
+    await using _ = await start(other, "--key-file", `${folder}/newer`);
+    await expect(start(other)).rejects.toThrow("signs with another key");
+  });
+
+  test("tell an append that waits for the database why it fails when they stop", async () => {
+    const other = await database().newDatabase();
+    await using server = await start(other, "--drain-ms", "1000");
+    const sleeps =
+      "CREATE FUNCTION sleep() RETURNS trigger AS 'BEGIN PERFORM pg_sleep(60); END' LANGUAGE plpgsql";
+    await database().sql(
+      `${sleeps}; CREATE TRIGGER slow BEFORE INSERT ON ledger.entry EXECUTE FUNCTION sleep()`,
+      other,
+    );
+    const answer = fetch(`${server.url}/v1/contexts/c/entries?key=k`, { method: "POST", body: "1" });
+    const asleep = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+    await until("it waits", async () => (await database().sql(asleep)).length > 0);
+    server.signal("SIGTERM");
+    expect(await (await answer).text()).toContain("the database does not answer; the outcome is unknown");
+  });
+
+  test.skipIf(Bun.which("nginx") === null)(
+    "answer behind the proxy of the compose file (needs nginx)",
+    async () => {
+      const [http, grpc] = [await freePort(), await freePort()];
+      const site = (await Bun.file(new URL("../../deploy/postgres/nginx.conf", import.meta.url)).text())
+        .replaceAll(
+          /ledger-(\d):(\d+)/g,
+          (_, n, port) => `127.0.0.1:${(n === "1" ? a : b)[port === "8080" ? "httpPort" : "grpcPort"]}`,
+        )
+        .replaceAll(/listen (\d+)/g, (_, port) => `listen 127.0.0.1:${port === "8080" ? http : grpc}`);
+      const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
+        (name) => `${name}_temp_path spool;`,
+      );
+      const alone = "daemon off; master_process off; pid nginx.pid; events {}";
+      await Bun.write(`${folder}/nginx.conf`, `${alone} http { access_log off; ${paths.join("")}\n${site} }`);
+      await using _ = Bun.spawn(["nginx", "-p", folder, "-c", "nginx.conf", "-e", "stderr"]);
+      await until("it listens", () => fetch(`http://127.0.0.1:${http}/readyz`));
+      const client = createLedgerClient({ url: `http://127.0.0.1:${http}` });
+      for (const payload of ["1", "2"]) await client.append("proxied", "k", payload);
+      expect(await texts({ ...a, client }, "proxied")).toEqual(["1", "2"]);
+      const headers = { "content-type": "application/grpc", te: "trailers" };
+      const check = { path: "/grpc.health.v1.Health/Check", headers, body: frame(new Uint8Array()) };
+      expect((await callHttp2(grpc, check)).trailers["grpc-status"]).toBe("0");
+    },
+  );
 
   test("answer every kind of client with what the other has stored", async () => {
     await using clients = await openClients(a);

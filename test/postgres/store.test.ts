@@ -105,7 +105,13 @@ describePostgres("the store in PostgreSQL", (server) => {
     await a.store.commit({ rows: sampleRows(kept, 1, 2), heads: [] });
     await gone.store.commit({ rows: sampleRows(left, 1, 600), heads: [] });
     await gone.store.close();
-    await a.postgres.serve({ name: "n", publicKeys: [], keyFile: "", describe: () => "{}" });
+    await a.postgres.serve({
+      name: "n",
+      publicKeys: [new Uint8Array(32)],
+      retired: [],
+      keyFile: "",
+      describe: () => "{}",
+    });
     await until("the rows are gone", async () => (await sequencesOf(a.store, left)).length === 0);
     expect(await sequencesOf(a.store, kept)).toEqual([1, 2]);
     const heads = [{ contextId: "c", from: undefined, to: sampleHead(left, 600) }];

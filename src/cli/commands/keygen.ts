@@ -89,12 +89,12 @@ function changeOf({ rotate, retire, restored }: Flags): KeyChange {
 }
 
 const noName =
-  "the node has no name yet, so its verifier key cannot be printed: start a server with it, or give --node-name";
+  'the name of the ledger is not known here, so no verifier key is printed: ask a server with "converge-ledger key", or give --node-name';
 
 function outcomeText(change: KeyChange, outcome: ChangedKeys["outcome"]): string {
   switch (outcome) {
     case "made":
-      return "made: give the key to those who verify";
+      return "made: keep the file secret, and give the verifier key to those who verify";
     case "rotated":
       return "rotated: checkpoints carry the signature of the first key and of the older ones that still sign; once everybody has the first, use --retire";
     case "retired":

@@ -41,7 +41,7 @@ export class NodeSigner implements CheckpointSigner {
   readonly #options: NodeSignerOptions;
   #signer: CheckpointSigner | undefined;
   #identity: NodeIdentity | undefined;
-  #publicKeys: readonly Uint8Array[] = [];
+  #keys: NodeKeySet = { active: [], retired: [] };
   /** Why nothing may be signed until the next start. */
   #obstacle: LedgerError | undefined;
 
@@ -65,7 +65,7 @@ export class NodeSigner implements CheckpointSigner {
       }),
       ...{ store, clock, notices },
     });
-    this.#publicKeys = publicKeysOf(keys.current());
+    this.#keys = keys.current();
     const generation = Math.max(before?.generation ?? firstGeneration, asked ?? firstGeneration);
     if (generation !== before?.generation) {
       // From now on a missing key is a loss and no first start. Size 0 is the beginning of any generation.
@@ -92,8 +92,15 @@ export class NodeSigner implements CheckpointSigner {
   }
 
   /** As they were when the storage was opened. */
-  get keys(): { readonly keyFile: string; readonly publicKeys: readonly Uint8Array[] } {
-    return { keyFile: keyPath(this.#options), publicKeys: this.#publicKeys };
+  get keys(): { readonly keyFile: string; readonly publicKeys: readonly Uint8Array[] } & Pick<
+    NodeKeySet,
+    "retired"
+  > {
+    return {
+      keyFile: keyPath(this.#options),
+      publicKeys: publicKeysOf(this.#keys),
+      retired: this.#keys.retired,
+    };
   }
 
   get logName(): string {

@@ -80,7 +80,8 @@ function createDispatcher(
   return (stream, headers) => {
     // Without a listener a reset by the client would end the process.
     stream.on("error", (error) => log.debug("a stream failed", { error }));
-    const { ":authority": host } = headers;
+    // Proxies may send the one in the place of the other.
+    const host = headers[":authority"] ?? headers.host;
     if (!options.isHostAllowed(host))
       return refuse(stream, headers, 421, hostRefused(":authority", host ?? ""));
     const path = pathOf(headers[":path"] ?? "");

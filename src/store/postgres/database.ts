@@ -8,7 +8,7 @@
 import { backoffMs } from "../../core/backoff.ts";
 import type { Notices } from "../../core/log.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
-import { StoreError, type StoreFailure } from "../../ledger/store-port.ts";
+import { DatabaseError, type StoreFailure } from "../../ledger/store-port.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { Connection, type Parameter, type Query, sqlState } from "./connection.ts";
 import { endpointsOf, type PostgresAddress } from "./endpoints.ts";
@@ -70,6 +70,12 @@ export class Database {
     return this.#session?.primary;
   }
 
+  /** For how long an answer has been due; without end while it is away. */
+  get silentMs(): number {
+    const { connections } = this.#session ?? {};
+    return connections === undefined ? Infinity : Math.max(...connections.map((one) => one.silentMs));
+  }
+
   /** Rejects with StoreOpenError if no host will do. */
   async open(): Promise<void> {
     while (this.#session === undefined) {
@@ -118,11 +124,12 @@ export class Database {
           this.drop(failureText(error), session);
         } else if (!/^(?:40|55P03)/.test(state)) {
           const failure = mayBeWritten ? "unknown" : failureOf(state, lane);
-          throw new StoreError(failure, `PostgreSQL says: ${failureText(error)} (${state})`, { cause });
+          throw new DatabaseError(failure, `PostgreSQL says: ${failureText(error)} (${state})`, { cause });
         }
       }
     }
-    throw new StoreError(mayBeWritten ? "unknown" : "closed", "the database does not answer", { cause });
+    const why = this.#session === undefined ? "does not answer" : "waits for a lock or a synchronous standby";
+    throw new DatabaseError(mayBeWritten ? "unknown" : "closed", `the database ${why}`, { cause });
   }
 
   async #reconnect(lost: string): Promise<void> {
@@ -181,7 +188,7 @@ export class Database {
   #watch(): void {
     const check = async (): Promise<void> => {
       const session = this.#session;
-      const silentMs = Math.max(0, ...(session?.connections ?? []).map((one) => one.silentMs));
+      const { silentMs } = this;
       if (session === undefined || silentMs < silence.suspiciousMs) return;
       if (silentMs > silence.lostMs) return this.drop(`no answer for ${silence.lostMs} ms`);
       const found = await this.#finder.look();

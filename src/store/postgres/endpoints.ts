@@ -69,6 +69,8 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
 function tlsOf({ sslmode, sslrootcert, sslcert, sslkey }: PostgresParameters): { tls?: SQL.TLSOptions } {
   const verifies = sslmode === "verify-ca" || sslmode === "verify-full" || sslrootcert !== undefined;
   if (sslmode === "disable" || (!verifies && sslcert === undefined)) return {};
+  if ((sslcert === undefined) !== (sslkey === undefined))
+    throw new StoreOpenError("io", "sslcert and sslkey need each other; give both, or neither");
   const tls: SQL.TLSOptions = { rejectUnauthorized: verifies };
   if (sslrootcert !== undefined && sslrootcert !== "system") tls.ca = textOf("sslrootcert", sslrootcert);
   if (sslcert !== undefined) tls.cert = textOf("sslcert", sslcert);

@@ -9,6 +9,7 @@ import type { Notices } from "../../core/log.ts";
 import {
   type Commit,
   type CommitOutcome,
+  DatabaseError,
   type OpenStore,
   type OtherWriters,
   StoreError,
@@ -50,6 +51,8 @@ export interface PostgresOptions {
 export interface ServerClaim {
   readonly name: string;
   readonly publicKeys: readonly Uint8Array[];
+  /** Those of them that sign no more. */
+  readonly retired: readonly Uint8Array[];
   readonly keyFile: string;
   readonly describe: () => string;
 }
@@ -120,7 +123,7 @@ export class Postgres implements OtherWriters {
     return async () => {
       if (this.durability.copies > 1) await this.#confirm(undefined);
       if (this.#presence.primary?.timeline !== primary?.timeline)
-        throw new StoreError("closed", "another server is the primary");
+        throw new DatabaseError("closed", "the database has failed over");
     };
   }
 
@@ -175,12 +178,12 @@ export class Postgres implements OtherWriters {
   }
 
   /** Makes this process a server of the ledger. Rejects with StoreOpenError if it does not sign as the others do. */
-  async serve({ name, publicKeys, keyFile, describe }: ServerClaim): Promise<void> {
+  async serve({ name, publicKeys, retired, keyFile, describe }: ServerClaim): Promise<void> {
     const query = this.#lane("signal");
-    const claim = [this.processId, describe(), name, keyList(publicKeys)];
+    const claim = [this.processId, describe(), name, keyList(publicKeys), keyList(retired)];
     const [refusal, has] = theRow(
       await query<["copying" | "key" | "name" | null, string]>(
-        "SELECT * FROM ledger.serve($1, $2, $3, $4)",
+        "SELECT * FROM ledger.serve($1, $2, $3, $4, $5)",
         ...claim,
       ),
     );
@@ -207,7 +210,7 @@ export class Postgres implements OtherWriters {
   /** From now on its servers sign in a new generation, and new ones need one of these keys. Rejects with StoreError. */
   async beginGeneration(publicKeys: readonly Uint8Array[]): Promise<void> {
     await this.execute(
-      "UPDATE ledger.ledger SET keys = $1 RETURNING ledger.begin_generation()",
+      "UPDATE ledger.ledger SET keys = $1, retired = '{}' RETURNING ledger.begin_generation()",
       keyList(publicKeys),
     );
   }
@@ -215,6 +218,11 @@ export class Postgres implements OtherWriters {
   /** Tells the others now, and not with the next heartbeat, how this server is described. Rejects with StoreError. */
   announce(): Promise<void> {
     return this.#presence.beat(this.#lane("signal"), this.#presence);
+  }
+
+  /** The server is about to end: calls that still wait for the database fail now, so that their clients are told. */
+  stopWaiting(): void {
+    if (this.#database !== undefined && this.#database.silentMs > 100) this.#database.close();
   }
 
   async #commit(database: Database, commit: Commit): Promise<CommitOutcome> {

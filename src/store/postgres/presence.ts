@@ -89,7 +89,8 @@ export class Presence {
       ),
     );
     Object.assign(this, { doesUpkeep, servers, damage });
-    if (waitsForStandby) notices.raise("standby", { ok: false, detail: standbyAway });
+    // It stays ready: reads work, and no other server would take appends.
+    if (waitsForStandby) notices.raise("standby", { ok: true, detail: standbyAway });
     else notices.clear("standby");
     this.#signsIn(Number(generation));
     this.#warnOfFailover();

@@ -40,7 +40,7 @@ export async function promisesOf(query: Query): Promise<Promises | string> {
   const major = Math.floor(Number(version) / 10_000);
   const loses = "so that a crash loses entries that were acknowledged";
   const forRole = "for the server, or with ALTER ROLE for the ledger's role";
-  if (isStandby === true) return "it is a standby; name the primary, or all hosts with commas between them";
+  if (isStandby === true) return "it is a standby; the address must name the primary too";
   if (major < versionMin) return `it is PostgreSQL ${major}; use ${versionMin} or later`;
   if (fsync === "off") return `it has fsync=off, ${loses}; set fsync=on`;
   if (commit === "off") return `it has synchronous_commit=off, ${loses}; set it to on ${forRole}`;
@@ -106,12 +106,15 @@ export class PrimaryFinder {
 const superseded =
   "another host was promoted after it; if it is the right one all the same, start this server again";
 
-/** What to do about errors at the beginning of a connection, by their SQLSTATE. */
+/** What to do about errors, by their SQLSTATE. */
 const remedies: Readonly<Record<string, string>> = {
   "28P01": "give the password by --store-password-file, PGPASSWORD or ~/.pgpass",
   "28000": "check the user, sslmode and the server's pg_hba.conf",
   "3D000": "create it with CREATE DATABASE",
   "53300": "each server needs 7 connections: raise max_connections, or the limit of the role",
+  "42P05": "behind a pooler of transactions add prepare=false to the address",
+  "26000": "behind a pooler of transactions add prepare=false to the address",
+  "57014": "raise statement_timeout for the ledger's role, or set it to 0",
   "42501": "let the role own the database, or the schema ledger",
 };
 
@@ -119,8 +122,8 @@ const remedies: Readonly<Record<string, string>> = {
 export function failureText(error: unknown): string {
   const { message } = asError(error);
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
-  const ofNetwork = /TLS|CERT|SSL|VERIFY/.test(code)
-    ? "check sslmode and sslrootcert"
+  const ofNetwork = /TLS|CERT|SSL|VERIFY|BINDING/.test(code)
+    ? "check sslmode, sslrootcert, sslcert, sslkey and channel_binding"
     : "check host and port, and that it runs";
   const state = sqlState(error);
   const remedy = state === undefined && code !== "" ? ofNetwork : remedies[state ?? ""];

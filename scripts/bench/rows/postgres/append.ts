@@ -3,34 +3,51 @@ import { alternate } from "../../measure/alternate.ts";
 import { type Ledger, startLedger } from "../../peers/ledger.ts";
 import { insertRate, startDatabase, startLedgerOn } from "../../peers/postgres.ts";
 import type { Bench } from "../../run/bench.ts";
-import { unaryLoad } from "../../run/load.ts";
+import { type LoadResult, pipeLoad, unaryLoad } from "../../run/load.ts";
+import { appendStreamMessage } from "../../run/requests.ts";
 import { appends, rateOf } from "./loads.ts";
 
 const streams = 8;
 const clients = 32;
+
+/** Each has 128 entries in flight. */
+const loads: Readonly<Record<string, (bench: Bench, at: Ledger) => Promise<LoadResult>>> = {
+  "Append, gRPC, 16 contexts x 8 in flight": (bench, at) =>
+    unaryLoad(bench, appends(at, "append", streams, bench.seconds)),
+  "Append, Connect h2, 16 contexts x 8 in flight": (bench, at) =>
+    unaryLoad(bench, {
+      ...appends(at, "append", streams, bench.seconds),
+      protocol: "connect",
+      port: at.ports.connect,
+    }),
+  "AppendStream, gRPC, 1 entry a message, 4 streams x 32 in flight": (bench, at) =>
+    pipeLoad(bench, {
+      ...{ protocol: "grpc", port: at.ports.grpc, message: appendStreamMessage("stream", 1) },
+      ...{ connections: 4, streams: 1, inFlight: 32, seconds: bench.seconds },
+    }),
+};
 
 /** Appends of one server against the embedded file, and against plain inserts into the same database. */
 export async function appendLines(bench: Bench): Promise<readonly Line[]> {
   await using database = await startDatabase(bench);
   await using ledger = await startLedgerOn(bench, database);
   await using embedded = await startLedger(bench);
-  const rate = async (at: Ledger): Promise<number> =>
-    rateOf(await unaryLoad(bench, appends(at, "append", streams, bench.seconds)));
-  const against = async (name: string, atLeast: number, peer: () => Promise<number>): Promise<Line> => {
-    const { ours, theirs, ratio } = await alternate(bench.rounds, async () => await rate(ledger), peer);
-    return {
-      what: `PostgreSQL: durable Append, gRPC, 16 contexts x ${streams} in flight`,
-      ours: { value: ours, unit: "/s" },
-      against: { name, value: theirs, unit: "/s" },
-      bar: { score: { value: ratio, unit: "x" }, better: "more", atLeast },
-    };
-  };
-  return [
-    await against("the embedded file", 0.7, async () => await rate(embedded)),
-    await against(
-      `pgbench inserts, ${clients} clients`,
-      2,
-      async () => await insertRate(bench, database, clients),
-    ),
-  ];
+  const lines: Line[] = [];
+  for (const [what, load] of Object.entries(loads)) {
+    const rate = async (at: Ledger): Promise<number> => rateOf(await load(bench, at));
+    const peers = [
+      ["the embedded file", 0.7, () => rate(embedded)],
+      [`pgbench inserts, ${clients} clients`, 2, () => insertRate(bench, database, clients)],
+    ] as const;
+    for (const [name, atLeast, peer] of peers) {
+      const { ours, theirs, ratio } = await alternate(bench.rounds, () => rate(ledger), peer);
+      lines.push({
+        what: `PostgreSQL: ${what}`,
+        ours: { value: ours, unit: "/s" },
+        against: { name, value: theirs, unit: "/s" },
+        bar: { score: { value: ratio, unit: "x" }, better: "more", atLeast },
+      });
+    }
+  }
+  return lines;
 }

@@ -6,6 +6,7 @@ CREATE TABLE ledger.ledger (
   channel         text    NOT NULL DEFAULT 'ledger_' || md5(gen_random_uuid()::text),
   name            text,                          -- what its origins begin with
   keys            text[]  NOT NULL DEFAULT '{}', -- public halves of its signing keys, hexadecimal
+  retired         text[]  NOT NULL DEFAULT '{}', -- those of them that sign no more
   next_log        bigint  NOT NULL DEFAULT 0,
   timeline        bigint  NOT NULL DEFAULT 0,    -- of the primary that was seen last; 0 if unknown
   was_synchronous boolean NOT NULL DEFAULT false,

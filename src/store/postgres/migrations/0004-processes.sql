@@ -58,7 +58,7 @@ BEGIN
 END $$;
 
 -- Makes a process one of the servers, which all sign under one name and with one key. Answers why not, or NULL.
-CREATE FUNCTION ledger.serve(_me text, _description text, _name text, _keys text[], OUT _refusal text, OUT _has text)
+CREATE FUNCTION ledger.serve(_me text, _description text, _name text, _keys text[], _retired text[], OUT _refusal text, OUT _has text)
 LANGUAGE plpgsql AS $$
 DECLARE
   l ledger.ledger;
@@ -68,10 +68,11 @@ BEGIN
   _has := l.name;
   _refusal := CASE
     WHEN l.is_copying THEN 'copying'
-    WHEN l.keys <> '{}' AND NOT l.keys && _keys THEN 'key'
+    WHEN (l.keys <> '{}' AND NOT l.keys && _keys) OR _keys <@ l.retired THEN 'key'
     WHEN l.name <> _name AND EXISTS (SELECT FROM ledger.server WHERE id <> _me) THEN 'name' END;
   IF _refusal IS NOT NULL THEN RETURN; END IF;
-  UPDATE ledger.ledger SET name = _name, keys = ARRAY(SELECT DISTINCT unnest(keys || _keys));
+  UPDATE ledger.ledger SET name = _name, keys = ARRAY(SELECT DISTINCT unnest(keys || _keys)),
+    retired = ARRAY(SELECT DISTINCT unnest(retired || _retired));
   UPDATE ledger.process SET description = _description, seen_at = now() WHERE id = _me;
 END $$;
 
