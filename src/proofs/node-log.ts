@@ -109,9 +109,12 @@ export class NodeLog {
     const isCurrent = (await this.logged(contextId, generation)) >= head.latest;
     const state = isCurrent ? await contexts.load(nodeLogId) : await this.current();
     // A context that has not grown since the ledger was restored has no leaf of the new generation yet.
-    await this.#add(state, async () =>
-      (await this.logged(contextId, generation)) === 0 ? [{ contextId, head: context.head ?? head }] : [],
-    );
+    await this.#add(state, async () => {
+      // Both are read again: the store may have lost entries, and others may have logged newer ones.
+      if ((await this.logged(contextId, await checkpoints.generation(context))) > 0) return [];
+      const now = (await contexts.load(contextId)).head;
+      return now === undefined ? [] : [{ contextId, head: now }];
+    });
     const checkpoint = await checkpoints.sign(state);
     const log = state.head?.log ?? 0;
     const newest = await newestLeafOf(store, { log, key: contextId, through: checkpoint.size });
@@ -154,7 +157,7 @@ export class NodeLog {
   async #add(state: ContextState, find: () => Promise<readonly GrownContext[]>): Promise<number> {
     for (;;) {
       state.catchUp();
-      const { rebases, planned } = state;
+      const { cuts, planned } = state;
       const confirm = this.#parts.others?.beginReading();
       const grown = await find();
       const leaves = await this.#leaves(grown);
@@ -165,7 +168,7 @@ export class NodeLog {
         await this.#write(
           state,
           leaves,
-          () => state.rebases === rebases || state.planned?.latest === planned?.latest,
+          () => state.cuts === cuts && state.planned?.latest === planned?.latest,
         );
         return grown.length;
       } catch (error) {

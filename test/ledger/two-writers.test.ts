@@ -183,6 +183,19 @@ test("an older leaf never follows the other's newer one in the log of logs", asy
   expect(leaves.map(({ wire }) => parseHeadRecord(wire).size)).toEqual([2]);
 });
 
+test("nor does one of a proof that has waited while a new generation began", async () => {
+  const [a, b] = twoWriters();
+  await a.ledger.updateNodeLog();
+  await append(a.ledger, "c");
+  const proving = a.ledger.integrity.contextEvidence("c");
+  await nextTurn();
+  const signed = [{ contextId: "", generation: 2, size: 0, root: new Uint8Array(32) }];
+  await b.store.commit({ rows: [], heads: [], signed });
+  await append(b.ledger, "c");
+  await a.clock.advance(1000);
+  expect(await proving).toMatchObject({ generation: 2, head: { size: 2 } });
+});
+
 test("in whatever order the store answers: each key once, each writer in order, each proof right", async () => {
   const call = fc.record({
     isFirst: fc.boolean(),
