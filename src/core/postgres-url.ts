@@ -69,11 +69,15 @@ export function parsePostgresUrl(
 
 /** Returns any text without what may be a password, also if it is no address. */
 export function withoutPassword(text: string): string {
-  const named = text.replace(/((?:pas+w?o?r?d?|pwd)\s*=)(?:.*?(?=&[a-z_]+=)|.*)/gis, "$1***");
-  const scheme = /^\s*[a-z+:]*:\/\//i.exec(named)?.[0] ?? "";
-  const colon = named.indexOf(":", scheme.length);
-  const at = named.lastIndexOf("@");
-  return colon === -1 || colon > at ? named : `${named.slice(0, colon)}:***${named.slice(at)}`;
+  const unnamed = (part: string): string =>
+    part.replace(/((?:pas+w?o?r?d?|pwd)\s*=)(?:.*?(?=&[a-z_]+=)|.*)/gis, "$1***");
+  const scheme = /^\s*[a-z+:]*:\/\//i.exec(text)?.[0] ?? "";
+  const colon = text.indexOf(":", scheme.length);
+  const at = text.lastIndexOf("@");
+  if (colon === -1 || colon > at) return unnamed(text);
+  // After `password=` the @ may be a part of the password.
+  const rest = unnamed(text.slice(0, at)) === text.slice(0, at) ? unnamed(text.slice(at)) : "";
+  return `${unnamed(text.slice(0, colon))}:***${rest}`;
 }
 
 function pairsOf(text: string): (readonly [name: string, value: string])[] | undefined {

@@ -40,6 +40,8 @@ describe("--store", () => {
     ["postgres://h/db?password=secret&sslmode=verify", "one of disable, allow"],
     ["postgres://u:secret@h/db?ssl_mode=require", "no other parameters than"],
     ["postgres://h/db?pasword=secret", "no other parameters than"],
+    ["postgres://u:secretpassword=@h:0/db", "1 to 65535"],
+    ["postgres://h:0/db?password=a@secret", "1 to 65535"],
     ["postgres://a,b,c/db?port=1,2", "one for each host"],
   ])("refuses %s without repeating the password", (store, remedy) => {
     const resolve = () => resolveConfig("server", { flags: { store }, env: {} });
