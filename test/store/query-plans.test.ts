@@ -27,6 +27,7 @@ const mayScan = new Map([
   ["SELECT count(*) FROM sqlite_schema", "once at the start; a row for each table"],
   ["SELECT 1 FROM sqlite_schema", "once at the start; a row for each table"],
   ["SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL", "verifies a file that no server has open"],
+  ["SELECT count(*) FROM roster", "once for a copy; a row for each node"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -81,13 +82,15 @@ async function useEverything(): Promise<void> {
   }
   using offline = openOfflineStore(directory.path);
   void offline.totals();
+  offline.isOfCluster();
 }
 
 describe("the statements of the store", () => {
   test("are all looked at", async () => {
     const seen = [...statements];
     const written = [
-      ...(await readSources("src/store")),
+      // test/postgres/store.test.ts looks at the plans of the other engine.
+      ...(await readSources("src/store")).filter(({ path }) => !path.startsWith("src/store/postgres/")),
       ...(await readSources("src/cluster/store")),
     ].flatMap(({ path, text }) => statementsIn(text).map((pattern) => ({ path, pattern })));
     expect(written.length).toBeGreaterThan(60);
