@@ -14,7 +14,6 @@ import {
   plain,
   readAny,
   refusalOfAny,
-  termOf,
 } from "../snapshots/format/first-implementation-fixtures.ts";
 import { joined } from "../snapshots/format/snapshot-fixtures.ts";
 
@@ -55,9 +54,9 @@ test("a damaged snapshot of the first implementation is refused, or has the same
   fc.assert(
     fc.property(mutations, fc.boolean(), (changes, isPacked) => {
       const blob = mutated(valid, changes);
-      expect(isAllowed(outcome(isPacked ? packed(termOf(blob)) : blob))).toBe(true);
+      expect(isAllowed(outcome(isPacked ? packed(blob.subarray(1)) : blob))).toBe(true);
     }),
-    { numRuns: 1500 },
+    { numRuns: 1500, examples: [[[{ at: 0, bytes: Uint8Array.of(0, 80), removed: 0 }], true]] },
   );
 });
 
