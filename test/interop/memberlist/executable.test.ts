@@ -63,6 +63,10 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and the executable${l
     const isHeard = async (): Promise<boolean> => (await go3.member("go2")).meta === meta;
     await until("Go hears what another Go says of itself", isHeard, heardByAllMs);
 
+    // Later a node that a good-bye has not reached yet may rightly suspect the one that has left.
+    for (const node of cluster.ours)
+      expect(await node.metric("converge_ledger_gossip_suspicions_total")).toBe(0);
+
     await ours3.leave();
     const states = { ...all("alive", cluster.nodes), ours3: "left" } as const;
     await agreeOn([go1, go2, go3, ours1, ours2], states);
@@ -75,8 +79,6 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and the executable${l
       .flatMap(complaints)
       .filter((line) => !isAboutVersions(line) && !isCallOfNode(line));
     expect(unexpected).toEqual([]);
-    for (const node of cluster.ours)
-      expect(await node.metric("converge_ledger_gossip_suspicions_total")).toBe(0);
   });
 
   test("see each other crash", async () => {
