@@ -7,6 +7,7 @@ import { createLedgerClient } from "converge-ledger";
 
 const ledger = createLedgerClient({
   url: process.env.LEDGER_URL ?? "http://127.0.0.1:8080",
+  token: process.env.CONVERGE_LEDGER_TOKEN, // if the server asks for one
   onRetry: ({ message }) => console.log(`waiting: ${message}`), // while the server is away
 });
 const memory = "agents/gardener"; // a context: the list of entries that belongs to this agent

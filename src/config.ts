@@ -16,6 +16,7 @@ import {
   fields,
   type Scope,
   type Setting,
+  tokenVariable,
 } from "./config/fields.ts";
 import type { Reading } from "./config/kinds.ts";
 import {
@@ -37,6 +38,7 @@ export {
   type Scope,
   type Setting,
   type ServerConfig,
+  tokenVariable,
 } from "./config/fields.ts";
 export { formatHostPort, type HostPort } from "./config/kinds.ts";
 export { ConfigError, type ConfigProblem } from "./config/problems.ts";
@@ -77,6 +79,8 @@ export interface Resolved<S extends Scope> {
   readonly config: Config[S];
   /** In the order of {@link fields}. */
   readonly settings: readonly Setting[];
+  /** The data directory, whatever the scope. */
+  readonly data: string;
   /** Things that look like mistakes and are not used, one sentence each. */
   readonly warnings: readonly string[];
 }
@@ -98,7 +102,10 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
   const settings = withImpliedGossip(given);
   const config = Object.fromEntries(settings.map(({ field, value }) => [field.name, Object.freeze(value)]));
   const warnings = [...warningsOf(input.env), ...(scope === "server" ? unusedGossipSettings(settings) : [])];
-  return { config: Object.freeze(config) as unknown as Config[S], settings, warnings };
+  const [data = ""] = fields
+    .filter(({ name }) => name === "data")
+    .map((field) => resolveField(field, input, table, []).text);
+  return { config: Object.freeze(config) as unknown as Config[S], settings, data, warnings };
 }
 
 /** Returns which settings file to read, if any. */
@@ -237,7 +244,7 @@ const kubernetes = /_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\d+_(TCP|UDP|SCTP)(_
 function warningsOf(env: ConfigInput["env"]): string[] {
   const known = new Map<string, Field["kind"]>(fields.map((field) => [field.env, field.kind]));
   return Object.entries(env).flatMap(([name, value]) => {
-    if (!name.startsWith("CONVERGE_LEDGER_")) return [];
+    if (!name.startsWith("CONVERGE_LEDGER_") || name === tokenVariable) return [];
     if (known.has(name) || name === configFileField.env)
       return value?.includes("\u{FFFD}") === true
         ? `environment variable ${name} is not in UTF-8, and is read as ${quote(known.get(name)?.conceal?.(value) ?? value)}`

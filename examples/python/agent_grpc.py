@@ -3,6 +3,7 @@
 Everything that it knows is in the ledger, so it can be stopped at any time, and continues where it was.
 """
 
+import os
 import sys
 import time
 
@@ -22,6 +23,8 @@ channel = grpc.insecure_channel(
     ],
 )
 ledger = ContextServiceStub(channel)
+token = os.environ.get("CONVERGE_LEDGER_TOKEN")
+AUTH = [("authorization", f"Bearer {token}")] if token else []
 
 # What calls answer while the server restarts.
 RESTARTING = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED)
@@ -32,7 +35,7 @@ def call(method, request):
     give_up = time.monotonic() + 60
     while True:
         try:
-            return method(request, timeout=10, wait_for_ready=True)
+            return method(request, metadata=AUTH, timeout=10, wait_for_ready=True)
         except grpc.RpcError as error:
             if error.code() not in RESTARTING or time.monotonic() > give_up:
                 raise
@@ -56,7 +59,7 @@ def questions(after):
     while True:
         try:
             request = messages.WatchRequest(context_id=CONTEXT, key="questions", from_sequence=after)
-            for event in ledger.Watch(request, wait_for_ready=True):
+            for event in ledger.Watch(request, metadata=AUTH, wait_for_ready=True):
                 after = event.entry.sequence
                 yield event.entry
         except grpc.RpcError as error:

@@ -6,6 +6,7 @@ Everything that it knows is in the ledger, so it can be stopped at any time, and
 import base64
 import http.client
 import json
+import os
 import sys
 import time
 import urllib.error
@@ -13,6 +14,8 @@ import urllib.request
 
 server = sys.argv[1] if len(sys.argv) > 1 else "http://127.0.0.1:8080"
 context = "/v1/contexts/demo"
+token = os.environ.get("CONVERGE_LEDGER_TOKEN")
+AUTH = {"Authorization": f"Bearer {token}"} if token else {}
 
 # What happens to requests while the server restarts. HTTPError is another matter: the server has answered.
 BROKEN = (OSError, http.client.HTTPException)
@@ -23,7 +26,7 @@ def call(path, body=None, headers={}):
     give_up = time.monotonic() + 60
     while True:
         try:
-            request = urllib.request.Request(server + path, body, headers)
+            request = urllib.request.Request(server + path, body, {**AUTH, **headers})
             with urllib.request.urlopen(request, timeout=10) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
@@ -49,7 +52,7 @@ def questions(after):
     """Yields the questions after a sequence, then new ones as they come, also across restarts of the server."""
     while True:
         try:
-            request = urllib.request.Request(f"{server}{context}/watch?key=questions", headers={"Last-Event-ID": after})
+            request = urllib.request.Request(f"{server}{context}/watch?key=questions", headers={**AUTH, "Last-Event-ID": after})
             # The server sends at least a comment every 15 seconds; silence means that the connection is lost.
             with urllib.request.urlopen(request, timeout=60) as lines:
                 event = {}

@@ -6,5 +6,6 @@
 export { type Appended, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
 export type { LedgerEntry, Payload, ReadableEntry } from "./entry.js";
 export { type Failure, readFailure } from "./failure.js";
+export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.js";

@@ -23,14 +23,20 @@ import { type IntegrityCalls } from "./integrity-calls.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
+import { type Token } from "./token.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
 export interface LedgerClientOptions {
     /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
     readonly url: string | readonly string[];
+    /**
+     * Sent with every call. A function is asked before each attempt, so it can renew the token; a watch whose token has expired
+     * continues with the new one.
+     */
+    readonly token?: Token;
     /** Takes the place of the global fetch. */
     readonly fetch?: Fetch;
-    /** Run around every call, for authentication and the like. */
+    /** Run around every call, for tracing and the like. */
     readonly interceptors?: readonly Interceptor[];
     /**
      * How long one call is repeated while the server is unavailable: 30,000 unless this or `attemptsMax` is given. A watch that was

@@ -37,6 +37,7 @@ import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
 import { tellWaits } from "./tell-waits.js";
+import { sendToken } from "./token.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
 /** Returns a client; connections are made as needed, there is nothing to close. */
@@ -45,7 +46,7 @@ export function createLedgerClient(options) {
     const transport = createConnectTransport({
         baseUrl: addresses[0],
         useBinaryFormat: true,
-        interceptors: [explainForeignAnswers, ...(options.interceptors ?? [])],
+        interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
         fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)),
     });
     const contexts = createClient(ContextService, transport);
@@ -58,6 +59,7 @@ export function createLedgerClient(options) {
         // oxlint-disable-next-line no-console -- a program that shows nothing looks broken while it waits
         onRetry: options.onRetry ?? tellWaits((message) => console.warn(message)),
         timeoutMs: options.timeoutMs,
+        renewsToken: typeof options.token === "function",
     };
     const timeout = defined({ timeoutMs: options.timeoutMs });
     const call = async (signal, send) => await withRetries(policy, signal, (limit) => send({ ...limit, ...defined({ signal }) }));

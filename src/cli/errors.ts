@@ -57,6 +57,16 @@ export class OutputError extends Error {
   }
 }
 
+/** The server does not accept the caller, or does not allow the call. */
+export class AccessError extends Error {
+  override readonly name = "AccessError";
+
+  /** `hint` says which token was sent. */
+  constructor(hint: string, refusal: Error) {
+    super(hint, { cause: refusal });
+  }
+}
+
 /** The address that was called, and the environment it was called from. */
 export interface CalledAddress {
   readonly url: string;
@@ -105,7 +115,7 @@ function silenceText(url: string, error: unknown): string {
     case "no-tls":
       return `no TLS connection to ${url} is possible; write http:// if the ledger has no certificate, and name its HTTP listener, not that for gRPC`;
     case "certificate":
-      return `the certificate of ${url} is not accepted (${cause}); use a host name that it is for, and name the file of who signed it in NODE_EXTRA_CA_CERTS`;
+      return `the certificate of ${url} is not accepted (${cause}); use a host name that it is for, and name the file of its authority with --ca`;
     case "silent":
       break;
   }
@@ -115,11 +125,17 @@ function silenceText(url: string, error: unknown): string {
 }
 
 /** Commands call through the proxy that the environment names, which few expect for a ledger beside them. */
-function proxyHint({ url, env }: CalledAddress): string {
+function proxyHint(address: CalledAddress): string {
+  const variable = proxyVariable(address);
+  if (variable === undefined) return "";
+  return `; ${variable} is set, so a proxy may have been asked: add ${new URL(address.url).hostname} to no_proxy to call without one`;
+}
+
+/** Returns the variable that names a proxy for an address, if there is one. */
+export function proxyVariable({ url, env }: CalledAddress): string | undefined {
   const { protocol, hostname } = new URL(url);
   const name = `${protocol.slice(0, -1)}_proxy`;
   const variable = [name, name.toUpperCase()].find((proxy) => (env[proxy] ?? "") !== "");
   const exceptions = `${env["no_proxy"] ?? ""},${env["NO_PROXY"] ?? ""}`.split(",");
-  if (variable === undefined || exceptions.some((host) => host.trim() === hostname)) return "";
-  return `; ${variable} is set, so a proxy may have been asked: add ${hostname} to no_proxy to call without one`;
+  return exceptions.some((host) => [hostname, "*"].includes(host.trim())) ? undefined : variable;
 }

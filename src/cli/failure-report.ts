@@ -4,7 +4,7 @@ import { ConfigError } from "../config.ts";
 import { defined } from "../core/defined.ts";
 import { LedgerError } from "../core/errors.ts";
 import { ClosedPipeError } from "./cli-io.ts";
-import { DamagedError, Ended, UnreachableError, UsageError } from "./errors.ts";
+import { AccessError, DamagedError, Ended, UnreachableError, UsageError } from "./errors.ts";
 import { isCallError } from "./session.ts";
 import { escapeText } from "./text.ts";
 
@@ -52,6 +52,10 @@ function describeConfig({ message, problems }: ConfigError): ReportedError {
 
 async function describe(error: unknown): Promise<ReportedError> {
   if (error instanceof UnreachableError) return { ...error.facts, message: error.message, value: error.url };
+  if (error instanceof AccessError) {
+    const refusal = await describe(error.cause);
+    return { ...refusal, message: `${refusal.message}\n${error.message}` };
+  }
   if (isCallError(error)) {
     const { readFailure } = await import("../client/failure.ts");
     const { retryAfterMs: _, transient: __, httpStatus: ___, ...reported } = readFailure(error);
@@ -118,6 +122,9 @@ const options: Readonly<Record<string, string>> = {
   "--server": "--url URL",
   "--address": "--url URL",
   "--endpoint": "--url URL",
+  "--token": "CONVERGE_LEDGER_TOKEN or --token-file FILE: other users can see arguments",
+  "--cacert": "--ca FILE",
+  "--cert": "--client-cert FILE",
   "--file": "--input FILE",
   "--last": "tail CTX -n N",
   "--count": "--limit N",

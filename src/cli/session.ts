@@ -4,7 +4,8 @@ import type { LogChoice } from "../client/integrity-calls.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { CliIo } from "./cli-io.ts";
-import { Ended, interruptedExitCode, UnreachableError } from "./errors.ts";
+import type { Credentials } from "./credentials.ts";
+import { AccessError, Ended, interruptedExitCode, UnreachableError } from "./errors.ts";
 import { addScope, type Flags, loadSettings } from "./options.ts";
 
 /** What every command that talks to a server can be told. */
@@ -20,6 +21,8 @@ export interface Session {
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
   readonly client: LedgerClient;
+  /** For calls that `client` does not make. */
+  readonly credentials: Credentials;
   readonly schemas: Schemas;
 }
 
@@ -48,13 +51,26 @@ export function logChoice(contextId: string | undefined): LogChoice {
   return contextId === undefined ? { nodeLog: true } : { contextId };
 }
 
+/** The server that a command calls, and how. */
+export interface Target extends Pick<Session, "url" | "credentials"> {
+  readonly timeoutMs: number;
+}
+
+/** Reads the settings of a command, and the files that they name. */
+export async function loadTarget(io: CliIo, options: SessionOptions): Promise<Target> {
+  const settings = await loadSettings(io, "client", options);
+  const { loadCredentials } = await import("./credentials.ts");
+  return { ...settings.config, credentials: await loadCredentials(io, settings) };
+}
+
 /** Runs a command's work with a session, and returns what it does. Throws {@link UnreachableError} if no server answers. */
 export async function withSession<Result>(
   io: CliIo,
   options: SessionOptions,
   work: (session: Session) => Promise<Result>,
+  known?: Target,
 ): Promise<Result> {
-  const { url, timeoutMs } = (await loadSettings(io, "client", options)).config;
+  const { url, timeoutMs, credentials } = known ?? (await loadTarget(io, options));
   // Loaded here, and not at the start, because help, serve and version need none of it.
   const [{ createLedgerClient }, { readFailure }, schemas] = await Promise.all([
     import("../client/ledger-client.ts"),
@@ -66,9 +82,18 @@ export async function withSession<Result>(
     controller.abort(new Ended(interruptedExitCode));
     io.stdin.close();
   });
-  const client = createLedgerClient({ url, timeoutMs, attemptsMax: 3, onRetry: () => {} });
+  const { token, fetch } = credentials;
+  const client = createLedgerClient({ url, token, fetch, timeoutMs, attemptsMax: 3, onRetry: () => {} });
   try {
-    return await work({ io, url, json: options.json ?? false, signal: controller.signal, client, schemas });
+    return await work({
+      io,
+      url,
+      json: options.json ?? false,
+      signal: controller.signal,
+      client,
+      credentials,
+      schemas,
+    });
   } catch (error) {
     controller.signal.throwIfAborted();
     if (!isCallError(error)) throw error;
@@ -77,6 +102,8 @@ export async function withSession<Result>(
     const { reason, message, remedy = "", httpStatus } = failure;
     if (httpStatus !== undefined) throw UnreachableError.foreign(address, { message, remedy }, failure);
     if (reason === "UNREACHABLE") throw UnreachableError.silent(address, error);
+    if (["UNAUTHENTICATED", "PERMISSION_DENIED"].includes(failure.code))
+      throw new AccessError(credentials.hint, error);
     // The server's own errors have reasons of their own.
     throw reason === "DEADLINE_EXCEEDED" ? tooLate(timeoutMs, error) : error;
   } finally {

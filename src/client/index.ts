@@ -19,5 +19,6 @@ export {
 } from "./ledger-client.ts";
 export type { LedgerEntry, Payload, ReadableEntry } from "./entry.ts";
 export { type Failure, readFailure } from "./failure.ts";
+export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";

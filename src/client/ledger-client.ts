@@ -51,15 +51,21 @@ import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
 import { type RetryPolicy, withRetries } from "./retry.ts";
 import { tellWaits } from "./tell-waits.ts";
+import { sendToken, type Token } from "./token.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
 
 export interface LedgerClientOptions {
   /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
   readonly url: string | readonly string[];
+  /**
+   * Sent with every call. A function is asked before each attempt, so it can renew the token; a watch whose token has expired
+   * continues with the new one.
+   */
+  readonly token?: Token;
   /** Takes the place of the global fetch. */
   readonly fetch?: Fetch;
-  /** Run around every call, for authentication and the like. */
+  /** Run around every call, for tracing and the like. */
   readonly interceptors?: readonly Interceptor[];
   /**
    * How long one call is repeated while the server is unavailable: 30,000 unless this or `attemptsMax` is given. A watch that was
@@ -172,7 +178,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   const transport = createConnectTransport({
     baseUrl: addresses[0],
     useBinaryFormat: true,
-    interceptors: [explainForeignAnswers, ...(options.interceptors ?? [])],
+    interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
     fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)) as typeof globalThis.fetch,
   });
   const contexts = createClient(ContextService, transport);
@@ -185,6 +191,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     // oxlint-disable-next-line no-console -- a program that shows nothing looks broken while it waits
     onRetry: options.onRetry ?? tellWaits((message) => console.warn(message)),
     timeoutMs: options.timeoutMs,
+    renewsToken: typeof options.token === "function",
   };
   const timeout = defined({ timeoutMs: options.timeoutMs });
   const call = async <T>(

@@ -70,7 +70,10 @@ export async function* reconnecting<Message, Item>(
       if (error instanceof VerificationError) throw error;
       failure = readFailure(error);
       const recovered = (await recover?.(failure, wasConnected)) ?? [];
-      const mayGoOn = failure.transient || mayPass?.(failure, wasConnected, attempts) === true;
+      // The token has ended while the connection was open: the next one gets one attempt.
+      const mayRenew =
+        policy.renewsToken === true && failure.code === "UNAUTHENTICATED" && wasConnected && attempts === 1;
+      const mayGoOn = failure.transient || mayRenew || mayPass?.(failure, wasConnected, attempts) === true;
       const isOver = !mayGoOn || (!wasConnected && isEnough(policy, attempts, beganMs));
       if (recovered.length === 0 && isOver) throw error;
       yield* recovered;

@@ -10,6 +10,8 @@ export interface RetryPolicy {
   readonly retryMs?: number | undefined;
   /** For all attempts of one call; no bound unless given. */
   readonly timeoutMs?: number | undefined;
+  /** True if the next attempt may have another token. */
+  readonly renewsToken?: boolean;
   readonly backoff: Backoff;
   readonly random: () => number;
   /** Called before each wait. */

@@ -70,6 +70,9 @@ export const configFileField = {
   description: "read settings from this TOML file; without it no file is read",
 } as const;
 
+/** Holds the token of commands. It is no setting: a flag would show it to every user of the machine, and `config` would print it. */
+export const tokenVariable = "CONVERGE_LEDGER_TOKEN";
+
 const grpcPort: EnvAlias = {
   name: "GRPC_PORT",
   accepts: "a port number from 0 to 65535",
@@ -226,6 +229,18 @@ const client = {
     wholeNumber("ms", 1, 3_600_000),
     30_000,
     "how long one call may take; streams have no limit",
+  ),
+  tokenFile: setting(
+    path("FILE"),
+    undefined,
+    `file with the token to send; without it ${tokenVariable}, or admin.token of the data directory`,
+  ),
+  ca: setting(path("FILE"), undefined, "trust only these authorities, in PEM, for the server's certificate"),
+  clientCert: setting(path("FILE"), undefined, "client certificate in PEM to show to the server"),
+  clientKey: setting(
+    path("FILE"),
+    undefined,
+    "its private key in PEM; without it the key is in the same file",
   ),
 };
 

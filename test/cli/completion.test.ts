@@ -4,7 +4,18 @@ import { clientTools } from "./client-tools.ts";
 import { memoryIo } from "../support/memory-io.ts";
 
 /** Of every command that talks to a server. */
-const serverOptions = ["--url", "--timeout-ms", "--config", "--json", "--help", "-h"];
+const serverOptions = [
+  "--url",
+  "--timeout-ms",
+  "--token-file",
+  "--ca",
+  "--client-cert",
+  "--client-key",
+  "--config",
+  "--json",
+  "--help",
+  "-h",
+];
 const shells = ["bash", "zsh", "fish", "powershell"] as const;
 
 describe("completion", () => {

@@ -63,6 +63,10 @@ describe("resolveConfig()", () => {
     expect(resolveConfig("client", nothing).config).toEqual({
       url: "http://127.0.0.1:8080",
       timeoutMs: 30_000,
+      tokenFile: undefined,
+      ca: undefined,
+      clientCert: undefined,
+      clientKey: undefined,
     });
   });
 

@@ -55,17 +55,24 @@ async function loadSnapshot(
 
 /** Sends a snapshot as it is read, so its size does not matter. */
 async function send(
-  { io, schemas, signal, url }: Session,
+  { io, credentials, schemas, signal, url }: Session,
   file: string,
   options: LoadRequest["options"] & object,
 ): Promise<LoadStreamResponse> {
   await using progress = new Progress(io.stderr, await sizeOf(file));
-  const [{ createClient }, { createConnectTransport }] = await Promise.all([
+  const [{ createClient }, { createConnectTransport }, { sendToken }] = await Promise.all([
     import("@connectrpc/connect"),
     import("@connectrpc/connect-node"),
+    import("../../client/token.ts"),
   ]);
   // The client of the other commands uses fetch, which cannot stream requests everywhere.
-  const transport = createConnectTransport({ baseUrl: url, httpVersion: "1.1", useBinaryFormat: true });
+  const transport = createConnectTransport({
+    baseUrl: url,
+    httpVersion: "1.1",
+    useBinaryFormat: true,
+    nodeOptions: credentials.tls(),
+    interceptors: [sendToken(credentials.token)],
+  });
   const requests = loadRequests(options, readInput(io, file), progress);
   try {
     return await createClient(schemas.LedgerService, transport).loadStream(requests, { signal });

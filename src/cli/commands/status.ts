@@ -3,13 +3,14 @@ import { hex } from "../../core/hex.ts";
 import type { ContextStatus, Holder } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { type CalledAddress, Ended, UnreachableError } from "../errors.ts";
-import { loadSettings } from "../options.ts";
 import { printAnswer, writeCopiesText } from "../print.ts";
 import {
   addServerOptions,
+  loadTarget,
   type Schemas,
   type Session,
   type SessionOptions,
+  type Target,
   withSession,
 } from "../session.ts";
 import { epochText, escapeText, row, textOrDash, valueName } from "../text.ts";
@@ -48,13 +49,14 @@ const checkPattern = /^\[([+!-])\](\S+) ?(.*)$/;
 
 /** Prints whether a server is ready, and a line about its cluster, unless it is to be quiet; ends with 1 if it is not. */
 async function showReadiness(io: CliIo, options: StatusOptions): Promise<void> {
-  const { url, timeoutMs } = (await loadSettings(io, "client", options)).config;
-  const answer = await askReady({ url, env: io.env }, timeoutMs).catch((error: unknown) => {
+  const target = await loadTarget(io, options);
+  const { url } = target;
+  const answer = await askReady({ url, env: io.env }, target).catch((error: unknown) => {
     if (options.quiet) throw new Ended(1);
     throw error;
   });
   if (!options.quiet) {
-    const cluster = await askCluster(io, options);
+    const cluster = await askCluster(io, options, target);
     await io.stdout.write(options.json ? answerJson(url, answer, cluster) : answerText(answer, cluster));
   }
   if (!answer.ready) throw new Ended(1);
@@ -75,13 +77,13 @@ interface ClusterSummary {
   readonly writeCopies?: string;
 }
 
-async function askReady(address: CalledAddress, timeoutMs: number): Promise<ReadyAnswer> {
+async function askReady(address: CalledAddress, target: Target): Promise<ReadyAnswer> {
   const url = `${address.url}/readyz`;
-  const answer = await ask(url, timeoutMs, "manual").catch((error: unknown) => {
+  const answer = await ask(url, target, "manual").catch((error: unknown) => {
     throw UnreachableError.silent(address, error);
   });
   const isElsewhere = answer.headers.has("location");
-  const last = isElsewhere ? await ask(url, timeoutMs, "follow").catch(() => answer) : answer;
+  const last = isElsewhere ? await ask(url, target, "follow").catch(() => answer) : answer;
   // A login page is also answered with 200.
   if (last.lines.some((line) => checkPattern.test(line)))
     return { ready: last.status === 200, lines: last.lines };
@@ -91,32 +93,45 @@ async function askReady(address: CalledAddress, timeoutMs: number): Promise<Read
 
 async function ask(
   url: string,
-  timeoutMs: number,
+  { timeoutMs, credentials }: Target,
   redirect: "manual" | "follow",
 ): Promise<Pick<Response, "status" | "headers"> & Pick<ReadyAnswer, "lines">> {
-  const response = await fetch(url, { redirect, signal: AbortSignal.timeout(timeoutMs) });
+  const init = { redirect, signal: AbortSignal.timeout(timeoutMs) };
+  // The token is for the address that was named, not for where that leads.
+  const response = await (redirect === "manual"
+    ? credentials.fetch(url, init)
+    : fetch(url, { ...init, tls: credentials.tls() }));
   const { status, headers } = response;
   return { status, headers, lines: (await response.text()).split("\n").filter((line) => line !== "") };
 }
 
 /** Returns undefined if the server cannot say: readiness is known all the same. */
-async function askCluster(io: CliIo, options: StatusOptions): Promise<ClusterSummary | undefined> {
+async function askCluster(
+  io: CliIo,
+  options: StatusOptions,
+  target: Target,
+): Promise<ClusterSummary | undefined> {
   try {
-    return await withSession(io, options, async ({ client, schemas, signal }) => {
-      const { gossip, members } = await client.membership.members({ signal });
-      const counts: Record<string, number> = {};
-      for (const { state } of members) {
-        const name = valueName(schemas.MemberState[state]);
-        counts[name] = (counts[name] ?? 0) + 1;
-      }
-      const self = members.find(({ isSelf }) => isSelf);
-      const { replicas = 0, writeCopies = schemas.WriteCopies.UNSPECIFIED } = self ?? {};
-      return {
-        gossip: gossip?.on === true,
-        members: counts,
-        ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
-      };
-    });
+    return await withSession(
+      io,
+      options,
+      async ({ client, schemas, signal }) => {
+        const { gossip, members } = await client.membership.members({ signal });
+        const counts: Record<string, number> = {};
+        for (const { state } of members) {
+          const name = valueName(schemas.MemberState[state]);
+          counts[name] = (counts[name] ?? 0) + 1;
+        }
+        const self = members.find(({ isSelf }) => isSelf);
+        const { replicas = 0, writeCopies = schemas.WriteCopies.UNSPECIFIED } = self ?? {};
+        return {
+          gossip: gossip?.on === true,
+          members: counts,
+          ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
+        };
+      },
+      target,
+    );
   } catch (error) {
     if (error instanceof Ended) throw error;
     return undefined;

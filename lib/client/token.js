@@ -1,0 +1,40 @@
+/**
+ * The token that a client sends with every call.
+ *
+ * @module
+ */
+import { Code, ConnectError } from "@connectrpc/connect";
+import { bearerText } from "../core/bearer-text.js";
+import { asError } from "../core/errors.js";
+/** Returns what adds the token to calls. Throws TypeError for a text that cannot be a token. */
+export function sendToken(token) {
+    const fixed = typeof token === "function" ? "" : bearerText(token);
+    return (next) => async (request) => {
+        const text = typeof token === "function" ? await ask(token, request.signal) : fixed;
+        if (text !== "")
+            request.header.set("authorization", `Bearer ${text}`);
+        return await next(request);
+    };
+}
+/** The function counts towards the time of the call, and is not waited for once that has ended. */
+async function ask(token, signal) {
+    signal.throwIfAborted();
+    let end = () => { };
+    const ended = new Promise((resolve) => {
+        end = resolve;
+    });
+    signal.addEventListener("abort", end);
+    try {
+        const given = await Promise.race([token(), ended]);
+        signal.throwIfAborted();
+        return bearerText(given);
+    }
+    catch (error) {
+        signal.throwIfAborted();
+        const message = `the token function failed: ${asError(error).message}`;
+        throw new ConnectError(message, Code.Unauthenticated, undefined, undefined, error);
+    }
+    finally {
+        signal.removeEventListener("abort", end);
+    }
+}
