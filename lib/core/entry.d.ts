@@ -16,6 +16,17 @@ export interface Entry {
     readonly appendedAtNs: bigint;
     readonly metadata: Metadata;
     readonly lamport: bigint;
+    /** Set if it was erased: id, key, payload and metadata are empty then. */
+    readonly erased?: ErasedMark | undefined;
+}
+/** What an erased entry has in place of its contents: converge.context.v1.Erased. */
+export interface ErasedMark {
+    readonly erasedAtNs: bigint;
+    readonly by: string;
+    readonly reason: string;
+    readonly recordSequence: bigint;
+    readonly retryHash: Uint8Array;
+    readonly checksum: Uint8Array;
 }
 /** What a record holds: the entry with its payload replaced by its size and hash. */
 export interface EntryRecord extends Omit<Entry, "payload"> {
@@ -41,6 +52,8 @@ export declare function compareCodePoints(a: string, b: string): number;
 export declare function entryBytes(entry: Pick<Entry, "key" | "payload" | "metadata">): number;
 /** Names that begin like this are the ledger's own: clients cannot use them. */
 export declare const reservedMetadataPrefix = "converge-ledger/";
+/** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
+export declare const saltMetadataName = "converge-ledger/salt";
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export declare const movedMetadataName = "converge-ledger/moved";
 /**

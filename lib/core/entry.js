@@ -67,6 +67,8 @@ export function entryBytes(entry) {
 }
 /** Names that begin like this are the ledger's own: clients cannot use them. */
 export const reservedMetadataPrefix = "converge-ledger/";
+/** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
+export const saltMetadataName = `${reservedMetadataPrefix}salt`;
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
 /**

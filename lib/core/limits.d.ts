@@ -15,6 +15,12 @@ export declare const limits: {
     /** Of an id in a loaded entry; ids given here are 32 bytes. */
     readonly entryIdBytesMax: 128;
     readonly recordBytesMax: 65535;
+    /** Why entries are erased; each of them keeps it. */
+    readonly erasureReasonBytesMax: 256;
+    /** The payload of an erasure record. */
+    readonly erasureRecordBytesMax: number;
+    /** Erasures of which a snapshot has shown entries, and not yet the record. */
+    readonly snapshotOpenErasuresMax: 500000;
     readonly batchEntriesMax: 1000;
     /** Payloads, keys and metadata of one AppendBatch together. */
     readonly batchBytesMax: number;

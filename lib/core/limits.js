@@ -17,6 +17,12 @@ export const limits = {
     /** Of an id in a loaded entry; ids given here are 32 bytes. */
     entryIdBytesMax: 128,
     recordBytesMax: 65_535,
+    /** Why entries are erased; each of them keeps it. */
+    erasureReasonBytesMax: 256,
+    /** The payload of an erasure record. */
+    erasureRecordBytesMax: 4 * KiB,
+    /** Erasures of which a snapshot has shown entries, and not yet the record. */
+    snapshotOpenErasuresMax: 500_000,
     batchEntriesMax: 1000,
     /** Payloads, keys and metadata of one AppendBatch together. */
     batchBytesMax: 8 * MiB,

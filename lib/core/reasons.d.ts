@@ -73,6 +73,7 @@ export declare const reasons: {
         readonly IDEMPOTENCY_KEY_REUSED: "use a fresh idempotency_key for other content";
     };
     readonly FAILED_PRECONDITION: {
+        readonly ENTRY_ERASED: null;
         readonly CHECKPOINTS_MISMATCH: null;
         readonly COPIES_MISSING: null;
         readonly GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one";

@@ -31,9 +31,10 @@ export function uuidV7(unixMs: number, random: Uint8Array, offset: number): stri
 
 /**
  * Returns whether an id is one that {@link uuidV7} gave an entry of that time, so that nobody looks for the entry by it. Ids
- * that are hashes look like one by chance once in 2^48.
+ * that are hashes look like one by chance once in 2^48. An empty id is what erasure leaves of such an id.
  */
 export function isTimeBased(id: string, appendedAtNs: bigint): boolean {
+  if (id === "") return true;
   if (id.length !== 32 || id[12] !== "7") return false;
   return id.startsWith((appendedAtNs / 1_000_000n).toString(16).padStart(12, "0"));
 }

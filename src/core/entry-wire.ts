@@ -1,14 +1,14 @@
 /**
- * The protobuf encoding of converge.context.v1.Entry, fields 1 to 7. It is what the store keeps and
+ * The protobuf encoding of converge.context.v1.Entry, fields 1 to 7, and 9 of an erased entry. It is what the store keeps and
  * what every answer copies; content_hash (field 8) lives in a column of its own and is appended by
- * {@link writeContentHashField}. Byte-identical to what protobuf-es writes.
+ * {@link writeContentHashField}. Byte-identical to what protobuf-es writes, but for the place of field 9.
  * [Protocol buffers encoding](https://protobuf.dev/programming-guides/encoding/)
  *
  * @module
  */
 
 import { assert } from "./assert.ts";
-import type { Entry } from "./entry.ts";
+import type { Entry, ErasedMark } from "./entry.ts";
 import { utf8Length, writeUtf8 } from "./utf8.ts";
 import { WireReader } from "./wire-reader.ts";
 
@@ -24,6 +24,7 @@ export const entryTag = {
   appendedAtNs: 0x28,
   metadata: 0x32,
   lamport: 0x38,
+  erased: 0x4a,
   metadataName: 0x0a,
   metadataValue: 0x12,
 } as const;
@@ -41,12 +42,7 @@ export function encodeEntry(entry: Entry): Uint8Array {
   const bytes = new Uint8Array(size);
   let at = writeText(bytes, 0, entryTag.id, entry.id, idBytes);
   at = writeText(bytes, at, entryTag.key, entry.key, keyBytes);
-  if (entry.payload.length > 0) {
-    bytes[at] = entryTag.payload;
-    at = writeVarint(bytes, at + 1, entry.payload.length);
-    bytes.set(entry.payload, at);
-    at += entry.payload.length;
-  }
+  at = writeBytes(bytes, at, entryTag.payload, entry.payload);
   bytes[at] = entryTag.sequence;
   at = writeVarint(bytes, at + 1, entry.sequence);
   bytes[at] = entryTag.appendedAtNs;
@@ -62,6 +58,49 @@ export function encodeEntry(entry: Entry): Uint8Array {
     at = writeVarint64(bytes, at + 1, entry.lamport);
   }
   return at === size ? bytes : bytes.subarray(0, at);
+}
+
+const markTag = {
+  erasedAtNs: 0x08,
+  by: 0x12,
+  reason: 0x1a,
+  recordSequence: 0x20,
+  retryHash: 0x2a,
+  checksum: 0x32,
+} as const;
+
+/** Returns the encoding of an erased entry, which ends with the bytes of its checksum. */
+export function encodeErased(
+  { sequence, appendedAtNs, lamport }: Pick<Entry, "sequence" | "appendedAtNs" | "lamport">,
+  mark: ErasedMark,
+): Uint8Array {
+  const byBytes = utf8Length(mark.by);
+  const reasonBytes = utf8Length(mark.reason);
+  let size = 2 + varint64Size(mark.erasedAtNs) + varint64Size(mark.recordSequence);
+  for (const length of [byBytes, reasonBytes, mark.retryHash.length, mark.checksum.length])
+    size += bytesFieldSize(length);
+  const kept = encodeEntry({
+    id: "",
+    key: "",
+    payload: empty,
+    sequence,
+    appendedAtNs,
+    metadata: [],
+    lamport,
+  });
+  const bytes = new Uint8Array(kept.length + bytesFieldSize(size));
+  bytes.set(kept);
+  bytes[kept.length] = entryTag.erased;
+  let at = writeVarint(bytes, kept.length + 1, size);
+  bytes[at] = markTag.erasedAtNs;
+  at = writeVarint64(bytes, at + 1, mark.erasedAtNs);
+  at = writeText(bytes, at, markTag.by, mark.by, byBytes);
+  at = writeText(bytes, at, markTag.reason, mark.reason, reasonBytes);
+  bytes[at] = markTag.recordSequence;
+  at = writeVarint64(bytes, at + 1, mark.recordSequence);
+  at = writeBytes(bytes, at, markTag.retryHash, mark.retryHash);
+  writeBytes(bytes, at, markTag.checksum, mark.checksum);
+  return bytes;
 }
 
 /** Writes field 8 at `offset` and returns the offset after it. */
@@ -108,6 +147,12 @@ export function decodeEntry(bytes: Uint8Array): Entry {
       case entryTag.metadata:
         metadata.push(decodePair(reader.message()));
         break;
+      case entryTag.erased: {
+        const erased = decodeMark(reader.message());
+        if (!reader.done || id.length + key.length + payload.length + metadata.length > 0)
+          throw new RangeError("an erased entry has contents");
+        return { id, key, payload, sequence, appendedAtNs, metadata, lamport, erased };
+      }
       default:
         throw new RangeError("unknown field in a stored entry");
     }
@@ -116,6 +161,28 @@ export function decodeEntry(bytes: Uint8Array): Entry {
 }
 
 const empty = new Uint8Array(0);
+
+function decodeMark(reader: WireReader): ErasedMark {
+  const mark: { -readonly [Name in keyof ErasedMark]: ErasedMark[Name] } = {
+    erasedAtNs: 0n,
+    by: "",
+    reason: "",
+    recordSequence: 0n,
+    retryHash: empty,
+    checksum: empty,
+  };
+  while (!reader.done) {
+    const field = reader.uint();
+    if (field === markTag.erasedAtNs) mark.erasedAtNs = reader.uint64();
+    else if (field === markTag.by) mark.by = reader.text();
+    else if (field === markTag.reason) mark.reason = reader.text();
+    else if (field === markTag.recordSequence) mark.recordSequence = reader.uint64();
+    else if (field === markTag.retryHash) mark.retryHash = reader.bytes();
+    else if (field === markTag.checksum) mark.checksum = reader.bytes();
+    else throw new RangeError("unknown field in an erased entry");
+  }
+  return mark;
+}
 
 function decodePair(reader: WireReader): [string, string] {
   let name = "";
@@ -151,6 +218,14 @@ function writeText(
   if (length === 0) return offset;
   target[offset] = fieldTag;
   return writeUtf8(target, writeVarint(target, offset + 1, length), text);
+}
+
+function writeBytes(target: Uint8Array, offset: number, fieldTag: number, bytes: Uint8Array): number {
+  if (bytes.length === 0) return offset;
+  target[offset] = fieldTag;
+  const at = writeVarint(target, offset + 1, bytes.length);
+  target.set(bytes, at);
+  return at + bytes.length;
 }
 
 /** Map entries carry their key and value even if empty. */

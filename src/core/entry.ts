@@ -21,6 +21,18 @@ export interface Entry {
   readonly appendedAtNs: bigint;
   readonly metadata: Metadata;
   readonly lamport: bigint;
+  /** Set if it was erased: id, key, payload and metadata are empty then. */
+  readonly erased?: ErasedMark | undefined;
+}
+
+/** What an erased entry has in place of its contents: converge.context.v1.Erased. */
+export interface ErasedMark {
+  readonly erasedAtNs: bigint;
+  readonly by: string;
+  readonly reason: string;
+  readonly recordSequence: bigint;
+  readonly retryHash: Uint8Array;
+  readonly checksum: Uint8Array;
 }
 
 /** What a record holds: the entry with its payload replaced by its size and hash. */
@@ -96,6 +108,8 @@ export function entryBytes(entry: Pick<Entry, "key" | "payload" | "metadata">): 
 
 /** Names that begin like this are the ledger's own: clients cannot use them. */
 export const reservedMetadataPrefix = "converge-ledger/";
+/** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
+export const saltMetadataName = `${reservedMetadataPrefix}salt`;
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
 

@@ -81,6 +81,7 @@ export const reasons = {
     IDEMPOTENCY_KEY_REUSED: "use a fresh idempotency_key for other content",
   },
   FAILED_PRECONDITION: {
+    ENTRY_ERASED: null,
     CHECKPOINTS_MISMATCH: null,
     COPIES_MISSING: null,
     GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one",

@@ -5,10 +5,11 @@
  * @module
  */
 
+import { isTombstone, tombstoneKey } from "../core/erasure.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
-import { judgeRows, noHash, type Verdict } from "./verification-rows.ts";
+import { isWellFormed, judgeRows, noHash, type Verdict } from "./verification-rows.ts";
 import { type Store, type StoredEntry, StoreError } from "../ledger/store-port.ts";
 
 export interface RawPage {
@@ -135,6 +136,12 @@ export async function checkKeys(
         misplaced.set(sequence, "it is found under a key that is not its own");
       for (const sequence of expected.difference(found))
         misplaced.set(sequence, "it is not found under its key");
+    }
+    if (misplaced.size > 0) {
+      // Entries that were erased since they were read have another key now.
+      const range = { log, after: first - 1, through, key: tombstoneKey, entriesMax: verdicts.length };
+      for (const row of await store.read({ ...range, bytesMax: Number.MAX_SAFE_INTEGER }))
+        if (isWellFormed(row) && isTombstone(row)) misplaced.delete(row.sequence);
     }
   } catch (error) {
     if (!isDamage(error)) throw error;

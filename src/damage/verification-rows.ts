@@ -4,9 +4,10 @@
  * @module
  */
 
+import { hasChecksum, storedId } from "../core/erasure.ts";
 import { ByteWriter } from "../core/byte-writer.ts";
 import { decodeEntry } from "../core/entry-wire.ts";
-import { type Entry, entryBytes, writeRecord } from "../core/entry.ts";
+import { type Entry, entryBytes, type ErasedMark, writeRecord } from "../core/entry.ts";
 import { type Hash, hashBytes, type Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { sameBytes } from "../core/same-bytes.ts";
@@ -34,6 +35,8 @@ export interface Content {
   readonly bytes: number;
   readonly lamport: bigint;
   readonly appendedAtNs: bigint;
+  /** Set for a tombstone. */
+  readonly erased?: ErasedMark | undefined;
 }
 
 /** A row whose wire could be read. */
@@ -55,8 +58,10 @@ export function judgeRows(contextId: string, rows: readonly StoredEntry[], hashe
       : readEntries(contextId, rows, messages, hasher);
   const hashes = hasher.sha256Many(messages);
   return rows.map((row, i) => {
-    const actual = hashes.subarray(hashBytes * i, hashBytes * (i + 1));
     const stored = isHash(row.contentHash) ? row.contentHash : noHash;
+    const isErased =
+      readable[i]?.content.erased !== undefined && stored !== noHash && hasChecksum(row, hasher);
+    const actual = isErased ? stored : hashes.subarray(hashBytes * i, hashBytes * (i + 1));
     const problem = problemOf(row, readable[i], actual);
     return { sequence: row.sequence, stored, actual, problem, content: readable[i]?.content };
   });
@@ -76,6 +81,8 @@ function problemOf(row: StoredEntry, read: Readable | undefined, actual: Hash): 
   if (read === undefined) return "its bytes cannot be read";
   if (read.sequence !== undefined && read.sequence !== row.sequence)
     return `its bytes are those of sequence ${read.sequence}`;
+  if (read.content.erased !== undefined && actual !== row.contentHash)
+    return "it was erased, and what is left does not have its checksum";
   return sameBytes(actual, row.contentHash) ? undefined : "its bytes do not have the hash stored beside it";
 }
 
@@ -96,8 +103,11 @@ function readEntries(
     const payloadHash = payloads.subarray(hashBytes * i, hashBytes * (i + 1));
     writeRecord(scratch.reset().u8(0), contextId, entry, payloadHash);
     messages.push(scratch.copy());
-    const { sequence, id, key, lamport, appendedAtNs } = entry;
-    return { sequence, content: { id, key, lamport, appendedAtNs, bytes: entryBytes(entry) } };
+    const { sequence, key, lamport, appendedAtNs, erased } = entry;
+    return {
+      sequence,
+      content: { id: storedId(entry), key, lamport, appendedAtNs, bytes: entryBytes(entry), erased },
+    };
   });
 }
 
@@ -136,8 +146,10 @@ export class VerificationSums {
   #bytes = 0;
   #lamport = 0n;
   #appendedAtNs = 0n;
+  #hasErased = false;
 
-  add({ bytes, lamport, appendedAtNs }: Content): void {
+  add({ bytes, lamport, appendedAtNs, erased }: Content): void {
+    this.#hasErased ||= erased !== undefined;
     this.#bytes += bytes;
     if (lamport > this.#lamport) this.#lamport = lamport;
     if (appendedAtNs > this.#appendedAtNs) this.#appendedAtNs = appendedAtNs;
@@ -145,7 +157,8 @@ export class VerificationSums {
 
   /** Returns what does not match, if anything. */
   problemOf(head: Head): string | undefined {
-    if (head.bytes !== this.#bytes)
+    // A head counts entries as they were written.
+    if (this.#hasErased ? head.bytes < this.#bytes : head.bytes !== this.#bytes)
       return `the context's head says ${head.bytes} bytes, and its entries have ${this.#bytes}`;
     if (head.lamport < this.#lamport)
       return `the context's Lamport clock ${head.lamport} is behind its entries', ${this.#lamport}`;

@@ -9,6 +9,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Clock } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { DamageList } from "./damage-list.ts";
+import { ErasureRecords } from "./erasure-records.ts";
 import { checkKeys, isDamage, judgePage, readRawPage } from "./verification-page.ts";
 import { type Verdict, VerificationSums } from "./verification-rows.ts";
 import { type FullSubtree, VerificationTree } from "./verification-tree.ts";
@@ -93,7 +94,10 @@ export class Verification {
   /** Does not put the context in memory: a walk over all contexts would drive out those in use. */
   async #headsOf(contextId: string): Promise<Heads> {
     const state = this.#parts.contexts?.peek(contextId);
-    if (state !== undefined) return { head: state.head, local: state.local };
+    if (state !== undefined) {
+      const { head, local, shared } = state;
+      return { head, local, isFollower: shared !== undefined && shared.holders > 1 && !shared.isWritable };
+    }
     const local = await this.#parts.store.head(contextId);
     return { head: local, local };
   }
@@ -103,6 +107,8 @@ export class Verification {
 interface Heads {
   readonly head: Head | undefined;
   readonly local: Head | undefined;
+  /** Such a copy gets erased entries before the record of their erasure. */
+  readonly isFollower?: boolean;
 }
 
 /** Tells a running verification that the entries are not those any more that it began with. */
@@ -131,6 +137,7 @@ class LogVerification {
   /** Of the hashes of what was read, from the first difference on. */
   #actual: VerificationTree | undefined;
   readonly #sums = new VerificationSums();
+  readonly #records: ErasureRecords | undefined;
   #lastDamaged = 0;
   #unreadable = 0;
   #damaged = 0;
@@ -140,7 +147,7 @@ class LogVerification {
   constructor(
     parts: VerificationParts,
     contextId: string,
-    { head, local }: Heads,
+    { head, local, isFollower = false }: Heads,
     signed: SignedHead | undefined,
   ) {
     this.#parts = parts;
@@ -148,6 +155,7 @@ class LogVerification {
     this.#head = head;
     this.#local = local;
     this.#signed = signed;
+    this.#records = isFollower ? undefined : new ErasureRecords(parts.store, head?.log ?? 0);
     this.#tree = new VerificationTree(parts.hasher);
   }
 
@@ -179,6 +187,9 @@ class LogVerification {
       if (keys.unreadable !== undefined) yield this.#found(0, keys.unreadable);
       this.#countUnreadable(verdicts, page.unreadable);
       const treeProblems = await this.#treeProblems(this.#grow(verdicts), log);
+      const unrecorded = await this.#records?.firstUnrecorded(verdicts);
+      if (unrecorded !== undefined)
+        treeProblems.push(`entry ${unrecorded} is erased, and no entry records that`);
       if (treeProblems.length > 0 && !(await isCurrent())) return false;
       for (const detail of treeProblems) yield this.#found(0, detail);
       const pageBytes = page.rows.reduce((sum, { wire }) => sum + (wire?.length ?? 0), 0);

@@ -207,7 +207,7 @@ export function storedSlot(
   const [verdict] = judgeRows(state.id, [stored], origin.hasher);
   if (verdict?.problem !== undefined) throw entryDamaged(stored.sequence);
   const entry = decodeStored(stored);
-  checkSameContent(entry, input);
+  if (entry.erased === undefined) checkSameContent(entry, input);
   const { id, appendedAtNs, lamport } = entry;
   return { kind: "stored", appended: { ...stored, id, appendedAtNs, lamport, duplicate: true, ...oneCopy } };
 }

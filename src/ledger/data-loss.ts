@@ -1,6 +1,7 @@
 import { refused } from "../core/reasons.ts";
 import { decodeEntry } from "../core/entry-wire.ts";
 import type { Entry } from "../core/entry.ts";
+import { readableMark } from "../core/erasure.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { StoredEntry } from "./store-port.ts";
 
@@ -23,6 +24,24 @@ export function entryDamaged(sequence: number, options?: ErrorOptions): LedgerEr
       remedy: `read what is behind it with after_sequence or from_sequence ${sequence}, and tell the operator`,
     },
     options,
+  );
+}
+
+/** Reads a stored entry for its contents. Throws FAILED_PRECONDITION ENTRY_ERASED if they are erased. */
+export function decodeUnerased(stored: StoredEntry): Entry {
+  const entry = decodeStored(stored);
+  if (entry.erased === undefined) return entry;
+  const { sequence } = stored;
+  const { time, by, reason, record } = readableMark(entry.erased);
+  const why = reason === "" ? "" : `: ${JSON.stringify(reason)}`;
+  throw refused(
+    "ENTRY_ERASED",
+    `the entry at sequence ${sequence} was erased at ${time} by ${JSON.stringify(by)}${why}`,
+    {
+      value: sequence,
+      sequence,
+      remedy: `see entry ${record}, which records the erasure`,
+    },
   );
 }
 

@@ -187,6 +187,8 @@ export interface ListRange {
   /** Exclusive; empty for the first page. */
   readonly startAfter: string;
   readonly limit: number;
+  /** True if contexts that were erased as a whole are wanted too. A store always lists them. */
+  readonly withErased?: boolean;
 }
 
 export interface Totals {

@@ -7,7 +7,7 @@ import type { Clock } from "../core/ports.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { Verification } from "../damage/verification.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
-import { decodeStored, entryDamaged } from "../ledger/data-loss.ts";
+import { decodeUnerased, entryDamaged } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import { nodeLogId, type StoredEntry } from "../ledger/store-port.ts";
@@ -251,7 +251,7 @@ function entryRecord(contextId: string, entry: StoredEntry, hasher: Hasher): Uin
   const leaf = new ByteWriter(512).u8(0);
   if (contextId === nodeLogId) leaf.raw(entry.wire);
   else {
-    const decoded = decodeStored(entry);
+    const decoded = decodeUnerased(entry);
     writeRecord(leaf, contextId, decoded, hasher.sha256(decoded.payload));
   }
   const hash = hasher.sha256(leaf.view());

@@ -4,7 +4,7 @@ import { type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { ContextState } from "../ledger/context-state.ts";
-import { decodeStored } from "../ledger/data-loss.ts";
+import { decodeUnerased } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
 import { subtreeWidth } from "./completed-subtrees.ts";
 import type { Inclusion } from "./integrity.ts";
@@ -76,7 +76,7 @@ export class SeedTrees {
         bytesMax: limits.readPageBytes,
       });
       for (const entry of page) {
-        leaves.push(legacyLeaf(state.id, decodeStored(entry), this.#parts.hasher));
+        leaves.push(legacyLeaf(state.id, decodeUnerased(entry), this.#parts.hasher));
         after = entry.sequence;
         if (leaves.length < subtreeWidth && after < size) continue;
         tiles.add(leaves);

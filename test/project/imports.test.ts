@@ -135,7 +135,7 @@ describe("the check itself sees", () => {
 
 /** Words that bring in time, chance, input and output, or another turn of the event loop. */
 const world =
-  /\b(?:Date|setTimeout|setInterval|setImmediate|queueMicrotask|performance|process|Bun|globalThis|fetch|console|crypto|WebSocket|Worker)\b|\bMath\.random\b/;
+  /\b(?:Date(?!\(\w)|setTimeout|setInterval|setImmediate|queueMicrotask|performance|process|Bun|globalThis|fetch|console|crypto|WebSocket|Worker)\b|\bMath\.random\b/;
 const turns = /\b(?:async|await|Promise)\b/;
 
 describe("pure folders", () => {
@@ -158,6 +158,8 @@ describe("pure folders", () => {
 
   test.each([
     ["const now = Date.now();", true],
+    ["const now = new Date();", true],
+    ["const then = new Date(ms);", false],
     ["const x = Math.random();", true],
     ["const text = `${Date.now()}`;", true],
     ["// Date and process", false],

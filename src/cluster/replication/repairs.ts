@@ -12,7 +12,6 @@ import type { PeerRow, RowsRequest } from "../rules/peer-messages.ts";
 import type { ClusterWrite } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import { isTimeBased } from "../../core/entry-id.ts";
-import { decodeEntry } from "../../core/entry-wire.ts";
 import { type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
@@ -259,8 +258,7 @@ export class Repairs {
       (offered !== undefined && isOwn) ||
       (await this.#leadsToNode(log, sequence, leaf));
     if (!isByOwn && !isVouched) return { kind: "unproven" };
-    const { key, appendedAtNs } = content;
-    const { id } = decodeEntry(row.wire);
+    const { id, key, appendedAtNs } = content;
     const findableId = isTimeBased(id, appendedAtNs) ? undefined : id;
     const entry = { sequence, log, key, findableId, contentHash: leaf, wire: row.wire };
     return { kind: "proven", entry, isNewLeaf: !sameBytes(leaf, verdict.stored), isByOwn };

@@ -50,7 +50,8 @@ export async function serveTlog(
     return answer(request, await ofGeneration(integrity, logOf(named), name));
   } catch (error) {
     const told = errorResponse(toConnectError(error));
-    const isGone = error instanceof LedgerError && error.facts.reason === "GENERATION_GONE";
+    const isGone =
+      error instanceof LedgerError && ["GENERATION_GONE", "ENTRY_ERASED"].includes(error.facts.reason);
     const response = isGone ? new Response(told.body, { status: 410, headers: told.headers }) : told;
     // Without a word about it a 404 may be cached, and the next checkpoint may need what is at that path.
     response.headers.set("cache-control", "no-store");

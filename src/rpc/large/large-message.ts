@@ -1,3 +1,5 @@
+import { isTombstone } from "../../core/erasure.ts";
+import { entryMessage } from "../messages.ts";
 import {
   contentHashFieldBytes,
   varintSize,
@@ -6,7 +8,11 @@ import {
 } from "../../core/entry-wire.ts";
 import { limits } from "../../core/limits.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
-import { GetResponseSchema, SnapshotResponseSchema } from "../../gen/converge/context/v1/context_pb.ts";
+import {
+  EntrySchema,
+  GetResponseSchema,
+  SnapshotResponseSchema,
+} from "../../gen/converge/context/v1/context_pb.ts";
 import { answerBytes } from "../../ledger/answer-pages.ts";
 import { decodeStored } from "../../ledger/data-loss.ts";
 import type { GetResult } from "../../ledger/reader.ts";
@@ -157,6 +163,10 @@ function* largeEntry({ wire, contentHash }: StoredEntry): Generator<Uint8Array, 
 
 /** Returns an entry as ProtoJSON has it: without what is empty. */
 function* entryTexts(stored: StoredEntry): Generator<string, void> {
+  if (isTombstone(stored)) {
+    yield toJsonString(EntrySchema, entryMessage(stored));
+    return;
+  }
   const { id, key, payload, sequence, appendedAtNs, metadata, lamport } = decodeStored(stored);
   yield `{"id":${JSON.stringify(id)},"key":${JSON.stringify(key)}`;
   if (payload.length > 0) {

@@ -1,5 +1,6 @@
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 import type { Entry } from "../../../core/entry.ts";
+import { readableMark } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { readPayload, typeOf } from "../../../core/readable-payload.ts";
@@ -16,6 +17,7 @@ const statuses = new Map([
   ["ORIGIN_NOT_ALLOWED", 403],
   ["PATH_UNKNOWN", 404],
   ["HTTP_METHOD_WRONG", 405],
+  ["ENTRY_ERASED", 410],
 ]);
 
 /** An error, and what was done all the same. */
@@ -79,7 +81,8 @@ export function entryJson(stored: StoredEntry): string {
   return withoutControls(`${begin},${payloadField(entry)}${pairs}${end}`);
 }
 
-function payloadField({ payload, metadata }: Entry): string {
+function payloadField({ payload, metadata, erased }: Entry): string {
+  if (erased !== undefined) return `"erased":${JSON.stringify(readableMark(erased))}`;
   const readable = readPayload(payload, typeOf(metadata));
   switch (readable.kind) {
     case "json":

@@ -5,7 +5,7 @@ import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { contentType } from "../../../core/readable-payload.ts";
 import { parsePastTime, pastTimeAdvice, sequenceBefore } from "../../../core/windows-from-end.ts";
-import { decodeStored } from "../../../ledger/data-loss.ts";
+import { decodeStored, decodeUnerased } from "../../../ledger/data-loss.ts";
 import type { ContextInfo, GetRequest } from "../../../ledger/ledger-api.ts";
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
@@ -247,11 +247,11 @@ export async function readPayloadOf({
       value: sequence,
       limit: latestSequence,
     });
+  const { payload, metadata } = decodeUnerased(stored);
   const etag = `"${hex(stored.contentHash)}"`;
   // A context that is deleted with its data directory, or restored, can have another entry here.
   const caching = { etag, "cache-control": "no-cache" };
   if (isKnown(request, etag)) return new Response(null, { status: 304, headers: caching });
-  const { payload, metadata } = decodeStored(stored);
   const headers = {
     ...caching,
     "content-type": contentType(payload, metadata),

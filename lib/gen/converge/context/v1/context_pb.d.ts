@@ -5,7 +5,7 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_converge_context_v1_context: GenFile;
 /**
- * One thing that happened. Entries are never changed or removed.
+ * One thing that happened. Entries are never changed; their contents can be erased.
  *
  * @generated from message converge.context.v1.Entry
  */
@@ -62,12 +62,64 @@ export type Entry = Message<"converge.context.v1.Entry"> & {
      * @generated from field: bytes content_hash = 8;
      */
     contentHash: Uint8Array;
+    /**
+     * Set if the entry was erased: id, key, payload and metadata are empty, and the other fields are what they were.
+     *
+     * @generated from field: converge.context.v1.Erased erased = 9;
+     */
+    erased?: Erased | undefined;
 };
 /**
  * Describes the message converge.context.v1.Entry.
  * Use `create(EntrySchema)` to create a new message.
  */
 export declare const EntrySchema: GenMessage<Entry>;
+/**
+ * What an erased entry has in place of its contents.
+ *
+ * @generated from message converge.context.v1.Erased
+ */
+export type Erased = Message<"converge.context.v1.Erased"> & {
+    /**
+     * Nanoseconds since 1970-01-01 UTC.
+     *
+     * @generated from field: uint64 erased_at_ns = 1;
+     */
+    erasedAtNs: bigint;
+    /**
+     * The caller, "anonymous" for one without credentials, or "retention".
+     *
+     * @generated from field: string by = 2;
+     */
+    by: string;
+    /**
+     * @generated from field: string reason = 3;
+     */
+    reason: string;
+    /**
+     * The entry of the same context that records the erasure, and proves the fields above.
+     *
+     * @generated from field: uint64 record_sequence = 4;
+     */
+    recordSequence: bigint;
+    /**
+     * A hash by which the server recognises a retry of the entry; empty if it had no idempotency key.
+     *
+     * @generated from field: bytes retry_hash = 5;
+     */
+    retryHash: Uint8Array;
+    /**
+     * Shows the server whether what it stores of the entry is damaged.
+     *
+     * @generated from field: bytes checksum = 6;
+     */
+    checksum: Uint8Array;
+};
+/**
+ * Describes the message converge.context.v1.Erased.
+ * Use `create(ErasedSchema)` to create a new message.
+ */
+export declare const ErasedSchema: GenMessage<Erased>;
 /**
  * @generated from message converge.context.v1.AppendRequest
  */

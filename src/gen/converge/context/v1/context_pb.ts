@@ -14,10 +14,10 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/context/v1/context.proto.
  */
 export const file_converge_context_v1_context: GenFile = /*@__PURE__*/
-  fileDesc("CiFjb252ZXJnZS9jb250ZXh0L3YxL2NvbnRleHQucHJvdG8SE2NvbnZlcmdlLmNvbnRleHQudjEi7wEKBUVudHJ5EgoKAmlkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEhAKCHNlcXVlbmNlGAQgASgEEhYKDmFwcGVuZGVkX2F0X25zGAUgASgEEjoKCG1ldGFkYXRhGAYgAygLMiguY29udmVyZ2UuY29udGV4dC52MS5FbnRyeS5NZXRhZGF0YUVudHJ5Eg8KB2xhbXBvcnQYByABKAQSFAoMY29udGVudF9oYXNoGAggASgMGi8KDU1ldGFkYXRhRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASKMAgoNQXBwZW5kUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEkIKCG1ldGFkYXRhGAQgAygLMjAuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXF1ZXN0Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgFIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSDQoFcHJvb2YYByABKAgSEgoKbWluX2NvcGllcxgIIAEoDRovCg1NZXRhZGF0YUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEitwEKDkFwcGVuZFJlc3BvbnNlEikKBWVudHJ5GAEgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeRIRCglkdXBsaWNhdGUYAiABKAgSMwoKZHVyYWJpbGl0eRgDIAEoCzIfLmNvbnZlcmdlLmNvbnRleHQudjEuRHVyYWJpbGl0eRIyCgVwcm9vZhgEIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiLQoKRHVyYWJpbGl0eRIOCgZjb3BpZXMYASABKA0SDwoHaG9sZGVycxgCIAEoDSJVCg5JbmNsdXNpb25Qcm9vZhISCgpsZWFmX2luZGV4GAEgASgEEhEKCXRyZWVfc2l6ZRgCIAEoBBIMCgRyb290GAMgASgMEg4KBmhhc2hlcxgEIAMoDCLrAQoKR2V0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIWCg5hZnRlcl9zZXF1ZW5jZRgDIAEoBBINCgVsaW1pdBgEIAEoDRIRCgltYXhfYnl0ZXMYBSABKA0SFAoMbWluX3NlcXVlbmNlGAYgASgEEhQKDHJlc3VtZV90b2tlbhgHIAEoDBInCgRyZWFkGAggASgOMhkuY29udmVyZ2UuY29udGV4dC52MS5SZWFkEhQKDG5ld2VzdF9maXJzdBgJIAEoCBIXCg9iZWZvcmVfc2VxdWVuY2UYCiABKAQijQEKC0dldFJlc3BvbnNlEisKB2VudHJpZXMYASADKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5EhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiJQoPU25hcHNob3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkibwoQU25hcHNob3RSZXNwb25zZRIQCghzbmFwc2hvdBgBIAEoDBIQCghzZXF1ZW5jZRgCIAEoBBI3CghtZXRhZGF0YRgDIAEoCzIlLmNvbnZlcmdlLmNvbnRleHQudjEuU25hcHNob3RNZXRhZGF0YSJwChBTbmFwc2hvdE1ldGFkYXRhEhUKDWNyZWF0ZWRfYXRfbnMYASABKAQSEwoLZW50cnlfY291bnQYAiABKAQSDwoHdmVyc2lvbhgDIAEoDRIMCgRyb290GAQgASgMEhEKCXNlZWRfcm9vdBgFIAEoDCJ8CgtMb2FkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNuYXBzaG90GAIgASgMEhYKDmZhaWxfaWZfZXhpc3RzGAMgASgIEhUKDWV4cGVjdGVkX3Jvb3QYBCABKAkSGAoQYWxsb3dfdW52ZXJpZmllZBgFIAEoCCKCAQoMTG9hZFJlc3BvbnNlEhgKEGVudHJpZXNfcmVzdG9yZWQYASABKAQSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhUKDWVudHJpZXNfYWRkZWQYAyABKAQSEgoKdW52ZXJpZmllZBgEIAEoCBIUCgxyZXN1bWVfdG9rZW4YBSABKAwimgEKDFdhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIVCg1mcm9tX3NlcXVlbmNlGAMgASgEEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxoZWFydGJlYXRfbXMYBSABKA0SDgoGcHJvb2ZzGAYgASgIEhYKDmNvbnRyb2xfZXZlbnRzGAcgASgIIvMCCgpXYXRjaEV2ZW50EikKBWVudHJ5GAEgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeRIzCgloZWFydGJlYXQYAiABKAsyHi5jb252ZXJnZS5jb250ZXh0LnYxLkhlYXJ0YmVhdEgAEjIKCWNhdWdodF91cBgDIAEoCzIdLmNvbnZlcmdlLmNvbnRleHQudjEuQ2F1Z2h0VXBIABInCgNnYXAYBCABKAsyGC5jb252ZXJnZS5jb250ZXh0LnYxLkdhcEgAEisKBXJlc2V0GAUgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5SZXNldEgAEjEKCGZyb250aWVyGAYgASgLMh0uY29udmVyZ2UuY29udGV4dC52MS5Gcm9udGllckgAEi8KB3NraXBwZWQYByABKAsyHC5jb252ZXJnZS5jb250ZXh0LnYxLlNraXBwZWRIABIMCgRyb290GAggASgMQgkKB2NvbnRyb2wiKgoIRnJvbnRpZXISDAoEc2l6ZRgBIAEoBBIQCghzdWJ0cmVlcxgCIAMoDCJACgdTa2lwcGVkEhYKDmNvbnRlbnRfaGFzaGVzGAEgASgMEg8KB3Rocm91Z2gYAiABKAQSDAoEcm9vdBgDIAEoDCIkCglIZWFydGJlYXQSFwoPbGF0ZXN0X3NlcXVlbmNlGAEgASgEIiMKCENhdWdodFVwEhcKD2xhdGVzdF9zZXF1ZW5jZRgBIAEoBCIcCgNHYXASFQoNbmV4dF9zZXF1ZW5jZRgBIAEoBCIZCgVSZXNldBIQCghzZXF1ZW5jZRgBIAEoBCo5CgRSZWFkEhQKEFJFQURfVU5TUEVDSUZJRUQQABINCglSRUFEX0hPTUUQARIMCghSRUFEX0FOWRACMqwDCg5Db250ZXh0U2VydmljZRJRCgZBcHBlbmQSIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QaIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlEk0KA0dldBIfLmNvbnZlcmdlLmNvbnRleHQudjEuR2V0UmVxdWVzdBogLmNvbnZlcmdlLmNvbnRleHQudjEuR2V0UmVzcG9uc2UiA5ACARJcCghTbmFwc2hvdBIkLmNvbnZlcmdlLmNvbnRleHQudjEuU25hcHNob3RSZXF1ZXN0GiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdFJlc3BvbnNlIgOQAgESSwoETG9hZBIgLmNvbnZlcmdlLmNvbnRleHQudjEuTG9hZFJlcXVlc3QaIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZRJNCgVXYXRjaBIhLmNvbnZlcmdlLmNvbnRleHQudjEuV2F0Y2hSZXF1ZXN0Gh8uY29udmVyZ2UuY29udGV4dC52MS5XYXRjaEV2ZW50MAFiBnByb3RvMw");
+  fileDesc("CiFjb252ZXJnZS9jb250ZXh0L3YxL2NvbnRleHQucHJvdG8SE2NvbnZlcmdlLmNvbnRleHQudjEinAIKBUVudHJ5EgoKAmlkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEhAKCHNlcXVlbmNlGAQgASgEEhYKDmFwcGVuZGVkX2F0X25zGAUgASgEEjoKCG1ldGFkYXRhGAYgAygLMiguY29udmVyZ2UuY29udGV4dC52MS5FbnRyeS5NZXRhZGF0YUVudHJ5Eg8KB2xhbXBvcnQYByABKAQSFAoMY29udGVudF9oYXNoGAggASgMEisKBmVyYXNlZBgJIAEoCzIbLmNvbnZlcmdlLmNvbnRleHQudjEuRXJhc2VkGi8KDU1ldGFkYXRhRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJ5CgZFcmFzZWQSFAoMZXJhc2VkX2F0X25zGAEgASgEEgoKAmJ5GAIgASgJEg4KBnJlYXNvbhgDIAEoCRIXCg9yZWNvcmRfc2VxdWVuY2UYBCABKAQSEgoKcmV0cnlfaGFzaBgFIAEoDBIQCghjaGVja3N1bRgGIAEoDCKMAgoNQXBwZW5kUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEkIKCG1ldGFkYXRhGAQgAygLMjAuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXF1ZXN0Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgFIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSDQoFcHJvb2YYByABKAgSEgoKbWluX2NvcGllcxgIIAEoDRovCg1NZXRhZGF0YUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEitwEKDkFwcGVuZFJlc3BvbnNlEikKBWVudHJ5GAEgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeRIRCglkdXBsaWNhdGUYAiABKAgSMwoKZHVyYWJpbGl0eRgDIAEoCzIfLmNvbnZlcmdlLmNvbnRleHQudjEuRHVyYWJpbGl0eRIyCgVwcm9vZhgEIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiLQoKRHVyYWJpbGl0eRIOCgZjb3BpZXMYASABKA0SDwoHaG9sZGVycxgCIAEoDSJVCg5JbmNsdXNpb25Qcm9vZhISCgpsZWFmX2luZGV4GAEgASgEEhEKCXRyZWVfc2l6ZRgCIAEoBBIMCgRyb290GAMgASgMEg4KBmhhc2hlcxgEIAMoDCLrAQoKR2V0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIWCg5hZnRlcl9zZXF1ZW5jZRgDIAEoBBINCgVsaW1pdBgEIAEoDRIRCgltYXhfYnl0ZXMYBSABKA0SFAoMbWluX3NlcXVlbmNlGAYgASgEEhQKDHJlc3VtZV90b2tlbhgHIAEoDBInCgRyZWFkGAggASgOMhkuY29udmVyZ2UuY29udGV4dC52MS5SZWFkEhQKDG5ld2VzdF9maXJzdBgJIAEoCBIXCg9iZWZvcmVfc2VxdWVuY2UYCiABKAQijQEKC0dldFJlc3BvbnNlEisKB2VudHJpZXMYASADKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5EhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiJQoPU25hcHNob3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkibwoQU25hcHNob3RSZXNwb25zZRIQCghzbmFwc2hvdBgBIAEoDBIQCghzZXF1ZW5jZRgCIAEoBBI3CghtZXRhZGF0YRgDIAEoCzIlLmNvbnZlcmdlLmNvbnRleHQudjEuU25hcHNob3RNZXRhZGF0YSJwChBTbmFwc2hvdE1ldGFkYXRhEhUKDWNyZWF0ZWRfYXRfbnMYASABKAQSEwoLZW50cnlfY291bnQYAiABKAQSDwoHdmVyc2lvbhgDIAEoDRIMCgRyb290GAQgASgMEhEKCXNlZWRfcm9vdBgFIAEoDCJ8CgtMb2FkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNuYXBzaG90GAIgASgMEhYKDmZhaWxfaWZfZXhpc3RzGAMgASgIEhUKDWV4cGVjdGVkX3Jvb3QYBCABKAkSGAoQYWxsb3dfdW52ZXJpZmllZBgFIAEoCCKCAQoMTG9hZFJlc3BvbnNlEhgKEGVudHJpZXNfcmVzdG9yZWQYASABKAQSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhUKDWVudHJpZXNfYWRkZWQYAyABKAQSEgoKdW52ZXJpZmllZBgEIAEoCBIUCgxyZXN1bWVfdG9rZW4YBSABKAwimgEKDFdhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIVCg1mcm9tX3NlcXVlbmNlGAMgASgEEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxoZWFydGJlYXRfbXMYBSABKA0SDgoGcHJvb2ZzGAYgASgIEhYKDmNvbnRyb2xfZXZlbnRzGAcgASgIIvMCCgpXYXRjaEV2ZW50EikKBWVudHJ5GAEgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeRIzCgloZWFydGJlYXQYAiABKAsyHi5jb252ZXJnZS5jb250ZXh0LnYxLkhlYXJ0YmVhdEgAEjIKCWNhdWdodF91cBgDIAEoCzIdLmNvbnZlcmdlLmNvbnRleHQudjEuQ2F1Z2h0VXBIABInCgNnYXAYBCABKAsyGC5jb252ZXJnZS5jb250ZXh0LnYxLkdhcEgAEisKBXJlc2V0GAUgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5SZXNldEgAEjEKCGZyb250aWVyGAYgASgLMh0uY29udmVyZ2UuY29udGV4dC52MS5Gcm9udGllckgAEi8KB3NraXBwZWQYByABKAsyHC5jb252ZXJnZS5jb250ZXh0LnYxLlNraXBwZWRIABIMCgRyb290GAggASgMQgkKB2NvbnRyb2wiKgoIRnJvbnRpZXISDAoEc2l6ZRgBIAEoBBIQCghzdWJ0cmVlcxgCIAMoDCJACgdTa2lwcGVkEhYKDmNvbnRlbnRfaGFzaGVzGAEgASgMEg8KB3Rocm91Z2gYAiABKAQSDAoEcm9vdBgDIAEoDCIkCglIZWFydGJlYXQSFwoPbGF0ZXN0X3NlcXVlbmNlGAEgASgEIiMKCENhdWdodFVwEhcKD2xhdGVzdF9zZXF1ZW5jZRgBIAEoBCIcCgNHYXASFQoNbmV4dF9zZXF1ZW5jZRgBIAEoBCIZCgVSZXNldBIQCghzZXF1ZW5jZRgBIAEoBCo5CgRSZWFkEhQKEFJFQURfVU5TUEVDSUZJRUQQABINCglSRUFEX0hPTUUQARIMCghSRUFEX0FOWRACMqwDCg5Db250ZXh0U2VydmljZRJRCgZBcHBlbmQSIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QaIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlEk0KA0dldBIfLmNvbnZlcmdlLmNvbnRleHQudjEuR2V0UmVxdWVzdBogLmNvbnZlcmdlLmNvbnRleHQudjEuR2V0UmVzcG9uc2UiA5ACARJcCghTbmFwc2hvdBIkLmNvbnZlcmdlLmNvbnRleHQudjEuU25hcHNob3RSZXF1ZXN0GiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdFJlc3BvbnNlIgOQAgESSwoETG9hZBIgLmNvbnZlcmdlLmNvbnRleHQudjEuTG9hZFJlcXVlc3QaIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZRJNCgVXYXRjaBIhLmNvbnZlcmdlLmNvbnRleHQudjEuV2F0Y2hSZXF1ZXN0Gh8uY29udmVyZ2UuY29udGV4dC52MS5XYXRjaEV2ZW50MAFiBnByb3RvMw");
 
 /**
- * One thing that happened. Entries are never changed or removed.
+ * One thing that happened. Entries are never changed; their contents can be erased.
  *
  * @generated from message converge.context.v1.Entry
  */
@@ -79,6 +79,13 @@ export type Entry = Message<"converge.context.v1.Entry"> & {
    * @generated from field: bytes content_hash = 8;
    */
   contentHash: Uint8Array;
+
+  /**
+   * Set if the entry was erased: id, key, payload and metadata are empty, and the other fields are what they were.
+   *
+   * @generated from field: converge.context.v1.Erased erased = 9;
+   */
+  erased?: Erased | undefined;
 };
 
 /**
@@ -87,6 +94,60 @@ export type Entry = Message<"converge.context.v1.Entry"> & {
  */
 export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
   messageDesc(file_converge_context_v1_context, 0);
+
+/**
+ * What an erased entry has in place of its contents.
+ *
+ * @generated from message converge.context.v1.Erased
+ */
+export type Erased = Message<"converge.context.v1.Erased"> & {
+  /**
+   * Nanoseconds since 1970-01-01 UTC.
+   *
+   * @generated from field: uint64 erased_at_ns = 1;
+   */
+  erasedAtNs: bigint;
+
+  /**
+   * The caller, "anonymous" for one without credentials, or "retention".
+   *
+   * @generated from field: string by = 2;
+   */
+  by: string;
+
+  /**
+   * @generated from field: string reason = 3;
+   */
+  reason: string;
+
+  /**
+   * The entry of the same context that records the erasure, and proves the fields above.
+   *
+   * @generated from field: uint64 record_sequence = 4;
+   */
+  recordSequence: bigint;
+
+  /**
+   * A hash by which the server recognises a retry of the entry; empty if it had no idempotency key.
+   *
+   * @generated from field: bytes retry_hash = 5;
+   */
+  retryHash: Uint8Array;
+
+  /**
+   * Shows the server whether what it stores of the entry is damaged.
+   *
+   * @generated from field: bytes checksum = 6;
+   */
+  checksum: Uint8Array;
+};
+
+/**
+ * Describes the message converge.context.v1.Erased.
+ * Use `create(ErasedSchema)` to create a new message.
+ */
+export const ErasedSchema: GenMessage<Erased> = /*@__PURE__*/
+  messageDesc(file_converge_context_v1_context, 1);
 
 /**
  * @generated from message converge.context.v1.AppendRequest
@@ -159,7 +220,7 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
  * Use `create(AppendRequestSchema)` to create a new message.
  */
 export const AppendRequestSchema: GenMessage<AppendRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 1);
+  messageDesc(file_converge_context_v1_context, 2);
 
 /**
  * @generated from message converge.context.v1.AppendResponse
@@ -196,7 +257,7 @@ export type AppendResponse = Message<"converge.context.v1.AppendResponse"> & {
  * Use `create(AppendResponseSchema)` to create a new message.
  */
 export const AppendResponseSchema: GenMessage<AppendResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 2);
+  messageDesc(file_converge_context_v1_context, 3);
 
 /**
  * How many copies an acknowledged entry has.
@@ -224,7 +285,7 @@ export type Durability = Message<"converge.context.v1.Durability"> & {
  * Use `create(DurabilitySchema)` to create a new message.
  */
 export const DurabilitySchema: GenMessage<Durability> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 3);
+  messageDesc(file_converge_context_v1_context, 4);
 
 /**
  * Shows that a leaf is in a tree: RFC 6962, section 2.1.1, unless asked for in another shape. The leaf of an
@@ -263,7 +324,7 @@ export type InclusionProof = Message<"converge.context.v1.InclusionProof"> & {
  * Use `create(InclusionProofSchema)` to create a new message.
  */
 export const InclusionProofSchema: GenMessage<InclusionProof> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 4);
+  messageDesc(file_converge_context_v1_context, 5);
 
 /**
  * @generated from message converge.context.v1.GetRequest
@@ -344,7 +405,7 @@ export type GetRequest = Message<"converge.context.v1.GetRequest"> & {
  * Use `create(GetRequestSchema)` to create a new message.
  */
 export const GetRequestSchema: GenMessage<GetRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 5);
+  messageDesc(file_converge_context_v1_context, 6);
 
 /**
  * @generated from message converge.context.v1.GetResponse
@@ -390,7 +451,7 @@ export type GetResponse = Message<"converge.context.v1.GetResponse"> & {
  * Use `create(GetResponseSchema)` to create a new message.
  */
 export const GetResponseSchema: GenMessage<GetResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 6);
+  messageDesc(file_converge_context_v1_context, 7);
 
 /**
  * @generated from message converge.context.v1.SnapshotRequest
@@ -407,7 +468,7 @@ export type SnapshotRequest = Message<"converge.context.v1.SnapshotRequest"> & {
  * Use `create(SnapshotRequestSchema)` to create a new message.
  */
 export const SnapshotRequestSchema: GenMessage<SnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 7);
+  messageDesc(file_converge_context_v1_context, 8);
 
 /**
  * @generated from message converge.context.v1.SnapshotResponse
@@ -438,7 +499,7 @@ export type SnapshotResponse = Message<"converge.context.v1.SnapshotResponse"> &
  * Use `create(SnapshotResponseSchema)` to create a new message.
  */
 export const SnapshotResponseSchema: GenMessage<SnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 8);
+  messageDesc(file_converge_context_v1_context, 9);
 
 /**
  * @generated from message converge.context.v1.SnapshotMetadata
@@ -483,7 +544,7 @@ export type SnapshotMetadata = Message<"converge.context.v1.SnapshotMetadata"> &
  * Use `create(SnapshotMetadataSchema)` to create a new message.
  */
 export const SnapshotMetadataSchema: GenMessage<SnapshotMetadata> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 9);
+  messageDesc(file_converge_context_v1_context, 10);
 
 /**
  * @generated from message converge.context.v1.LoadRequest
@@ -530,7 +591,7 @@ export type LoadRequest = Message<"converge.context.v1.LoadRequest"> & {
  * Use `create(LoadRequestSchema)` to create a new message.
  */
 export const LoadRequestSchema: GenMessage<LoadRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 10);
+  messageDesc(file_converge_context_v1_context, 11);
 
 /**
  * @generated from message converge.context.v1.LoadResponse
@@ -577,7 +638,7 @@ export type LoadResponse = Message<"converge.context.v1.LoadResponse"> & {
  * Use `create(LoadResponseSchema)` to create a new message.
  */
 export const LoadResponseSchema: GenMessage<LoadResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 11);
+  messageDesc(file_converge_context_v1_context, 12);
 
 /**
  * @generated from message converge.context.v1.WatchRequest
@@ -640,7 +701,7 @@ export type WatchRequest = Message<"converge.context.v1.WatchRequest"> & {
  * Use `create(WatchRequestSchema)` to create a new message.
  */
 export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 12);
+  messageDesc(file_converge_context_v1_context, 13);
 
 /**
  * An entry, or, only if the request asked for them, a control event.
@@ -711,7 +772,7 @@ export type WatchEvent = Message<"converge.context.v1.WatchEvent"> & {
  * Use `create(WatchEventSchema)` to create a new message.
  */
 export const WatchEventSchema: GenMessage<WatchEvent> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 13);
+  messageDesc(file_converge_context_v1_context, 14);
 
 /**
  * What the reader of a watch with proofs extends with every entry's content_hash: the roots of the perfect subtrees
@@ -740,7 +801,7 @@ export type Frontier = Message<"converge.context.v1.Frontier"> & {
  * Use `create(FrontierSchema)` to create a new message.
  */
 export const FrontierSchema: GenMessage<Frontier> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 14);
+  messageDesc(file_converge_context_v1_context, 15);
 
 /**
  * Entries that do not have the key of the watch.
@@ -775,7 +836,7 @@ export type Skipped = Message<"converge.context.v1.Skipped"> & {
  * Use `create(SkippedSchema)` to create a new message.
  */
 export const SkippedSchema: GenMessage<Skipped> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 15);
+  messageDesc(file_converge_context_v1_context, 16);
 
 /**
  * Nothing was sent for a while, and the stream is alive.
@@ -796,7 +857,7 @@ export type Heartbeat = Message<"converge.context.v1.Heartbeat"> & {
  * Use `create(HeartbeatSchema)` to create a new message.
  */
 export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 16);
+  messageDesc(file_converge_context_v1_context, 17);
 
 /**
  * Everything that existed when the watch began has been sent.
@@ -815,7 +876,7 @@ export type CaughtUp = Message<"converge.context.v1.CaughtUp"> & {
  * Use `create(CaughtUpSchema)` to create a new message.
  */
 export const CaughtUpSchema: GenMessage<CaughtUp> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 17);
+  messageDesc(file_converge_context_v1_context, 18);
 
 /**
  * Entries after the cursor are not available any more.
@@ -836,7 +897,7 @@ export type Gap = Message<"converge.context.v1.Gap"> & {
  * Use `create(GapSchema)` to create a new message.
  */
 export const GapSchema: GenMessage<Gap> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 18);
+  messageDesc(file_converge_context_v1_context, 19);
 
 /**
  * The cursor belongs to a history that was replaced.
@@ -857,7 +918,7 @@ export type Reset = Message<"converge.context.v1.Reset"> & {
  * Use `create(ResetSchema)` to create a new message.
  */
 export const ResetSchema: GenMessage<Reset> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 19);
+  messageDesc(file_converge_context_v1_context, 20);
 
 /**
  * Which replica of a context may answer.
