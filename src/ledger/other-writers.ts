@@ -43,6 +43,7 @@ export function followOthers({
       const awaited = [...watches.contexts(), ...waits.contexts()];
       await Promise.all(awaited.map((state) => contexts.refresh(state)));
     },
+    erased: () => {},
     damageChanged: () => damage.reload(),
     reconnected() {
       trees.forget();

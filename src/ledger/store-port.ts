@@ -164,7 +164,7 @@ export interface ReadRange {
   readonly log: number;
   readonly after: number;
   readonly through: number;
-  /** Only rows with this key. */
+  /** Only rows with this key; the empty one is that of tombstones. */
   readonly key?: string | undefined;
   /** At most this many rows. */
   readonly entriesMax: number;
@@ -194,10 +194,47 @@ export interface ListRange {
 export interface Totals {
   readonly contexts: number;
   readonly entries: number;
-  /** The sum of `Head.bytes`. */
+  /** The sum of `Head.bytes`, less that of `Erased.bytes`. */
   readonly bytes: number;
   /** Size of the write-ahead log on disk, of a store that has one. */
   readonly walBytes?: number;
+}
+
+/** What takes the place of a row that is erased, see `core/erasure.ts`. */
+export interface Tombstone extends StoredEntry {
+  readonly findableId: string | undefined;
+  readonly freedBytes: number;
+}
+
+export interface ErasureStep {
+  /** Of a context or an archive. */
+  readonly log: number;
+  /** Each overwrites its row, and counts, only if the row exists with that content hash and is no tombstone yet. */
+  readonly tombstones: readonly Tombstone[];
+  /** This record is carried out, or is none. */
+  readonly done?: number;
+  /** The context is off lists while this is its newest sequence. Only grows, but for truncations. */
+  readonly hiddenAt?: number;
+}
+
+/** A row that was written with `erasureKey`, or that follows a repaired row, and that no step has called done since. */
+export interface PendingErasure {
+  readonly contextId: string;
+  readonly log: number;
+  readonly sequence: number;
+}
+
+export interface Erased {
+  /** The sum of `Tombstone.freedBytes`. */
+  readonly bytes: number;
+  /** 0 if no step has set it. */
+  readonly hiddenAt: number;
+}
+
+/** What a store takes on disk. */
+export interface Compacted {
+  readonly bytesBefore: number;
+  readonly bytesAfter: number;
 }
 
 /** What a look for repeated ids has found so far. */
@@ -215,7 +252,7 @@ export type RepeatedId =
 export interface Store {
   head(contextId: string): Promise<Head | undefined>;
   read(range: ReadRange): Promise<StoredEntry[]>;
-  /** Returns the entries of one log that have one of these findable ids, by id. */
+  /** Returns the entries of one log that have one of these findable ids, or the tombstones stored under their `erasedId`, by id. */
   findByIds(log: number, ids: readonly string[]): Promise<Map<string, StoredEntry>>;
   /** Returns contexts in the byte order of their ids. */
   list(range: ListRange): Promise<StoredContext[]>;
@@ -241,6 +278,19 @@ export interface Store {
   commit(commit: Commit): Promise<CommitOutcome>;
   /** Deletes rows of one log that neither a head nor an archive covers, a bounded number; returns true while more are left. */
   discard(log: number, after: number): Promise<boolean>;
+  /** One durable transaction, which changes no head. May be called while commits are under way. */
+  erase(steps: readonly ErasureStep[]): Promise<void>;
+  /** Returns those that a head covers, ascending by log and sequence; `after` is exclusive. */
+  pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): Promise<PendingErasure[]>;
+  /** Answers only for logs of which something is erased or hidden. */
+  erased(logs: readonly number[]): Promise<Map<number, Erased>>;
+  /**
+   * Resolves when no file holds bytes of rows that were overwritten or discarded before the call; in a database elsewhere, when no
+   * statement can read them. Commits continue meanwhile, and calls that wait share one run.
+   */
+  wipe(): Promise<void>;
+  /** Gives free space back to the disk. Commits wait for it. */
+  compact(): Promise<Compacted>;
 }
 
 /** A store that is open, as whoever has opened it sees it. */
@@ -275,6 +325,8 @@ export interface OtherWriters {
    * so itself.
    */
   beginReading(): () => Promise<void>;
+  /** Returns the names of live servers that do not know erasure. Rejects with StoreError. */
+  olderServers(): Promise<readonly string[]>;
   /** Called once, before the ledger uses the store. */
   tell(news: StoreNews): void;
 }
@@ -283,6 +335,8 @@ export interface OtherWriters {
 export interface StoreNews {
   /** A context has a new head. A hint, which may be lost. */
   changed(contextId: string): void;
+  /** Rows were overwritten, by any process; undefined if it is unknown of which contexts. Comes within about a second. */
+  erased(contextId: string | undefined): void;
   /** Reads the heads that somebody waits for. */
   poll(): Promise<void>;
   damageChanged(): Promise<void>;

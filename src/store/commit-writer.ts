@@ -12,10 +12,12 @@ import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import {
   type CommitExtras,
   type CommitOutcome,
+  type ErasureStep,
   type Head,
   type Removal,
   StoreError,
 } from "../ledger/store-port.ts";
+import { ErasureWriter } from "./erasure-tables.ts";
 import { FactsWriter } from "./facts.ts";
 import type { PackedCommit, PackedHeadChange, PackedRow } from "./packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, toStoreError } from "./sqlite-failure.ts";
@@ -48,6 +50,7 @@ export class CommitWriter {
   readonly #db: Database;
   readonly #sql: Statements;
   readonly #facts: FactsWriter;
+  readonly #erasures: ErasureWriter;
   readonly #tables: TablesWriter | undefined;
   readonly #staged: StagedRows;
   /** Logs that an earlier instance left with rows that no head may cover. */
@@ -62,6 +65,7 @@ export class CommitWriter {
     this.#reserved = this.#reserve(this.nextLog + logsReserved) ? this.nextLog + logsReserved : this.nextLog;
     this.#sql = prepareAll(db);
     this.#facts = new FactsWriter(db);
+    this.#erasures = new ErasureWriter(db);
     this.#tables = createTables?.(db);
     try {
       this.#staged = new StagedRows(this.#tables?.archives());
@@ -107,6 +111,18 @@ export class CommitWriter {
     }
   }
 
+  /** Writes tombstones in one transaction. Throws as `commit` does. */
+  erase(steps: readonly ErasureStep[]): void {
+    try {
+      this.#sql.begin.run();
+      for (const step of steps) this.#erasures.erase(step, this.#latestOf(step.log) > 0);
+      this.#sync("erase entries");
+    } catch (error) {
+      this.#rollback();
+      throw this.#failure("erase entries", error);
+    }
+  }
+
   /**
    * Deletes a bounded number of rows of `log` after `after` that neither a head nor an archive covers; true while more
    * are left.
@@ -142,6 +158,7 @@ export class CommitWriter {
   /** Releases the statements, so that the connection can be closed. */
   finalize(): void {
     this.#facts.finalize();
+    this.#erasures.finalize();
     this.#tables?.finalize();
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
@@ -161,6 +178,7 @@ export class CommitWriter {
       this.#sql.moveRows.run(archive, from.log, left);
     }
     this.#facts.forget(from.log, left);
+    this.#erasures.cut(from.log, to);
     return true;
   }
 
@@ -169,8 +187,11 @@ export class CommitWriter {
     const values = [to.latest, to.lamport, to.appendedAtNs, to.bytes, to.createdAtNs] as const;
     if (from === undefined) return this.#sql.insertHead.run(id, to.log, ...values).changes === 1;
     const base = [id, from.log, from.latest] as const;
+    if (from.log !== to.log) {
+      this.#erasures.cut(from.log, undefined);
+      return this.#sql.switchHead.run(to.log, ...values, ...base).changes === 1;
+    }
     // Most heads keep their log and still wait for the log of logs; both indexes are then left alone.
-    if (from.log !== to.log) return this.#sql.switchHead.run(to.log, ...values, ...base).changes === 1;
     if (this.#sql.moveHead.run(...values, ...base).changes === 1) return true;
     return this.#sql.moveLoggedHead.run(...values, to.latest, ...base).changes === 1;
   }
@@ -179,6 +200,7 @@ export class CommitWriter {
     const { insertRow } = this.#sql;
     for (const row of rows) {
       insertRow.run(row.log, row.sequence, row.id, row.key, row.contentHash, row.wire);
+      this.#erasures.written(row);
     }
     for (const log of plan.opened) this.#sql.openStaging.run(log);
     for (const log of plan.closed) if (!this.#orphans.has(log)) this.#sql.closeStaging.run(log);
@@ -214,10 +236,15 @@ export class CommitWriter {
     const first = Number(rows[cut - 1]?.[0] ?? keep + 1);
     this.#sql.begin.run();
     this.#sql.deleteRows.run(log, first);
-    this.#facts.forget(log, keep);
+    this.#forget(log, keep);
     if (!more && this.#staged.lastOf(log) === 0) this.#sql.closeStaging.run(log);
     this.#sync("discard");
     return more;
+  }
+
+  #forget(log: number, keep: number): void {
+    this.#facts.forget(log, keep);
+    this.#erasures.forget(log, keep);
   }
 
   /**
@@ -229,7 +256,7 @@ export class CommitWriter {
     const forget = (logs: Iterable<number>): boolean => {
       try {
         this.#sql.begin.run();
-        for (const log of logs) this.#facts.forget(log, this.#latestOf(log));
+        for (const log of logs) this.#forget(log, this.#latestOf(log));
         this.#sql.commit.run();
         return true;
       } catch (error) {

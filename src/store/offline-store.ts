@@ -201,7 +201,7 @@ function prepareAll(db: Database) {
     ),
     // An encoded entry begins with its id: a tag, the length as one byte or two, the text.
     misplacedIds: db.prepare(
-      `SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL
+      `SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL AND key <> x''
        AND substr(wire, iif(length(id) < 128, 3, 4), length(id)) <> id LIMIT ?`,
     ),
     hashes: db.prepare(

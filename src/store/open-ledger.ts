@@ -104,6 +104,8 @@ function configure(db: Database, synchronous: "FULL" | "OFF"): void {
   db.run("PRAGMA wal_autocheckpoint = 0");
   db.run(`PRAGMA cache_size = -${writerCacheKiB}`);
   db.run("PRAGMA cell_size_check = ON");
+  // Pages are zeroed when they are freed. A wipe relies on that.
+  db.run("PRAGMA secure_delete = ON");
   db.run("PRAGMA temp_store = MEMORY");
 }
 

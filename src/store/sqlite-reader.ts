@@ -7,13 +7,16 @@
 import { Database, type SQLQueryBindings, type Statement } from "bun:sqlite";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import {
+  type Erased,
   type Head,
   type ListRange,
+  type PendingErasure,
   type ReadRange,
   type StoredEntry,
   StoreError,
   type Totals,
 } from "../ledger/store-port.ts";
+import { tombstoneId } from "./erasure-tables.ts";
 import { type FactRead, factReads, FactsReader } from "./facts.ts";
 import { entryColumns, type EntryRow, PageReader, toEntry } from "./page-reader.ts";
 import { toStoreError } from "./sqlite-failure.ts";
@@ -62,15 +65,38 @@ export class SqliteReader {
     );
   }
 
+  /** In one snapshot, so that an entry that is erased meanwhile is found in one form or the other. */
   findByIds(log: number, ids: readonly string[]): Map<string, StoredEntry> {
-    return this.#reading(`find entries of log ${log} by id`, () => {
+    return this.#inSnapshot(`find entries of log ${log} by id`, () => {
       const found = new Map<string, StoredEntry>();
-      const latest = ids.length === 0 ? 0 : Number(this.#sql.latestOf.values(log)[0]?.[0] ?? 0);
+      const { logState, byId, tombstoneById } = this.#sql;
+      const [latest = 0, hasTombstones] = logState.values(log)[0]?.map(Number) ?? [];
       for (const id of ids) {
-        const row = this.#sql.byId.get(log, encodeUtf8(id), latest) as EntryRow | null;
-        if (row !== null) found.set(id, toEntry(row));
+        let row = byId.get(log, encodeUtf8(id), latest);
+        if (hasTombstones === 1) row ??= tombstoneById.get(log, tombstoneId(id), latest);
+        if (row !== null) found.set(id, toEntry(row as EntryRow));
       }
       return found;
+    });
+  }
+
+  pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): PendingErasure[] {
+    return this.#reading("read which erasures are pending", () =>
+      this.#sql.pending.values(after.log, after.sequence, limit).map(toPending),
+    );
+  }
+
+  erased(logs: readonly number[]): Map<number, Erased> {
+    return this.#inSnapshot("read what is erased", () => {
+      const rows: unknown[][] = [];
+      let next: unknown[] | undefined = [-1];
+      // One seek passes over all logs that have nothing erased.
+      for (const log of logs.toSorted((a, b) => a - b)) {
+        if (Number(next[0]) < log) [next] = this.#sql.erasedFrom.values(log);
+        if (next === undefined) break;
+        if (Number(next[0]) === log) rows.push(next);
+      }
+      return toErased(rows);
     });
   }
 
@@ -130,6 +156,17 @@ export class SqliteReader {
     this.#db.close();
   }
 
+  #inSnapshot<T>(action: string, work: () => T): T {
+    return this.#reading(action, () => {
+      this.#sql.begin.run();
+      try {
+        return work();
+      } finally {
+        if (this.#db.inTransaction) this.#sql.end.run();
+      }
+    });
+  }
+
   #reading<T>(action: string, work: () => T): T {
     if (this.#closed) throw new StoreError("closed", `Cannot ${action}: the store is not open`);
     try {
@@ -160,6 +197,16 @@ export function toHead(row: readonly unknown[], offset: number): Head {
   };
 }
 
+export function toPending([id, log, sequence]: readonly unknown[]): PendingErasure {
+  return { contextId: decodeUtf8(id as Uint8Array), log: Number(log), sequence: Number(sequence) };
+}
+
+export function toErased(rows: readonly (readonly unknown[])[]): Map<number, Erased> {
+  return new Map(
+    rows.map(([log, bytes, hiddenAt]) => [Number(log), { bytes: Number(bytes), hiddenAt: Number(hiddenAt) }]),
+  );
+}
+
 /** Returns the first bytes after every id that begins with `prefix`. 0xff begins no UTF-8 text. */
 export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   const end = prefix.slice();
@@ -175,7 +222,21 @@ function prepareAll(db: Database) {
   const prepare = (sql: string): Statement => db.prepare(sql);
   return {
     head: prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),
-    latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
+    begin: prepare("BEGIN"),
+    end: prepare("ROLLBACK"),
+    logState: prepare(
+      `SELECT latest, EXISTS (SELECT 1 FROM entry INDEXED BY entry_by_key WHERE log = context.log AND key = x'')
+       FROM context WHERE log = ?`,
+    ),
+    tombstoneById: prepare(
+      `SELECT ${entryColumns} FROM entry INDEXED BY entry_by_id
+       WHERE log = ? AND id = ? AND sequence <= ? AND key = x'' ORDER BY sequence LIMIT 1`,
+    ),
+    pending: prepare(
+      `SELECT id, p.log, sequence FROM pending_erasure p CROSS JOIN context USING (log)
+       WHERE (p.log, sequence) > (?, ?) AND sequence <= latest ORDER BY p.log, sequence LIMIT ?`,
+    ),
+    erasedFrom: prepare("SELECT log, bytes, hidden_at FROM erased WHERE rowid >= ? ORDER BY log LIMIT 1"),
     byId: prepare(
       `SELECT ${entryColumns} FROM entry
        WHERE log = ? AND id = ? AND sequence <= ? ORDER BY sequence LIMIT 1`,
@@ -185,6 +246,8 @@ function prepareAll(db: Database) {
     unlogged: prepare(
       `SELECT id, ${headColumns} FROM context WHERE logged = 0 AND id > x'' ORDER BY id LIMIT ?`,
     ),
-    totals: prepare("SELECT contexts, entries, bytes FROM totals"),
+    totals: prepare(
+      "SELECT contexts, entries, max(0, bytes - erased_bytes) FROM totals CROSS JOIN erasure_state USING (one)",
+    ),
   };
 }

@@ -7,6 +7,7 @@
 import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
 import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
+import { coalesced } from "./coalesced.ts";
 import { dataPaths, fileBytes, requireFinishedCopy } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
@@ -68,12 +69,19 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
     newLog: () => access.newLog(),
     commit: (commit) => access.write((writer, nextLog) => writer.commit(commit, nextLog)),
     discard: (log, after) => access.write((writer) => writer.discard(log, after)),
+    erase: (steps) => access.write((writer) => writer.erase(steps)),
+    wipe: coalesced(() => access.write((writer) => writer.wipe())),
+    compact: coalesced(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),
     abort: () => (ended = access.end("abort")),
   };
 }
 
-type Reads = Pick<Store, "read" | "findByIds" | "list" | "totals" | "unlogged" | FactRead> & TablesReader;
+type Reads = Pick<
+  Store,
+  "read" | "findByIds" | "list" | "totals" | "unlogged" | "pendingErasures" | "erased" | FactRead
+> &
+  TablesReader;
 
 /** Returns the reads of a store; `read` does each with the reader of its file. */
 export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<T>): Reads {
@@ -87,6 +95,8 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     list: (range) => read((reader) => reader.list(range)),
     totals: () => read((reader) => reader.totals()),
     unlogged: (limit) => read((reader) => reader.unlogged(limit)),
+    pendingErasures: (after, limit) => read((reader) => reader.pendingErasures(after, limit)),
+    erased: (logs) => read((reader) => reader.erased(logs)),
     query: (...query) => read((reader) => reader.query(...query)),
     ...(Object.fromEntries(facts) as Pick<Store, FactRead>),
   };

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { type Commit, type CommitOutcome, StoreError } from "../ledger/store-port.ts";
+import {
+  type Commit,
+  type CommitOutcome,
+  type Compacted,
+  type ErasureStep,
+  StoreError,
+} from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import { packCommit } from "./packed-commit.ts";
@@ -85,6 +91,26 @@ export class WriterClient {
     return reply.more;
   }
 
+  async erase(steps: readonly ErasureStep[]): Promise<void> {
+    this.requireOpen();
+    const call = this.#nextCall();
+    await this.#call(call, { kind: "erase", call, steps: owning(steps) });
+  }
+
+  async wipe(): Promise<void> {
+    this.requireOpen();
+    const call = this.#nextCall();
+    await this.#call(call, { kind: "wipe", call });
+  }
+
+  async compact(): Promise<Compacted> {
+    this.requireOpen();
+    const call = this.#nextCall();
+    const reply = await this.#call(call, { kind: "compact", call });
+    if (reply.kind !== "compacted") throw unexpected(reply);
+    return reply.sizes;
+  }
+
   /** Lets the calls under way finish, then closes the file. */
   async close(): Promise<void> {
     if (this.#state !== "open") return this.abort();
@@ -119,6 +145,8 @@ export class WriterClient {
         break;
       case "committed":
       case "discarded":
+      case "done":
+      case "compacted":
         this.#settle(reply.call)?.resolve(reply);
         break;
       case "opened":

@@ -4,7 +4,13 @@
  * @module
  */
 
-import type { CommitExtras, CommitOutcome, StoreFailure } from "../ledger/store-port.ts";
+import type {
+  CommitExtras,
+  CommitOutcome,
+  Compacted,
+  ErasureStep,
+  StoreFailure,
+} from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import type { StoreOpenFailure } from "./sqlite-failure.ts";
@@ -19,6 +25,9 @@ export type WriterRequest =
       readonly nextLog: number;
     }
   | { readonly kind: "discard"; readonly call: number; readonly log: number; readonly after: number }
+  | { readonly kind: "erase"; readonly call: number; readonly steps: readonly ErasureStep[] }
+  | { readonly kind: "wipe"; readonly call: number }
+  | { readonly kind: "compact"; readonly call: number }
   /** Ends the Worker's work: nothing may follow. */
   | { readonly kind: "close" };
 
@@ -33,6 +42,8 @@ export type WriterReply =
       readonly packed: ArrayBuffer;
     }
   | { readonly kind: "discarded"; readonly call: number; readonly more: boolean }
+  | { readonly kind: "done"; readonly call: number }
+  | { readonly kind: "compacted"; readonly call: number; readonly sizes: Compacted }
   | {
       readonly kind: "failed";
       readonly call: number;

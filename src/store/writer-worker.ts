@@ -9,6 +9,7 @@ import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
 import { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
+import { rebuildFile } from "./compact.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
 import { toStoreError } from "./sqlite-failure.ts";
@@ -79,6 +80,31 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
         const more = writer.discard(request.log, request.after);
         reply({ kind: "discarded", call: request.call, more });
         upkeep.committed();
+      });
+      break;
+    case "erase":
+      answering(request.call, () => {
+        writer.erase(request.steps);
+        reply({ kind: "done", call: request.call });
+        upkeep.committed();
+      });
+      break;
+    case "wipe":
+      answering(request.call, () => {
+        parts.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
+        reply({ kind: "done", call: request.call });
+      });
+      break;
+    case "compact":
+      answering(request.call, () => {
+        const bytesBefore = statSync(parts.db.filename).size;
+        rebuildFile(parts.db);
+        parts.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
+        reply({
+          kind: "compacted",
+          call: request.call,
+          sizes: { bytesBefore, bytesAfter: statSync(parts.db.filename).size },
+        });
       });
       break;
     case "close":

@@ -30,7 +30,12 @@ function twoWriters(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
   const shared = createMemoryStore();
   const others: OtherWriters = {
     ...{ durability: { copies: 2, holders: 3 }, doesUpkeep: true, beginReading: () => async () => {} },
-    ...{ takeTurn: (contextId) => shared.head(contextId), passTurn() {}, tell: (told) => news.push(told) },
+    ...{
+      takeTurn: (contextId) => shared.head(contextId),
+      olderServers: async () => [],
+      passTurn() {},
+      tell: (told) => news.push(told),
+    },
   };
   const world = (): LedgerWorld => ledgerWorld({ store: new FaultyStore(shared), others });
   return [world(), world()];

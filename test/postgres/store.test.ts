@@ -6,7 +6,7 @@ import { testStoreContract } from "../store/store-contract.ts";
 import { until } from "../support/until.ts";
 import { describePostgres, openAt, type Opened } from "./with-postgres.ts";
 
-const tables = ["context", "entry", "subtree", "signed", "damaged", "staging", "replaced"];
+const tables = ["context", "entry", "subtree", "signed", "damaged", "staging", "replaced", "erased"];
 
 test("the steps of the schema are as they were released", () => {
   expect(steps.map((sql) => Bun.SHA256.hash(sql, "hex"))).toMatchSnapshot();
@@ -22,6 +22,7 @@ describePostgres("the store in PostgreSQL", (server) => {
     testStoreContract(
       async (use) => {
         await opened.postgres.execute(tables.map((table) => `DELETE FROM ledger.${table};`).join(""));
+        await opened.postgres.execute("UPDATE ledger.erasure_state SET bytes = 0");
         await use(opened.store);
       },
       { hasOtherWriters: true },
@@ -83,6 +84,7 @@ describePostgres("the store in PostgreSQL", (server) => {
       changed: (id) => heard.add(id),
       poll: nothing,
       damageChanged: nothing,
+      erased() {},
       reconnected() {},
       rolledBack() {},
     });
@@ -125,7 +127,7 @@ describePostgres("the store in PostgreSQL", (server) => {
       "page(1, NULL, 0, 99999, true, 5, 9999)",
       "page(1, 'rare', 0, 99999, false, 5, 9999)",
       "page(1, 'k', 0, 99999, true, 5, 9999)",
-      "by_ids('{1}', '{none}')",
+      "by_ids_or_erased('{1}', '{none}')",
       "heads('{z}')",
       "contexts('', 'z', 5)",
       `hashes('{"(1,0,29000,5)"}')`,
@@ -135,9 +137,10 @@ describePostgres("the store in PostgreSQL", (server) => {
       return Number(/shared hit=(\d+)/.exec(lines.join("\n"))?.[1]);
     };
     await append(opened.store, "c", 1, { id: "x" });
+    await append(opened.store, "c", 1, { key: "" });
     await execute("ANALYZE ledger.entry, ledger.context");
     for (const call of calls) await pagesRead(call);
-    await execute(`INSERT INTO ledger.entry SELECT 1, n, int4send(n), 'k', sha256(''), '' FROM generate_series(1, 30000) n;
+    await execute(`INSERT INTO ledger.entry SELECT 1, n, int4send(n), CASE WHEN n > 9000 THEN 'k'::bytea ELSE '' END, sha256(''), '' FROM generate_series(1, 30000) n;
       INSERT INTO ledger.context SELECT int4send(n), n, 1, 1, 1, 1, 1 FROM generate_series(1, 30000) n`);
     for (const call of calls)
       expect([call, Math.min(await pagesRead(call), await pagesRead(call)) < 25]).toEqual([call, true]);

@@ -28,6 +28,8 @@ const mayScan = new Map([
   ["SELECT 1 FROM sqlite_schema", "once at the start; a row for each table"],
   ["SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL", "verifies a file that no server has open"],
   ["SELECT count(*) FROM roster", "once for a copy; a row for each node"],
+  ["SELECT sequence, content_hash, wire FROM entry INDEXED BY entry_by_id", "only the rows with one id"],
+  ["SELECT id, p.log, sequence FROM pending_erasure", "passes over the records of loads under way"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -129,7 +131,7 @@ function statementsIn(text: string): RegExp[] {
 }
 
 /** Tables of one row, and what SQLite calls a statement without a table. */
-const single = new Set(["totals", "node", "CONSTANT"]);
+const single = new Set(["totals", "erasure_state", "node", "CONSTANT"]);
 
 /** Returns what a statement reads beyond the rows that it returns or changes, undefined if that is nothing. */
 function excessOf(sql: string): string | undefined {

@@ -1,4 +1,5 @@
-import type { Commit, Head, NewRow, Store } from "../../src/ledger/store-port.ts";
+import type { Commit, Head, NewRow, Store, Tombstone } from "../../src/ledger/store-port.ts";
+import { tombstoneId } from "../../src/store/erasure-tables.ts";
 
 /** Where the Worker's entry file is when tests run from source. */
 export const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
@@ -28,6 +29,19 @@ export function sampleRow(log: number, sequence: number, options: RowOptions = {
 /** Returns rows `first` to `last` of a log. */
 export function sampleRows(log: number, first: number, last: number, options: RowOptions = {}): NewRow[] {
   return Array.from({ length: last - first + 1 }, (_, index) => sampleRow(log, first + index, options));
+}
+
+/** Returns the tombstone of a row of `sampleRow`. */
+export function sampleTombstone(log: number, sequence: number, id?: string): Tombstone {
+  const { contentHash } = sampleRow(log, sequence);
+  const findableId = id && Buffer.from(tombstoneId(id)).toString();
+  return { sequence, contentHash, wire: new Uint8Array(40).fill(255), findableId, freedBytes: 16 };
+}
+
+/** Returns the pending erasures as CONTEXT@SEQUENCE. */
+export async function pendingOf(store: Store): Promise<string[]> {
+  const pending = await store.pendingErasures({ log: 0, sequence: 0 }, 100);
+  return pending.map(({ contextId, sequence }) => `${contextId}@${sequence}`);
 }
 
 export function sampleHead(log: number, latest: number): Head {

@@ -15,6 +15,7 @@ import {
   sequencesOf,
   wholeLog,
 } from "./sample-rows.ts";
+import { testStoreErasure } from "./store-erasure-contract.ts";
 import { testStoreIntegrity } from "./store-integrity-contract.ts";
 import { testStoreReads } from "./store-reads-contract.ts";
 
@@ -24,6 +25,7 @@ export type WithStore = (use: (store: Store) => Promise<void>) => Promise<void>;
 /** Runs the contract against stores of one implementation. */
 export function testStoreContract(withStore: WithStore, { hasOtherWriters = false } = {}): void {
   testStoreReads(withStore);
+  testStoreErasure(withStore);
   testStoreIntegrity(withStore, hasOtherWriters);
 
   describe("commit()", () => {

@@ -1,8 +1,12 @@
 import {
   type Commit,
   type CommitOutcome,
+  type Compacted,
+  type Erased,
+  type ErasureStep,
   type Head,
   type ListRange,
+  type PendingErasure,
   type ReadRange,
   type RepeatedId,
   type SignedHead,
@@ -157,6 +161,28 @@ export class FaultyStore implements LastingStore {
   discard(log: number, after: number): Promise<boolean> {
     this.discarded.push(log);
     return this.#inner.discard(log, after);
+  }
+
+  erase(steps: readonly ErasureStep[]): Promise<void> {
+    return this.#inner.erase(steps);
+  }
+
+  async pendingErasures(...range: Parameters<LastingStore["pendingErasures"]>): Promise<PendingErasure[]> {
+    this.#checkRead();
+    return this.#inner.pendingErasures(...range);
+  }
+
+  async erased(logs: readonly number[]): Promise<Map<number, Erased>> {
+    this.#checkRead();
+    return this.#inner.erased(logs);
+  }
+
+  wipe(): Promise<void> {
+    return this.#inner.wipe();
+  }
+
+  compact(): Promise<Compacted> {
+    return this.#inner.compact();
   }
 
   #checkRead(): void {

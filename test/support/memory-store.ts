@@ -35,5 +35,9 @@ export function createMemoryStore(
     commit: async ({ rows, heads, ...extras }) =>
       writer.commit(unpackCommit(packCommit({ rows, heads }, undefined, 0)), extras, next),
     discard: async (log, after) => writer.discard(log, after),
+    erase: async (steps) => writer.erase(steps),
+    // It has no files.
+    wipe: async () => {},
+    compact: async () => ({ bytesBefore: 0, bytesAfter: 0 }),
   };
 }

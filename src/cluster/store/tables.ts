@@ -15,6 +15,7 @@ import { limits } from "../../core/limits.ts";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { NewRow } from "../../ledger/store-port.ts";
 import type { TablesWriter } from "../../store/commit-writer.ts";
+import { pendAgainSql } from "../../store/erasure-tables.ts";
 import { queryOnce } from "../../store/sqlite-failure.ts";
 import type { TablesReader } from "../../store/sqlite-store.ts";
 
@@ -71,7 +72,8 @@ export type ClusterWrite =
   | { readonly kind: "settled"; readonly log: number }
   /**
    * Takes the place of what is left of the row with its log and sequence. It is left out unless a head covers that sequence
-   * after the commit: nothing is added, and archives stay as they are. A row that can be found by an id stays so.
+   * after the commit: nothing is added, and archives stay as they are. A row that can be found by an id stays so, unless it
+   * becomes a tombstone or was one. Erasure records from there on are pending again.
    */
   | { readonly kind: "repair"; readonly row: NewRow }
   /** Takes the place of the one with its node id. */
@@ -156,9 +158,14 @@ export class ClusterWriter implements TablesWriter {
     );
   }
 
-  #repair({ log, sequence, findableId, key: keyText, contentHash, wire }: NewRow): void {
-    const [[latest] = [0]] = this.#sql.latestOf.values(log);
-    if (sequence > Number(latest)) return;
+  #repair(row: NewRow): void {
+    const [[latest] = [0]] = this.#sql.latestOf.values(row.log);
+    if (row.sequence > Number(latest)) return;
+    this.#rewrite(row);
+    this.#sql.pendAgain.run(row.log, row.sequence);
+  }
+
+  #rewrite({ log, sequence, findableId, key: keyText, contentHash, wire }: NewRow): void {
     const key = encodeUtf8(keyText);
     const id = findableId === undefined ? null : encodeUtf8(findableId);
     const [found] = this.#sql.findRow.values(log, sequence);
@@ -171,7 +178,7 @@ export class ClusterWriter implements TablesWriter {
     const isFound = id === null || isSame(storedId, id);
     // What the other indexes are made of is left alone if it is right: a change looks for the old place in each of them.
     if (isSame(storedKey, key) && isFound) this.#sql.updateRow.run(contentHash, wire, rowId);
-    else this.#sql.updateWholeRow.run(id, key, contentHash, wire, rowId);
+    else this.#sql.updateWholeRow.run(id, key, key, contentHash, wire, rowId);
   }
 }
 
@@ -225,8 +232,10 @@ function prepareAll(db: Database) {
     ),
     updateRow: prepare("UPDATE entry SET content_hash = ?, wire = ? WHERE rowid = ?"),
     updateWholeRow: prepare(
-      "UPDATE entry SET id = coalesce(?, id), key = ?, content_hash = ?, wire = ? WHERE rowid = ?",
+      `UPDATE entry SET id = coalesce(?, iif((key = x'') = (? = x''), id, NULL)), key = ?, content_hash = ?, wire = ?
+       WHERE rowid = ?`,
     ),
+    pendAgain: prepare(pendAgainSql),
   };
 }
 

@@ -65,6 +65,30 @@ export class Database {
   readonly turn: Query = (text, ...values) => this.#query("turns", text, values);
   readonly signal: Query = (text, ...values) => this.#query("signals", text, values);
 
+  /** Runs statements that may take long, once, on a further connection. Rejects with StoreError. */
+  async apart<T>(work: (query: Query) => Promise<T>): Promise<T> {
+    const { primary } = this;
+    if (primary === undefined) throw new DatabaseError("closed", "the database does not answer");
+    const connection = new Connection(primary.endpoint);
+    // It outlasts the session, which may be given up because it waits for this very work.
+    const watch = setInterval(() => {
+      if (this.#isClosed || (this.primary ?? primary).startedAt !== primary.startedAt) connection.close();
+    }, silence.checkMs);
+    try {
+      return await work(connection.query);
+    } catch (cause) {
+      if (cause instanceof DatabaseError) throw cause;
+      throw new DatabaseError(
+        failureOf(sqlState(cause) ?? "", "reads"),
+        `PostgreSQL says: ${failureText(cause)}`,
+        { cause },
+      );
+    } finally {
+      clearInterval(watch);
+      connection.close();
+    }
+  }
+
   /** Undefined while it is away. */
   get primary(): Primary | undefined {
     return this.#session?.primary;

@@ -11,8 +11,8 @@ import { array, type Connection, type Query } from "./connection.ts";
 /** PostgreSQL takes less than 8,000. */
 const payloadBytesMax = 7900;
 const unsentMax = 65_536;
-/** Neither is base64, which ids of contexts are sent in, whatever the encoding of the database. */
-const [groupsWord, echoWord] = ["#", "!"];
+/** None is base64, which ids of contexts are sent in, whatever the encoding of the database. */
+const [groupsWord, echoWord, erasedWord] = ["#", "!", "~"];
 /** So many echoes in a row that do not come back show that hints do not either, as behind a pooler of transactions. */
 const echoesLostMax = 2;
 
@@ -21,6 +21,7 @@ export interface HintsParts {
   readonly query: Query;
   readonly contextChanged: (contextId: string) => void;
   readonly groupsChanged: () => void;
+  readonly erased: () => void;
 }
 
 export class Hints {
@@ -67,8 +68,12 @@ export class Hints {
     this.#send(groupsWord);
   }
 
+  erased(): void {
+    this.#send(erasedWord);
+  }
+
   #heard(payload: string): void {
-    const { processId, contextChanged, groupsChanged } = this.#parts;
+    const { processId, contextChanged, groupsChanged, erased } = this.#parts;
     const [sender, ...words] = payload.split(".");
     if (sender === processId) {
       this.#echoesOwed = 0;
@@ -77,6 +82,7 @@ export class Hints {
     }
     for (const word of words) {
       if (word === groupsWord) groupsChanged();
+      else if (word === erasedWord) erased();
       else if (word !== echoWord) contextChanged(Buffer.from(word, "base64").toString());
     }
   }

@@ -16,6 +16,7 @@ import {
   type StoreNews,
   type WholeStore,
 } from "../../ledger/store-port.ts";
+import { coalesced } from "../coalesced.ts";
 import { copyUnfinished } from "../data-directory.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
@@ -23,6 +24,7 @@ import { commitArguments, commitSql } from "./commit-statement.ts";
 import { array, type Query } from "./connection.ts";
 import { Database } from "./database.ts";
 import type { PostgresAddress } from "./endpoints.ts";
+import { compact, erase, erasureNews, olderServers, wipe } from "./erasure.ts";
 import { Hints } from "./hints.ts";
 import { PostgresJournal } from "./journal.ts";
 import { Presence, type PresenceParts, theRow } from "./presence.ts";
@@ -77,6 +79,8 @@ export class Postgres implements OtherWriters {
   #commits = 0;
   #conflicts = 0;
   #damage = "";
+  #erasures = 0;
+  readonly #lookForErasures = erasureNews(this.#lane("signal"), (contextId) => this.#erased(contextId));
 
   constructor(options: PostgresOptions) {
     this.#options = {
@@ -92,6 +96,10 @@ export class Postgres implements OtherWriters {
       ...{ processId, query },
       contextChanged: (contextId) => this.#news?.changed(contextId),
       groupsChanged: () => this.journal.changed(),
+      erased: () => {
+        // The next look comes within a second.
+        this.#lookForErasures().catch(ignore);
+      },
     });
     this.journal = new PostgresJournal(processId, this.#lane("read"), () => this.#hints.groupsChanged());
     ({ takeTurn: this.takeTurn, passTurn: this.passTurn } = turnsOf(this.#lane("turn"), processId));
@@ -118,6 +126,10 @@ export class Postgres implements OtherWriters {
     this.#news = news;
   }
 
+  olderServers(): Promise<readonly string[]> {
+    return olderServers(this.#lane("signal"));
+  }
+
   beginReading(): () => Promise<void> {
     const { primary } = this.#presence;
     return async () => {
@@ -142,14 +154,18 @@ export class Postgres implements OtherWriters {
       arrive: async (connection, primary) => {
         await migrate(connection.query, this.#options.mayCreate && presence.ledgerId === undefined);
         this.#hints.listen(connection, await presence.arrive(connection.query, primary));
+        // Another primary may count erasures differently.
+        this.#erased(undefined);
       },
     });
     this.#database = database;
     await database.open();
+    await this.#lookForErasures().catch(ignore);
     const crash = Promise.withResolvers<Error>();
     this.#repeat(database, "heartbeat", () => this.#beat(database)).catch(crash.resolve);
     this.#repeat(database, "polling", () => this.#poll()).catch(crash.resolve);
     this.#repeat(database, "cleaning", () => this.#clean(database)).catch(crash.resolve);
+    this.#repeat(database, "erasures", () => this.#lookForErasures().then(() => beatMs)).catch(crash.resolve);
     const abort = async (): Promise<void> => {
       if (this.#database === database) this.#database = undefined;
       database.close();
@@ -160,7 +176,7 @@ export class Postgres implements OtherWriters {
       await Promise.race([goodBye, Bun.sleep(goodByeMs)]);
       await abort();
     };
-    const reads = postgresReads(database.read);
+    const reads = postgresReads(database.read, () => this.#erasures);
     return {
       ...reads,
       findByIds: async (log, ids) => {
@@ -174,6 +190,13 @@ export class Postgres implements OtherWriters {
       newLog: () => presence.newLog(),
       commit: (commit) => this.#commit(database, commit),
       discard: (log, after) => this.#discard(database, log, after),
+      erase: async (steps) => {
+        await erase(database.commit, steps);
+        this.#hints.erased();
+        await this.#lookForErasures();
+      },
+      wipe: coalesced(() => wipe(database)),
+      compact: coalesced(() => compact(database)),
     };
   }
 
@@ -251,6 +274,11 @@ export class Postgres implements OtherWriters {
       if (after === 0) this.#leftOver.add(log);
       throw error;
     }
+  }
+
+  #erased(contextId: string | undefined): void {
+    this.#erasures += 1;
+    this.#news?.erased(contextId);
   }
 
   async #beat(database: Database): Promise<number> {

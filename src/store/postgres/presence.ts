@@ -12,6 +12,7 @@ import { StoreError, type StoreNews } from "../../ledger/store-port.ts";
 import { copyUnfinished } from "../data-directory.ts";
 import type { Query } from "./connection.ts";
 import type { Primary, Promises } from "./primary.ts";
+import { steps } from "./schema.ts";
 
 /** Log numbers are taken so many at a time, and again when half are used: twice as many as entries can be queued. */
 const logsTaken = 2 ** 18;
@@ -81,10 +82,10 @@ export class Presence {
   async beat(query: Query, { durability }: Pick<Promises, "durability">): Promise<void> {
     const { processId, notices } = this.#parts;
     this.durability = durability;
-    const said = [processId, this.describe?.() ?? null, durability.copies > 1];
+    const said = [processId, this.describe?.() ?? null, durability.copies > 1, steps.length];
     const [generation, doesUpkeep, servers, damage, waitsForStandby] = theRow(
       await query<[bigint, boolean, number, string, boolean]>(
-        "SELECT * FROM ledger.beat($1, $2, $3)",
+        "SELECT * FROM ledger.beat($1, $2, $3, $4)",
         ...said,
       ),
     );

@@ -114,6 +114,7 @@ const remedies: Readonly<Record<string, string>> = {
   "53300": "each server needs 7 connections: raise max_connections, or the limit of the role",
   "42P05": "behind a pooler of transactions add prepare=false to the address",
   "26000": "behind a pooler of transactions add prepare=false to the address",
+  "55P03": "another session uses the table, such as pg_dump; try again when it has ended",
   "57014": "raise statement_timeout for the ledger's role, or set it to 0",
   "42501": "let the role own the database, or the schema ledger",
 };

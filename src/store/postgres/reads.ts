@@ -8,11 +8,14 @@ import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../../ledger/store-port.ts";
 import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
 import { toLengths } from "../page-reader.ts";
-import { endOfPrefix, headColumns, toContext, toHead } from "../sqlite-reader.ts";
+import { endOfPrefix, headColumns, toContext, toErased, toHead, toPending } from "../sqlite-reader.ts";
 import { batched, byNumber } from "./batched.ts";
 import { array, type Query, records } from "./connection.ts";
 
-export type PostgresReads = Omit<Store & WholeStore, "newLog" | "commit" | "discard" | "nodeId">;
+export type PostgresReads = Omit<
+  Store & WholeStore,
+  "newLog" | "commit" | "discard" | "nodeId" | "erase" | "wipe" | "compact"
+>;
 
 type EntryRow = [sequence: bigint, contentHash: Buffer, wire: Buffer];
 type SignedRow = [generation: bigint, size: bigint, root: Buffer];
@@ -20,7 +23,8 @@ type SignedRow = [generation: bigint, size: bigint, root: Buffer];
 const questionsMax = 1000;
 const runsMax = 64;
 
-export function postgresReads(query: Query): PostgresReads {
+/** `erasures` returns a number that grows when rows are overwritten. */
+export function postgresReads(query: Query, erasures: () => number): PostgresReads {
   const byContext = <Row extends unknown[]>(name: string) =>
     batched(questionsMax, async (ids: readonly string[]) =>
       byNumber<Row>(await query(`SELECT * FROM ledger.${name}($1)`, array(ids.map(encodeUtf8)))),
@@ -29,7 +33,7 @@ export function postgresReads(query: Query): PostgresReads {
   const signed = byContext<SignedRow>("signed_heads");
   const byId = batched(questionsMax, async (asked: readonly (readonly [log: number, id: string])[]) => {
     const columns = [array(asked.map(([log]) => log)), array(asked.map(([, id]) => encodeUtf8(id)))];
-    return byNumber<EntryRow>(await query("SELECT * FROM ledger.by_ids($1, $2)", ...columns));
+    return byNumber<EntryRow>(await query("SELECT * FROM ledger.by_ids_or_erased($1, $2)", ...columns));
   });
   const run = batched(runsMax, async (runs: readonly (readonly number[])[]) =>
     byNumber<[Buffer]>(
@@ -51,7 +55,7 @@ export function postgresReads(query: Query): PostgresReads {
   return {
     list,
     subtreeRoots,
-    read: sharedPages(query),
+    read: sharedPages(query, erasures),
     contexts: (startAfter, limit) => list({ prefix: "", startAfter, limit }),
     contentHashes: (log, first, count) => subtreeRoots(log, 0, first, count),
     async head(contextId) {
@@ -75,7 +79,9 @@ export function postgresReads(query: Query): PostgresReads {
       return rows.map(([context, ...row]) => toSigned(decodeUtf8(context), row));
     },
     async totals() {
-      const [row = []] = await query("SELECT contexts, entries, bytes FROM ledger.count_all()");
+      const [row = []] = await query(
+        "SELECT contexts, entries, greatest(0, t.bytes - s.bytes) FROM ledger.count_all() t, ledger.erasure_state s",
+      );
       return { contexts: Number(row[0]), entries: Number(row[1]), bytes: Number(row[2]) };
     },
     async repeatedId(log, after) {
@@ -94,6 +100,14 @@ export function postgresReads(query: Query): PostgresReads {
     async damaged(limit) {
       const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
       return rows.map(([log, sequence]) => ({ log: Number(log), sequence: Number(sequence) }));
+    },
+    async pendingErasures({ log, sequence }, limit) {
+      return (await query("SELECT * FROM ledger.pending_erasures($1, $2, $3)", log, sequence, limit)).map(
+        toPending,
+      );
+    },
+    async erased(logs) {
+      return toErased(await query("SELECT log, bytes, hidden_at FROM ledger.erased_of($1)", array(logs)));
     },
     async misplacedIds(log) {
       const found: number[] = [];
@@ -115,14 +129,14 @@ export function postgresReads(query: Query): PostgresReads {
 const misplacedMax = 100;
 /** An encoded entry begins with its id: a tag, the length as one byte or two, the text. */
 const misplacedSql = `
-  SELECT count(*)::int, array_agg(sequence) FILTER (WHERE substr(wire, 3 + length(id) / 128, length(id)) <> id)
+  SELECT count(*)::int, array_agg(sequence) FILTER (WHERE key <> '' AND substr(wire, 3 + length(id) / 128, length(id)) <> id)
   FROM ledger.entry WHERE log = $1 AND sequence > $2 AND sequence <= $3`;
 
 /** Returns a reader of pages that asks once for all who want the same page at the same time, as the watchers of a context do. */
-function sharedPages(query: Query): Store["read"] {
+function sharedPages(query: Query, erasures: () => number): Store["read"] {
   const reading = new Map<string, Promise<StoredEntry[]>>();
   return async (range) => {
-    const name = JSON.stringify(range);
+    const name = JSON.stringify([range, erasures()]);
     let page = reading.get(name);
     if (page === undefined)
       reading.set(name, (page = readPage(query, range).finally(() => reading.delete(name))));

@@ -10,8 +10,9 @@ import writes from "./migrations/0002-writes.sql" with { type: "text" };
 import reads from "./migrations/0003-reads.sql" with { type: "text" };
 import processes from "./migrations/0004-processes.sql" with { type: "text" };
 import groups from "./migrations/0005-groups.sql" with { type: "text" };
+import erasure from "./migrations/0006-erasure.sql" with { type: "text" };
 
-export const steps: readonly string[] = [tables, writes, reads, processes, groups];
+export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure];
 
 /** "CLgr". */
 const lockNumber = 0x434c6772;
@@ -62,5 +63,12 @@ async function appliedSteps(query: Query): Promise<string[]> {
   if (names.length === 0) return [];
   if (!names.includes("migration") || !names.includes("gate"))
     throw new Error("its schema ledger has tables of another program; give the ledger a database of its own");
-  return (await query<[string]>("SELECT sha256 FROM ledger.migration ORDER BY step")).flat();
+  // Steps that older programs can do without, see `migrations/0006-erasure.sql`.
+  const optional = names.includes("optional_migration")
+    ? "UNION SELECT step, sha256 FROM ledger.optional_migration"
+    : "";
+  const rows = await query<[number, string]>(
+    `SELECT step, sha256 FROM ledger.migration ${optional} ORDER BY step`,
+  );
+  return rows.map(([, checksum]) => checksum);
 }

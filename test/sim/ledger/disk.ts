@@ -32,6 +32,8 @@ export class Disk {
         if (typeof value !== "function") return value;
         return (...args: unknown[]) => {
           if (!process.isAlive) return new Promise(() => {});
+          if (name === "erase" && this.isFull)
+            return Promise.reject(new StoreError("full", "the disk is full"));
           return Reflect.apply(value, store, args) as unknown;
         };
       },

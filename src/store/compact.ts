@@ -1,0 +1,41 @@
+/**
+ * Rebuilds the ledger file without its free space.
+ *
+ * @module
+ */
+
+import type { Database } from "bun:sqlite";
+import { statfsSync } from "node:fs";
+import { dirname } from "node:path";
+import { StoreError } from "../ledger/store-port.ts";
+import { queryOnce } from "./sqlite-failure.ts";
+
+const mebibyte = 1024 * 1024;
+
+/** One transaction, whose result is in the write-ahead log. Throws StoreError without room, and what SQLite throws. */
+export function rebuildFile(db: Database): void {
+  const directory = dirname(db.filename);
+  requireRoom(db, directory);
+  // SQLite unlinks its copy as soon as it has opened it, so a crash leaves none.
+  db.run(`PRAGMA temp_store_directory = '${directory.replaceAll("'", "''")}'`);
+  try {
+    db.run("PRAGMA temp_store = FILE");
+    db.run("VACUUM");
+  } finally {
+    db.run("PRAGMA temp_store = MEMORY");
+    db.run("PRAGMA temp_store_directory = ''");
+  }
+}
+
+/** The pages in use are written twice: to the copy, and from there to the write-ahead log. */
+function requireRoom(db: Database, directory: string): void {
+  const pragma = (name: string): number => Number(queryOnce(db, `PRAGMA ${name}`)[0]?.[0]);
+  const needed = 2.05 * (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
+  const { bavail, bsize } = statfsSync(directory);
+  if (bavail * bsize >= needed) return;
+  throw new StoreError(
+    "full",
+    `Cannot compact the ledger file: that needs ${Math.ceil(needed / mebibyte)} MiB of free space while it runs, and the ` +
+      `file system of the data directory has ${Math.floor((bavail * bsize) / mebibyte)} MiB; free some`,
+  );
+}
