@@ -166,7 +166,7 @@ function listenForHangUps(log: Log): HangUps {
   return {
     answer(reload) {
       take = () => {
-        log.info("reading the certificate again", { signal: "SIGHUP" });
+        log.info("reading certificates, keys and rules again", { signal: "SIGHUP" });
         reload();
       };
       if (isAsked) take();

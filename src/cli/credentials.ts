@@ -4,7 +4,7 @@
  * @module
  */
 
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import type { Fetch } from "../client/foreign-answer.ts";
@@ -12,7 +12,7 @@ import { type ClientConfig, ConfigError, isLoopbackHost, type Resolved, tokenVar
 import { bearerText } from "../core/bearer-text.ts";
 import { asError, quote } from "../core/errors.ts";
 import { asWritten } from "../core/text-file.ts";
-import { whyUnreadable } from "../system/file-access.ts";
+import { fileStamp, whyUnreadable } from "../system/file-access.ts";
 import { keyFileText } from "../system/replace-file.ts";
 import type { CliIo } from "./cli-io.ts";
 import { proxyVariable } from "./errors.ts";
@@ -126,7 +126,7 @@ async function findTls({
 
 /** Returns what files hold: read now, which may throw, and again once they have changed. Pipes are read once. */
 function current<Value>(paths: readonly string[], read: () => Value): () => Value {
-  const stamp = (): string => paths.map(stampOf).join();
+  const stamp = (): string => paths.map(fileStamp).join();
   let known = stamp();
   let value = read();
   return () => {
@@ -139,15 +139,6 @@ function current<Value>(paths: readonly string[], read: () => Value): () => Valu
     }
     return value;
   };
-}
-
-function stampOf(path: string): string {
-  try {
-    const stats = statSync(path);
-    return stats.isFile() ? `${stats.ino} ${stats.size} ${stats.ctimeMs}` : "";
-  } catch {
-    return "";
-  }
 }
 
 function textOf(path: string): string {

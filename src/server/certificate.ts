@@ -3,54 +3,40 @@ import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { ConfigError, type ConfigProblem, type ServerConfig } from "../config.ts";
 import { asError, quote } from "../core/errors.ts";
-import type { Log, Notices } from "../core/log.ts";
+import type { Log } from "../core/log.ts";
 import { asWritten } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
+import type { Renewals } from "../system/renewals.ts";
 import { keyFileText } from "../system/replace-file.ts";
 import type { Tls } from "../rpc/listeners.ts";
 
-const notice = "certificate";
-
-/** The certificate that the server shows, with its key, as the files of `--tls-cert` and `--tls-key` held them when they were read last. */
-export class Certificate {
-  readonly #parts: { readonly config: ServerConfig; readonly log: Log; readonly notices: Notices };
-  #tls: Tls | undefined;
-
-  /** Throws ConfigError if the files cannot be used. */
-  constructor(parts: { readonly config: ServerConfig; readonly log: Log; readonly notices: Notices }) {
-    this.#parts = parts;
-    this.#tls = readTls(parts.config);
-  }
-
-  /** Undefined if the server speaks without TLS. */
-  get tls(): Tls | undefined {
-    return this.#tls;
-  }
-
-  /** Reads the files again. Returns what they hold if it is something else; what cannot be used changes nothing. */
-  renew(): Tls | undefined {
-    const { config, log, notices } = this.#parts;
-    const before = this.#tls;
-    if (before === undefined) return undefined;
-    let tls: Tls | undefined;
-    try {
-      tls = readTls(config);
-    } catch (error) {
-      if (!(error instanceof ConfigError)) throw error;
-      const detail = `the server continues with the certificate that it read before: ${error.message}; then send SIGHUP again`;
-      notices.raise(notice, { ok: true, detail });
-      return undefined;
-    }
-    notices.clear(notice);
-    if (tls === undefined || (tls.cert === before.cert && tls.key === before.key)) {
-      log.info("the certificate is the same as before");
-      return undefined;
-    }
-    this.#tls = tls;
-    const { subject, validTo } = new X509Certificate(tls.cert);
-    log.info("new connections get a new certificate", { subject, validTo });
-    return tls;
-  }
+/**
+ * Returns what the files of TLS held when they were last read, and calls `renewed` when that changes. Throws ConfigError if they
+ * cannot be used now.
+ */
+export function followTls(
+  {
+    config,
+    log,
+    renewals,
+  }: { readonly config: ServerConfig; readonly log: Log; readonly renewals: Renewals },
+  renewed: (tls: Tls) => void,
+): () => Tls | undefined {
+  renewals.follow({
+    name: "certificate",
+    paths: [config.tlsCert, config.tlsKey],
+    renew() {
+      const read = readTls(config);
+      if (read === undefined || Bun.deepEquals(read, tls))
+        return log.info("the certificate is the same as before");
+      tls = read;
+      const { subject, validTo } = new X509Certificate(read.cert);
+      log.info("new connections get a new certificate", { subject, validTo });
+      renewed(read);
+    },
+  });
+  let tls = readTls(config);
+  return () => tls;
 }
 
 /** Returns what the TLS settings name; undefined without them. Throws ConfigError if it cannot be read or used. */

@@ -14,6 +14,7 @@ import type { Groups } from "../groups/groups-port.ts";
 import type { Check } from "../rpc/health-service.ts";
 import type { Served } from "../rpc/router.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
+import type { Renewals } from "../system/renewals.ts";
 import type { NodeIdentity } from "../proofs/keys/node-signer.ts";
 
 /** What the server tells an extension. Functions are called once the server runs, or its storage at least. */
@@ -22,6 +23,7 @@ export interface ServerInside {
   /** Of the program. */
   readonly version: string;
   readonly log: Log;
+  readonly renewals: Pick<Renewals, "follow">;
   readonly ledgerParts: LedgerParts & { readonly store: LastingStore };
   readonly identity: () => NodeIdentity & { readonly logName: string };
   /** Where the listeners are, once they listen. */

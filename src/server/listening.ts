@@ -11,7 +11,8 @@ import type { Listener, Tls } from "../rpc/listeners.ts";
 import { metricsContentType, type PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
 import type { Shutdown } from "../rpc/shutdown.ts";
-import { Certificate } from "./certificate.ts";
+import type { Renewals } from "../system/renewals.ts";
+import { followTls } from "./certificate.ts";
 import type { TreeReadiness } from "./notice-board.ts";
 
 /** A listener that comes back on the port it had. */
@@ -25,8 +26,6 @@ export interface Listening {
 export interface Listeners {
   readonly grpc: Listening;
   readonly http: Listening;
-  /** Reads the files of TLS again; says what comes of it in the log, and in `/readyz` if they cannot be used. */
-  renewCertificate(): void;
 }
 
 /** Returns the two listeners, which do not listen yet. Throws ConfigError if a file of TLS cannot be used. */
@@ -40,20 +39,23 @@ export function listenerParts(parts: {
   readonly shutdown: Shutdown;
   readonly answers: ByteBudget;
   readonly notices: Notices;
+  readonly renewals: Renewals;
   /** Of the program. */
   readonly version: string;
 }): Listeners {
   const { config, log, ledger, metrics, readiness, shutdown, answers, notices } = parts;
   const budget = requestBudget();
   const handlers = createRpcHandlers({ ...parts, budget });
-  const certificate = new Certificate({ config, log, notices });
+  const tls = followTls(parts, (renewed) => {
+    for (const { running } of [grpc, http]) running?.renew(renewed);
+  });
   const common = { ledger, metrics, handlers, shutdown, budget, answers, notices, log };
   /** What a listener is opened with now: a restarted one shows the certificate that was read last. */
   const place = (
     { host }: HostPort,
     port: number,
   ): Pick<Parameters<typeof startGrpcListener>[0], "host" | "port" | "tls" | "isHostAllowed"> => ({
-    ...{ host, port, tls: certificate.tls },
+    ...{ host, port, tls: tls() },
     isHostAllowed: hostCheck(host, config.allowHost),
   });
   const grpc: Listening = {
@@ -82,15 +84,7 @@ export function listenerParts(parts: {
         }),
       ),
   };
-  return {
-    grpc,
-    http,
-    renewCertificate() {
-      const renewed = certificate.renew();
-      if (renewed === undefined) return;
-      for (const { running } of [grpc, http]) running?.renew(renewed);
-    },
-  };
+  return { grpc, http };
 }
 
 async function listen(attempt: ListenAttempt, open: () => Promise<Listener>): Promise<Listener> {

@@ -32,6 +32,7 @@ import type { SupervisionEvent, Within } from "../supervisor/spec.ts";
 import { SupervisionTree } from "../supervisor/supervision-tree.ts";
 import { createZstd, inflate } from "../system/decoders.ts";
 import { openFiles, openFilesMax, watchProcess } from "../system/process-reading.ts";
+import { Renewals } from "../system/renewals.ts";
 import { createSystemClock, systemRandom } from "../system/system-clock.ts";
 
 /** What is left after both: the last words to clients, and the end of the storage. */
@@ -67,7 +68,7 @@ export interface Server {
   readonly misfit: Promise<ConfigError>;
   /** Takes a part of the tree for crashed, such as `ledger/storage`; false if it does not run. */
   fail(path: string, error: Error): boolean;
-  /** Reads again what may change in files while the server runs: the certificate of its listeners. */
+  /** Reads again what may change in files while the server runs, such as certificates and keys. */
   reload(): void;
   /**
    * Ends watches, lets calls end within the configured grace, closes the storage. Never rejects, and resolves a few seconds after
@@ -84,6 +85,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const { config, log, notices, postgres } = options;
   const answers = answerBudget();
   const clock = createSystemClock();
+  const renewals = new Renewals(clock, notices);
   const storage = new ReplaceableStore();
   const { store } = storage;
   const readProcess = watchProcess(options.process);
@@ -139,6 +141,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const extension = plugged[0]?.({
     ...{ config, log, ledgerParts, ports, version: options.build.version, draining: draining.signal },
     identity: () => ({ ...signer.identity, logName: signer.logName }),
+    renewals,
     canWrite: () => ability.isAble,
     changed: () => readiness.changed(),
   });
@@ -162,7 +165,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const groups = database?.groups ?? extension?.groups ?? new LocalGroups(local);
   const discovery = { groups, clock, random: systemRandom, draining: draining.signal };
   const services: Served[] = [...(extension?.services ?? []), discoveryOf(discovery)];
-  const common = { metrics, readiness, shutdown, answers, notices };
+  const common = { metrics, readiness, shutdown, answers, notices, renewals };
   const answering = { ledger: extension?.ledger ?? ledger, services, ...common };
   const listening = listenerParts({ config, log, ...answering, version: options.build.version });
   const parts = { config, notices, storage, ledger, signer, clock, listening, extension };
@@ -181,6 +184,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     },
   });
   await tree.start();
+  renewals.start();
   // The listeners have their ports now. The next heartbeat tells them otherwise.
   await postgres?.announce().catch(() => {});
   const guard = new DescriptorGuard({
@@ -202,10 +206,11 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     crashed: tree.crashed,
     misfit: extension?.misfit ?? new Promise(() => {}),
     fail: (path, error) => tree.fail(path, error),
-    reload: () => listening.renewCertificate(),
+    reload: () => renewals.renewAll(),
     stop: () =>
       (stopped ??= (async () => {
         guard.stop();
+        renewals.stop();
         readiness.drain();
         draining.abort(shuttingDown());
         ledger.endWatches(goingAway());

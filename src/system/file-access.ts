@@ -116,3 +116,13 @@ export function ownIds(): string {
 function shellWord(path: string): string {
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
+
+/** Returns a text that changes when a file does, or when its path leads to another one; empty unless it is a regular file. */
+export function fileStamp(path: string): string {
+  try {
+    const stats = statSync(path);
+    return stats.isFile() ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs};` : "";
+  } catch {
+    return "";
+  }
+}

@@ -1,4 +1,4 @@
-/** A certificate that was renewed in its files is shown after SIGHUP, and nobody loses a call by it. */
+/** A certificate that was renewed in its files is shown, and nobody loses a call by it. */
 
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { X509Certificate } from "node:crypto";
@@ -30,7 +30,6 @@ describe.skipIf(!canSign)("a renewed certificate (needs openssl)", () => {
     await until("calls are answered", () => calls.answered() > 50);
 
     const after = await install(second);
-    server.signal("SIGHUP");
     // For a moment some connections get the old one.
     const isNew = async (): Promise<boolean> =>
       (await shown(server)).every((fingerprint) => fingerprint === after);

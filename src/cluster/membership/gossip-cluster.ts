@@ -233,6 +233,11 @@ export class GossipCluster implements Cluster {
     return await this.#running.keys.ask(request, signal);
   }
 
+  /** The holder has read other keys from their file. */
+  keysRenewed(): void {
+    this.#life?.keys.renewed();
+  }
+
   get #running(): GossipNode {
     if (this.#life !== undefined) return this.#life;
     if (this.admission?.refusal !== undefined) throw copyRefused(this.admission.refusal);

@@ -67,6 +67,14 @@ export class KeyHolder {
     return next;
   }
 
+  /** Reads the file again; returns whether it has other keys. Throws LedgerError with nothing changed. */
+  renew(): boolean {
+    const { ring, state } = KeyHolder.open(this.#file);
+    if (state.ids.join() === this.state.ids.join()) return false;
+    this.#ring = ring;
+    return true;
+  }
+
   #after(request: KeyRequest): Keyring {
     switch (request.operation) {
       case "list":

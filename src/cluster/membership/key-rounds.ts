@@ -125,6 +125,11 @@ export class KeyRounds {
     this.#send(from, encodeKeyMessage({ kind: "answer", round, from: selfName, state: holder.state, error }));
   }
 
+  /** The keyring has changed without a request. */
+  renewed(): void {
+    this.#parts.changed();
+  }
+
   #apply(request: KeyRequest): void {
     const { holder, changed } = this.#parts;
     const before = holder.ring;

@@ -48,6 +48,15 @@ export function createMembership(
     });
     return { cluster, gossip: undefined, misfit: misfit.promise };
   }
+  server.renewals.follow({
+    name: "gossip-keys",
+    paths: [config.gossipKeyFile],
+    renew() {
+      if (!keys.renew()) return;
+      log.info("the gossip keys have changed in their file", { ...keys.state });
+      cluster.keysRenewed();
+    },
+  });
   const keys = openKeys(config.gossipKeyFile);
   const { replicas, writeCopies } = config;
   const cluster = new GossipCluster({

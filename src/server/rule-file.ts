@@ -1,0 +1,42 @@
+import { readFileSync, statSync } from "node:fs";
+import { ConfigError } from "../config.ts";
+import { asError, quote } from "../core/errors.ts";
+import { asWritten, decodeTextFile } from "../core/text-file.ts";
+import { readingFailure } from "../system/file-access.ts";
+
+const bytesMax = 16 * 1024 * 1024;
+
+/** The setting that names a file. */
+interface NamedFile {
+  readonly field: string;
+  readonly flag: string;
+  readonly path: string;
+}
+
+/** Reads a file with a rule on each line, blank lines and `#` comments. Throws ConfigError, also for what `parse` throws. */
+export function readRuleFile<Rule>({ field, flag, path }: NamedFile, parse: (line: string) => Rule): Rule[] {
+  const problem = (said: string, remedy: string): ConfigError =>
+    new ConfigError([
+      { field, source: flag, value: path, remedy, message: `${flag}: ${quote(path)} ${said}; ${remedy}` },
+    ]);
+  let text: string;
+  try {
+    const stats = statSync(path);
+    if (!stats.isFile() || stats.size > bytesMax)
+      throw new Error(`it is not a regular file of at most ${bytesMax} bytes`);
+    text = asWritten(decodeTextFile(readFileSync(path)));
+  } catch (error) {
+    const { why, remedy = "name a file in UTF-8 that the server may read" } = readingFailure(path, error);
+    throw problem(`cannot be read (${why})`, remedy);
+  }
+  // That is what a file looks like whose writer has only begun, or has failed.
+  if (text === "") throw problem("is empty", "write a line with # if it is to have no rules");
+  return text.split("\n").flatMap((line, index) => {
+    const rule = line.trim();
+    try {
+      return rule === "" || rule.startsWith("#") ? [] : [parse(rule)];
+    } catch (error) {
+      throw problem(`line ${index + 1}: ${asError(error).message}`, "correct that line");
+    }
+  });
+}
