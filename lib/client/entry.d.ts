@@ -1,4 +1,5 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.js";
+import { type ReadableMark } from "../core/erasure.js";
 /** An entry as the client gives it: the message, and what programs want of it. */
 export interface LedgerEntry extends Entry {
     /** When it was appended, in milliseconds; `appendedAtNs` has the nanoseconds. */
@@ -10,7 +11,7 @@ export interface LedgerEntry extends Entry {
     /** What JSON.stringify writes: the entry as people read it, like `GET /v1/contexts/{context}/entries`. */
     toJSON(): ReadableEntry;
 }
-/** The payload is one of `json`, `text` and, in base64, `payload`. */
+/** The payload is one of `json`, `text` and, in base64, `payload`; or it is `erased`. */
 export interface ReadableEntry {
     readonly sequence: number;
     readonly time: string;
@@ -18,6 +19,7 @@ export interface ReadableEntry {
     readonly json?: unknown;
     readonly text?: string;
     readonly payload?: string;
+    readonly erased?: ReadableMark;
     readonly metadata?: Readonly<Record<string, string>>;
     readonly id: string;
     readonly hash: string;

@@ -1,3 +1,5 @@
+import { withoutSalt } from "../core/entry.js";
+import { readableMark } from "../core/erasure.js";
 import { hex } from "../core/hex.js";
 import { readPayload, typeName } from "../core/readable-payload.js";
 import { base64 } from "../core/base64.js";
@@ -20,26 +22,32 @@ class EntryView {
     }
     // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
     json() {
+        const { erased, sequence } = asEntry(this);
+        if (erased !== undefined)
+            throw new TypeError(`entry ${sequence} was erased: skip entries whose field erased is set`);
         try {
             return JSON.parse(this.text());
         }
         catch (cause) {
-            throw new TypeError(`entry ${asEntry(this).sequence} is not JSON: use text() or its payload`, {
+            throw new TypeError(`entry ${sequence} is not JSON: use text() or its payload`, {
                 cause,
             });
         }
     }
     toJSON() {
-        const { sequence, key, payload, metadata, id, contentHash } = asEntry(this);
+        const { sequence, key, payload, metadata, id, contentHash, erased } = asEntry(this);
+        const shown = withoutSalt(Object.entries(metadata));
         const readable = readPayload(payload, metadata[typeName]);
         return {
             ...{ sequence: Number(sequence), time: this.time.toISOString(), key },
-            ...(readable.kind === "json"
-                ? { json: JSON.parse(readable.text) }
-                : readable.kind === "text"
-                    ? { text: readable.text }
-                    : { payload: base64(payload) }),
-            ...(Object.keys(metadata).length === 0 ? {} : { metadata }),
+            ...(erased !== undefined
+                ? { erased: readableMark(erased) }
+                : readable.kind === "json"
+                    ? { json: JSON.parse(readable.text) }
+                    : readable.kind === "text"
+                        ? { text: readable.text }
+                        : { payload: base64(payload) }),
+            ...(shown.length === 0 ? {} : { metadata: Object.fromEntries(shown) }),
             ...{ id, hash: hex(contentHash) },
         };
     }

@@ -9,3 +9,4 @@ export { type Failure, readFailure } from "./failure.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.js";
+export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";

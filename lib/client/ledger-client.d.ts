@@ -16,6 +16,7 @@ import { type AppendResponse, type LoadResponse, type SnapshotResponse } from ".
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { type ClusterCalls } from "./cluster-calls.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
+import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
 import { type Fetch } from "./foreign-answer.js";
 import { type GroupCalls } from "./group-calls.js";
@@ -63,6 +64,8 @@ export interface CallOptions {
 export interface AppendOptions extends CallOptions {
     /** Asks for an inclusion proof in the answer, or in each receipt. */
     readonly proof?: boolean;
+    /** With `proof`: lets the server add salt to the metadata of an entry that has an `idempotencyKey`, as it does without. */
+    readonly salt?: boolean;
     /** Wait until at least this many nodes have stored it; the number that the cluster requires unless given. */
     readonly minCopies?: number;
 }
@@ -93,7 +96,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient {
+export interface LedgerClient extends ErasureCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;

@@ -19,6 +19,7 @@ import { limits } from "../core/limits.js";
 import { ContextService, EntrySchema, } from "../gen/converge/context/v1/context_pb.js";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.js";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.js";
+import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.js";
 import { LedgerService, } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.js";
@@ -27,6 +28,7 @@ import { fetchFromAny, readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { ledgerEntry, payloadOf } from "./entry.js";
+import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
 import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
 import { groupCalls } from "./group-calls.js";
@@ -91,15 +93,15 @@ export function createLedgerClient(options) {
     };
     return {
         append: async (contextId, ...given) => {
-            const [added, { signal, proof = false, minCopies = 0 }] = readAppend(given);
-            const request = { ...entryMessage(added), contextId, proof, minCopies };
+            const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
+            const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
             const answer = await call(signal, (how) => contexts.append(request, how));
             const entry = ledgerEntry(answer.entry ?? create(EntrySchema));
             acknowledged.note(contextId, entry.sequence);
             return { ...answer, entry };
         },
-        appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0 } = {}) => {
-            const request = { contextId, entries: entries.map(entryMessage), proof, minCopies };
+        appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false } = {}) => {
+            const request = { contextId, entries: entries.map(entryMessage), proof, minCopies, salt };
             const answer = await call(signal, (how) => ledger.appendBatch(request, how));
             for (const { sequence } of answer.receipts)
                 acknowledged.note(contextId, sequence);
@@ -133,6 +135,7 @@ export function createLedgerClient(options) {
             acknowledged.note(contextId, answer.latestSequence);
             return answer;
         },
+        ...erasureCalls(createClient(ErasureService, transport), call),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, policy),
         cluster: clusterCalls(createClient(ClusterService, transport), call),

@@ -1,5 +1,5 @@
 import { payloadOf } from "./entry.js";
-import { randomId } from "./random-id.js";
+import { randomKey } from "./random-id.js";
 /** Returns an entry as it is sent. Throws TypeError for a payload that is none, or is in another field. */
 export function entryMessage(entry) {
     const { payload: value, metadata, idempotencyKey } = entry;
@@ -10,6 +10,6 @@ export function entryMessage(entry) {
     const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
     return {
         ...{ ...entry, payload, metadata: { ...type, ...metadata } },
-        idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomId() : idempotencyKey,
+        idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
     };
 }

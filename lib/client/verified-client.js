@@ -9,9 +9,11 @@
  */
 import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js";
 import { entryMessage } from "./new-entry.js";
+import { ProvenErasures } from "./proven-erasures.js";
 import { VerificationError } from "./verification-error.js";
-import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
+import { leafOf, receivedFrontier, VerifiedHistory } from "./verified-history.js";
 import { defined } from "../core/defined.js";
+import { clientMetadata } from "../core/entry.js";
 import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.js";
@@ -22,24 +24,31 @@ export function createVerifiedClient(client, options) {
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
     const store = options.checkpoints ?? memoryCheckpoints();
     const follow = (contextId) => new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
+    const erasuresOf = (contextId, signal) => new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
     return {
         async append(contextId, entry, { signal } = {}) {
-            const how = { proof: true, ...defined({ signal }) };
+            const how = { proof: true, salt: true, ...defined({ signal }) };
             const sent = entryMessage(entry);
             const { entry: added, proof } = await client.append(contextId, sent, how);
             if (added === undefined)
                 throw new VerificationError("proof-invalid", "the answer has no entry");
-            checkSent(added, sent);
+            // Only a key of the caller's own can be that of an entry from before.
+            if (added.erased === undefined || !entry.idempotencyKey)
+                checkSent(added, sent);
+            await erasuresOf(contextId, signal).check(added);
             checkInclusion(contextId, added, proof, hasher);
             return added;
         },
         async *read(contextId, { after = emptyFrontier, signal } = {}) {
             const history = new VerifiedHistory(contextId, hasher, after);
             const follower = follow(contextId);
+            const erasures = erasuresOf(contextId, signal);
             const range = { after: BigInt(after.size), ...defined({ signal }) };
             let unconfirmed = 0;
             for await (const entry of client.get(contextId, range)) {
-                history.add(entry);
+                if (entry.erased !== undefined)
+                    await erasures.check(entry);
+                history.add(entry, undefined, true);
                 yield entry;
                 unconfirmed += 1;
                 if (unconfirmed < checkpointEvery)
@@ -54,13 +63,13 @@ export function createVerifiedClient(client, options) {
         },
         watch(contextId, { after = emptyFrontier, ...rest } = {}) {
             const history = new VerifiedHistory(contextId, hasher, after);
-            const verifier = watchVerifier(history, follow(contextId), checkpointEvery, rest.signal);
+            const verifier = watchVerifier(history, follow(contextId), erasuresOf(contextId, rest.signal), checkpointEvery, rest.signal);
             return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
         },
     };
 }
 /** Verifies the events of one watch over all of its connections. */
-function watchVerifier(history, follower, checkpointEvery, signal) {
+function watchVerifier(history, follower, erasures, checkpointEvery, signal) {
     let hasFrontier = false;
     let unconfirmed = 0;
     return {
@@ -69,6 +78,8 @@ function watchVerifier(history, follower, checkpointEvery, signal) {
         },
         async event(event) {
             const { frontier } = history;
+            if (event.entry?.erased !== undefined)
+                await erasures.check(event.entry);
             take(event);
             const isDue = unconfirmed >= checkpointEvery || event.control.case === "caughtUp";
             if (!isDue || history.frontier.size === 0)
@@ -101,7 +112,7 @@ function watchVerifier(history, follower, checkpointEvery, signal) {
                 const what = `entry ${entry.sequence} came without its root`;
                 throw new VerificationError("proof-invalid", what, entry.sequence);
             }
-            history.add(entry, root);
+            history.add(entry, root, true);
             unconfirmed += 1;
         }
         else if (control.case === "skipped") {
@@ -112,17 +123,17 @@ function watchVerifier(history, follower, checkpointEvery, signal) {
     }
 }
 function checkSent(added, { key = "", payload = new Uint8Array(0), metadata = {} }) {
-    const names = Object.keys(metadata);
+    const names = clientMetadata(Object.entries(metadata)).map(([name]) => name);
     const isSame = added.key === key &&
         sameBytes(added.payload, payload) &&
-        names.length === Object.keys(added.metadata).length &&
+        names.length === clientMetadata(Object.entries(added.metadata)).length &&
         names.every((name) => added.metadata[name] === metadata[name]);
     if (isSame)
         return;
     throw new VerificationError("entry-changed", "the entry that was added is not the one that was sent", added.sequence);
 }
 function checkInclusion(contextId, entry, proof, hasher) {
-    const leaf = verifiedHash(contextId, entry, hasher);
+    const leaf = leafOf(contextId, entry, hasher);
     const size = Number(entry.sequence);
     const isProven = proof !== undefined &&
         proof.leafIndex === entry.sequence - 1n &&

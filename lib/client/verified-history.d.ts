@@ -13,8 +13,8 @@ export declare class VerifiedHistory {
     /** How many entries were verified, and what it takes to go on after them. */
     get frontier(): Frontier;
     get root(): Hash;
-    /** Takes the next entry. Throws VerificationError, having taken nothing. */
-    add(entry: Entry, root?: Uint8Array): void;
+    /** Takes the next entry. Throws VerificationError, having taken nothing; for an erased one too, unless its erasure `isProven`. */
+    add(entry: Entry, root?: Uint8Array, isProven?: boolean): void;
     /** Takes the hashes of entries that are not sent. Throws VerificationError, having taken nothing. */
     skip(hashes: Uint8Array, through: bigint, root: Uint8Array): void;
     /** Forgets what was taken since the history had this frontier. */
@@ -22,6 +22,8 @@ export declare class VerifiedHistory {
     /** Throws VerificationError unless `frontier` is the one that was verified here. */
     match(frontier: Frontier): void;
 }
+/** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
+export declare function leafOf(contextId: string, entry: Entry, hasher: Hasher): Hash;
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export declare function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): Hash;
 /** Returns a frontier as the server sends it. Throws VerificationError if it is none. */

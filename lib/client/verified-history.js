@@ -26,14 +26,16 @@ export class VerifiedHistory {
     get root() {
         return frontierRoot(this.#frontier, "rfc6962", this.#hasher);
     }
-    /** Takes the next entry. Throws VerificationError, having taken nothing. */
-    add(entry, root) {
+    /** Takes the next entry. Throws VerificationError, having taken nothing; for an erased one too, unless its erasure `isProven`. */
+    add(entry, root, isProven = false) {
         const sequence = BigInt(this.#frontier.size) + 1n;
         if (entry.sequence !== sequence) {
             const what = `expected entry ${sequence}, but ${entry.sequence} arrived`;
             throw new VerificationError("out-of-order", what, entry.sequence);
         }
-        const next = this.#hasher.extend(this.#frontier, verifiedHash(this.#contextId, entry, this.#hasher), "rfc6962");
+        const next = this.#hasher.extend(this.#frontier, isProven
+            ? leafOf(this.#contextId, entry, this.#hasher)
+            : verifiedHash(this.#contextId, entry, this.#hasher), "rfc6962");
         this.#advance(next, root, sequence);
     }
     /** Takes the hashes of entries that are not sent. Throws VerificationError, having taken nothing. */
@@ -61,13 +63,18 @@ export class VerifiedHistory {
         this.#frontier = next;
     }
 }
+/** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
+export function leafOf(contextId, entry, hasher) {
+    const isErased = entry.erased !== undefined && entry.contentHash.length === hashBytes;
+    return isErased ? entry.contentHash : verifiedHash(contextId, entry, hasher);
+}
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export function verifiedHash(contextId, entry, hasher) {
     const { id, key, payload, appendedAtNs, lamport, sequence } = entry;
     const metadata = sortMetadata(Object.entries(entry.metadata));
     const fields = { id, key, payload, sequence: Number(sequence), appendedAtNs, metadata, lamport };
     const hash = contentHash(contextId, fields, hasher);
-    if (sameBytes(hash, entry.contentHash))
+    if (sameBytes(hash, entry.contentHash) && entry.erased === undefined)
         return hash;
     throw new VerificationError("entry-changed", `entry ${sequence} does not have the hash it came with`, sequence);
 }

@@ -63,3 +63,5 @@ export declare const movedMetadataName = "converge-ledger/moved";
 export declare function movedMetadata(entry: Entry, contentHash: Uint8Array): Metadata;
 /** Returns the metadata that a client gave an entry. */
 export declare function clientMetadata(metadata: Metadata): Metadata;
+/** Returns the metadata that people are shown. Salt matters only to programs that compute hashes. */
+export declare function withoutSalt(metadata: Metadata): Metadata;

@@ -87,3 +87,7 @@ export function clientMetadata(metadata) {
     const isReserved = metadata.some(([name]) => name.startsWith(reservedMetadataPrefix));
     return isReserved ? metadata.filter(([name]) => !name.startsWith(reservedMetadataPrefix)) : metadata;
 }
+/** Returns the metadata that people are shown. Salt matters only to programs that compute hashes. */
+export function withoutSalt(metadata) {
+    return metadata.filter(([name]) => name !== saltMetadataName);
+}

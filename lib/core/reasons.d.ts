@@ -13,6 +13,8 @@ export declare const reasons: {
         readonly CONTENT_TYPE_WRONG: null;
         readonly CONTEXT_ID_RESERVED: "choose another name";
         readonly CURSOR_INVALID: "pass back what the server sent, or leave it out to start from the beginning";
+        readonly ERASURE_RANGE_INVALID: null;
+        readonly ERASURE_REASON_TOO_LONG: "give a short reason, such as the number of a request";
         readonly EVIDENCE_MALFORMED: "get the file again, and keep its bytes as they are";
         readonly EXPECTED_ROOT_INVALID: "write it as <entries>:<64 lower-case hexadecimal digits>";
         readonly FLAG_INVALID: null;
@@ -74,6 +76,9 @@ export declare const reasons: {
     };
     readonly FAILED_PRECONDITION: {
         readonly ENTRY_ERASED: null;
+        readonly ERASURE_NEEDS_UPGRADE: "upgrade all servers first";
+        readonly ERASURE_RECORDS_STAY: "name other entries";
+        readonly SNAPSHOT_ERASES: "load it with the right to erase that context";
         readonly CHECKPOINTS_MISMATCH: null;
         readonly COPIES_MISSING: null;
         readonly GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one";
@@ -127,6 +132,7 @@ export declare const reasons: {
         readonly WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix";
     };
     readonly UNAVAILABLE: {
+        readonly ERASURE_UNFINISHED: readonly ["try again", 1000];
         readonly ANSWER_NOT_TAKEN: readonly ["call again, and read the answer as it comes; continue a watch after its last entry", 500];
         readonly BEING_COPIED: readonly ["try again: it takes entries once they are there", 1000];
         readonly COPY_DAMAGED: readonly ["try again", 500];

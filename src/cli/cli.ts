@@ -107,6 +107,8 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   ls: async () => (await import("./commands/ls.ts")).lsCommand,
   snapshot: async () => (await import("./commands/snapshot.ts")).snapshotCommand,
   load: async () => (await import("./commands/load.ts")).loadCommand,
+  erase: async () => (await import("./commands/erase.ts")).eraseCommand,
+  compact: async () => (await import("./commands/compact.ts")).compactCommand,
   copy: async () => (await import("./commands/copy.ts")).copyCommand,
   prove: async () => (await import("./commands/prove.ts")).proveCommand,
   verify: async () => (await import("./commands/verify.ts")).verifyCommand,

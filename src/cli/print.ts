@@ -1,7 +1,8 @@
 import type { Message } from "@bufbuild/protobuf";
 import { type Command, Option } from "commander";
+import { withoutSalt } from "../core/entry.ts";
 import { encodeUtf8, withoutControls } from "../core/utf8.ts";
-import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Entry, Erased } from "../gen/converge/context/v1/context_pb.ts";
 import type { WriteCopies } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { sayWhyEmpty, tellReset } from "./notices.ts";
 import type { Schemas, Session } from "./session.ts";
@@ -54,12 +55,16 @@ function entryLine(entry: Entry): string {
     `${entry.sequence}`,
     timeText(entry.appendedAtNs),
     escapeText(entry.key),
-    payloadText(entry.payload),
+    entry.erased === undefined ? payloadText(entry.payload) : erasedText(entry.erased),
   ];
-  const metadata = Object.entries(entry.metadata).sort(([a], [b]) => (a < b ? -1 : 1));
+  const metadata = withoutSalt(Object.entries(entry.metadata)).toSorted(([a], [b]) => (a < b ? -1 : 1));
   if (metadata.length > 0)
     columns.push(metadata.map(([name, value]) => escapeText(`${name}=${value}`)).join(" "));
   return columns.join("\t");
+}
+
+function erasedText({ erasedAtNs, by, reason }: Erased): string {
+  return escapeText(`(erased ${timeText(erasedAtNs)} by ${by}${reason === "" ? "" : `: ${reason}`})`);
 }
 
 /** Prints an answer: as JSON if that is wanted, else as the text that `textOf` makes of it. */

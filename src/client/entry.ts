@@ -1,4 +1,6 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import { withoutSalt } from "../core/entry.ts";
+import { type ReadableMark, readableMark } from "../core/erasure.ts";
 import { hex } from "../core/hex.ts";
 import { readPayload, typeName } from "../core/readable-payload.ts";
 import { base64 } from "../core/base64.ts";
@@ -17,7 +19,7 @@ export interface LedgerEntry extends Entry {
   toJSON(): ReadableEntry;
 }
 
-/** The payload is one of `json`, `text` and, in base64, `payload`. */
+/** The payload is one of `json`, `text` and, in base64, `payload`; or it is `erased`. */
 export interface ReadableEntry {
   readonly sequence: number;
   readonly time: string;
@@ -25,6 +27,7 @@ export interface ReadableEntry {
   readonly json?: unknown;
   readonly text?: string;
   readonly payload?: string;
+  readonly erased?: ReadableMark;
   readonly metadata?: Readonly<Record<string, string>>;
   readonly id: string;
   readonly hash: string;
@@ -50,26 +53,32 @@ class EntryView {
 
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   json<T>(): T {
+    const { erased, sequence } = asEntry(this);
+    if (erased !== undefined)
+      throw new TypeError(`entry ${sequence} was erased: skip entries whose field erased is set`);
     try {
       return JSON.parse(this.text()) as T;
     } catch (cause) {
-      throw new TypeError(`entry ${asEntry(this).sequence} is not JSON: use text() or its payload`, {
+      throw new TypeError(`entry ${sequence} is not JSON: use text() or its payload`, {
         cause,
       });
     }
   }
 
   toJSON(): ReadableEntry {
-    const { sequence, key, payload, metadata, id, contentHash } = asEntry(this);
+    const { sequence, key, payload, metadata, id, contentHash, erased } = asEntry(this);
+    const shown = withoutSalt(Object.entries(metadata));
     const readable = readPayload(payload, metadata[typeName]);
     return {
       ...{ sequence: Number(sequence), time: this.time.toISOString(), key },
-      ...(readable.kind === "json"
-        ? { json: JSON.parse(readable.text) as unknown }
-        : readable.kind === "text"
-          ? { text: readable.text }
-          : { payload: base64(payload) }),
-      ...(Object.keys(metadata).length === 0 ? {} : { metadata }),
+      ...(erased !== undefined
+        ? { erased: readableMark(erased) }
+        : readable.kind === "json"
+          ? { json: JSON.parse(readable.text) as unknown }
+          : readable.kind === "text"
+            ? { text: readable.text }
+            : { payload: base64(payload) }),
+      ...(shown.length === 0 ? {} : { metadata: Object.fromEntries(shown) }),
       ...{ id, hash: hex(contentHash) },
     };
   }

@@ -22,3 +22,4 @@ export { type Failure, readFailure } from "./failure.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
+export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";

@@ -27,6 +27,7 @@ import {
 } from "../gen/converge/context/v1/context_pb.ts";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.ts";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.ts";
+import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import {
   type AppendBatchResponse,
@@ -41,6 +42,7 @@ import { fetchFromAny, readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
+import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { type Failure, readFailure } from "./failure.ts";
 import { explainForeignAnswers, type Fetch, withForeignAnswers } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
@@ -95,6 +97,8 @@ export interface CallOptions {
 export interface AppendOptions extends CallOptions {
   /** Asks for an inclusion proof in the answer, or in each receipt. */
   readonly proof?: boolean;
+  /** With `proof`: lets the server add salt to the metadata of an entry that has an `idempotencyKey`, as it does without. */
+  readonly salt?: boolean;
   /** Wait until at least this many nodes have stored it; the number that the cluster requires unless given. */
   readonly minCopies?: number;
 }
@@ -129,7 +133,7 @@ export interface LoadOptions extends CallOptions {
   readonly allowUnverified?: boolean;
 }
 
-export interface LedgerClient {
+export interface LedgerClient extends ErasureCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -229,15 +233,15 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   };
   return {
     append: async (contextId: string, ...given: AppendArguments) => {
-      const [added, { signal, proof = false, minCopies = 0 }] = readAppend(given);
-      const request = { ...entryMessage(added), contextId, proof, minCopies };
+      const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
+      const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
       const answer = await call(signal, (how) => contexts.append(request, how));
       const entry = ledgerEntry(answer.entry ?? create(EntrySchema));
       acknowledged.note(contextId, entry.sequence);
       return { ...answer, entry };
     },
-    appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0 } = {}) => {
-      const request = { contextId, entries: entries.map(entryMessage), proof, minCopies };
+    appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false } = {}) => {
+      const request = { contextId, entries: entries.map(entryMessage), proof, minCopies, salt };
       const answer = await call(signal, (how) => ledger.appendBatch(request, how));
       for (const { sequence } of answer.receipts) acknowledged.note(contextId, sequence);
       return answer;
@@ -276,6 +280,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       acknowledged.note(contextId, answer.latestSequence);
       return answer;
     },
+    ...erasureCalls(createClient(ErasureService, transport), call),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, policy),
     cluster: clusterCalls(createClient(ClusterService, transport), call),

@@ -1,7 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { NewEntrySchema } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type Payload, payloadOf } from "./entry.ts";
-import { randomId } from "./random-id.ts";
+import { randomKey } from "./random-id.ts";
 
 /** An entry as it is sent. */
 export type EntryMessage = Omit<MessageInitShape<typeof NewEntrySchema>, "$typeName">;
@@ -19,6 +19,6 @@ export function entryMessage(entry: NewEntry): EntryMessage {
   const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
   return {
     ...{ ...entry, payload, metadata: { ...type, ...metadata } },
-    idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomId() : idempotencyKey,
+    idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
 }

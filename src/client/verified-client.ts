@@ -11,10 +11,12 @@
 import { CheckpointFollower, type CheckpointStore, memoryCheckpoints } from "./checkpoint-follower.ts";
 import type { CallOptions, LedgerClient } from "./ledger-client.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
+import { ProvenErasures } from "./proven-erasures.ts";
 import { VerificationError } from "./verification-error.ts";
-import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
+import { leafOf, receivedFrontier, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
 import { defined } from "../core/defined.ts";
+import { clientMetadata } from "../core/entry.ts";
 import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Entry, InclusionProof, WatchEvent } from "../gen/converge/context/v1/context_pb.ts";
@@ -44,7 +46,7 @@ export interface VerifiedWatchOptions
 
 /** Every method throws {@link VerificationError} for what cannot be true, and ConnectError for calls that fail. */
 export interface VerifiedClient {
-  /** Adds one entry, and verifies that what the server proves is what was sent. */
+  /** Adds one entry, and verifies that what the server proves is what was sent. A retry of an erased entry returns that, as erased. */
   append(contextId: string, entry: NewEntry, options?: CallOptions): Promise<Entry>;
   /**
    * Reads entries in order, and returns where it ended once a signed checkpoint has confirmed them all. Entries come
@@ -67,14 +69,18 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
   const store = options.checkpoints ?? memoryCheckpoints();
   const follow = (contextId: string): CheckpointFollower =>
     new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
+  const erasuresOf = (contextId: string, signal: AbortSignal | undefined): ProvenErasures =>
+    new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
 
   return {
     async append(contextId, entry, { signal } = {}) {
-      const how = { proof: true, ...defined({ signal }) };
+      const how = { proof: true, salt: true, ...defined({ signal }) };
       const sent = entryMessage(entry);
       const { entry: added, proof } = await client.append(contextId, sent, how);
       if (added === undefined) throw new VerificationError("proof-invalid", "the answer has no entry");
-      checkSent(added, sent);
+      // Only a key of the caller's own can be that of an entry from before.
+      if (added.erased === undefined || !entry.idempotencyKey) checkSent(added, sent);
+      await erasuresOf(contextId, signal).check(added);
       checkInclusion(contextId, added, proof, hasher);
       return added;
     },
@@ -82,10 +88,12 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
     async *read(contextId, { after = emptyFrontier, signal } = {}) {
       const history = new VerifiedHistory(contextId, hasher, after);
       const follower = follow(contextId);
+      const erasures = erasuresOf(contextId, signal);
       const range = { after: BigInt(after.size), ...defined({ signal }) };
       let unconfirmed = 0;
       for await (const entry of client.get(contextId, range)) {
-        history.add(entry);
+        if (entry.erased !== undefined) await erasures.check(entry);
+        history.add(entry, undefined, true);
         yield entry;
         unconfirmed += 1;
         if (unconfirmed < checkpointEvery) continue;
@@ -103,7 +111,13 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
 
     watch(contextId, { after = emptyFrontier, ...rest } = {}) {
       const history = new VerifiedHistory(contextId, hasher, after);
-      const verifier = watchVerifier(history, follow(contextId), checkpointEvery, rest.signal);
+      const verifier = watchVerifier(
+        history,
+        follow(contextId),
+        erasuresOf(contextId, rest.signal),
+        checkpointEvery,
+        rest.signal,
+      );
       return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
     },
   };
@@ -113,6 +127,7 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
 function watchVerifier(
   history: VerifiedHistory,
   follower: CheckpointFollower,
+  erasures: ProvenErasures,
   checkpointEvery: number,
   signal: AbortSignal | undefined,
 ): WatchVerifier {
@@ -124,6 +139,7 @@ function watchVerifier(
     },
     async event(event) {
       const { frontier } = history;
+      if (event.entry?.erased !== undefined) await erasures.check(event.entry);
       take(event);
       const isDue = unconfirmed >= checkpointEvery || event.control.case === "caughtUp";
       if (!isDue || history.frontier.size === 0) return;
@@ -156,7 +172,7 @@ function watchVerifier(
         const what = `entry ${entry.sequence} came without its root`;
         throw new VerificationError("proof-invalid", what, entry.sequence);
       }
-      history.add(entry, root);
+      history.add(entry, root, true);
       unconfirmed += 1;
     } else if (control.case === "skipped") {
       const { contentHashes, through, root: reached } = control.value;
@@ -170,11 +186,11 @@ function checkSent(
   added: Entry,
   { key = "", payload = new Uint8Array(0), metadata = {} }: EntryMessage,
 ): void {
-  const names = Object.keys(metadata);
+  const names = clientMetadata(Object.entries(metadata)).map(([name]) => name);
   const isSame =
     added.key === key &&
     sameBytes(added.payload, payload) &&
-    names.length === Object.keys(added.metadata).length &&
+    names.length === clientMetadata(Object.entries(added.metadata)).length &&
     names.every((name) => added.metadata[name] === metadata[name]);
   if (isSame) return;
   throw new VerificationError(
@@ -190,7 +206,7 @@ function checkInclusion(
   proof: InclusionProof | undefined,
   hasher: Hasher,
 ): void {
-  const leaf = verifiedHash(contextId, entry, hasher);
+  const leaf = leafOf(contextId, entry, hasher);
   const size = Number(entry.sequence);
   const isProven =
     proof !== undefined &&

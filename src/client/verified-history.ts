@@ -33,8 +33,8 @@ export class VerifiedHistory {
     return frontierRoot(this.#frontier, "rfc6962", this.#hasher);
   }
 
-  /** Takes the next entry. Throws VerificationError, having taken nothing. */
-  add(entry: Entry, root?: Uint8Array): void {
+  /** Takes the next entry. Throws VerificationError, having taken nothing; for an erased one too, unless its erasure `isProven`. */
+  add(entry: Entry, root?: Uint8Array, isProven = false): void {
     const sequence = BigInt(this.#frontier.size) + 1n;
     if (entry.sequence !== sequence) {
       const what = `expected entry ${sequence}, but ${entry.sequence} arrived`;
@@ -42,7 +42,9 @@ export class VerifiedHistory {
     }
     const next = this.#hasher.extend(
       this.#frontier,
-      verifiedHash(this.#contextId, entry, this.#hasher),
+      isProven
+        ? leafOf(this.#contextId, entry, this.#hasher)
+        : verifiedHash(this.#contextId, entry, this.#hasher),
       "rfc6962",
     );
     this.#advance(next, root, sequence);
@@ -84,13 +86,19 @@ export class VerifiedHistory {
   }
 }
 
+/** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
+export function leafOf(contextId: string, entry: Entry, hasher: Hasher): Hash {
+  const isErased = entry.erased !== undefined && entry.contentHash.length === hashBytes;
+  return isErased ? entry.contentHash : verifiedHash(contextId, entry, hasher);
+}
+
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): Hash {
   const { id, key, payload, appendedAtNs, lamport, sequence } = entry;
   const metadata = sortMetadata(Object.entries(entry.metadata));
   const fields = { id, key, payload, sequence: Number(sequence), appendedAtNs, metadata, lamport };
   const hash = contentHash(contextId, fields, hasher);
-  if (sameBytes(hash, entry.contentHash)) return hash;
+  if (sameBytes(hash, entry.contentHash) && entry.erased === undefined) return hash;
   throw new VerificationError(
     "entry-changed",
     `entry ${sequence} does not have the hash it came with`,

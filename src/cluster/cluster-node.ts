@@ -1,6 +1,7 @@
 import type { ReplicationReading } from "./cluster-metrics.ts";
+import { ClusterErasures } from "./forwarding/cluster-erasures.ts";
 import { ClusterLedger } from "./forwarding/cluster-ledger.ts";
-import { clusterTiming, type ContextRouting } from "./forwarding/cluster-parts.ts";
+import { type ClusterParts, clusterTiming, type ContextRouting } from "./forwarding/cluster-parts.ts";
 import { ClusterGroups } from "./groups/cluster-groups.ts";
 import type { GossipCluster } from "./membership/gossip-cluster.ts";
 import type { KeyHolder } from "./membership/key-holder.ts";
@@ -42,6 +43,7 @@ export interface Running {
 export class ClusterNode {
   /** What clients are answered by. */
   readonly ledger: ClusterLedger;
+  readonly erasures: ClusterErasures;
   readonly groups: Groups = {
     join: async (request, sink, signal) => await this.#current.groups.join(request, sink, signal),
     view: async (contextId, signal) => await this.#current.groups.view(contextId, signal),
@@ -66,7 +68,7 @@ export class ClusterNode {
     const { clock, hasher } = server.ledgerParts;
     const running = (): Running => this.#current;
     const routing = (): ContextRouting => this.#running?.replication ?? this.#nowhere;
-    this.ledger = new ClusterLedger({
+    const parts: ClusterParts = {
       ...{ local, clock, hasher, random: Math.random, timing: clusterTiming },
       get routing() {
         return routing();
@@ -80,7 +82,9 @@ export class ClusterNode {
       get view() {
         return running().view;
       },
-    });
+    };
+    this.erasures = new ClusterErasures(parts, local);
+    this.ledger = new ClusterLedger(parts, this.erasures.answers);
     cluster.onChange(({ member }) => {
       this.#running?.view.changed();
       const { nodeId } = member.tags;

@@ -47,6 +47,7 @@ export function joinCluster(server: ServerInside): Extension {
   return {
     ...{ local, early, late, goodByeMs: node === undefined ? 0 : 5000, misfit },
     ledger: node?.ledger ?? local,
+    erasures: node?.erasures ?? local.erasures,
     groups: node?.groups,
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.

@@ -4,7 +4,10 @@ import { Replicas } from "./replication/replicas.ts";
 import { committedHead, visibleHead } from "./replication/shared-context.ts";
 import { ClusterReader } from "./store/tables.ts";
 import { entryBytes, movedMetadata } from "../core/entry.ts";
+import { type Erasure, erasureRecord, recordedErasure } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
+import type { CheckedInput } from "../core/validate.ts";
+import { timeOfEntry } from "../erasure/eraser.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import { Ledger, type LedgerParts } from "../ledger/ledger.ts";
 import type { StoredContext, StoredEntry } from "../ledger/store-port.ts";
@@ -46,14 +49,30 @@ export class SharedLedger extends Ledger {
    * passed over. Resolves when they are committed.
    */
   async appendMoved(contextId: string, lost: readonly StoredEntry[]): Promise<void> {
-    const inputs = lost.map((stored) => {
-      const entry = decodeStored(stored);
+    const inputs: CheckedInput[] = [];
+    for (const stored of lost) {
+      const whole = decodeStored(stored);
+      const erasure = recordedErasure(whole);
+      const entry =
+        erasure === undefined
+          ? whole
+          : { ...whole, ...erasureRecord(await this.#standing(contextId, stored, erasure)) };
       const { id, key, payload } = entry;
       const metadata = movedMetadata(entry, stored.contentHash);
       const bytes = entryBytes({ ...entry, metadata });
-      return { id, key, payload, metadata, receivedLamport: 0n, idempotencyKey: "", bytes };
-    });
+      inputs.push({ id, key, payload, metadata, receivedLamport: 0n, idempotencyKey: "", bytes });
+    }
     await this.inside.appender.append(contextId, inputs);
+  }
+
+  /** Returns a superseded erasure as far as it is of entries that both histories have. Behind them are other entries now. */
+  async #standing(contextId: string, record: StoredEntry, erasure: Erasure): Promise<Erasure> {
+    const { contexts } = this.inside;
+    const state = await contexts.load(contextId);
+    const to = (await contexts.sharing?.commonWith(state, record.sequence, record.contentHash)) ?? erasure.to;
+    if (to >= erasure.to || to < erasure.from) return erasure;
+    const lastAtNs = await timeOfEntry(this.inside, contextId, state.local?.log ?? 0, to);
+    return { ...erasure, to, lastAtNs, isWhole: false };
   }
 
   /** Does not put contexts in memory. */

@@ -13,6 +13,7 @@ import {
   path,
   peerAddresses,
   postgresUrl,
+  retentionRules,
   serverUrl,
 } from "./kinds.ts";
 
@@ -209,6 +210,7 @@ const server = {
     1000,
     "how many stored entries are verified each second in the background; 0 turns that off",
   ),
+  retain: setting(retentionRules, [], "erase entries of these contexts when they are older than this"),
   logLevel: setting(
     oneOf("debug", "info", "warn", "error"),
     "info",

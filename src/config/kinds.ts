@@ -2,6 +2,7 @@ import { canonicalHost } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
+import { parseRetention } from "../core/retention.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
 
@@ -113,6 +114,12 @@ export const peerAddresses: Kind<readonly string[]> = list("HOST[:PORT]", peerAd
   const parsed = parsePeerAddress(value);
   return parsed === undefined ? { remedy: peerAddressRemedy } : { value: formatHostPort(parsed) };
 });
+
+export const retentionRules: Kind<readonly string[]> = list(
+  "PATTERN=AGE",
+  "a context or a prefix with *, =, and an age in s, m, h or d, or forever",
+  (value) => (parseRetention(value) === undefined ? { remedy: "write it like 'traces/*=30d'" } : { value }),
+);
 
 /** What sets gossip apart from that of other clusters on the same network. */
 export const gossipLabel: Kind<string> = text(

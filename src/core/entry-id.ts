@@ -39,6 +39,15 @@ export function isTimeBased(id: string, appendedAtNs: bigint): boolean {
   return id.startsWith((appendedAtNs / 1_000_000n).toString(16).padStart(12, "0"));
 }
 
+/** With 24 hexadecimal digits after it, an idempotency key that a client has drawn at random for one call, and then forgets. */
+export const randomKeyPrefix = "c17e5a17";
+
+/** Tells if somebody may know an idempotency key, and so the id of its entry. */
+export function mayBeKnown(idempotencyKey: string): boolean {
+  const isRandom = idempotencyKey.length === 32 && idempotencyKey.startsWith(randomKeyPrefix);
+  return idempotencyKey !== "" && !isRandom;
+}
+
 /** Returns the id that an idempotency key gives an entry of a context. */
 export function idempotentId(contextId: string, idempotencyKey: string, hasher: Hasher): string {
   const writer = new ByteWriter(idempotencyHeader.length + 2048);

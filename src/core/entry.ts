@@ -129,3 +129,8 @@ export function clientMetadata(metadata: Metadata): Metadata {
   const isReserved = metadata.some(([name]) => name.startsWith(reservedMetadataPrefix));
   return isReserved ? metadata.filter(([name]) => !name.startsWith(reservedMetadataPrefix)) : metadata;
 }
+
+/** Returns the metadata that people are shown. Salt matters only to programs that compute hashes. */
+export function withoutSalt(metadata: Metadata): Metadata {
+  return metadata.filter(([name]) => name !== saltMetadataName);
+}

@@ -19,6 +19,8 @@ export const reasons = {
     CONTENT_TYPE_WRONG: null,
     CONTEXT_ID_RESERVED: "choose another name",
     CURSOR_INVALID: "pass back what the server sent, or leave it out to start from the beginning",
+    ERASURE_RANGE_INVALID: null,
+    ERASURE_REASON_TOO_LONG: "give a short reason, such as the number of a request",
     EVIDENCE_MALFORMED: "get the file again, and keep its bytes as they are",
     EXPECTED_ROOT_INVALID: "write it as <entries>:<64 lower-case hexadecimal digits>",
     FLAG_INVALID: null,
@@ -82,6 +84,9 @@ export const reasons = {
   },
   FAILED_PRECONDITION: {
     ENTRY_ERASED: null,
+    ERASURE_NEEDS_UPGRADE: "upgrade all servers first",
+    ERASURE_RECORDS_STAY: "name other entries",
+    SNAPSHOT_ERASES: "load it with the right to erase that context",
     CHECKPOINTS_MISMATCH: null,
     COPIES_MISSING: null,
     GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one",
@@ -136,6 +141,7 @@ export const reasons = {
     WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix",
   },
   UNAVAILABLE: {
+    ERASURE_UNFINISHED: ["try again", 1000],
     ANSWER_NOT_TAKEN: [
       "call again, and read the answer as it comes; continue a watch after its last entry",
       500,

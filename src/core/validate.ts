@@ -6,7 +6,7 @@
 
 import { refused } from "./reasons.ts";
 import type { Metadata } from "./entry.ts";
-import { sortMetadata } from "./entry.ts";
+import { saltMetadataName, sortMetadata } from "./entry.ts";
 import { LedgerError, quote } from "./errors.ts";
 import { limits } from "./limits.ts";
 import { utf8Length } from "./utf8.ts";
@@ -56,10 +56,7 @@ export function checkAppend(input: AppendInput): CheckedInput {
       { field: "received_lamport", value: receivedLamport, limit: limits.lamportMax },
     );
   }
-  if (idempotencyKey !== "") {
-    const idempotencyKeyBytes = checkText("idempotency_key", idempotencyKey);
-    checkSize("idempotency_key", idempotencyKeyBytes, limits.idempotencyKeyBytesMax);
-  }
+  checkIdempotencyKey(idempotencyKey);
   const { metadata, bytes } = checkMetadata(input.metadata);
   return {
     key,
@@ -85,6 +82,12 @@ export function checkBatch(inputs: readonly CheckedInput[]): void {
   for (const input of inputs) bytes += input.bytes;
   if (bytes > limits.batchBytesMax)
     throw batchTooLarge(`holds ${bytes} bytes of payloads, keys and metadata`, bytes, limits.batchBytesMax);
+}
+
+/** Throws INVALID_ARGUMENT; empty means none. */
+export function checkIdempotencyKey(key: string): void {
+  if (key !== "")
+    checkSize("idempotency_key", checkText("idempotency_key", key), limits.idempotencyKeyBytesMax);
 }
 
 /** Throws INVALID_ARGUMENT if no entry can have this key; empty is no filter. */
@@ -135,6 +138,8 @@ function checkName(field: "context_id" | "key", text: string, bytesMax: number):
 function checkMetadata(pairs: Iterable<readonly [string, string]>): { metadata: Metadata; bytes: number } {
   if (Array.isArray(pairs) && pairs.length === 0) return noneChecked;
   const byName = new Map<string, string>(pairs);
+  // Programs pass on the metadata of entries that they have read.
+  byName.delete(saltMetadataName);
   if (byName.size === 0) return noneChecked;
   if (byName.size > limits.metadataPairsMax) throw tooManyPairs(byName.size);
   let bytes = 0;

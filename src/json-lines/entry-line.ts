@@ -1,4 +1,5 @@
 import { plainBase64 } from "../core/base64.ts";
+import { erasesMetadataName } from "../core/erasure.ts";
 import { parseExactJson } from "../core/exact-json.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 
@@ -20,12 +21,15 @@ export interface EntryLine {
  * stored as compact JSON text) and `payload` (base64); none of them means an empty payload. `key`,
  * `metadata`, `idempotencyKey` and `receivedLamport` are optional. The fields that only a ledger gives,
  * and `get --json` and `GET /v1/contexts/{context}/entries` show, are accepted and ignored, so that its lines can be appended elsewhere.
+ * Of those lines, erased entries and the records of erasures describe nothing to append: for them undefined is returned.
  */
-export function parseEntryLine(line: string, defaultKey: string | undefined): EntryLine {
+export function parseEntryLine(line: string, defaultKey: string | undefined): EntryLine | undefined {
   const value: unknown = parseExactJson(line);
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new Error("not a JSON object");
   const fields = new Map<string, unknown>(Object.entries(value));
+  const isRead = fields.has("hash") || fields.has("contentHash");
+  if (isRead && (fields.has("erased") || erasesMetadataName in metadataOf(fields))) return undefined;
   for (const name of fields.keys()) {
     if (!known.has(name))
       throw new Error(

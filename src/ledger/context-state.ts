@@ -1,8 +1,9 @@
 import { refused } from "../core/reasons.ts";
-import { idempotentId, uuidV7 } from "../core/entry-id.ts";
+import { idempotentId, mayBeKnown, uuidV7 } from "../core/entry-id.ts";
 import { encodeEntry } from "../core/entry-wire.ts";
-import { contentHash, type Entry, type Metadata } from "../core/entry.ts";
+import { contentHash, type Entry, type Metadata, saltMetadataName, sortMetadata } from "../core/entry.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
+import { hex } from "../core/hex.ts";
 import { receive, tick } from "../core/lamport.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Random } from "../core/ports.ts";
@@ -206,7 +207,7 @@ export function planEntries(
 const bytesPerId = 10;
 const idsPerDraw = 256;
 
-/** Makes UUIDv7 ids, drawing random bytes for many of them at once. */
+/** Makes UUIDv7 ids and salt, drawing random bytes for many of them at once. */
 export class IdSource {
   readonly #random: Random;
   readonly #pool = new Uint8Array(bytesPerId * idsPerDraw);
@@ -218,12 +219,26 @@ export class IdSource {
 
   /** Returns a fresh id that carries `unixMs`. */
   next(unixMs: number): string {
+    return uuidV7(unixMs, this.#pool, this.#draw());
+  }
+
+  /** Returns an input whose hash nobody can compute from guesses, which is what a random id does for other entries. */
+  salted(input: CheckedInput): CheckedInput {
+    if (!mayBeKnown(input.idempotencyKey)) return input;
+    const at = this.#draw();
+    const salt = hex(this.#pool.subarray(at, at + bytesPerId));
+    const metadata = sortMetadata([...input.metadata, [saltMetadataName, salt]]);
+    return { ...input, metadata, bytes: input.bytes + saltMetadataName.length + salt.length };
+  }
+
+  /** Returns where fresh bytes are in the pool. */
+  #draw(): number {
     if (this.#used === this.#pool.length) {
       this.#random.fill(this.#pool);
       this.#used = 0;
     }
     this.#used += bytesPerId;
-    return uuidV7(unixMs, this.#pool, this.#used - bytesPerId);
+    return this.#used - bytesPerId;
   }
 }
 

@@ -19,6 +19,8 @@ import type { SnapshotPart } from "../snapshots/snapshots.ts";
 export interface AppendTerms {
   /** How many nodes must have the entry on disk; 0 means the server's own rule. */
   readonly minCopies: number;
+  /** True to give salt to entries whose idempotency key somebody may know. */
+  readonly salt?: boolean | undefined;
   /** How long the caller waits; undefined if it did not say. */
   readonly timeoutMs?: number | undefined;
 }

@@ -16,11 +16,11 @@ import {
   checkBatch,
   checkContextId,
   checkKeyFilter,
-  checkText,
 } from "../core/validate.ts";
 import { DamageList } from "../damage/damage-list.ts";
 import { Scrubber, type ScrubReading } from "../damage/scrubber.ts";
 import { Verification } from "../damage/verification.ts";
+import { LocalErasures } from "../erasure/local-erasures.ts";
 import type { Appended } from "./append-unit.ts";
 import { Appender } from "./appender.ts";
 import { Committer } from "./committer.ts";
@@ -31,6 +31,7 @@ import {
   IdSource,
   type Origin,
 } from "./context-state.ts";
+import { afterErasures, listContexts } from "./context-lists.ts";
 import { DatesAhead } from "./dates-ahead.ts";
 import type {
   AppendTerms,
@@ -43,7 +44,7 @@ import type {
 import type { DamageObserver, DateObserver, LedgerObserver } from "./observer.ts";
 import { followOthers, historyInDoubt } from "./other-writers.ts";
 import { type GetResult, Reader } from "./reader.ts";
-import { checkCopies, checkHeartbeat, checkListLimit } from "./request-checks.ts";
+import { checkCopies, checkHeartbeat } from "./request-checks.ts";
 import { SequenceWaits } from "./sequence-waits.ts";
 import { fromStoreError } from "./store-failure.ts";
 import {
@@ -96,7 +97,9 @@ export interface LedgerInside {
 
 export class Ledger implements LedgerApi {
   readonly hasOthers: boolean;
+  readonly erasures: LocalErasures;
   protected readonly inside: LedgerInside;
+  readonly #ids: IdSource;
   readonly #store: Store;
   readonly #others: OtherWriters | undefined;
   readonly #contexts: ContextTable;
@@ -115,6 +118,7 @@ export class Ledger implements LedgerApi {
     const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
     const ids = new IdSource(parts.random);
     const origin: Origin = { clock, hasher, others, ids, newLog: () => store.newLog() };
+    this.#ids = ids;
     this.#store = store;
     this.#others = others;
     this.hasOthers = others !== undefined;
@@ -150,7 +154,12 @@ export class Ledger implements LedgerApi {
       clock,
       hasher,
     };
-    this.#loader = new Loader({ ...shared, zstd, inflate });
+    this.#loader = new Loader({
+      ...shared,
+      zstd,
+      inflate,
+      requireAllErase: () => this.erasures.requireAllErase(),
+    });
     const verification = new Verification({
       ...shared,
       damage,
@@ -162,6 +171,7 @@ export class Ledger implements LedgerApi {
       ...{ proofs: this.#proofs, watches: this.#watches },
       advanced: (state, rows) => this.#advanced(state, rows),
     };
+    this.erasures = new LocalErasures({ ...this.inside, others, waits: this.#waits });
     others?.tell(followOthers({ ...this.inside, waits: this.#waits, trees: this.#proofs.trees }));
     const scrubberParts = {
       store,
@@ -184,12 +194,12 @@ export class Ledger implements LedgerApi {
   }
 
   /** Adds one entry; resolves when it is on disk. */
-  append(contextId: string, input: AppendInput, { minCopies }: AppendTerms): Promise<Appended> {
+  append(contextId: string, input: AppendInput, { minCopies, salt }: AppendTerms): Promise<Appended> {
     try {
       checkContextId(contextId);
       const checked = checkAppend(input);
       checkCopies(minCopies, this.#others?.durability.copies);
-      return this.#appender.append(contextId, [checked]).then(theOnly);
+      return this.#appender.append(contextId, [salt ? this.#ids.salted(checked) : checked]).then(theOnly);
     } catch (error) {
       return Promise.reject(fromStoreError(error));
     }
@@ -199,14 +209,14 @@ export class Ledger implements LedgerApi {
   async appendBatch(
     contextId: string,
     inputs: readonly AppendInput[],
-    { minCopies }: AppendTerms,
+    { minCopies, salt }: AppendTerms,
   ): Promise<Appended[]> {
     checkContextId(contextId);
     if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
     const checked = inputs.map(checkAppend);
     checkBatch(checked);
     checkCopies(minCopies, this.#others?.durability.copies);
-    return this.#appender.append(contextId, checked);
+    return this.#appender.append(contextId, salt ? checked.map((input) => this.#ids.salted(input)) : checked);
   }
 
   /** Takes every context that has grown into the log of logs, and signs it, unless that is for another process to do. */
@@ -273,25 +283,8 @@ export class Ledger implements LedgerApi {
   }
 
   /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. */
-  async list(range: ListRange): Promise<ContextPage> {
-    checkText("prefix", range.prefix);
-    checkText("start_after", range.startAfter);
-    checkListLimit(range.limit);
-    const limit = range.limit === 0 ? limits.listContextsDefault : range.limit;
-    const { sharing } = this.#contexts;
-    try {
-      // A page may have fewer than `limit`, but is empty only if nothing follows.
-      for (let { startAfter } = range; ;) {
-        const stored = await this.#store.list({ ...range, startAfter, limit: limit + 1 });
-        const page = stored.slice(0, limit);
-        const contexts = sharing === undefined ? page : await sharing.visible(page);
-        const more = stored.length > limit;
-        if (contexts.length > 0 || !more) return { contexts, more };
-        startAfter = page.at(-1)?.contextId ?? startAfter;
-      }
-    } catch (error) {
-      throw fromStoreError(error);
-    }
+  list(range: ListRange): Promise<ContextPage> {
+    return listContexts(this.inside, this.#contexts.sharing, range);
   }
 
   onChange(listener: (contextId: string) => void): () => void {
@@ -301,7 +294,8 @@ export class Ledger implements LedgerApi {
   async describe(contextId: string): Promise<ContextInfo> {
     checkContextId(contextId);
     const { head } = await this.#load(contextId);
-    if (head !== undefined) return { contextId, head };
+    const [context] = head === undefined ? [] : await afterErasures(this.#store, [{ contextId, head }], true);
+    if (context !== undefined) return context;
     throw contextNotFound(contextId);
   }
 

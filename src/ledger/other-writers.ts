@@ -43,7 +43,11 @@ export function followOthers({
       const awaited = [...watches.contexts(), ...waits.contexts()];
       await Promise.all(awaited.map((state) => contexts.refresh(state)));
     },
-    erased: () => {},
+    erased(contextId) {
+      // Watchers share the newest entries in memory.
+      for (const state of contextId === undefined ? [...watches.contexts()] : [contexts.peek(contextId)])
+        if (state !== undefined) watches.advanced(state, []);
+    },
     damageChanged: () => damage.reload(),
     reconnected() {
       trees.forget();

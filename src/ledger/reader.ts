@@ -220,14 +220,17 @@ export class Reader {
     return head !== undefined && this.#damage.first(head.log, sequence - 1, sequence) !== undefined;
   }
 
-  #collect(
+  async #collect(
     state: ContextState,
     { key, limit, maxBytes, newestFirst = false, hold }: GetInput,
     { after, through }: { readonly after: number; readonly through: number },
   ): ReturnType<typeof readAnswer> {
     const { head, local } = state;
     const isAll = after === 0 && through === head?.latest && key === "" && limit === 0 && maxBytes === 0;
-    if (isAll && head === local && (head?.bytes ?? 0) > limits.answerBytesMax) throw answerTooLarge(state.id);
+    if (isAll && head === local && head.bytes > limits.answerBytesMax) {
+      const erased = (await this.#store.erased([head.log])).get(head.log)?.bytes ?? 0;
+      if (head.bytes - erased > limits.answerBytesMax) throw answerTooLarge(state.id);
+    }
     const pages = {
       turns: this.#turns,
       page: (range: Omit<ReadRange, "log">) => this.page(state, range),
@@ -235,7 +238,7 @@ export class Reader {
         state.head === undefined ? [] : await this.#store.read({ log: state.head.log, ...range }),
       tooLarge: () => answerTooLarge(state.id),
     };
-    return readAnswer(pages, {
+    return await readAnswer(pages, {
       ...{ after, through, maxBytes, newestFirst, hold },
       key: key === "" ? undefined : key,
       entriesMax: limit === 0 ? Number.POSITIVE_INFINITY : limit,

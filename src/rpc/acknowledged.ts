@@ -17,6 +17,11 @@ export interface Durability {
   readonly holders: number;
 }
 
+/** Tells if the entries of a request may get salt. Released verifying clients refuse metadata that they did not send. */
+export function takesSalt({ proof, salt }: { readonly proof: boolean; readonly salt: boolean }): boolean {
+  return salt || !proof;
+}
+
 /** Returns what is true of all entries of a batch: the least of their copies. */
 export function leastOf(entries: readonly Durability[]): Durability {
   let [least] = entries;

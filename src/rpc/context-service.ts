@@ -25,7 +25,7 @@ import {
 import { Bell, streamed } from "./bell.ts";
 import { writeAppendAnswer } from "./fast/plain-answers.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
-import { withProof } from "./acknowledged.ts";
+import { takesSalt, withProof } from "./acknowledged.ts";
 import { outgoingOf } from "./large/in-pieces.ts";
 import { checkReadable, largeGet, largeSnapshot } from "./large/large-message.ts";
 import type { ProofItem } from "../ledger/watcher.ts";
@@ -35,7 +35,7 @@ export function createContextService(ledger: LedgerApi): ServiceImpl<typeof Cont
   return {
     async append(request, context) {
       const { contextId, proof, minCopies } = request;
-      const terms = { minCopies, timeoutMs: context.timeoutMs() };
+      const terms = { minCopies, salt: takesSalt(request), timeoutMs: context.timeoutMs() };
       const appending = ledger.append(contextId, appendInput(request), terms);
       const appended = await (proof ? withProof(ledger, contextId, appending) : appending);
       return fromBinary(AppendResponseSchema, writeAppendAnswer(appended, 0));

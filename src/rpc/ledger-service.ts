@@ -17,7 +17,7 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { ContextsWatched } from "./contexts/unsent-items.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
-import { withProofs } from "./acknowledged.ts";
+import { takesSalt, withProofs } from "./acknowledged.ts";
 import { writeBatchAnswer } from "./fast/plain-answers.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
@@ -70,7 +70,7 @@ async function appendBatch(
   context: HandlerContext,
 ): Promise<AppendBatchResponse> {
   const { contextId, entries, proof, minCopies } = request;
-  const terms = { minCopies, timeoutMs: context.timeoutMs() };
+  const terms = { minCopies, salt: takesSalt(request), timeoutMs: context.timeoutMs() };
   const appending = ledger.appendBatch(contextId, entries.map(appendInput), terms);
   const appended = await (proof ? withProofs(ledger, contextId, appending) : appending);
   return fromBinary(AppendBatchResponseSchema, writeBatchAnswer(appended, 0));

@@ -16,6 +16,7 @@ export interface MetricSources {
   answersHeld(): number;
   watches(): { readonly contexts: number; readonly lagging: number };
   scrub(): ScrubReading;
+  erased(): number;
   /** Families of other parts, as lines. */
   further(): string;
   process(): ProcessReading;
@@ -128,6 +129,7 @@ export class PrometheusMetrics implements Metrics {
         watchers: ["Open watches.", by("protocol", this.#watchers)],
         watched_contexts: ["Contexts with at least one watch.", watches.contexts],
         watchers_lagging: ["Watches that were not sent everything yet.", watches.lagging],
+        erased_entries_total: ["Entries that this server has erased.", sources.erased()],
         scrub_entries_total: ["Entries that were verified in the background.", scrub.entries],
         scrub_passes_total: ["Times that everything was verified in the background.", scrub.passes],
         scrub_damaged: ["Entries and contexts that are known to be damaged in the store.", scrub.damaged],

@@ -15,6 +15,7 @@ import { Ledger } from "../ledger/ledger.ts";
 import type { OpenStore } from "../ledger/store-port.ts";
 import { NodeSigner } from "../proofs/keys/node-signer.ts";
 import { answerBudget } from "../rpc/byte-budget.ts";
+import { erasureService } from "../rpc/erasure-service.ts";
 import { PrometheusMetrics } from "../rpc/metrics.ts";
 import type { Served } from "../rpc/router.ts";
 import { shuttingDown } from "../rpc/shutdown.ts";
@@ -102,6 +103,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     watches: () => ledger.watchCounts(),
     process: readProcess,
     scrub: () => ledger.scrubbed,
+    erased: () => ledger.erasures.erased,
     further: () => (extension?.metrics() ?? "") + (database?.metrics() ?? ""),
     checks: () => readiness.checks(),
   });
@@ -164,7 +166,11 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const database = postgres && onPostgres(postgres, signer, local);
   const groups = database?.groups ?? extension?.groups ?? new LocalGroups(local);
   const discovery = { groups, clock, random: systemRandom, draining: draining.signal };
-  const services: Served[] = [...(extension?.services ?? []), discoveryOf(discovery)];
+  const services: Served[] = [
+    ...(extension?.services ?? []),
+    discoveryOf(discovery),
+    erasureService(extension?.erasures ?? ledger.erasures, ledger.erasures),
+  ];
   const common = { metrics, readiness, shutdown, answers, notices, renewals };
   const answering = { ledger: extension?.ledger ?? ledger, services, ...common };
   const listening = listenerParts({ config, log, ...answering, version: options.build.version });

@@ -3,6 +3,8 @@ import type { ServerConfig } from "../config.ts";
 import { asError, LedgerError } from "../core/errors.ts";
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
+import { parseRetention } from "../core/retention.ts";
+import { startUpkeep } from "../erasure/upkeep.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { OpenStore } from "../ledger/store-port.ts";
 import type { NodeSigner } from "../proofs/keys/node-signer.ts";
@@ -86,6 +88,12 @@ export function supervisedParts(parts: SupervisedParts): Group {
     }),
   );
   const scrub = child("scrub", keeperStopMs, async () => ({ stop: ledger.startScrub() }));
+  const erasure = child("erasure", keeperStopMs, async () => {
+    const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
+    const local = ledger.erasures;
+    const stop = startUpkeep({ local, erasures: extension?.erasures ?? local, rules, clock, notices });
+    return { stop: async () => stop() };
+  });
   const servers: ChildSpec = {
     name: "servers",
     children: [
@@ -96,7 +104,7 @@ export function supervisedParts(parts: SupervisedParts): Group {
   };
   const extended = (added: readonly ExtensionPart[] = []): ChildSpec[] =>
     added.map(({ name, stopTimeoutMs, start }) => child(name, stopTimeoutMs, start));
-  const children = [storage, watch, keeper, scrub, ...extended(extension?.early), servers];
+  const children = [storage, watch, keeper, scrub, erasure, ...extended(extension?.early), servers];
   children.push(...extended(extension?.late));
   return { name: "ledger", children };
 }

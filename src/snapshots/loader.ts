@@ -9,12 +9,13 @@
  */
 
 import { refused } from "../core/reasons.ts";
-import { contentHash } from "../core/entry.ts";
+import { erasureIn, erasureKey, isTombstone } from "../core/erasure.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Inflate, Zstd } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { decodeStored, entryDamaged } from "../ledger/data-loss.ts";
@@ -38,6 +39,8 @@ export interface LoadInput {
   readonly expectedRoot: string;
   /** Accept a version 1 snapshot, which has no root. */
   readonly allowUnverified: boolean;
+  /** False to refuse a snapshot that erases entries which the context has. */
+  readonly mayErase?: boolean;
 }
 
 export interface LoadResult {
@@ -61,6 +64,8 @@ export interface LoaderParts {
   readonly hasher: Hasher;
   readonly zstd: Zstd;
   readonly inflate: Inflate;
+  /** Rejects with FAILED_PRECONDITION if another server does not know erasure. */
+  readonly requireAllErase: () => Promise<void>;
 }
 
 export class Loader {
@@ -109,6 +114,7 @@ class Load {
   /** What the context's head is to be, but for its log. */
   #to: Omit<Head, "log">;
   #differsAt: number | undefined;
+  #allErase: Promise<void> | undefined;
 
   constructor(parts: LoaderParts, state: ContextState, input: LoadInput, hold: () => void) {
     this.#parts = parts;
@@ -163,6 +169,7 @@ class Load {
     if (known.length > 0) await this.#compare(known);
     if (this.#differsAt !== undefined || loaded.length === known.length) return;
     const added = known.length === 0 ? loaded : loaded.slice(known.length);
+    await this.#checkErasures(added);
     this.#staging ??= await this.#beginStaging();
     await this.#staging.add(added);
     this.#to = headAfter(this.#to, added);
@@ -182,12 +189,33 @@ class Load {
       const page = await this.#page((known[next]?.sequence ?? 1) - 1, known.at(-1)?.sequence ?? 0);
       for (const stored of page) {
         const loaded = known[next];
-        if (loaded !== undefined && !sameBytes(loaded.contentHash, stored.contentHash)) {
+        if (loaded !== undefined && !this.#isSame(loaded, stored)) {
           this.#differsAt = loaded.sequence;
           return;
         }
         next += 1;
       }
+    }
+  }
+
+  #isSame(loaded: LoadedEntry, stored: StoredEntry): boolean {
+    if (sameBytes(loaded.contentHash, stored.contentHash)) return true;
+    // An erased entry of another context has the hash that it had there.
+    if (this.#copier === undefined || !(isTombstone(loaded) || isTombstone(stored))) return false;
+    const { appendedAtNs, lamport } = decodeStored(stored);
+    return appendedAtNs === loaded.appendedAtNs && lamport === loaded.lamport;
+  }
+
+  /** Erasure records that are added are carried out like any other. */
+  async #checkErasures(added: readonly LoadedEntry[]): Promise<void> {
+    for (const entry of added) {
+      const erasure = entry.key === erasureKey ? erasureIn(entry) : undefined;
+      if (erasure === undefined) continue;
+      if (erasure.from <= (this.#base?.latest ?? 0) && this.#input.mayErase === false) {
+        const text = `entry ${entry.sequence} of the snapshot erases entries that context ${quote(this.#state.id)} has`;
+        throw refused("SNAPSHOT_ERASES", text, { field: "snapshot", sequence: entry.sequence });
+      }
+      await (this.#allErase ??= this.#parts.requireAllErase());
     }
   }
 
@@ -221,19 +249,21 @@ class Load {
     let after = 0;
     while (after < through) {
       const page = await this.#page(after, through);
-      await staging.add(page.map((row) => this.#existing(row)));
+      await staging.add(this.#existing(page));
       after += page.length;
       await this.#parts.clock.yield();
     }
     return staging;
   }
 
-  /** Returns an entry that the context has, if it is what was appended. */
-  #existing(row: StoredEntry): StagedEntry {
-    const entry = decodeStored(row);
-    if (!sameBytes(contentHash(this.#state.id, entry, this.#parts.hasher), row.contentHash))
-      throw entryDamaged(row.sequence);
-    return { ...row, id: entry.id, key: entry.key };
+  /** Returns entries that the context has, if they are what was appended. */
+  #existing(rows: readonly StoredEntry[]): StagedEntry[] {
+    const verdicts = judgeRows(this.#state.id, rows, this.#parts.hasher);
+    return rows.map((row, index) => {
+      const { content, problem } = verdicts[index] ?? {};
+      if (content === undefined || problem !== undefined) throw entryDamaged(row.sequence);
+      return { ...row, id: content.id, key: content.key };
+    });
   }
 
   /** Makes the staged entries the context's; returns how many are new. */

@@ -1,3 +1,5 @@
+import { entryOf, isTombstone, recordedErasure } from "../core/erasure.ts";
+import { refused } from "../core/reasons.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Zstd } from "../core/ports.ts";
@@ -6,6 +8,7 @@ import { entryDamaged } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
 import { fromStoreError, historyReplaced } from "../ledger/store-failure.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
+import { OpenErasures } from "./format/open-erasures.ts";
 import type { SnapshotSummary } from "./format/snapshot-format.ts";
 import { SnapshotWriter } from "./format/snapshot-writer.ts";
 
@@ -37,7 +40,7 @@ export class Snapshots {
   }
 
   /**
-   * Copies the entries that are committed now; later ones are not in it. Throws LedgerError: DATA_LOSS if an
+   * Copies the entries that are committed now; later ones only if it needs the record of an erasure among them. Throws LedgerError: DATA_LOSS if an
    * entry is not what was appended.
    */
   async *snapshot(contextId: string): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
@@ -90,7 +93,8 @@ export class Snapshots {
   }
 
   async *#pages(state: ContextState): AsyncGenerator<readonly StoredEntry[], void> {
-    const through = state.head?.latest ?? 0;
+    let through = state.head?.latest ?? 0;
+    const erasures = new OpenErasures(this.#parts.hasher);
     const { cuts } = state;
     const bounds = { entriesMax: limits.snapshotTurnEntries, bytesMax: limits.readPageBytes };
     for (let after = 0; after < through;) {
@@ -100,6 +104,18 @@ export class Snapshots {
       yield page;
       after += page.length;
       await this.#parts.clock.yield();
+      for (const row of page) {
+        const entry = isTombstone(row) || erasures.first !== undefined ? entryOf(row) : undefined;
+        if (entry?.erased !== undefined) erasures.erased(row.sequence, entry.erased);
+        else if (entry !== undefined) erasures.recorded(recordedErasure(entry));
+      }
+      if (after < through || erasures.first === undefined) continue;
+      through = (await this.#parts.contexts.refresh(state)).head?.latest ?? 0;
+      if (after >= through)
+        throw refused(
+          "ERASURE_UNFINISHED",
+          `entry ${erasures.first} is erased, and this copy does not have the record of that yet`,
+        );
     }
   }
 }

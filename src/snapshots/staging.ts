@@ -45,7 +45,7 @@ export class Staging {
   /** Adds the next entries; waits while the commit before the one they complete is under way. */
   async add(entries: readonly StagedEntry[]): Promise<void> {
     for (const { sequence, id, key, contentHash, wire } of entries) {
-      this.#rows.push({ log: this.log, sequence, key, contentHash, wire, findableId: id });
+      this.#rows.push({ log: this.log, sequence, key, contentHash, wire, findableId: id || undefined });
       this.#rowBytes += wire.length;
       if (this.#rows.length >= stageEntriesMax || this.#rowBytes >= stageBytesMax) await this.#write();
     }

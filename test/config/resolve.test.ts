@@ -35,6 +35,7 @@ const serverDefaults = {
   logIntervalMs: 10_000,
   drainMs: 6000,
   scrubRate: 1000,
+  retain: [],
   logLevel: "info",
   logFormat: "auto",
 };
@@ -129,6 +130,7 @@ describe("resolveConfig()", () => {
       "log-interval-ms": ["100", "100", "100"],
       "drain-ms": ["0", "0", "0"],
       "scrub-rate": ["0", "0", "0"],
+      retain: [["traces/*=30d"], "traces/*=30d", '["traces/*=30d"]'],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
@@ -162,6 +164,7 @@ describe("resolveConfig()", () => {
       logIntervalMs: 100,
       drainMs: 0,
       scrubRate: 0,
+      retain: ["traces/*=30d"],
       logLevel: "debug",
       logFormat: "json",
     };

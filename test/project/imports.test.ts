@@ -27,9 +27,10 @@ const rules: Readonly<Record<string, Rule>> = {
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
   system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "node:"] },
-  ledger: { mayUse: ["core", "proofs", "snapshots", "damage"], packages: none },
+  ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure"], packages: none },
+  erasure: { mayUse: ["core", "ledger", "proofs", "damage", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
-  snapshots: { mayUse: ["core", "ledger", "proofs"], packages: none },
+  snapshots: { mayUse: ["core", "ledger", "proofs", "damage"], packages: none },
   damage: { mayUse: ["core", "ledger", "proofs", "store"], packages: ["node:"] },
   store: {
     mayUse: ["core", "ledger/store-port.ts", "groups/journal-port.ts", ...files],
@@ -41,14 +42,14 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   rpc: {
-    mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "gen", "json-lines"],
+    mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines"],
     packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:", "bun:ffi"],
   },
   // Nobody but server/ uses it.
   cluster: {
     mayUse: [
       ...["core", "config.ts", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["system", "supervisor", "gen", "server/extension.ts", "server/repeatedly.ts"],
+      ...["erasure", "system", "supervisor", "gen", "server/extension.ts", "server/repeatedly.ts"],
     ],
     packages: [...connect, "bun:sqlite", "node:"],
   },
@@ -73,7 +74,7 @@ const rules: Readonly<Record<string, Rule>> = {
   server: {
     mayUse: [
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["system", "supervisor", "cluster"],
+      ...["erasure", "system", "supervisor", "cluster"],
     ],
     packages: ["node:"],
   },

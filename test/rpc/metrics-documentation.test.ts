@@ -12,6 +12,7 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
     queued: () => ({ entries: 0, bytes: 0 }),
     answersHeld: () => 0,
     watches: () => ({ contexts: 0, lagging: 0 }),
+    erased: () => 0,
     scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
     further: () => membershipLines(fakeCluster()) + replicationLines(replicationReading),
     process: () => ({

@@ -12,6 +12,7 @@ const idle: MetricSources = {
   queued: () => ({ entries: 6, bytes: 70 }),
   answersHeld: () => 80,
   watches: () => ({ contexts: 2, lagging: 1 }),
+  erased: () => 0,
   scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
   further: () => "",
   process: () => ({

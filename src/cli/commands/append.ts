@@ -192,7 +192,8 @@ async function readInto(
     for await (const { number, text } of readLines(asUtf8(source), limits.requestBytesMax)) {
       if (text.trim() === "") continue;
       try {
-        await queue.push({ number, entry: parseEntryLine(text, defaultKey) });
+        const entry = parseEntryLine(text, defaultKey);
+        if (entry !== undefined) await queue.push({ number, entry });
       } catch (error) {
         const remedy = error instanceof SyntaxError ? `; ${syntaxRemedy(text)}` : "";
         throw new Error(`line ${number}: ${asError(error).message}${remedy}`, { cause: error });

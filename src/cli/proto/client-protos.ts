@@ -10,6 +10,7 @@
 import context from "../../../proto/converge/context/v1/context.proto" with { type: "text" };
 import cluster from "../../../proto/converge/ledger/v1/cluster.proto" with { type: "text" };
 import discovery from "../../../proto/converge/ledger/v1/discovery.proto" with { type: "text" };
+import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { type: "text" };
 import integrity from "../../../proto/converge/ledger/v1/integrity.proto" with { type: "text" };
 import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type: "text" };
 import membership from "../../../proto/converge/ledger/v1/membership.proto" with { type: "text" };
@@ -21,6 +22,7 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/context/v1/context.proto": context,
   "converge/ledger/v1/cluster.proto": cluster,
   "converge/ledger/v1/discovery.proto": discovery,
+  "converge/ledger/v1/erasure.proto": erasure,
   "converge/ledger/v1/integrity.proto": integrity,
   "converge/ledger/v1/ledger.proto": ledger,
   "converge/ledger/v1/membership.proto": membership,

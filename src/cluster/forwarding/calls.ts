@@ -97,6 +97,7 @@ export interface AppendCall<Inputs> {
   readonly contextId: string;
   readonly given: Inputs;
   readonly minCopies: number;
+  readonly salt: boolean;
 }
 
 export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = {
@@ -104,10 +105,11 @@ export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> =
   encode: ({ given, ...rest }) => encodeMessage(AppendRequestSchema, { ...rest, ...inputFields(given) }),
   decode(body) {
     const plain = readAppend(body);
-    if (plain !== undefined) return { contextId: plain.contextId, given: plain, minCopies: 0 };
+    if (plain !== undefined)
+      return { contextId: plain.contextId, given: plain, minCopies: 0, salt: plain.salt };
     const message = fromBinary(AppendRequestSchema, body);
-    const { contextId, minCopies } = message;
-    return { contextId, given: appendInput(message), minCopies };
+    const { contextId, minCopies, salt } = message;
+    return { contextId, given: appendInput(message), minCopies, salt };
   },
   encodeAnswer: (appended) => writeAppendAnswer(appended, 0),
   decodeAnswer(body) {
@@ -124,8 +126,8 @@ export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, r
   encode: ({ given, ...rest }) =>
     encodeMessage(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
   decode(body) {
-    const { contextId, entries, minCopies } = readBatch(body) ?? batchOf(body);
-    return { contextId, given: entries, minCopies };
+    const { contextId, entries, minCopies, salt } = readBatch(body) ?? batchOf(body);
+    return { contextId, given: entries, minCopies, salt };
   },
   encodeAnswer: (receipts) => writeBatchAnswer(receipts, 0),
   decodeAnswer(body) {
@@ -138,7 +140,12 @@ export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, r
   },
 };
 
-function batchOf(body: Uint8Array): { contextId: string; entries: AppendInput[]; minCopies: number } {
+function batchOf(body: Uint8Array): {
+  contextId: string;
+  entries: AppendInput[];
+  minCopies: number;
+  salt: boolean;
+} {
   const { entries, ...rest } = fromBinary(AppendBatchRequestSchema, body);
   return { ...rest, entries: entries.map(appendInput) };
 }
@@ -180,8 +187,18 @@ export const forwardedList: ForwardedCall<ListRange, ContextPage> = messageCall(
   "list",
   { question: ListContextsRequestSchema, answer: ListContextsResponseSchema },
   {
-    toQuestion: ({ prefix, startAfter, limit }: ListRange) => ({ prefix, startAfter, limit }),
-    toInput: ({ prefix, startAfter, limit }) => ({ prefix, startAfter, limit }),
+    toQuestion: ({ prefix, startAfter, limit, withErased = false }: ListRange) => ({
+      prefix,
+      startAfter,
+      limit,
+      withErased,
+    }),
+    toInput: ({ prefix, startAfter, limit, withErased }) => ({
+      prefix,
+      startAfter,
+      limit,
+      ...(withErased && { withErased }),
+    }),
     toAnswer: ({ contexts, more }: ContextPage) => ({ contexts: contexts.map(contextInfoMessage), more }),
     toOutput: ({ contexts, more }) => ({ contexts: contexts.map(contextInfo), more }),
   },
@@ -213,15 +230,28 @@ export const forwardedLoad: ForwardedCall<LoadStep, LoadStepAnswer> = messageCal
   { question: LoadStepSchema, answer: LoadStepAnswerSchema },
   {
     toQuestion(step: LoadStep) {
-      if (step.kind === "begin") return { options: create(LoadRequestSchema, step.input) };
+      if (step.kind === "begin")
+        return {
+          options: create(LoadRequestSchema, step.input),
+          mustNotErase: step.input.mayErase === false,
+        };
       const { load, kind } = step;
       if (kind === "chunk") return { load, chunk: step.bytes };
       return { load, last: kind === "end", abandoned: kind === "abandon" };
     },
-    toInput({ load, options, chunk, last, abandoned }): LoadStep {
+    toInput({ load, options, chunk, last, abandoned, mustNotErase }): LoadStep {
       if (options !== undefined) {
         const { contextId, failIfExists, expectedRoot, allowUnverified } = options;
-        return { kind: "begin", input: { contextId, failIfExists, expectedRoot, allowUnverified } };
+        return {
+          kind: "begin",
+          input: {
+            contextId,
+            failIfExists,
+            expectedRoot,
+            allowUnverified,
+            ...(mustNotErase && { mayErase: false }),
+          },
+        };
       }
       if (abandoned) return { kind: "abandon", load };
       return last ? { kind: "end", load } : { kind: "chunk", load, bytes: chunk };

@@ -18,7 +18,7 @@ import type { Forwarder } from "./forwarder.ts";
 import { afterAppend, afterAttempts, beforeAppend, mayAppendAgain } from "./outcomes.ts";
 
 /** How an append came to this node, and how many nodes must have it; 0 means the rule of the cluster. */
-export type WriteTerms = CallTerms & { readonly minCopies: number };
+export type WriteTerms = CallTerms & { readonly minCopies: number; readonly salt?: boolean | undefined };
 
 /** One append, of one entry or a batch. */
 interface Write<Input, Output> {
@@ -49,7 +49,7 @@ export class ClusterAppends {
     return this.#append({
       ...{ contextId, inputs: [input], terms, call: forwardedAppend },
       given: ([checked = input]) => checked,
-      local: () => this.#parts.local.append(contextId, input, { minCopies: 0 }),
+      local: () => this.#parts.local.append(contextId, input, { minCopies: 0, salt: terms.salt }),
       last: (appended) => appended,
       with: (appended, copies) => ({ ...appended, ...copies }),
     });
@@ -63,7 +63,7 @@ export class ClusterAppends {
     return this.#append({
       ...{ contextId, inputs, terms, call: forwardedBatch },
       given: (checked) => checked,
-      local: () => this.#parts.local.appendBatch(contextId, inputs, { minCopies: 0 }),
+      local: () => this.#parts.local.appendBatch(contextId, inputs, { minCopies: 0, salt: terms.salt }),
       last: (receipts) => receipts.reduce((a, b) => (b.sequence > a.sequence ? b : a)),
       with: (receipts, copies) => receipts.map((receipt) => ({ ...receipt, ...copies })),
     });
@@ -98,7 +98,13 @@ export class ClusterAppends {
     try {
       for (const { bytes } of checked) account.add(bytes);
       return await this.#forwarder.atHome({
-        ...{ contextId, call, input: { contextId, given, minCopies }, terms, writes: true },
+        ...{
+          contextId,
+          call,
+          input: { contextId, given, minCopies, salt: terms.salt === true },
+          terms,
+          writes: true,
+        },
         ...{ retryMs: this.#parts.timing.appendRetryMs, answerMs: this.#parts.timing.forwardMs },
         mayRepeat: (error) => this.#mayRepeat(write, error),
         here: async () => {

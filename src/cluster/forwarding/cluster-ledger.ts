@@ -55,7 +55,7 @@ import type { Inclusion, Integrity } from "../../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
 import type { SnapshotPart } from "../../snapshots/snapshots.ts";
 
-type Answer = (body: Uint8Array, terms: CallTerms) => Promise<Uint8Array>;
+export type Answer = (body: Uint8Array, terms: CallTerms) => Promise<Uint8Array>;
 
 /**
  * A {@link LedgerApi} over all nodes. What this node is the home of, it answers as a ledger alone does; the rest goes where it
@@ -72,7 +72,8 @@ export class ClusterLedger implements LedgerApi {
   /** Answers to calls that other nodes pass on. */
   readonly #answers: ReadonlyMap<string, Answer>;
 
-  constructor(parts: ClusterParts) {
+  /** `further` are calls of other nodes that other parts answer. */
+  constructor(parts: ClusterParts, further: readonly [string, Answer][] = []) {
     const forwarder = new Forwarder(parts);
     this.#parts = parts;
     this.#appends = new ClusterAppends(parts, forwarder);
@@ -81,7 +82,7 @@ export class ClusterLedger implements LedgerApi {
     this.#copies = new ClusterCopies(parts);
     this.#loads = new ClusterLoads(parts, forwarder);
     this.integrity = this.#proofs({ hops: 0 });
-    this.#answers = new Map(this.#allAnswers());
+    this.#answers = new Map([...this.#allAnswers(), ...further]);
   }
 
   append(contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended> {
@@ -203,11 +204,11 @@ export class ClusterLedger implements LedgerApi {
 
   #allAnswers(): [string, Answer][] {
     return [
-      on(forwardedAppend, ({ contextId, given, minCopies }, terms) =>
-        this.#appends.append(contextId, given, { ...terms, minCopies }),
+      on(forwardedAppend, ({ contextId, given, minCopies, salt }, terms) =>
+        this.#appends.append(contextId, given, { ...terms, minCopies, salt }),
       ),
-      on(forwardedBatch, ({ contextId, given, minCopies }, terms) =>
-        this.#appends.appendBatch(contextId, given, { ...terms, minCopies }),
+      on(forwardedBatch, ({ contextId, given, minCopies, salt }, terms) =>
+        this.#appends.appendBatch(contextId, given, { ...terms, minCopies, salt }),
       ),
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
       on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),
@@ -227,7 +228,7 @@ export class ClusterLedger implements LedgerApi {
   }
 }
 
-function on<Input, Output>(
+export function on<Input, Output>(
   call: ForwardedCall<Input, Output>,
   answer: (input: Input, terms: CallTerms) => Promise<Output>,
 ): [string, Answer] {

@@ -17,6 +17,8 @@ import type { OfferRequest } from "../rules/peer-messages.ts";
 import { homeOf } from "../rules/view.ts";
 import type { Archive } from "../store/tables.ts";
 import { decodeEntry } from "../../core/entry-wire.ts";
+import { entryOf } from "../../core/erasure.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
 import { limits } from "../../core/limits.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 
@@ -79,7 +81,12 @@ export class ArchiveKeeper {
           bytesMax: limits.replicaPageBytes,
         });
         if (page.length === 0) return false;
-        for (const { wire } of page) ids.delete(decodeEntry(wire).id);
+        for (const { wire, sequence, contentHash } of page) {
+          const { id, erased } = decodeEntry(wire);
+          // An entry that has its place after all, and is erased there, is known by its hash alone.
+          const same = erased && rows[sequence - (rows[0]?.sequence ?? 0)];
+          ids.delete(same && sameBytes(same.contentHash, contentHash) ? (entryOf(same)?.id ?? id) : id);
+        }
         after += page.length;
         await this.#parts.clock.yield();
       }
@@ -164,7 +171,7 @@ export class ArchiveKeeper {
 
 const offerMs = 30_000;
 
-/** Returns rows by the ids of their entries, and if every row has one that can be read. */
+/** Returns rows by the ids of their entries, without erased ones, and if every row has one that can be read. */
 function rowsById(rows: OfferRequest["rows"]): {
   readonly ids: Map<string, StoredEntry>;
   readonly isReadable: boolean;
@@ -173,7 +180,8 @@ function rowsById(rows: OfferRequest["rows"]): {
   let isReadable = true;
   for (const row of rows) {
     try {
-      ids.set(decodeEntry(row.wire).id, row);
+      const { id, erased } = decodeEntry(row.wire);
+      if (erased === undefined) ids.set(id, row);
     } catch {
       isReadable = false;
     }

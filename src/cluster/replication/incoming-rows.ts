@@ -89,14 +89,23 @@ export async function truncatedHead(
   rows: (range: RowRange) => Promise<StoredEntry[]>,
 ): Promise<Head> {
   const [verdict] = judgeRows(contextId, [last], hasher);
-  let { bytes } = from;
-  for (let at = last.sequence; at < from.latest; await clock.yield()) {
-    const page = await rows({ after: at, through: from.latest, bytesMax: limits.replicaPageBytes });
-    const end = page.at(-1);
-    if (end === undefined) break;
-    for (const { content } of judgeRows(contextId, page, hasher)) bytes -= content?.bytes ?? 0;
-    at = end.sequence;
-  }
+  const sum = async (after: number, through: number): Promise<{ bytes: number; hasErased: boolean }> => {
+    const found = { bytes: 0, hasErased: false };
+    for (let at = after; at < through; await clock.yield()) {
+      const page = await rows({ after: at, through, bytesMax: limits.replicaPageBytes });
+      const end = page.at(-1);
+      if (end === undefined) break;
+      for (const { content } of judgeRows(contextId, page, hasher)) {
+        found.bytes += content?.bytes ?? 0;
+        found.hasErased ||= content?.erased !== undefined;
+      }
+      at = end.sequence;
+    }
+    return found;
+  };
+  const gone = await sum(last.sequence, from.latest);
+  // The head counts erased entries with a size that nobody knows any more.
+  const bytes = gone.hasErased ? (await sum(0, last.sequence)).bytes : from.bytes - gone.bytes;
   const appendedAtNs = verdict?.content?.appendedAtNs ?? from.appendedAtNs;
   return { ...from, appendedAtNs, bytes, latest: last.sequence };
 }

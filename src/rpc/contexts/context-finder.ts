@@ -102,7 +102,8 @@ export class ContextFinder {
     const { ledger, prefix, found } = this.#parts;
     const beganMs = performance.now();
     for (let startAfter = "", more = true; more && !this.#isOver;) {
-      const page = await ledger.list({ prefix, startAfter, limit: limits.listContextsMax });
+      // A reader that was away must learn of erasures.
+      const page = await ledger.list({ prefix, startAfter, limit: limits.listContextsMax, withErased: true });
       if (this.#isOver) break;
       for (const context of page.contexts) found.listed(context);
       startAfter = page.contexts.at(-1)?.contextId ?? startAfter;

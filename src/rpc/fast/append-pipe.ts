@@ -6,7 +6,7 @@ import {
   AppendStreamResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import { withProofs } from "../acknowledged.ts";
+import { takesSalt, withProofs } from "../acknowledged.ts";
 import { toConnectError } from "../connect-error.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { checkBinary, messageTooLong } from "../incoming/message-check.ts";
@@ -133,11 +133,14 @@ export class AppendPipe {
   }
 
   #begin(message: Buffer): void {
-    const { contextId, entries, minCopies, proof } = readBatch(message) ?? readAnyBatch(message);
+    const { contextId, entries, minCopies, proof, salt } = readBatch(message) ?? readAnyBatch(message);
     const answer: Answer = { frame: undefined, entries: entries.length };
     this.#answers.push(answer);
     this.#entries += entries.length;
-    const appending = this.#ledger.appendBatch(contextId, entries, { minCopies });
+    const appending = this.#ledger.appendBatch(contextId, entries, {
+      minCopies,
+      salt: takesSalt({ proof, salt }),
+    });
     (proof ? withProofs(this.#ledger, contextId, appending) : appending).then(
       (appended) => this.#answered(answer, writeStreamAnswer(appended)),
       (error: unknown) =>
@@ -205,6 +208,6 @@ function messageOf(frame: Buffer): Buffer {
 /** Reads a request that uses more than the common fields. Throws INVALID_ARGUMENT. */
 function readAnyBatch(message: Buffer): PlainBatch {
   checkBinary(message, AppendStreamRequestSchema);
-  const { contextId, entries, minCopies, proof } = fromBinary(AppendStreamRequestSchema, message);
-  return { contextId, entries: entries.map(appendInput), minCopies, proof };
+  const { contextId, entries, minCopies, proof, salt } = fromBinary(AppendStreamRequestSchema, message);
+  return { contextId, entries: entries.map(appendInput), minCopies, proof, salt };
 }

@@ -11,7 +11,7 @@ import type { WatchRequest as WatchMessage } from "../../gen/converge/context/v1
 import type { LedgerApi, Watching, WatchRequest } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
-import { withProof, withProofs } from "../acknowledged.ts";
+import { takesSalt, withProof, withProofs } from "../acknowledged.ts";
 import { type ControlKind, controlFrame } from "../messages.ts";
 import { frameHeaderBytes, writeAppendAnswer, writeBatchAnswer } from "./plain-answers.ts";
 import { readAppend, readBatch, readGet, readWatch } from "./plain-requests.ts";
@@ -66,7 +66,11 @@ export function directMethods(parts: {
       open.end(error);
       return true;
     }
-    const appending = ledger.append(contextId, request, { minCopies: 0, timeoutMs: call.timeoutMs });
+    const appending = ledger.append(contextId, request, {
+      minCopies: 0,
+      salt: takesSalt(request),
+      timeoutMs: call.timeoutMs,
+    });
     settle(open, proof ? withProof(ledger, contextId, appending) : appending, (appended) =>
       call.answer("Append", writeAppendAnswer(appended, call.prefix)),
     );
@@ -78,7 +82,11 @@ export function directMethods(parts: {
     if (request === undefined) return false;
     const { contextId, entries, proof, minCopies } = request;
     const open = begin("AppendBatch", call);
-    const appending = ledger.appendBatch(contextId, entries, { minCopies, timeoutMs: call.timeoutMs });
+    const appending = ledger.appendBatch(contextId, entries, {
+      minCopies,
+      salt: takesSalt(request),
+      timeoutMs: call.timeoutMs,
+    });
     settle(open, proof ? withProofs(ledger, contextId, appending) : appending, (appended) =>
       call.answer("AppendBatch", writeBatchAnswer(appended, call.prefix)),
     );

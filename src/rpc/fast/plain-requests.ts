@@ -20,6 +20,7 @@ export const uncountedBytesMax = 64 * 1024;
 interface PlainAppend extends AppendInput {
   readonly contextId: string;
   readonly proof: boolean;
+  readonly salt: boolean;
 }
 
 export interface PlainBatch {
@@ -27,6 +28,7 @@ export interface PlainBatch {
   readonly entries: readonly AppendInput[];
   readonly minCopies: number;
   readonly proof: boolean;
+  readonly salt: boolean;
 }
 
 const empty = new Uint8Array(0);
@@ -39,13 +41,14 @@ const emptyEntry = { key: "", payload: empty, receivedLamport: 0n, idempotencyKe
 
 /** Reads a converge.context.v1.AppendRequest without min_copies. */
 export function readAppend(bytes: Uint8Array): PlainAppend | undefined {
-  const append = { contextId: "", ...emptyEntry, metadata: [], proof: false };
+  const append = { contextId: "", ...emptyEntry, metadata: [], proof: false, salt: false };
   try {
     const reader = new WireReader(bytes);
     while (!reader.done) {
       const tag = reader.uint();
       if (tag === 0x0a) append.contextId = reader.text();
       else if (tag === 0x38) append.proof = reader.uint() !== 0;
+      else if (tag === 0x48) append.salt = reader.uint() !== 0;
       // The fields of an entry follow context_id: their numbers are one higher than in NewEntry.
       else if (!readEntryField(append, tag - 8, reader)) return undefined;
     }
@@ -60,6 +63,7 @@ export function readBatch(bytes: Uint8Array): PlainBatch | undefined {
   let contextId = "";
   let minCopies = 0;
   let proof = false;
+  let salt = false;
   const entries: AppendInput[] = [];
   try {
     const reader = new WireReader(bytes);
@@ -78,6 +82,9 @@ export function readBatch(bytes: Uint8Array): PlainBatch | undefined {
         case 0x20:
           proof = reader.uint() !== 0;
           break;
+        case 0x28:
+          salt = reader.uint() !== 0;
+          break;
         default:
           return undefined;
       }
@@ -85,7 +92,7 @@ export function readBatch(bytes: Uint8Array): PlainBatch | undefined {
   } catch {
     return undefined;
   }
-  return { contextId, entries, minCopies, proof };
+  return { contextId, entries, minCopies, proof, salt };
 }
 
 function readNewEntry(reader: WireReader): AppendInput {

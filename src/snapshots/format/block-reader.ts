@@ -1,5 +1,6 @@
 import { ByteWriter } from "../../core/byte-writer.ts";
 import { recordHeader } from "../../core/entry.ts";
+import { entryOf, erasureIn, erasureKey, hasChecksum, isTombstone, storedId } from "../../core/erasure.ts";
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
@@ -7,6 +8,8 @@ import { type EntryPlaces, isAt, keyOf, wireOfRecord } from "./record-wire.ts";
 import type { SeenIds } from "./seen-ids.ts";
 import type { SnapshotEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, oversizedSnapshot } from "./snapshot-error.ts";
+import { OpenErasures } from "./open-erasures.ts";
+import { erasedHeader } from "./snapshot-format.ts";
 import { LegacyLeaves, type SnapshotTally } from "./snapshot-tally.ts";
 
 export interface BlockContext {
@@ -22,6 +25,7 @@ export class BlockReader {
   /** What every record begins with: the header and the context id. */
   readonly #prefix: Uint8Array;
   readonly #seedLeaves: LegacyLeaves;
+  readonly #erasures: OpenErasures;
   #bytes: Uint8Array = nothing;
   #view: DataView = new DataView(new ArrayBuffer(0));
   #at = 0;
@@ -34,6 +38,7 @@ export class BlockReader {
 
   constructor(context: BlockContext) {
     this.#context = context;
+    this.#erasures = new OpenErasures(context.hasher);
     this.#prefix = new ByteWriter().raw(recordHeader).text(context.contextId).copy();
     this.#seedLeaves = new LegacyLeaves(context.contextId, context.hasher);
   }
@@ -48,12 +53,23 @@ export class BlockReader {
 
   /** Returns the next entries of the block, at most `max`; none at its end. */
   entries(max: number): SnapshotEntry[] {
+    const entries: SnapshotEntry[] = [];
     const read: ReadEntry[] = [];
-    while (read.length < max && this.#at < this.#bytes.length) read.push(this.#entry());
-    return read.length === 0 ? [] : this.#verified(read);
+    while (entries.length + read.length < max && this.#at < this.#bytes.length) {
+      if (!isAt(this.#bytes, this.#at + 4, erasedHeader)) read.push(this.#entry());
+      else entries.push(...this.#verified(read.splice(0)), this.#erased());
+    }
+    return entries.concat(this.#verified(read));
   }
 
-  #entry(): ReadEntry {
+  /** All blocks were read. Throws if an entry was taken out without an erasure. */
+  finish(): void {
+    const { first } = this.#erasures;
+    if (first !== undefined) throw damagedSnapshot(`entry ${first} is erased, and no entry records that`);
+  }
+
+  /** Moves to the beginning of the next record, and returns that. */
+  #beginRecord(): number {
     this.#sequence += 1;
     this.#end = this.#bytes.length;
     const recordBytes = this.#u32("its record's length");
@@ -63,6 +79,37 @@ export class BlockReader {
     const recordAt = this.#at;
     this.#end = this.#skip(recordBytes, "its record");
     this.#at = recordAt;
+    return recordAt;
+  }
+
+  #erased(): SnapshotEntry {
+    const { hasher, tally } = this.#context;
+    this.#beginRecord();
+    const wireAt = this.#skip(erasedHeader.length + hashBytes, "its hash");
+    const row = {
+      contentHash: this.#bytes.slice(wireAt - hashBytes, wireAt),
+      wire: this.#bytes.slice(wireAt, this.#end),
+    };
+    this.#at = this.#end;
+    const entry = entryOf(row);
+    if (entry?.erased === undefined || !isTombstone(row) || !hasChecksum(row, hasher))
+      throw this.#damaged("is erased, and what is left of it is damaged");
+    const { sequence, key, appendedAtNs, lamport, erased } = entry;
+    if (sequence !== this.#sequence) throw this.#damaged(`has sequence ${sequence}`);
+    const isTooLarge =
+      appendedAtNs > limits.timeNsMax ||
+      lamport > limits.lamportMax ||
+      erased.recordSequence > limits.sequenceMax ||
+      erased.retryHash.length > hashBytes;
+    if (isTooLarge) throw this.#damaged("is erased, and has a field that is out of range");
+    this.#erasures.erased(sequence, erased);
+    this.#seedLeaves.addErased(entry);
+    tally.add(row.contentHash, this.#seedLeaves.take(), lamport);
+    return { ...row, sequence, id: storedId(entry), key, appendedAtNs, lamport, bytes: 0, hashed: nothing };
+  }
+
+  #entry(): ReadEntry {
+    const recordAt = this.#beginRecord();
     const recordEnd = this.#end;
     const entry = this.#record(recordAt, recordEnd);
     if (this.#at !== this.#end) throw this.#damaged("has bytes after the last field of its record");
@@ -78,6 +125,7 @@ export class BlockReader {
 
   /** Hashes entries together and compares their payloads with their records. */
   #verified(read: readonly ReadEntry[]): SnapshotEntry[] {
+    if (read.length === 0) return [];
     const { hasher, tally } = this.#context;
     const bytes = this.#bytes;
     const payloadHashes = hasher.sha256Many(read.map(({ payload }) => payload));
@@ -99,6 +147,7 @@ export class BlockReader {
       const contentHash = contentHashes.slice(hashBytes * i, hashBytes * (i + 1));
       const loaded = this.#loaded(entry, contentHash, hashed[i] ?? nothing);
       if (loaded.lamport > lamport) lamport = loaded.lamport;
+      if (loaded.key === erasureKey) this.#erasures.recorded(erasureIn(loaded));
       entries.push(loaded);
     }
     tally.add(contentHashes, this.#seedLeaves.take(), lamport);

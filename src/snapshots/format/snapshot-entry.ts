@@ -2,6 +2,7 @@ import { ByteWriter } from "../../core/byte-writer.ts";
 import { copiedId } from "../../core/entry-id.ts";
 import { decodeEntry, encodeEntry } from "../../core/entry-wire.ts";
 import { recordHeader } from "../../core/entry.ts";
+import { isTombstone } from "../../core/erasure.ts";
 import { quote } from "../../core/errors.ts";
 import type { Hash, Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
@@ -24,7 +25,7 @@ export interface LoadedEntry {
 
 /** An entry of a snapshot, checked against its own record. */
 export interface SnapshotEntry extends LoadedEntry {
-  /** A zero byte and the canonical record, whose hash is the content hash; a view that lasts as long as its block. */
+  /** A zero byte and the canonical record, whose hash is the content hash; a view that lasts as long as its block. Empty if it is erased. */
   readonly hashed: Uint8Array;
 }
 
@@ -49,6 +50,8 @@ export class EntryCopier {
 
   /** Throws INVALID_ARGUMENT if the record becomes too large. */
   copy(entry: SnapshotEntry): LoadedEntry {
+    // Nothing is left to compute another hash from.
+    if (isTombstone(entry)) return entry;
     const id = copiedId(this.#to, this.#from, entry.id, this.#hasher);
     const afterId = this.#fromPrefixBytes + 4 + utf8Length(entry.id);
     const hashed = this.#hashed.reset().raw(this.#prefix).text(id).raw(entry.hashed.subarray(afterId)).view();

@@ -5,9 +5,12 @@
  * "CLSNAP3" 0x0A · u32 version (3) · u32 length, context id · created_at_ns u64
  * blocks: 0x01 · u32 compressed length · u32 plain length · one zstd frame
  *    plain = entries back to back, ascending: u32 record length · record · payload
+ *       or, if erased: u32 length · "converge-ledger/erased/v1" 0x0A · content hash 32 · the entry as it is stored
  * end:    0x02 · count u64 · latest sequence u64 · Lamport time u64 · seed root 32 · rfc6962 root 32
  * SHA-256 of every byte before it, 32 bytes; then end of file
  * ```
+ *
+ * In the seed root an erased entry counts as one with an empty key and payload.
  *
  * @module
  */
@@ -18,6 +21,7 @@ import { encodeUtf8 } from "../../core/utf8.ts";
 
 export const snapshotMagic = encodeUtf8("CLSNAP3\n");
 export const snapshotVersion = 3;
+export const erasedHeader = encodeUtf8("converge-ledger/erased/v1\n");
 export const blockTag = 1;
 export const endTag = 2;
 /** Bytes of the end after its tag, without the digest. */

@@ -136,7 +136,10 @@ class SnapshotParser {
       this.part = `the part at byte ${this.offset}`;
       const start = this.offset;
       const [tag] = yield* this.#take(1);
-      if (tag === endTag) return yield* this.#end(this.header);
+      if (tag === endTag) {
+        blocks.finish();
+        return yield* this.#end(this.header);
+      }
       if (tag !== blockTag)
         throw damagedSnapshot(`byte ${start} is ${tag}, neither a block (1) nor the end (2)`);
       blocks.begin(yield* this.#block(start), start);

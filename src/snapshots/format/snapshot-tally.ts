@@ -1,4 +1,5 @@
 import { ByteWriter } from "../../core/byte-writer.ts";
+import type { Entry } from "../../core/entry.ts";
 import { type Frontier, type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
@@ -100,6 +101,12 @@ export class LegacyLeaves {
     this.#ends.push(this.#terms.u8(erlangTag.nil).length);
   }
 
+  addErased({ sequence, appendedAtNs }: Pick<Entry, "sequence" | "appendedAtNs">): void {
+    const [sequenceHigh, sequenceLow] = [Math.floor(sequence / 2 ** 32), sequence % 2 ** 32];
+    const [timeHigh, timeLow] = [Number(appendedAtNs >> 32n), Number(BigInt.asUintN(32, appendedAtNs))];
+    this.add({ key: nothing, payload: nothing, sequenceHigh, sequenceLow, timeHigh, timeLow });
+  }
+
   #beginningWith(key: Uint8Array): Uint8Array {
     if (this.#beginning?.key === key) return this.#beginning.bytes;
     const bytes = new ByteWriter().raw(this.#prefix).u32(key.length).raw(key).u8(erlangTag.binary).copy();
@@ -124,3 +131,5 @@ export class LegacyLeaves {
     return leaves;
   }
 }
+
+const nothing = new Uint8Array(0);

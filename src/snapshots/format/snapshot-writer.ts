@@ -1,12 +1,20 @@
 import { assert } from "../../core/assert.ts";
 import { ByteWriter } from "../../core/byte-writer.ts";
-import { entryTag } from "../../core/entry-wire.ts";
+import { entryOf, hasChecksum, isTombstone } from "../../core/erasure.ts";
 import { recordHeader } from "../../core/entry.ts";
 import { hashBytes, type Hasher, type HashStream } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { copyBytes, isAt, keyOf } from "./record-wire.ts";
-import { blockTag, endTag, snapshotMagic, type SnapshotSummary, snapshotVersion } from "./snapshot-format.ts";
+import {
+  blockTag,
+  endTag,
+  erasedHeader,
+  snapshotMagic,
+  type SnapshotSummary,
+  snapshotVersion,
+} from "./snapshot-format.ts";
 import { LegacyLeaves, SnapshotTally } from "./snapshot-tally.ts";
+import { WireScan } from "./wire-scan.ts";
 
 /** Bytes that are ready to be sent. */
 type Chunks = readonly Uint8Array[];
@@ -98,10 +106,12 @@ export class SnapshotWriter {
     for (const row of rows) {
       assert(row.sequence === this.#next, "entries of a snapshot ascend from 1 without gaps");
       this.#next += 1;
-      this.#read(row);
-      const bytes = this.#entryBytes();
+      const isErased = isTombstone(row);
+      if (!isErased) this.#read(row);
+      const bytes = isErased ? 4 + erasedHeader.length + hashBytes + row.wire.length : this.#entryBytes();
       if (this.#at > 0 && this.#at + bytes > limits.snapshotBlockBytes) full.push(this.#take());
-      this.#write(row);
+      if (isErased) this.#writeErased(row, bytes);
+      else this.#write(row);
       if (this.#at >= limits.snapshotBlockBytes) full.push(this.#take());
     }
     this.#hash();
@@ -171,6 +181,20 @@ export class SnapshotWriter {
     this.#seedLeaves.add({ key: this.#key, payload, sequenceHigh, sequenceLow, timeHigh, timeLow });
   }
 
+  #writeErased(row: StoredRow, bytes: number): void {
+    const entry = entryOf(row);
+    if (entry?.sequence !== row.sequence || !hasChecksum(row, this.#options.hasher))
+      throw this.#options.damaged(row.sequence);
+    this.#hash();
+    this.#reserve(this.#at + bytes);
+    this.#view.setUint32(this.#at, bytes - 4);
+    this.#at += 4;
+    for (const part of [erasedHeader, row.contentHash, row.wire])
+      this.#at = copyBytes(this.#block, this.#at, part, 0, part.length);
+    this.#seedLeaves.addErased(entry);
+    this.#tally.add(row.contentHash, this.#seedLeaves.take(), entry.lamport);
+  }
+
   /** Makes sure that `bytes` of the block can be written. */
   #reserve(bytes: number): void {
     if (bytes <= this.#block.length) return;
@@ -233,134 +257,4 @@ const overhangBytesMax = 2 * limits.recordBytesMax;
 
 function larger(halves: Halves, high: number, low: number): Halves {
   return high > halves.high || (high === halves.high && low > halves.low) ? { high, low } : halves;
-}
-
-/**
- * Where the fields of a stored entry are in its protobuf encoding (`core/entry-wire.ts`), found without making
- * text or integers of 64 bits of them: a snapshot copies bytes. Used for one entry after the other.
- */
-class WireScan {
-  idAt = 0;
-  idBytes = 0;
-  keyAt = 0;
-  keyBytes = 0;
-  payloadAt = 0;
-  payloadBytes = 0;
-  sequenceHigh = 0;
-  sequenceLow = 0;
-  timeHigh = 0;
-  timeLow = 0;
-  lamportHigh = 0;
-  lamportLow = 0;
-  metadataCount = 0;
-  /** Bytes of all names and values. */
-  metadataTextBytes = 0;
-  /** Where the first pair begins. */
-  #metadataAt = 0;
-  #wire: Uint8Array = new Uint8Array(0);
-  #at = 0;
-  #high = 0;
-  #low = 0;
-
-  /** Throws RangeError if these bytes do not have the form of an entry. */
-  scan(wire: Uint8Array): void {
-    this.#wire = wire;
-    this.#at = 0;
-    this.idBytes = this.#lengthAfter(entryTag.id);
-    this.idAt = this.#skip(this.idBytes);
-    this.keyBytes = this.#lengthAfter(entryTag.key);
-    this.keyAt = this.#skip(this.keyBytes);
-    this.payloadBytes = this.#lengthAfter(entryTag.payload);
-    this.payloadAt = this.#skip(this.payloadBytes);
-    this.#numberAfter(entryTag.sequence);
-    this.sequenceHigh = this.#high;
-    this.sequenceLow = this.#low;
-    this.#numberAfter(entryTag.appendedAtNs);
-    this.timeHigh = this.#high;
-    this.timeLow = this.#low;
-    this.#metadata();
-    this.#numberAfter(entryTag.lamport);
-    this.lamportHigh = this.#high;
-    this.lamportLow = this.#low;
-    if (this.#at !== wire.length) throw new RangeError("stored entry has a field too many");
-  }
-
-  /** Writes the pairs as a record has them, each text after its length of 32 bits, and returns the offset after them. */
-  writeMetadata(target: Uint8Array, view: DataView, offset: number): number {
-    this.#at = this.#metadataAt;
-    let at = offset;
-    for (let pair = 0; pair < this.metadataCount; pair += 1) {
-      this.#lengthAfter(entryTag.metadata);
-      for (const tag of pairTags) {
-        const bytes = this.#lengthAfter(tag);
-        view.setUint32(at, bytes);
-        at = copyBytes(target, at + 4, this.#wire, this.#skip(bytes), bytes);
-      }
-    }
-    return at;
-  }
-
-  #metadata(): void {
-    this.#metadataAt = this.#at;
-    this.metadataCount = 0;
-    this.metadataTextBytes = 0;
-    while (this.#wire[this.#at] === entryTag.metadata) {
-      const bytes = this.#lengthAfter(entryTag.metadata);
-      const end = this.#at + bytes;
-      for (const tag of pairTags) {
-        const textBytes = this.#lengthAfter(tag);
-        this.#skip(textBytes);
-        this.metadataTextBytes += textBytes;
-      }
-      if (this.#at !== end) throw new RangeError("stored metadata has another length than it says");
-      this.metadataCount += 1;
-    }
-  }
-
-  /** Returns the length of the next field if it has this tag, else 0: such a field is empty. */
-  #lengthAfter(tag: number): number {
-    this.#numberAfter(tag);
-    if (this.#high !== 0) throw tooEarly();
-    return this.#low;
-  }
-
-  /** Reads the next varint if it has this tag, else it is 0. */
-  #numberAfter(tag: number): void {
-    const wire = this.#wire;
-    let low = 0;
-    let high = 0;
-    if (wire[this.#at] === tag) {
-      let at = this.#at + 1;
-      for (let shift = 0; ; shift += 7) {
-        const byte = wire[at];
-        if (byte === undefined || shift > 63) throw tooEarly();
-        at += 1;
-        const bits = byte & 0x7f;
-        if (shift < 28) low |= bits << shift;
-        else if (shift > 28) high |= bits << (shift - 32);
-        else {
-          low |= bits << 28;
-          high = bits >>> 4;
-        }
-        if (byte < 0x80) break;
-      }
-      this.#at = at;
-    }
-    this.#low = low >>> 0;
-    this.#high = high >>> 0;
-  }
-
-  /** Moves over bytes that must be there and returns where they begin. */
-  #skip(bytes: number): number {
-    const start = this.#at;
-    if (bytes > this.#wire.length - start) throw tooEarly();
-    this.#at = start + bytes;
-    return start;
-  }
-}
-
-const pairTags = [entryTag.metadataName, entryTag.metadataValue] as const;
-
-function tooEarly(): RangeError {
-  return new RangeError("stored entry ends too early");
 }

@@ -71,6 +71,12 @@ export class ReplicatedWorld implements Disposable {
     for (const listener of this.#listeners) listener();
   }
 
+  heal(): void {
+    this.dead.clear();
+    this.cut.clear();
+    for (const listener of this.#listeners) listener();
+  }
+
   [Symbol.dispose](): void {
     for (const { replication } of this.nodes) replication.stop();
   }

@@ -1,5 +1,5 @@
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
-import type { Entry } from "../../../core/entry.ts";
+import { type Entry, withoutSalt } from "../../../core/entry.ts";
 import { readableMark } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
@@ -74,7 +74,8 @@ function titleOf(code: string): string {
  */
 export function entryJson(stored: StoredEntry): string {
   const entry = decodeStored(stored);
-  const { id, key, metadata } = entry;
+  const { id, key } = entry;
+  const metadata = withoutSalt(entry.metadata);
   const pairs = metadata.length === 0 ? "" : `,"metadata":${JSON.stringify(Object.fromEntries(metadata))}`;
   const begin = `{"sequence":${entry.sequence},"time":"${timeText(entry.appendedAtNs)}","key":${JSON.stringify(key)}`;
   const end = `,"id":${JSON.stringify(id)},"hash":"${hex(stored.contentHash)}"}`;

@@ -49,7 +49,7 @@ export async function appendEntry(append: Asked): Promise<Response> {
     receivedLamport: 0n,
     idempotencyKey: textOf(request.headers.get(idempotencyHeader) ?? ""),
   };
-  const appended = await ledger.append(contextId, input, { minCopies: 0 });
+  const appended = await ledger.append(contextId, input, { minCopies: 0, salt: true });
   return new Response(`${receiptJson(appended)}\n`, {
     status: appended.duplicate ? 200 : 201,
     headers: { "content-type": "application/json", location: `${path}/${appended.sequence}` },
@@ -119,7 +119,7 @@ export async function appendLines(append: Asked): Promise<Response> {
   const send = async (): Promise<void> => {
     const following = line;
     line = batchLine;
-    const receipts = await ledger.appendBatch(contextId, batch, { minCopies: 0 });
+    const receipts = await ledger.appendBatch(contextId, batch, { minCopies: 0, salt: true });
     note(sent, receipts);
     batch = [];
     bytes = 0;
@@ -134,8 +134,9 @@ export async function appendLines(append: Asked): Promise<Response> {
   try {
     const body = allOf({ bytes: new Uint8Array(0), rest: reader });
     for await (const { number, text } of linesOf(body, unfinished)) {
-      if (text.trim() !== "")
-        await add(checkAppend(parsed(text, key, idempotencyKey && `${idempotencyKey}/${number}`)));
+      const input =
+        text.trim() === "" ? undefined : parsed(text, key, idempotencyKey && `${idempotencyKey}/${number}`);
+      if (input !== undefined) await add(checkAppend(input));
       line = number + 1;
     }
     if (batch.length > 0) await send();
@@ -175,9 +176,10 @@ async function* counted(pieces: AsyncIterable<Uint8Array>, account: ByteAccount)
 }
 
 /** Returns the entry of a line; its own idempotency key counts before the one of the request. */
-function parsed(text: string, key: string | undefined, idempotencyKey: string): AppendInput {
+function parsed(text: string, key: string | undefined, idempotencyKey: string): AppendInput | undefined {
   try {
     const entry = parseEntryLine(text, key);
+    if (entry === undefined) return undefined;
     return {
       ...entry,
       metadata: Object.entries(entry.metadata),

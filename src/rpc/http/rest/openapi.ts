@@ -21,7 +21,7 @@ const pairs = { type: "object", additionalProperties: text };
 const schemas = {
   Entry: {
     type: "object",
-    description: "The payload is one of json, text and payload.",
+    description: "The payload is one of json, text and payload; or the entry is erased.",
     required: ["sequence", "time", "key", "id", "hash"],
     properties: {
       sequence: whole,
@@ -30,6 +30,11 @@ const schemas = {
       json: { description: "The payload, if it is JSON." },
       text: { type: "string", description: "The payload, if it is text." },
       payload: { type: "string", description: "Any other payload, in base64." },
+      erased: {
+        type: "object",
+        description:
+          "When (time), by whom (by) and why (reason) it was erased, and the entry that says so (record).",
+      },
       metadata: pairs,
       id: text,
       hash: sha256,

@@ -160,7 +160,7 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
     /**
      * At most 128 bytes. A second append with the same key to the same context returns the first
      * one's entry with duplicate set; with other content it returns ALREADY_EXISTS. Keys are
-     * remembered while their entries exist. Empty means none.
+     * remembered permanently, also those of erased entries. Empty means none.
      *
      * @generated from field: string idempotency_key = 6;
      */
@@ -179,6 +179,14 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
      * @generated from field: uint32 min_copies = 8;
      */
     minCopies: number;
+    /**
+     * An entry with an idempotency key gets random metadata, "converge-ledger/salt", so that nobody can guess its contents
+     * from its hash once it is erased. With proof it gets that only if this is set too, because older verifying clients
+     * refuse metadata that they did not send.
+     *
+     * @generated from field: bool salt = 9;
+     */
+    salt: boolean;
 };
 /**
  * Describes the message converge.context.v1.AppendRequest.

@@ -110,6 +110,12 @@ export type AppendBatchRequest = Message<"converge.ledger.v1.AppendBatchRequest"
      * @generated from field: bool proof = 4;
      */
     proof: boolean;
+    /**
+     * As in converge.context.v1.AppendRequest.
+     *
+     * @generated from field: bool salt = 5;
+     */
+    salt: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.AppendBatchRequest.
@@ -158,6 +164,12 @@ export type AppendStreamRequest = Message<"converge.ledger.v1.AppendStreamReques
      * @generated from field: bool proof = 4;
      */
     proof: boolean;
+    /**
+     * As in converge.context.v1.AppendRequest.
+     *
+     * @generated from field: bool salt = 5;
+     */
+    salt: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.AppendStreamRequest.
@@ -371,6 +383,12 @@ export type ListContextsRequest = Message<"converge.ledger.v1.ListContextsReques
      * @generated from field: uint32 limit = 3;
      */
     limit: number;
+    /**
+     * Also contexts that were erased as a whole.
+     *
+     * @generated from field: bool with_erased = 4;
+     */
+    withErased: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ListContextsRequest.

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIInsKCExvYWRTdGVwEgwKBGxvYWQYASABKAQSMQoHb3B0aW9ucxgCIAEoCzIgLmNvbnZlcmdlLmNvbnRleHQudjEuTG9hZFJlcXVlc3QSDQoFY2h1bmsYAyABKAwSDAoEbGFzdBgEIAEoCBIRCglhYmFuZG9uZWQYBSABKAgiYgoOTG9hZFN0ZXBBbnN3ZXISDAoEbG9hZBgBIAEoBBIPCgdub2RlX2lkGAMgASgJEjEKBnJlc3VsdBgCIAEoCzIhLmNvbnZlcmdlLmNvbnRleHQudjEuTG9hZFJlc3BvbnNlIjsKDVN0cmVhbVJlcXVlc3QSDAoEaG9wcxgBIAEoDRIOCgZtZXRob2QYAiABKAkSDAoEYm9keRgDIAEoDCKbAQoJV2F0Y2hPcGVuEhIKCmNvbnRleHRfaWQYASABKAkSCwoDa2V5GAIgASgJEg4KBmxhdGVzdBgDIAEoCBIQCghzZXF1ZW5jZRgEIAEoBBITCgtoYXNoX3ByZWZpeBgFIAEoDBIUCgxoZWFydGJlYXRfbXMYBiABKA0SDgoGcmVzZXRzGAcgASgIEhAKCGZyb250aWVyGAggASgIItEBCgxXYXRjaE1lc3NhZ2USKAoFYmVndW4YASABKAsyFy5jb252ZXJnZS5wZWVyLnYxLkJlZ3VuSAASLAoHZW50cmllcxgCIAEoCzIZLmNvbnZlcmdlLnBlZXIudjEuRW50cmllc0gAEhMKCWhlYXJ0YmVhdBgDIAEoBEgAEhMKCWNhdWdodF91cBgEIAEoBEgAEg8KBXJlc2V0GAUgASgESAASJgoEZWRnZRgGIAEoCzIWLmNvbnZlcmdlLnBlZXIudjEuRWRnZUgAQgYKBG5ld3MiBwoFQmVndW4iGgoHRW50cmllcxIPCgdlbnRyaWVzGAEgAygMIiYKBEVkZ2USDAoEc2l6ZRgBIAEoBBIQCghzdWJ0cmVlcxgCIAEoDGIGcHJvdG8z", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAxiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -247,6 +247,13 @@ export type LoadStep = Message<"converge.peer.v1.LoadStep"> & {
    * @generated from field: bool abandoned = 5;
    */
   abandoned: boolean;
+
+  /**
+   * In the first part: refuse a snapshot that erases entries which the context has.
+   *
+   * @generated from field: bool must_not_erase = 6;
+   */
+  mustNotErase: boolean;
 };
 
 /**
@@ -288,6 +295,93 @@ export const LoadStepAnswerSchema: GenMessage<LoadStepAnswer> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 8);
 
 /**
+ * A converge.ledger.v1.EraseRequest with its caller; without a range, of the whole context.
+ *
+ * @generated from message converge.peer.v1.RecordErasure
+ */
+export type RecordErasure = Message<"converge.peer.v1.RecordErasure"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: optional uint64 from = 2;
+   */
+  from?: bigint | undefined;
+
+  /**
+   * @generated from field: optional uint64 to = 3;
+   */
+  to?: bigint | undefined;
+
+  /**
+   * @generated from field: string by = 4;
+   */
+  by: string;
+
+  /**
+   * @generated from field: string reason = 5;
+   */
+  reason: string;
+
+  /**
+   * @generated from field: string idempotency_key = 6;
+   */
+  idempotencyKey: string;
+};
+
+/**
+ * Describes the message converge.peer.v1.RecordErasure.
+ * Use `create(RecordErasureSchema)` to create a new message.
+ */
+export const RecordErasureSchema: GenMessage<RecordErasure> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 9);
+
+/**
+ * Asks a node to carry out the erasures that a context records up to a sequence. Without a context: whether it knows this call.
+ *
+ * @generated from message converge.peer.v1.ErasedRequest
+ */
+export type ErasedRequest = Message<"converge.peer.v1.ErasedRequest"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.ErasedRequest.
+ * Use `create(ErasedRequestSchema)` to create a new message.
+ */
+export const ErasedRequestSchema: GenMessage<ErasedRequest> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 10);
+
+/**
+ * @generated from message converge.peer.v1.ErasedAnswer
+ */
+export type ErasedAnswer = Message<"converge.peer.v1.ErasedAnswer"> & {
+  /**
+   * False if it is still at work.
+   *
+   * @generated from field: bool done = 1;
+   */
+  done: boolean;
+};
+
+/**
+ * Describes the message converge.peer.v1.ErasedAnswer.
+ * Use `create(ErasedAnswerSchema)` to create a new message.
+ */
+export const ErasedAnswerSchema: GenMessage<ErasedAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 11);
+
+/**
  * Opens a stream.
  *
  * @generated from message converge.peer.v1.StreamRequest
@@ -314,7 +408,7 @@ export type StreamRequest = Message<"converge.peer.v1.StreamRequest"> & {
  * Use `create(StreamRequestSchema)` to create a new message.
  */
 export const StreamRequestSchema: GenMessage<StreamRequest> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 9);
+  messageDesc(file_converge_peer_v1_forward, 12);
 
 /**
  * @generated from message converge.peer.v1.WatchOpen
@@ -372,7 +466,7 @@ export type WatchOpen = Message<"converge.peer.v1.WatchOpen"> & {
  * Use `create(WatchOpenSchema)` to create a new message.
  */
 export const WatchOpenSchema: GenMessage<WatchOpen> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 10);
+  messageDesc(file_converge_peer_v1_forward, 13);
 
 /**
  * What a watch brings, in order. The first message is `begun`.
@@ -427,7 +521,7 @@ export type WatchMessage = Message<"converge.peer.v1.WatchMessage"> & {
  * Use `create(WatchMessageSchema)` to create a new message.
  */
 export const WatchMessageSchema: GenMessage<WatchMessage> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 11);
+  messageDesc(file_converge_peer_v1_forward, 14);
 
 /**
  * @generated from message converge.peer.v1.Begun
@@ -440,7 +534,7 @@ export type Begun = Message<"converge.peer.v1.Begun"> & {
  * Use `create(BegunSchema)` to create a new message.
  */
 export const BegunSchema: GenMessage<Begun> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 12);
+  messageDesc(file_converge_peer_v1_forward, 15);
 
 /**
  * @generated from message converge.peer.v1.Entries
@@ -459,7 +553,7 @@ export type Entries = Message<"converge.peer.v1.Entries"> & {
  * Use `create(EntriesSchema)` to create a new message.
  */
 export const EntriesSchema: GenMessage<Entries> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 13);
+  messageDesc(file_converge_peer_v1_forward, 16);
 
 /**
  * The roots of the perfect subtrees over the first `size` entries, packed.
@@ -483,5 +577,5 @@ export type Edge = Message<"converge.peer.v1.Edge"> & {
  * Use `create(EdgeSchema)` to create a new message.
  */
 export const EdgeSchema: GenMessage<Edge> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 14);
+  messageDesc(file_converge_peer_v1_forward, 17);
 

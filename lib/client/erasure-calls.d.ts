@@ -1,0 +1,22 @@
+import type { CallOptions, Client } from "@connectrpc/connect";
+import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
+/** One entry by its sequence, a range with both ends inclusive, or the whole context. */
+export type ErasedEntries = number | bigint | {
+    readonly from: number | bigint;
+    readonly to?: number | bigint;
+} | {
+    readonly from?: number | bigint;
+    readonly to: number | bigint;
+} | "all";
+export interface EraseOptions {
+    /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
+    readonly reason?: string;
+    readonly signal?: AbortSignal;
+}
+export interface ErasureCalls {
+    /** Destroys the contents of entries, and keeps their hashes. `pending` of the answer names nodes that may still have them. */
+    erase(contextId: string, entries: ErasedEntries, options?: EraseOptions): Promise<EraseResponse>;
+    /** Gives free space in the storage of the server that answers back to its disk. */
+    compact(options?: Pick<EraseOptions, "signal">): Promise<CompactResponse>;
+}
+export declare function erasureCalls(service: Client<typeof ErasureService>, call: <T>(signal: AbortSignal | undefined, send: (how: CallOptions) => Promise<T>) => Promise<T>): ErasureCalls;

@@ -1,0 +1,32 @@
+import { defined } from "../core/defined.js";
+import { randomKey } from "./random-id.js";
+export function erasureCalls(service, call) {
+    return {
+        async erase(contextId, entries, { reason = "", signal } = {}) {
+            const request = {
+                contextId,
+                reason,
+                idempotencyKey: randomKey(),
+                ...rangeOf(entries),
+            };
+            return await call(signal, (how) => service.erase(request, how));
+        },
+        compact: ({ signal } = {}) => call(signal, (how) => service.compact({}, how)),
+    };
+}
+/** A sequence that is undefined by mistake, or misspelt, must not erase more. */
+function rangeOf(entries) {
+    if (entries === "all")
+        return { whole: true };
+    const range = typeof entries === "object" && entries !== null ? entries : { from: entries, to: entries };
+    for (const [name, value] of Object.entries(range)) {
+        const isSequence = (typeof value === "bigint" || Number.isSafeInteger(value)) && value >= 1;
+        if (!isSequence || (name !== "from" && name !== "to"))
+            throw new TypeError(`${name}: ${String(value)} does not say what to erase: give a sequence, { from, to }, or "all"`);
+    }
+    const { from, to } = range;
+    return defined({
+        fromSequence: from === undefined ? from : BigInt(from),
+        toSequence: to === undefined ? to : BigInt(to),
+    });
+}

@@ -1,0 +1,56 @@
+/**
+ * Ids of entries: always 32 lower-case hexadecimal digits when given here.
+ *
+ * @module
+ */
+import { ByteWriter } from "./byte-writer.js";
+import { hex } from "./hex.js";
+import { encodeUtf8 } from "./utf8.js";
+const idempotencyHeader = encodeUtf8("converge-ledger/idempotency/v1\n");
+const copyHeader = encodeUtf8("converge-ledger/copy/v1\n");
+/**
+ * Returns the bits of a UUIDv7. `random` holds at least 10 fresh random bytes from `offset` on.
+ * [RFC 9562, section 5.7](https://www.rfc-editor.org/rfc/rfc9562#section-5.7)
+ */
+export function uuidV7(unixMs, random, offset) {
+    const id = new Uint8Array(16);
+    let rest = unixMs;
+    for (let i = 5; i >= 0; i -= 1) {
+        id[i] = rest % 256;
+        rest = Math.floor(rest / 256);
+    }
+    for (let i = 0; i < 10; i += 1)
+        id[6 + i] = random[offset + i] ?? 0;
+    id[6] = ((id[6] ?? 0) & 0x0f) | 0x70;
+    id[8] = ((id[8] ?? 0) & 0x3f) | 0x80;
+    return hex(id);
+}
+/**
+ * Returns whether an id is one that {@link uuidV7} gave an entry of that time, so that nobody looks for the entry by it. Ids
+ * that are hashes look like one by chance once in 2^48. An empty id is what erasure leaves of such an id.
+ */
+export function isTimeBased(id, appendedAtNs) {
+    if (id === "")
+        return true;
+    if (id.length !== 32 || id[12] !== "7")
+        return false;
+    return id.startsWith((appendedAtNs / 1000000n).toString(16).padStart(12, "0"));
+}
+/** With 24 hexadecimal digits after it, an idempotency key that a client has drawn at random for one call, and then forgets. */
+export const randomKeyPrefix = "c17e5a17";
+/** Tells if somebody may know an idempotency key, and so the id of its entry. */
+export function mayBeKnown(idempotencyKey) {
+    const isRandom = idempotencyKey.length === 32 && idempotencyKey.startsWith(randomKeyPrefix);
+    return idempotencyKey !== "" && !isRandom;
+}
+/** Returns the id that an idempotency key gives an entry of a context. */
+export function idempotentId(contextId, idempotencyKey, hasher) {
+    const writer = new ByteWriter(idempotencyHeader.length + 2048);
+    return hex(hasher.sha256(writer.raw(idempotencyHeader).text(contextId).text(idempotencyKey).view()).subarray(0, 16));
+}
+/** Returns the id of an entry loaded under another context id than its own. */
+export function copiedId(targetContextId, sourceContextId, sourceId, hasher) {
+    scratch.reset().raw(copyHeader).text(targetContextId).text(sourceContextId).text(sourceId);
+    return hex(hasher.sha256(scratch.view()).subarray(0, 16));
+}
+const scratch = new ByteWriter(4096);

@@ -1,0 +1,267 @@
+/**
+ * The protobuf encoding of converge.context.v1.Entry, fields 1 to 7, and 9 of an erased entry. It is what the store keeps and
+ * what every answer copies; content_hash (field 8) lives in a column of its own and is appended by
+ * {@link writeContentHashField}. Byte-identical to what protobuf-es writes, but for the place of field 9.
+ * [Protocol buffers encoding](https://protobuf.dev/programming-guides/encoding/)
+ *
+ * @module
+ */
+import { assert } from "./assert.js";
+import { utf8Length, writeUtf8 } from "./utf8.js";
+import { WireReader } from "./wire-reader.js";
+/** Bytes that {@link writeContentHashField} takes: tag, length, 32 bytes. */
+export const contentHashFieldBytes = 34;
+/** Field numbers and wire types of an entry, and of the two parts of a metadata pair. */
+export const entryTag = {
+    id: 0x0a,
+    key: 0x12,
+    payload: 0x1a,
+    sequence: 0x20,
+    appendedAtNs: 0x28,
+    metadata: 0x32,
+    lamport: 0x38,
+    erased: 0x4a,
+    metadataName: 0x0a,
+    metadataValue: 0x12,
+};
+const contentHashTag = 0x42;
+/** Returns fields 1 to 7 of an entry in a fresh array. */
+export function encodeEntry(entry) {
+    const idBytes = utf8Length(entry.id);
+    const keyBytes = utf8Length(entry.key);
+    let size = bytesFieldSize(idBytes) + bytesFieldSize(keyBytes) + bytesFieldSize(entry.payload.length);
+    size += 1 + varintSize(entry.sequence) + 1 + varint64Size(entry.appendedAtNs);
+    for (const [name, value] of entry.metadata)
+        size += 1 + lengthPrefixed(pairSize(name, value));
+    if (entry.lamport !== 0n)
+        size += 1 + varint64Size(entry.lamport);
+    const bytes = new Uint8Array(size);
+    let at = writeText(bytes, 0, entryTag.id, entry.id, idBytes);
+    at = writeText(bytes, at, entryTag.key, entry.key, keyBytes);
+    at = writeBytes(bytes, at, entryTag.payload, entry.payload);
+    bytes[at] = entryTag.sequence;
+    at = writeVarint(bytes, at + 1, entry.sequence);
+    bytes[at] = entryTag.appendedAtNs;
+    at = writeVarint64(bytes, at + 1, entry.appendedAtNs);
+    for (const [name, value] of entry.metadata) {
+        bytes[at] = entryTag.metadata;
+        at = writeVarint(bytes, at + 1, pairSize(name, value));
+        at = writeAlways(bytes, at, entryTag.metadataName, name);
+        at = writeAlways(bytes, at, entryTag.metadataValue, value);
+    }
+    if (entry.lamport !== 0n) {
+        bytes[at] = entryTag.lamport;
+        at = writeVarint64(bytes, at + 1, entry.lamport);
+    }
+    return at === size ? bytes : bytes.subarray(0, at);
+}
+const markTag = {
+    erasedAtNs: 0x08,
+    by: 0x12,
+    reason: 0x1a,
+    recordSequence: 0x20,
+    retryHash: 0x2a,
+    checksum: 0x32,
+};
+/** Returns the encoding of an erased entry, which ends with the bytes of its checksum. */
+export function encodeErased({ sequence, appendedAtNs, lamport }, mark) {
+    const byBytes = utf8Length(mark.by);
+    const reasonBytes = utf8Length(mark.reason);
+    let size = 2 + varint64Size(mark.erasedAtNs) + varint64Size(mark.recordSequence);
+    for (const length of [byBytes, reasonBytes, mark.retryHash.length, mark.checksum.length])
+        size += bytesFieldSize(length);
+    const kept = encodeEntry({
+        id: "",
+        key: "",
+        payload: empty,
+        sequence,
+        appendedAtNs,
+        metadata: [],
+        lamport,
+    });
+    const bytes = new Uint8Array(kept.length + bytesFieldSize(size));
+    bytes.set(kept);
+    bytes[kept.length] = entryTag.erased;
+    let at = writeVarint(bytes, kept.length + 1, size);
+    bytes[at] = markTag.erasedAtNs;
+    at = writeVarint64(bytes, at + 1, mark.erasedAtNs);
+    at = writeText(bytes, at, markTag.by, mark.by, byBytes);
+    at = writeText(bytes, at, markTag.reason, mark.reason, reasonBytes);
+    bytes[at] = markTag.recordSequence;
+    at = writeVarint64(bytes, at + 1, mark.recordSequence);
+    at = writeBytes(bytes, at, markTag.retryHash, mark.retryHash);
+    writeBytes(bytes, at, markTag.checksum, mark.checksum);
+    return bytes;
+}
+/** Writes field 8 at `offset` and returns the offset after it. */
+export function writeContentHashField(target, offset, contentHash) {
+    target[offset] = contentHashTag;
+    target[offset + 1] = 32;
+    target.set(contentHash, offset + 2);
+    return offset + contentHashFieldBytes;
+}
+/**
+ * Reads what {@link encodeEntry} wrote. Throws RangeError or TypeError if the bytes are damaged;
+ * the payload is a view into `bytes`.
+ */
+export function decodeEntry(bytes) {
+    let id = "";
+    let key = "";
+    let payload = empty;
+    let sequence = 0;
+    let appendedAtNs = 0n;
+    let lamport = 0n;
+    const metadata = [];
+    const reader = new WireReader(bytes);
+    while (!reader.done) {
+        switch (reader.uint()) {
+            case entryTag.id:
+                id = reader.text();
+                break;
+            case entryTag.key:
+                key = reader.text();
+                break;
+            case entryTag.payload:
+                payload = reader.bytes();
+                break;
+            case entryTag.sequence:
+                sequence = reader.uint();
+                break;
+            case entryTag.appendedAtNs:
+                appendedAtNs = reader.uint64();
+                break;
+            case entryTag.lamport:
+                lamport = reader.uint64();
+                break;
+            case entryTag.metadata:
+                metadata.push(decodePair(reader.message()));
+                break;
+            case entryTag.erased: {
+                const erased = decodeMark(reader.message());
+                if (!reader.done || id.length + key.length + payload.length + metadata.length > 0)
+                    throw new RangeError("an erased entry has contents");
+                return { id, key, payload, sequence, appendedAtNs, metadata, lamport, erased };
+            }
+            default:
+                throw new RangeError("unknown field in a stored entry");
+        }
+    }
+    return { id, key, payload, sequence, appendedAtNs, metadata, lamport };
+}
+const empty = new Uint8Array(0);
+function decodeMark(reader) {
+    const mark = {
+        erasedAtNs: 0n,
+        by: "",
+        reason: "",
+        recordSequence: 0n,
+        retryHash: empty,
+        checksum: empty,
+    };
+    while (!reader.done) {
+        const field = reader.uint();
+        if (field === markTag.erasedAtNs)
+            mark.erasedAtNs = reader.uint64();
+        else if (field === markTag.by)
+            mark.by = reader.text();
+        else if (field === markTag.reason)
+            mark.reason = reader.text();
+        else if (field === markTag.recordSequence)
+            mark.recordSequence = reader.uint64();
+        else if (field === markTag.retryHash)
+            mark.retryHash = reader.bytes();
+        else if (field === markTag.checksum)
+            mark.checksum = reader.bytes();
+        else
+            throw new RangeError("unknown field in an erased entry");
+    }
+    return mark;
+}
+function decodePair(reader) {
+    let name = "";
+    let value = "";
+    while (!reader.done) {
+        const field = reader.uint();
+        if (field === entryTag.metadataName)
+            name = reader.text();
+        else if (field === entryTag.metadataValue)
+            value = reader.text();
+        else
+            throw new RangeError("unknown field in stored metadata");
+    }
+    return [name, value];
+}
+function pairSize(name, value) {
+    return 1 + lengthPrefixed(utf8Length(name)) + 1 + lengthPrefixed(utf8Length(value));
+}
+function bytesFieldSize(length) {
+    return length === 0 ? 0 : 1 + lengthPrefixed(length);
+}
+function lengthPrefixed(length) {
+    return varintSize(length) + length;
+}
+function writeText(target, offset, fieldTag, text, length) {
+    if (length === 0)
+        return offset;
+    target[offset] = fieldTag;
+    return writeUtf8(target, writeVarint(target, offset + 1, length), text);
+}
+function writeBytes(target, offset, fieldTag, bytes) {
+    if (bytes.length === 0)
+        return offset;
+    target[offset] = fieldTag;
+    const at = writeVarint(target, offset + 1, bytes.length);
+    target.set(bytes, at);
+    return at + bytes.length;
+}
+/** Map entries carry their key and value even if empty. */
+function writeAlways(target, offset, fieldTag, text) {
+    target[offset] = fieldTag;
+    return writeUtf8(target, writeVarint(target, offset + 1, utf8Length(text)), text);
+}
+/** Returns how many bytes the varint of a safe integer takes. */
+export function varintSize(value) {
+    let size = 1;
+    for (let rest = value; rest >= 128; rest = Math.floor(rest / 128))
+        size += 1;
+    return size;
+}
+/** Returns how many bytes the varint of a value below 2^64 takes. */
+export function varint64Size(value) {
+    return varintHalvesSize(Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+}
+/** Returns how many bytes the varint of `high` · 2^32 + `low` takes. */
+export function varintHalvesSize(high, low) {
+    const bits = high === 0 ? 32 - Math.clz32(low) : 64 - Math.clz32(high);
+    return Math.max(1, Math.ceil(bits / 7));
+}
+/** Writes the varint of a safe integer and returns the offset after it. */
+export function writeVarint(target, offset, value) {
+    assert(value >= 0 && value <= Number.MAX_SAFE_INTEGER, "a varint is a safe integer");
+    let at = offset;
+    let rest = value;
+    while (rest >= 128) {
+        target[at++] = (rest % 128) | 128;
+        rest = Math.floor(rest / 128);
+    }
+    target[at++] = rest;
+    return at;
+}
+/** Writes the varint of a value below 2^64 and returns the offset after it. */
+export function writeVarint64(target, offset, value) {
+    // Two 32-bit halves: arithmetic on bigints costs several times that on numbers.
+    return writeVarintHalves(target, offset, Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+}
+/** Writes the varint of `high` · 2^32 + `low` and returns the offset after it. */
+export function writeVarintHalves(target, offset, high, low) {
+    let highRest = high;
+    let lowRest = low;
+    let at = offset;
+    while (highRest > 0 || lowRest >= 128) {
+        target[at++] = (lowRest & 127) | 128;
+        lowRest = ((lowRest >>> 7) | (highRest << 25)) >>> 0;
+        highRest >>>= 7;
+    }
+    target[at++] = lowRest;
+    return at;
+}

@@ -1,0 +1,95 @@
+import { Command } from "commander";
+import type { ErasedEntries } from "../../client/erasure-calls.ts";
+import { decodeUtf8 } from "../../core/utf8.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { CliIo } from "../cli-io.ts";
+import { Ended, UsageError } from "../errors.ts";
+import { sequence } from "../options.ts";
+import { printAnswer } from "../print.ts";
+import { serverCommand, type Session } from "../session.ts";
+import { escapeText } from "../text.ts";
+
+interface EraseOptions {
+  readonly from?: bigint;
+  readonly to?: bigint;
+  readonly whole?: boolean;
+  readonly reason?: string;
+  readonly yes?: boolean;
+}
+
+const examples = `
+Examples:
+  converge-ledger erase demo@7 --reason "request 4711"
+  converge-ledger erase demo --from 10 --to 20
+  converge-ledger erase demo
+
+Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
+who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
+The exit code is 1 if a node has not finished: it does so by itself, and the same command tells when it has.`;
+
+/** `erase CTX[@SEQ]`: destroys the contents of entries. */
+export function eraseCommand(io: CliIo): Command {
+  const command = new Command("erase")
+    .description("destroy the contents of entries, and keep every proof valid")
+    .argument("<CTX[@SEQ]>", "one entry, or a whole context, which is then taken off lists")
+    .option("--from <N>", "only entries from this sequence on", sequence)
+    .option("--to <N>", "only entries up to this sequence", sequence)
+    .option("--whole", "the whole argument is the context, also an @ and digits at its end")
+    .option("--reason <TEXT>", "why; every reader sees it, and it cannot be erased")
+    .option("-y, --yes", "do not ask on a terminal");
+  return serverCommand(io, command, examples, async (session, name: string, options: EraseOptions) => {
+    const { client, signal } = session;
+    const [contextId, entries] = chosen(name, options);
+    if (contextId !== name) await refuseAmbiguous(session, name);
+    if (io.stdin.isTerminal && !options.yes)
+      await confirm(io, `${rangeText(entries)} of ${escapeText(contextId)}`);
+    const answer = await client.erase(contextId, entries, { reason: options.reason ?? "", signal });
+    await printAnswer(session, answer, () => answerText(contextId, answer));
+    for (const { node, why } of answer.pending)
+      await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
+    if (answer.pending.length > 0) throw new Ended(1);
+  });
+}
+
+function chosen(name: string, { from, to, whole }: EraseOptions): readonly [string, ErasedEntries] {
+  if (from === 0n || to === 0n) throw new UsageError("sequences begin at 1, not at 0");
+  if (whole && (from ?? to) !== undefined) throw new UsageError("--whole excludes --from and --to");
+  if (to !== undefined) return [name, { from: from ?? 1n, to }];
+  if (from !== undefined) return [name, { from }];
+  const [, contextId, digits] = /^(.+)@(\d+)$/su.exec(name) ?? [];
+  if (whole || contextId === undefined || digits === undefined) return [name, "all"];
+  return chosen(contextId, { from: sequence(digits), to: sequence(digits) });
+}
+
+async function refuseAmbiguous({ client, signal }: Session, name: string): Promise<void> {
+  // If the question fails for another reason, so does the erasure.
+  if ((await client.describe(name, { signal }).catch(() => {})) === undefined) return;
+  throw new UsageError(
+    `${JSON.stringify(name)} is a context too; add --whole to erase that, or name the entry with --from and --to`,
+  );
+}
+
+async function confirm(io: CliIo, what: string): Promise<void> {
+  await io.stderr.write(`Erase ${what}? This cannot be undone. [y/N] `);
+  for await (const line of io.stdin.bytes()) {
+    if (/^y(?:es)?$/i.test(decodeUtf8(line).trim())) return;
+    break;
+  }
+  await io.stderr.write("nothing was erased\n");
+  throw new Ended(1);
+}
+
+function rangeText(entries: ErasedEntries): string {
+  if (entries === "all") return "all entries";
+  const { from = 1, to = "the newest" } =
+    typeof entries === "object" ? entries : { from: entries, to: entries };
+  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+}
+
+function answerText(
+  contextId: string,
+  { fromSequence, toSequence, recordSequence, duplicate, pending }: EraseResponse,
+): string {
+  const verb = pending.length > 0 ? "erasing" : duplicate ? "already erased:" : "erased";
+  return `${verb} ${rangeText({ from: fromSequence, to: toSequence })} of ${escapeText(contextId)}; entry ${recordSequence} records it\n`;
+}

@@ -1,0 +1,61 @@
+import type { CallOptions, Client } from "@connectrpc/connect";
+import { defined } from "../core/defined.ts";
+import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { randomKey } from "./random-id.ts";
+
+/** One entry by its sequence, a range with both ends inclusive, or the whole context. */
+export type ErasedEntries =
+  | number
+  | bigint
+  | { readonly from: number | bigint; readonly to?: number | bigint }
+  | { readonly from?: number | bigint; readonly to: number | bigint }
+  | "all";
+
+export interface EraseOptions {
+  /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
+  readonly reason?: string;
+  readonly signal?: AbortSignal;
+}
+
+export interface ErasureCalls {
+  /** Destroys the contents of entries, and keeps their hashes. `pending` of the answer names nodes that may still have them. */
+  erase(contextId: string, entries: ErasedEntries, options?: EraseOptions): Promise<EraseResponse>;
+  /** Gives free space in the storage of the server that answers back to its disk. */
+  compact(options?: Pick<EraseOptions, "signal">): Promise<CompactResponse>;
+}
+
+export function erasureCalls(
+  service: Client<typeof ErasureService>,
+  call: <T>(signal: AbortSignal | undefined, send: (how: CallOptions) => Promise<T>) => Promise<T>,
+): ErasureCalls {
+  return {
+    async erase(contextId, entries, { reason = "", signal } = {}) {
+      const request = {
+        contextId,
+        reason,
+        idempotencyKey: randomKey(),
+        ...rangeOf(entries),
+      };
+      return await call(signal, (how) => service.erase(request, how));
+    },
+    compact: ({ signal } = {}) => call(signal, (how) => service.compact({}, how)),
+  };
+}
+
+/** A sequence that is undefined by mistake, or misspelt, must not erase more. */
+function rangeOf(entries: ErasedEntries): { whole?: boolean; fromSequence?: bigint; toSequence?: bigint } {
+  if (entries === "all") return { whole: true };
+  const range = typeof entries === "object" && entries !== null ? entries : { from: entries, to: entries };
+  for (const [name, value] of Object.entries(range)) {
+    const isSequence = (typeof value === "bigint" || Number.isSafeInteger(value)) && value >= 1;
+    if (!isSequence || (name !== "from" && name !== "to"))
+      throw new TypeError(
+        `${name}: ${String(value)} does not say what to erase: give a sequence, { from, to }, or "all"`,
+      );
+  }
+  const { from, to } = range;
+  return defined({
+    fromSequence: from === undefined ? from : BigInt(from),
+    toSequence: to === undefined ? to : BigInt(to),
+  });
+}

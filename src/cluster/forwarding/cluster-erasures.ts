@@ -1,0 +1,194 @@
+/**
+ * Erasure in a cluster. The leader of a context records it; the record replicates like any entry, and each node carries it out by
+ * itself. Calls between nodes only hurry that, and find out how far it is.
+ *
+ * @module
+ */
+
+import { asError } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import {
+  checkErase,
+  type EraseInput,
+  type EraseResult,
+  type Erasures,
+  type Recorded,
+} from "../../erasure/erasures.ts";
+import { EraseResponseSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import {
+  ErasedAnswerSchema,
+  ErasedRequestSchema,
+  RecordErasureSchema,
+} from "../../gen/converge/peer/v1/forward_pb.ts";
+import { eraseMessage } from "../../rpc/erasure-service.ts";
+import { hasReason } from "../rules/failures.ts";
+import { othersAlive } from "../rules/view.ts";
+import type { SharedLedger } from "../shared-ledger.ts";
+import { messageCall } from "./calls.ts";
+import { type Answer, on } from "./cluster-ledger.ts";
+import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
+import { Forwarder } from "./forwarder.ts";
+import { beforeAppend, mayAppendAgain } from "./outcomes.ts";
+
+const forwardedErase = messageCall(
+  "erase",
+  { question: RecordErasureSchema, answer: EraseResponseSchema },
+  {
+    toQuestion: (input: EraseInput) => input,
+    toInput: ({ contextId, from, to, by, reason, idempotencyKey }) => ({
+      contextId,
+      from,
+      to,
+      by,
+      reason,
+      idempotencyKey,
+    }),
+    toAnswer: (recorded: Recorded) => eraseMessage(recorded),
+    toOutput: ({ fromSequence, toSequence, recordSequence, duplicate }) => ({
+      from: Number(fromSequence),
+      to: Number(toSequence),
+      recordSequence: Number(recordSequence),
+      duplicate,
+    }),
+  },
+);
+
+interface RecordPlace {
+  readonly contextId: string;
+  readonly sequence: number;
+}
+
+const askedErased = messageCall(
+  "erased",
+  { question: ErasedRequestSchema, answer: ErasedAnswerSchema },
+  {
+    toQuestion: ({ contextId, sequence }: RecordPlace) => ({ contextId, sequence: BigInt(sequence) }),
+    toInput: ({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }),
+    toAnswer: (done: boolean) => ({ done }),
+    toOutput: ({ done }) => done,
+  },
+);
+
+/** A copy gets the record within so long, or counts as behind. */
+const recordMs = 2000;
+/** After so long a node says that it is still at work. */
+const workMs = 3000;
+const wayMs = 2000;
+
+export class ClusterErasures implements Erasures {
+  /** To calls of other nodes. */
+  readonly answers: readonly [string, Answer][] = [
+    on(forwardedErase, (input, terms) => this.#record(input, terms)),
+    on(askedErased, (place) => this.#isErasedHere(place)),
+  ];
+  readonly #parts: ClusterParts;
+  readonly #local: SharedLedger;
+  readonly #forwarder: Forwarder;
+  readonly #finishing = new Map<string, Promise<true>>();
+
+  constructor(parts: ClusterParts, local: SharedLedger) {
+    this.#parts = parts;
+    this.#local = local;
+    this.#forwarder = new Forwarder(parts);
+    local.erasures.olderServers = () => this.#olderNodes();
+  }
+
+  /** Asks all nodes: one that has given its copy away may have remains of it in its file. */
+  async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
+    checkErase(input);
+    // The leader may be such a one.
+    await this.#local.erasures.requireAllErase();
+    const recorded = await this.#record(input, { hops: 0, signal });
+    const place = { contextId: input.contextId, sequence: recorded.recordSequence };
+    const { view } = this.#parts;
+    const answers = view.roster().map(async (nodeId) => {
+      const node = view.nameOf(nodeId);
+      try {
+        while (view.isAlive(nodeId) && !signal.aborted)
+          if (await this.#ask(nodeId, place, workMs + wayMs)) return [];
+        return [{ node, why: "it does not answer" }];
+      } catch (error) {
+        return [
+          {
+            node,
+            why: hasReason(error, "MIN_SEQUENCE_NOT_REACHED") ? "its copy is behind" : asError(error).message,
+          },
+        ];
+      }
+    });
+    return { ...recorded, pending: (await Promise.all(answers)).flat() };
+  }
+
+  async leads(contextId: string): Promise<boolean> {
+    const { routing } = this.#parts;
+    if ((await routing.route(contextId)).kind !== "here") return false;
+    await routing.lead(contextId);
+    return true;
+  }
+
+  #record(input: EraseInput, terms: CallTerms): Promise<Recorded> {
+    const { contextId } = input;
+    const { timing } = this.#parts;
+    return this.#forwarder.atHome({
+      ...{ contextId, call: forwardedErase, input, terms, writes: true },
+      ...{ retryMs: timing.appendRetryMs, answerMs: timing.waitingReadMs },
+      mayRepeat: (error) => mayAppendAgain(error, input.idempotencyKey !== "", this.#parts),
+      here: async () => {
+        const { routing } = this.#parts;
+        const unwritten = (error: unknown): Promise<never> => Promise.reject(beforeAppend(contextId, error));
+        // To lead a context that does not exist would begin it.
+        if (await routing.readable(contextId).catch(unwritten)) await this.#local.describe(contextId);
+        await routing.lead(contextId).catch(unwritten);
+        return await this.#local.erasures.record(input);
+      },
+    });
+  }
+
+  async #ask(nodeId: string, place: RecordPlace, timeoutMs: number): Promise<boolean> {
+    if (nodeId === this.#parts.view.selfId) return await this.#isErasedHere(place);
+    const request = { hops: 1, method: askedErased.method, body: askedErased.encode(place) };
+    return askedErased.decodeAnswer(
+      (await this.#parts.relays.call(nodeId, "forward", request, { timeoutMs })).body,
+    );
+  }
+
+  async #olderNodes(): Promise<readonly string[]> {
+    const { view } = this.#parts;
+    const answers = othersAlive(view, view.roster()).map((nodeId) =>
+      this.#ask(nodeId, { contextId: "", sequence: 0 }, wayMs).then(
+        () => [],
+        (error: unknown) => (hasReason(error, "FORWARD_UNKNOWN") ? [view.nameOf(nodeId)] : []),
+      ),
+    );
+    return (await Promise.all(answers)).flat();
+  }
+
+  /** Resolves with false if the work goes on. */
+  async #isErasedHere(place: RecordPlace): Promise<boolean> {
+    if (place.contextId === "") return true;
+    const name = `${place.sequence} ${place.contextId}`;
+    const finishing =
+      this.#finishing.get(name) ?? this.#finish(place).finally(() => this.#finishing.delete(name));
+    this.#finishing.set(name, finishing);
+    const late = Promise.withResolvers<false>();
+    const cancel = this.#parts.clock.after(workMs, () => late.resolve(false));
+    return await Promise.race([finishing, late.promise]).finally(cancel);
+  }
+
+  async #finish({ contextId, sequence }: RecordPlace): Promise<true> {
+    const { routing, view, clock } = this.#parts;
+    const { replicas, erasures } = this.#local;
+    const state = await replicas.acquire(contextId);
+    replicas.release(state);
+    const hasCopy = state.local !== undefined || (await routing.locate(contextId)).includes(view.selfId);
+    const behind = new AbortController();
+    const cancel = clock.after(recordMs, () => behind.abort());
+    await erasures.finish(contextId, hasCopy ? sequence : 0, behind.signal).finally(cancel);
+    if ((await replicas.archives(contextId)).length > 0)
+      throw refused(
+        "ERASURE_UNFINISHED",
+        "it has superseded entries of the context that are not re-appended yet",
+      );
+    return true;
+  }
+}

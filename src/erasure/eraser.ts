@@ -1,0 +1,168 @@
+/**
+ * Carries out the erasure records of this node's copies, however they came here. The store remembers which are pending, and each
+ * step can be repeated, so a crash loses nothing: rows are overwritten, files are wiped, and only then a record counts as done.
+ *
+ * @module
+ */
+
+import { erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
+import { judgePage, readRawPage } from "../damage/verification-page.ts";
+import type { ContextState } from "../ledger/context-state.ts";
+import { entryDamaged } from "../ledger/data-loss.ts";
+import type { LedgerInside } from "../ledger/ledger.ts";
+import type { ErasureStep, PendingErasure } from "../ledger/store-port.ts";
+import { inLanes } from "../system/in-lanes.ts";
+
+export type EraserParts = Pick<
+  LedgerInside,
+  "store" | "contexts" | "clock" | "hasher" | "damage" | "watches"
+>;
+
+/** Records that share a wipe. */
+const pendingPage = 1024;
+/** Records that are carried out at the same time, so that small ones share their commits. */
+const lanes = 8;
+
+/** Methods reject with LedgerError or StoreError. */
+export class Eraser {
+  /** Entries that this process has erased. */
+  erased = 0;
+  readonly #parts: EraserParts;
+  readonly #running = new Map<string, Promise<boolean>>();
+  /** What the next commit writes. */
+  #next: { readonly steps: ErasureStep[]; readonly written: Promise<void> } | undefined;
+  #writing: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: EraserParts) {
+    this.#parts = parts;
+  }
+
+  /** Carries out the committed records of one log, or of all. One that fails does not hold up the others. */
+  async carryOut(only?: number): Promise<void> {
+    const { store } = this.#parts;
+    const failures: unknown[] = [];
+    for (let after = { log: only ?? 0, sequence: 0 }; ;) {
+      const page = (await store.pendingErasures(after, pendingPage)).filter(
+        ({ log }) => log === (only ?? log),
+      );
+      const done: ErasureStep[] = [];
+      await inLanes(page, lanes, async (pending) => {
+        try {
+          if (await this.#once(pending))
+            done.push({ log: pending.log, tombstones: [], done: pending.sequence });
+        } catch (error) {
+          failures[0] ??= error;
+        }
+      });
+      if (done.length > 0 || failures.length > 0 || only !== undefined) await store.wipe();
+      if (done.length > 0) await store.erase(done);
+      after = page.at(-1) ?? after;
+      if (page.length < pendingPage) break;
+    }
+    if (failures.length > 0) throw failures[0];
+  }
+
+  #once(pending: PendingErasure): Promise<boolean> {
+    const name = `${pending.log} ${pending.sequence}`;
+    const running =
+      this.#running.get(name) ?? this.#overwrite(pending).finally(() => this.#running.delete(name));
+    this.#running.set(name, running);
+    return running;
+  }
+
+  /** Returns false if the record is not committed yet, or not the context's any more. */
+  async #overwrite({ contextId, log, sequence }: PendingErasure): Promise<boolean> {
+    const state = await this.#parts.contexts.load(contextId);
+    using _ = state.pin();
+    const { cuts } = state;
+    const stands = (): boolean =>
+      state.head?.log === log && state.head.latest >= sequence && state.cuts === cuts;
+    if (!stands()) return false;
+    const erasure = await this.#recordAt(contextId, log, sequence);
+    if (erasure === undefined) return stands();
+    let damaged: number | undefined;
+    for (let after = erasure.from - 1; after < erasure.to; await this.#parts.clock.yield()) {
+      const page = await this.#page(state, log, after, erasure);
+      if (!stands()) return false;
+      after = page.through;
+      const isHidden = after === sequence - 1 && erasure.isWhole;
+      if (page.tombstones.length > 0 || isHidden)
+        await this.#write({ log, tombstones: page.tombstones, ...(isHidden && { hiddenAt: sequence }) });
+      this.erased += page.tombstones.length;
+      // Watchers share the newest entries in memory.
+      this.#parts.watches.advanced(state, []);
+      const intact = page.tombstones.map((row) => row.sequence);
+      await this.#parts.damage.load();
+      await this.#parts.damage.verified(contextId, log, { damaged: page.left, intact });
+      damaged ??= page.left[0]?.sequence;
+    }
+    if (damaged !== undefined) throw entryDamaged(damaged);
+    return stands();
+  }
+
+  /** Returns the tombstones of one page, and the damaged entries that cannot have one yet. */
+  async #page(
+    { id, shared }: ContextState,
+    log: number,
+    after: number,
+    erasure: RecordedErasure,
+  ): Promise<ErasedPage> {
+    const { store, hasher } = this.#parts;
+    const page = await readRawPage(store, { log, after, through: erasure.to });
+    const rows = new Map(page.rows.map((row) => [row.sequence, row]));
+    const erased: ErasedPage = { through: page.through, tombstones: [], left: [] };
+    for (const { sequence, problem, stored } of judgePage(id, page, after, hasher)) {
+      const row = rows.get(sequence);
+      // It may be the hash that is damaged, which nobody could tell afterwards: where there are other copies it is repaired first.
+      const canErase = row?.contentHash === stored && (problem === undefined || (shared?.holders ?? 1) === 1);
+      const made = canErase ? tombstone(row, erasure, hasher) : undefined;
+      if (made !== undefined) erased.tombstones.push(made);
+      if (!canErase) erased.left.push({ sequence, detail: problem ?? "" });
+    }
+    return erased;
+  }
+
+  /** Returns undefined if the entry erases nothing. A damaged one might name other entries than it did. */
+  async #recordAt(contextId: string, log: number, sequence: number): Promise<RecordedErasure | undefined> {
+    const page = await readRawPage(this.#parts.store, { log, after: sequence - 1, through: sequence });
+    const [row] = page.rows;
+    const [verdict] = judgePage(contextId, page, sequence - 1, this.#parts.hasher);
+    if (row === undefined || verdict?.problem !== undefined) throw entryDamaged(sequence);
+    const erasure = erasureIn(row);
+    if (erasure === undefined || erasure.lastAtNs === 0n) return erasure;
+    const lastAtNs = await timeOfEntry(this.#parts, contextId, log, erasure.to);
+    return lastAtNs === 0n || lastAtNs === erasure.lastAtNs ? erasure : undefined;
+  }
+
+  #write(step: ErasureStep): Promise<void> {
+    if (this.#next === undefined) {
+      const steps: ErasureStep[] = [];
+      const written = this.#writing.then(() => {
+        this.#next = undefined;
+        return this.#parts.store.erase(steps);
+      });
+      this.#writing = written.catch(() => {});
+      this.#next = { steps, written };
+    }
+    this.#next.steps.push(step);
+    return this.#next.written;
+  }
+}
+
+interface ErasedPage {
+  readonly through: number;
+  readonly tombstones: ErasureStep["tombstones"][number][];
+  readonly left: { readonly sequence: number; readonly detail: string }[];
+}
+
+/** Returns when an entry was appended; 0 if it is damaged. Rejects with StoreError. */
+export async function timeOfEntry(
+  { store, hasher }: Pick<LedgerInside, "store" | "hasher">,
+  contextId: string,
+  log: number,
+  sequence: number,
+): Promise<bigint> {
+  const page = await readRawPage(store, { log, after: sequence - 1, through: sequence });
+  const [verdict] = judgePage(contextId, page, sequence - 1, hasher);
+  return verdict?.problem === undefined ? (verdict?.content?.appendedAtNs ?? 0n) : 0n;
+}

@@ -1,0 +1,58 @@
+import { type Erasure, erasureIn } from "../core/erasure.ts";
+import { limits } from "../core/limits.ts";
+import type { RetentionRule } from "../core/retention.ts";
+import { erasuresOf } from "../damage/erasure-records.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
+import type { LedgerInside } from "../ledger/ledger.ts";
+import type { StoredContext } from "../ledger/store-port.ts";
+
+/** Who erases by age. */
+const by = "retention";
+
+/**
+ * Returns the erasure of what a context has kept for too long, if there is any. Reads those entries and few more. Rejects with
+ * StoreError.
+ */
+export async function expired(
+  { store, clock, hasher }: Pick<LedgerInside, "store" | "clock" | "hasher">,
+  { contextId, head: { log, latest } }: StoredContext,
+  { age, ageMs }: RetentionRule,
+): Promise<Omit<Erasure, "erasedAtNs"> | undefined> {
+  const beforeNs = clock.nowNs() - BigInt(ageMs) * 1_000_000n;
+  let from = 1;
+  for await (const earlier of erasuresOf(store, { log, after: 0, through: latest, newestFirst: true })) {
+    if (earlier.by !== by && !earlier.isWhole) continue;
+    from = earlier.to + 1;
+    break;
+  }
+  let [to, lastAtNs, isDue] = [0, 0n, false];
+  const found = (): Omit<Erasure, "erasedAtNs"> | undefined =>
+    isDue ? { from, to, lastAtNs, isWhole: to === latest, by, reason: `older than ${age}` } : undefined;
+  // Of most contexts the first entry is too young.
+  for (
+    let after = from - 1, entriesMax = 1;
+    after < latest;
+    entriesMax = Math.min(8 * entriesMax, limits.readPageEntries)
+  ) {
+    const rows = await store.read({
+      log,
+      after,
+      through: latest,
+      entriesMax,
+      bytesMax: limits.readPageBytes,
+    });
+    const verdicts = judgeRows(contextId, rows, hasher);
+    for (const [index, row] of rows.entries()) {
+      const { content, problem } = verdicts[index] ?? {};
+      // The time of a damaged entry is not to be trusted: it goes with the next one.
+      if (content === undefined || problem !== undefined) continue;
+      const isRecord = erasureIn(row) !== undefined;
+      if (!isRecord && content.appendedAtNs > beforeNs) return found();
+      [to, lastAtNs] = [row.sequence, content.appendedAtNs];
+      isDue ||= !isRecord;
+    }
+    after = rows.at(-1)?.sequence ?? latest;
+    await clock.yield();
+  }
+  return found();
+}

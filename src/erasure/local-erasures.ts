@@ -1,0 +1,141 @@
+import { limits } from "../core/limits.ts";
+import { refused } from "../core/reasons.ts";
+import { retentionOf, type RetentionRule } from "../core/retention.ts";
+import { listContexts } from "../ledger/context-lists.ts";
+import type { LedgerInside } from "../ledger/ledger.ts";
+import type { SequenceWaits } from "../ledger/sequence-waits.ts";
+import { fromStoreError } from "../ledger/store-failure.ts";
+import type { OtherWriters, Store, StoredContext } from "../ledger/store-port.ts";
+import { inLanes } from "../system/in-lanes.ts";
+import { Eraser } from "./eraser.ts";
+import {
+  checkErase,
+  type EraseInput,
+  type EraseResult,
+  type Erasures,
+  isNeverErased,
+  type Recorded,
+} from "./erasures.ts";
+import { expired } from "./expired.ts";
+import { Recorder } from "./recorder.ts";
+
+interface ErasureParts extends LedgerInside {
+  readonly others: OtherWriters | undefined;
+  readonly waits: SequenceWaits;
+}
+
+/** Contexts whose age is looked at together, so that their records share a commit. */
+const lanes = 16;
+
+/** Erasure in the store of this server. Methods reject with LedgerError. */
+export class LocalErasures implements Erasures {
+  /** Returns the names of servers that keep the same contexts, and would take erased entries for damaged ones. */
+  olderServers: () => Promise<readonly string[]>;
+  readonly #parts: ErasureParts;
+  readonly #recorder: Recorder;
+  readonly #eraser: Eraser;
+
+  constructor(parts: ErasureParts) {
+    this.#parts = parts;
+    this.#recorder = new Recorder(parts);
+    this.#eraser = new Eraser(parts);
+    this.olderServers = async () => (await parts.others?.olderServers()) ?? [];
+  }
+
+  /** Entries that this process has erased. */
+  get erased(): number {
+    return this.#eraser.erased;
+  }
+
+  async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
+    const recorded = await this.record(input);
+    try {
+      await this.finish(input.contextId, recorded.recordSequence, signal);
+      return { ...recorded, pending: [] };
+    } catch (error) {
+      return { ...recorded, pending: [{ node: "", why: fromStoreError(error).message }] };
+    }
+  }
+
+  async leads(): Promise<boolean> {
+    return this.#parts.others?.doesUpkeep !== false;
+  }
+
+  /** Appends the record of an erasure. */
+  async record(input: EraseInput): Promise<Recorded> {
+    checkErase(input);
+    await this.requireAllErase();
+    return await this.#recorder.record(input).catch(told);
+  }
+
+  /** Resolves when this server has the context up to `sequence`, and no file has what that erases. `signal` ends the wait for it. */
+  async finish(contextId: string, sequence: number, signal: AbortSignal): Promise<void> {
+    const { contexts, waits, store } = this.#parts;
+    const state = await contexts.load(contextId).catch(told);
+    using _ = state.pin();
+    await waits.until(state, BigInt(sequence), signal);
+    if (state.head === undefined) return await store.wipe().catch(told);
+    // A load may put another log in its place meanwhile.
+    for (
+      let log = 0;
+      state.head !== undefined && state.head.log !== log;
+      await contexts.refresh(state).catch(told)
+    ) {
+      log = state.head.log;
+      await this.#eraser.carryOut(log).catch(told);
+    }
+  }
+
+  /** Carries out what came from other nodes, by loads, or before a crash. */
+  async finishPending(): Promise<void> {
+    if (await this.leads()) await this.#eraser.carryOut().catch(told);
+  }
+
+  /** Records the erasure of what is too old by one of the `rules`, in the contexts that this server leads. */
+  async expire(
+    rule: RetentionRule,
+    rules: readonly RetentionRule[],
+    leader: Pick<Erasures, "leads">,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const isPrefix = rule.pattern.endsWith("*");
+    const range = isPrefix
+      ? { prefix: rule.pattern.slice(0, -1), limit: limits.listContextsDefault }
+      : { prefix: rule.pattern, limit: 1 };
+    const failures: unknown[] = [];
+    let allErase: Promise<void> | undefined;
+    const expireOne = async (context: StoredContext): Promise<void> => {
+      const { contextId } = context;
+      if (isNeverErased(contextId) || retentionOf(rules, contextId) !== rule) return;
+      const erasure = await expired(this.#parts, context, rule);
+      if (erasure === undefined || signal.aborted || !(await leader.leads(contextId))) return;
+      await (allErase ??= this.requireAllErase());
+      await this.#recorder.append(contextId, erasure);
+    };
+    for (let startAfter = "", more = true; more && !signal.aborted; await this.#parts.clock.yield()) {
+      const page = await listContexts(this.#parts, this.#parts.contexts.sharing, { ...range, startAfter });
+      await inLanes(page.contexts, lanes, (context) =>
+        expireOne(context).catch((error: unknown) => (failures[0] ??= error)),
+      );
+      startAfter = page.contexts.at(-1)?.contextId ?? startAfter;
+      more = page.more && isPrefix;
+    }
+    if (failures.length > 0) told(failures[0]);
+  }
+
+  /** Gives the space of erased entries back to the disk. */
+  compact(): ReturnType<Store["compact"]> {
+    return this.#parts.store.compact().catch(told);
+  }
+
+  /** Rejects with FAILED_PRECONDITION if another server does not know erasure. */
+  async requireAllErase(): Promise<void> {
+    const value = (await this.olderServers().catch(told)).join(", ");
+    if (value !== "")
+      throw refused("ERASURE_NEEDS_UPGRADE", `a version that cannot erase runs on ${value}`, { value });
+  }
+}
+
+function told(error: unknown): never {
+  throw fromStoreError(error);
+}

@@ -1,0 +1,136 @@
+import { idempotentId } from "../core/entry-id.ts";
+import { entryBytes } from "../core/entry.ts";
+import { entryOf, type Erasure, erasureIn, erasureRecord, recordedErasure } from "../core/erasure.ts";
+import { LedgerError, quote } from "../core/errors.ts";
+import { refused } from "../core/reasons.ts";
+import { readRawPage } from "../damage/verification-page.ts";
+import type { LedgerInside } from "../ledger/ledger.ts";
+import type { Head, StoredEntry } from "../ledger/store-port.ts";
+import { contextNotFound } from "../proofs/checkpoints.ts";
+import { timeOfEntry } from "./eraser.ts";
+import type { EraseInput, Recorded } from "./erasures.ts";
+
+type RecorderParts = Pick<LedgerInside, "store" | "contexts" | "appender" | "clock" | "hasher">;
+
+/** Appends the entries that record erasures. Methods reject with LedgerError or StoreError. */
+export class Recorder {
+  readonly #parts: RecorderParts;
+  #lastNs = 0n;
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
+  }
+
+  /** Records a checked request, unless it is a retry or there is nothing left to erase. */
+  async record(input: EraseInput): Promise<Recorded> {
+    const { contextId, by, reason, idempotencyKey } = input;
+    const { head } = await this.#parts.contexts.load(contextId);
+    if (head === undefined) throw contextNotFound(contextId);
+    const retried = await this.#retried(input);
+    if (retried !== undefined) return retried;
+    const from = within(head, input.from ?? 1n, "from_sequence");
+    const to = within(head, input.to ?? BigInt(head.latest), "to_sequence");
+    const isWhole = input.from === undefined && input.to === undefined;
+    const earlier = isWhole ? await this.#hiddenBy(head) : await this.#erasedBy(head, from, to);
+    if (earlier !== undefined)
+      return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
+    const lastAtNs = await timeOfEntry(this.#parts, contextId, head.log, to);
+    try {
+      const recordSequence = await this.append(
+        contextId,
+        { from, to, lastAtNs, isWhole, by, reason },
+        idempotencyKey,
+      );
+      return { from, to, recordSequence, duplicate: false };
+    } catch (error) {
+      if (!(error instanceof LedgerError) || error.facts.reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      throw refused(
+        "ERASURE_UNFINISHED",
+        "another call with this idempotency_key is under way",
+        {},
+        { cause: error },
+      );
+    }
+  }
+
+  /** Resolves with the sequence of the record once it is committed. */
+  async append(
+    contextId: string,
+    erasure: Omit<Erasure, "erasedAtNs">,
+    idempotencyKey = "",
+  ): Promise<number> {
+    const nowNs = this.#parts.clock.nowNs();
+    // The time tells one erasure from another.
+    this.#lastNs = nowNs > this.#lastNs ? nowNs : this.#lastNs + 1n;
+    return await this.#append(contextId, { ...erasure, erasedAtNs: this.#lastNs }, idempotencyKey);
+  }
+
+  async #append(contextId: string, erasure: Erasure, idempotencyKey: string): Promise<number> {
+    const contents = erasureRecord(erasure);
+    const input = { ...contents, bytes: entryBytes(contents), receivedLamport: 0n, idempotencyKey };
+    const [appended] = await this.#parts.appender.append(contextId, [input]);
+    return appended?.sequence ?? 0;
+  }
+
+  /** A retry must not erase what was appended since its first attempt. */
+  async #retried(input: EraseInput): Promise<Recorded | undefined> {
+    const { contextId, idempotencyKey } = input;
+    const row = await this.#find(contextId, idempotencyKey);
+    if (row === undefined) return undefined;
+    const first = erasureIn(row);
+    if (
+      first === undefined ||
+      first.from !== Number(input.from ?? 1) ||
+      first.to !== Number(input.to ?? first.to)
+    ) {
+      const text = `idempotency_key ${quote(idempotencyKey)} belongs to the entry at sequence ${row.sequence}, which is not this erasure`;
+      throw refused("IDEMPOTENCY_KEY_REUSED", text, { field: "idempotency_key", value: idempotencyKey });
+    }
+    // It may not be committed yet.
+    const recordSequence = await this.#append(contextId, first, idempotencyKey);
+    return { from: first.from, to: first.to, recordSequence, duplicate: true };
+  }
+
+  async #find(contextId: string, idempotencyKey: string): Promise<StoredEntry | undefined> {
+    const { store, hasher } = this.#parts;
+    const head = idempotencyKey === "" ? undefined : await store.head(contextId);
+    const id = idempotentId(contextId, idempotencyKey, hasher);
+    return head && (await store.findByIds(head.log, [id])).get(id);
+  }
+
+  /** Returns the record that has erased a whole context, if nothing came after it. */
+  async #hiddenBy({ log, latest }: Head): Promise<number | undefined> {
+    const [row] = (await readRawPage(this.#parts.store, { log, after: latest - 1, through: latest })).rows;
+    const erasure = row && erasureIn(row);
+    return erasure?.isWhole === true && erasure.to === latest - 1 ? latest : undefined;
+  }
+
+  /** Returns the newest record that has erased something of a range, if all of it is erased. */
+  async #erasedBy({ log, latest }: Head, from: number, to: number): Promise<number | undefined> {
+    let newest = 0;
+    for (let after = from - 1; after < to; await this.#parts.clock.yield()) {
+      const { rows, through } = await readRawPage(this.#parts.store, { log, after, through: to });
+      if (rows.length < through - after) return undefined;
+      for (const entry of rows.map(entryOf)) {
+        if (entry === undefined || (entry.erased ?? recordedErasure(entry)) === undefined) return undefined;
+        newest = Math.max(newest, Number(entry.erased?.recordSequence ?? 0));
+      }
+      after = through;
+    }
+    if (newest > 0) return Math.min(newest, latest);
+    const facts = { field: "from_sequence", value: from };
+    throw refused(
+      "ERASURE_RECORDS_STAY",
+      `entry ${from} records an erasure, and such entries are never erased`,
+      facts,
+    );
+  }
+}
+
+function within({ latest }: Head, sequence: bigint, field: string): number {
+  if (sequence <= latest) return Number(sequence);
+  throw refused("SEQUENCE_ABOVE_HEAD", `${field} ${sequence} is above the context's newest, ${latest}`, {
+    ...{ field, value: sequence, limit: latest },
+    remedy: `use a sequence from 1 to ${latest}`,
+  });
+}

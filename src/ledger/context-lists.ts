@@ -1,0 +1,50 @@
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import { checkText } from "../core/validate.ts";
+import { checkListLimit } from "./request-checks.ts";
+import type { Sharing } from "./sharing.ts";
+import { fromStoreError } from "./store-failure.ts";
+import type { ListRange, Store, StoredContext } from "./store-port.ts";
+
+/** Lists contexts in the byte order of their ids, each as far as its entries may be seen. Rejects with LedgerError. */
+export async function listContexts(
+  { store, clock }: { readonly store: Store; readonly clock: Pick<Clock, "yield"> },
+  sharing: Sharing | undefined,
+  range: ListRange,
+): Promise<{ readonly contexts: readonly StoredContext[]; readonly more: boolean }> {
+  checkText("prefix", range.prefix);
+  checkText("start_after", range.startAfter);
+  checkListLimit(range.limit);
+  const limit = range.limit === 0 ? limits.listContextsDefault : range.limit;
+  const contexts: StoredContext[] = [];
+  try {
+    for (let { startAfter } = range, size = limit + 1; ; size = limits.listContextsMax) {
+      const stored = await store.list({ prefix: range.prefix, startAfter, limit: size });
+      const visible = sharing === undefined ? stored : await sharing.visible(stored);
+      contexts.push(...(await afterErasures(store, visible, range.withErased === true)));
+      const more = contexts.length > limit;
+      if (more || stored.length < size) return { contexts: contexts.slice(0, limit), more };
+      startAfter = stored.at(-1)?.contextId ?? startAfter;
+      await clock.yield();
+    }
+  } catch (error) {
+    throw fromStoreError(error);
+  }
+}
+
+/** Returns contexts with the bytes that they still have; those that were erased as a whole only if `withErased`. Rejects with LedgerError. */
+export async function afterErasures(
+  store: Store,
+  contexts: readonly StoredContext[],
+  withErased: boolean,
+): Promise<readonly StoredContext[]> {
+  const erased = await store
+    .erased(contexts.map(({ head }) => head.log))
+    .catch((error: unknown) => Promise.reject(fromStoreError(error)));
+  if (erased.size === 0) return contexts;
+  return contexts.flatMap(({ contextId, head }) => {
+    const { bytes = 0, hiddenAt = 0 } = erased.get(head.log) ?? {};
+    if (hiddenAt >= head.latest && !withErased) return [];
+    return { contextId, head: { ...head, bytes: Math.max(0, head.bytes - bytes) } };
+  });
+}

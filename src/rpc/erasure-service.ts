@@ -1,0 +1,44 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { refused } from "../core/reasons.ts";
+import type { Erasures, Recorded } from "../erasure/erasures.ts";
+import type { LocalErasures } from "../erasure/local-erasures.ts";
+import { type EraseResponseSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { type Served, served } from "./router.ts";
+
+/** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
+export function erasureService(erasures: Erasures, local: Pick<LocalErasures, "compact">): Served {
+  return served(ErasureService, {
+    async erase({ contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey }, context) {
+      // A field whose name is misspelt in JSON is ignored, and that must not erase more.
+      if (whole === ((from ?? to) !== undefined)) {
+        const remedy = "set either whole, or from_sequence and to_sequence";
+        const text = whole ? "whole is set, and a sequence too" : "the request does not say what to erase";
+        throw refused("ERASURE_RANGE_INVALID", text, { field: "whole", value: String(whole), remedy });
+      }
+      const by = "anonymous";
+      const result = await erasures.erase(
+        { contextId, from, to, by, reason, idempotencyKey },
+        context.signal,
+      );
+      return eraseMessage(result, [...result.pending]);
+    },
+
+    async compact() {
+      const { bytesBefore, bytesAfter } = await local.compact();
+      return { bytesBefore: BigInt(bytesBefore), bytesAfter: BigInt(bytesAfter) };
+    },
+  });
+}
+
+export function eraseMessage(
+  { from, to, recordSequence, duplicate }: Recorded,
+  pending: { node: string; why: string }[] = [],
+): MessageInitShape<typeof EraseResponseSchema> {
+  return {
+    fromSequence: BigInt(from),
+    toSequence: BigInt(to),
+    recordSequence: BigInt(recordSequence),
+    duplicate,
+    pending,
+  };
+}

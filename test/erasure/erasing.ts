@@ -1,0 +1,48 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { EraseInput, EraseResult } from "../../src/erasure/erasures.ts";
+import type { Ledger } from "../../src/ledger/ledger.ts";
+import { entriesOf, payloadText } from "../support/ledger-world.ts";
+
+export const never = new AbortController().signal;
+
+/** Returns the request to erase a range, or without one the whole context. */
+export function request(
+  contextId: string,
+  from?: number,
+  to = from,
+  more: Partial<EraseInput> = {},
+): EraseInput {
+  const [first, last] = [from, to].map((sequence) => (sequence === undefined ? sequence : BigInt(sequence)));
+  return { contextId, from: first, to: last, by: "operator", reason: "asked", idempotencyKey: "", ...more };
+}
+
+export function erase(ledger: Ledger, ...asked: Parameters<typeof request>): Promise<EraseResult> {
+  return ledger.erasures.erase(request(...asked), never);
+}
+
+/** Returns the payloads of a context, with - for an erased entry and R for a record. */
+export async function shape(ledger: Ledger, contextId: string): Promise<string> {
+  const entries = await entriesOf(ledger, contextId);
+  return entries
+    .map((entry) => (entry.erased ? "-" : entry.key.endsWith("/erasure") ? "R" : payloadText(entry)))
+    .join(" ");
+}
+
+export async function damageOf(ledger: Ledger, contextId: string): Promise<string[]> {
+  const steps = await Array.fromAsync(ledger.integrity.verify({ kind: "context", contextId }, undefined));
+  return steps.flatMap((step) => (step.kind === "damage" ? step.detail : []));
+}
+
+/** Returns the files of a data directory that have one of these texts. */
+export function filesWith(directory: string, ...texts: readonly string[]): string[] {
+  return readdirSync(directory).filter((name) => {
+    try {
+      const bytes = readFileSync(join(directory, name));
+      return texts.some((text) => bytes.includes(text));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,41 @@
+import { expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { runExecutable, startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { describePostgres } from "./with-postgres.ts";
+
+describePostgres("erasure on one database", (database) => {
+  test("holds at every server, for watchers and retries too, and in a copy", async () => {
+    using folder = temporaryDirectory();
+    const url = await database().newDatabase();
+    const flags = ["--store", url, "--key-file", `${folder.path}/key`, "--retain", "traces/*=1s"];
+    await using one = await startServerProcess({ flags });
+    await using two = await startServerProcess({ flags });
+    const [a, b] = [createLedgerClient({ url: one.url }), createLedgerClient({ url: two.url })];
+    const secret = { key: "k", payload: "secret", idempotencyKey: "once" };
+    const watching = b.watch("c");
+    await watching.next();
+    for (const id of ["c", "traces/1"]) await b.append(id, secret);
+
+    expect(await a.erase("c", "all")).toMatchObject({ recordSequence: 2n, pending: [] });
+    expect(await b.append("c", secret)).toMatchObject({ duplicate: true, entry: { key: "" } });
+    await until("a new watcher gets it as erased", async () => {
+      for await (const entry of b.entries("c")) return entry.erased;
+      return undefined;
+    });
+    await watching.return(undefined as never);
+    await until("both are off the list", async () => (await Array.fromAsync(b.list())).length === 0);
+
+    for (const server of [one, two]) server.signal("SIGTERM");
+    await Promise.all([one.exited, two.exited]);
+    const data = `${folder.path}/copy`;
+    expect(
+      await runExecutable(["copy", "--from", url, "--to", data, "--key-file", `${folder.path}/key`]),
+    ).toMatchObject({ code: 0 });
+    await using copy = await startServerProcess({ data });
+    const c = createLedgerClient({ url: copy.url });
+    expect(await c.append("c", secret)).toMatchObject({ duplicate: true, entry: { key: "" } });
+    await until("they are off the list there", async () => (await Array.fromAsync(c.list())).length === 0);
+  });
+});
