@@ -25,6 +25,7 @@ import {
   type ConfigProblem,
   crossCheck,
   unusedGossipSettings,
+  withImpliedAuth,
   withImpliedGossip,
 } from "./config/problems.ts";
 import { asError, quote } from "./core/errors.ts";
@@ -99,7 +100,7 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
     .map((field) => resolveField(field, input, table, problems));
   if (problems.length === 0 && scope === "server") problems.push(...crossCheck(given));
   if (problems.length > 0) throw new ConfigError(problems);
-  const settings = withImpliedGossip(given);
+  const settings = withImpliedAuth(withImpliedGossip(given));
   const config = Object.fromEntries(settings.map(({ field, value }) => [field.name, Object.freeze(value)]));
   const warnings = [...warningsOf(input.env), ...(scope === "server" ? unusedGossipSettings(settings) : [])];
   const [data = ""] = fields

@@ -5,7 +5,7 @@
  * @module
  */
 /** Names of the gRPC status codes this ledger uses. */
-export type ErrorCode = "CANCELLED" | "INVALID_ARGUMENT" | "DEADLINE_EXCEEDED" | "NOT_FOUND" | "ALREADY_EXISTS" | "RESOURCE_EXHAUSTED" | "FAILED_PRECONDITION" | "ABORTED" | "OUT_OF_RANGE" | "UNIMPLEMENTED" | "INTERNAL" | "UNAVAILABLE" | "DATA_LOSS";
+export type ErrorCode = "CANCELLED" | "INVALID_ARGUMENT" | "DEADLINE_EXCEEDED" | "NOT_FOUND" | "ALREADY_EXISTS" | "RESOURCE_EXHAUSTED" | "FAILED_PRECONDITION" | "ABORTED" | "OUT_OF_RANGE" | "UNIMPLEMENTED" | "INTERNAL" | "UNAVAILABLE" | "DATA_LOSS" | "UNAUTHENTICATED" | "PERMISSION_DENIED";
 /** What a program can know about a failure beside its code. */
 export interface ErrorFacts {
     /** UPPER_SNAKE_CASE, stable, unique per cause: what programs switch on. */

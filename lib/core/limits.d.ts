@@ -11,6 +11,8 @@ export declare const limits: {
     readonly metadataPairsMax: 64;
     /** Names and values together. */
     readonly metadataBytesMax: number;
+    /** Of one token. */
+    readonly scopesMax: 64;
     readonly idempotencyKeyBytesMax: 128;
     /** Of an id in a loaded entry; ids given here are 32 bytes. */
     readonly entryIdBytesMax: 128;

@@ -13,6 +13,8 @@ export const limits = {
     metadataPairsMax: 64,
     /** Names and values together. */
     metadataBytesMax: 16 * KiB,
+    /** Of one token. */
+    scopesMax: 64,
     idempotencyKeyBytesMax: 128,
     /** Of an id in a loaded entry; ids given here are 32 bytes. */
     entryIdBytesMax: 128,

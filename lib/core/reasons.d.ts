@@ -55,10 +55,19 @@ export declare const reasons: {
         readonly PROFILE_UNKNOWN: "use TREE_PROFILE_RFC6962 or TREE_PROFILE_SEED";
         readonly RECEIVED_LAMPORT_JUMP: "check that the sender's clock is a Lamport time and not a wall-clock time";
         readonly RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received";
+        readonly SCOPE_INVALID: "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant";
         readonly SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again";
         readonly TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one";
         readonly TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint";
         readonly VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints";
+    };
+    readonly UNAUTHENTICATED: {
+        readonly TOKEN_EXPIRED: "get a new one";
+        readonly TOKEN_MALFORMED: "copy the whole token again";
+        readonly TOKEN_MISSING: "send the header Authorization: Bearer TOKEN; `converge-ledger token new` makes one";
+    };
+    readonly PERMISSION_DENIED: {
+        readonly SCOPE_MISSING: "use a token that has it";
     };
     readonly NOT_FOUND: {
         readonly CONTEXT_NOT_FOUND: "check the id, or append its first entry";

@@ -55,10 +55,19 @@ export const reasons = {
         PROFILE_UNKNOWN: "use TREE_PROFILE_RFC6962 or TREE_PROFILE_SEED",
         RECEIVED_LAMPORT_JUMP: "check that the sender's clock is a Lamport time and not a wall-clock time",
         RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received",
+        SCOPE_INVALID: "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant",
         SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again",
         TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one",
         TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint",
         VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints",
+    },
+    UNAUTHENTICATED: {
+        TOKEN_EXPIRED: "get a new one",
+        TOKEN_MALFORMED: "copy the whole token again",
+        TOKEN_MISSING: "send the header Authorization: Bearer TOKEN; `converge-ledger token new` makes one",
+    },
+    PERMISSION_DENIED: {
+        SCOPE_MISSING: "use a token that has it",
     },
     NOT_FOUND: {
         CONTEXT_NOT_FOUND: "check the id, or append its first entry",

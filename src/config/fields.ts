@@ -111,10 +111,15 @@ const server = {
   /** Set together with `tlsKey` or not at all. */
   tlsCert: setting(path("FILE"), undefined, "certificate chain in PEM for both ports; needs --tls-key"),
   tlsKey: setting(path("FILE"), undefined, "private key in PEM; needs --tls-cert"),
+  auth: setting(
+    oneOf("remote", "always", "off"),
+    "remote",
+    "where calls need a token: remote is on addresses other than loopback, and everywhere with --allow-host",
+  ),
   insecure: setting(
     bool,
     false,
-    "allow addresses other than loopback, although anyone who can reach them can read and append; also allow gossip there without a key",
+    "let anyone who reaches the server do everything, unless --auth is given; also allow gossip off loopback without a key",
   ),
   /** May hold a password. */
   store: setting(
@@ -177,7 +182,11 @@ const server = {
   /** Origins as browsers send them; `*` stands for all. */
   corsOrigin: setting(origins, [], "let web pages of this origin call the API; * for all"),
   /** In lower case; IPv6 addresses in brackets. */
-  allowHost: setting(hostNames, [], "host name that the server answers to, in addition to loopback names"),
+  allowHost: setting(
+    hostNames,
+    [],
+    "host name that the server answers to, in addition to loopback names; calls then need a token",
+  ),
   watchHeartbeatMs: setting(
     wholeNumber("ms", limits.heartbeatMsMin, limits.heartbeatMsMax),
     15_000,

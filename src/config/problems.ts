@@ -54,7 +54,6 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
   if (key?.value !== undefined && cert?.value === undefined) problems.push(alone(key, "--tls-cert"));
 
   const listeners = [byName.get("grpc"), byName.get("http")].filter((setting) => setting !== undefined);
-  if (byName.get("insecure")?.value !== true) problems.push(...listeners.flatMap(openBind));
   problems.push(...longLogName(byName.get("logName"), byName.get("nodeName")));
   const hasStore = byName.get("store")?.value !== undefined;
   problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(byName)));
@@ -68,14 +67,14 @@ function alone(setting: Setting, missing: string): ConfigProblem {
   return settingProblem(setting, `${setting.field.flag} needs ${missing}`, remedy);
 }
 
-function openBind(setting: Setting): ConfigProblem[] {
-  const { host, port } = setting.value as HostPort;
-  if (isLoopbackHost(host)) return [];
-  const said = `refused to listen on ${setting.text}, which other machines can reach: there is no authentication`;
-  const loopback = formatHostPort({ host: "127.0.0.1", port });
-  return [
-    settingProblem(setting, said, `use ${loopback}, or give --insecure to let everybody read and append`),
-  ];
+/** Returns the settings with `auth` off if `insecure` is set and `auth` is not. */
+export function withImpliedAuth(settings: readonly Setting[]): readonly Setting[] {
+  const insecure = settings.find(({ field }) => field.name === "insecure");
+  if (insecure?.value !== true) return settings;
+  const implied = { value: "off", text: "off", from: insecure.from, source: insecure.source };
+  return settings.map((setting) =>
+    setting.field.name === "auth" && setting.from === "default" ? { ...setting, ...implied } : setting,
+  );
 }
 
 /** A derived node name is this long. */

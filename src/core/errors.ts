@@ -19,7 +19,9 @@ export type ErrorCode =
   | "UNIMPLEMENTED"
   | "INTERNAL"
   | "UNAVAILABLE"
-  | "DATA_LOSS";
+  | "DATA_LOSS"
+  | "UNAUTHENTICATED"
+  | "PERMISSION_DENIED";
 
 /** What a program can know about a failure beside its code. */
 export interface ErrorFacts {

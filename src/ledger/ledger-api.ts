@@ -23,6 +23,8 @@ export interface AppendTerms {
   readonly salt?: boolean | undefined;
   /** How long the caller waits; undefined if it did not say. */
   readonly timeoutMs?: number | undefined;
+  /** Becomes the metadata `converge-ledger/by` of each entry. */
+  readonly author?: string | undefined;
 }
 
 export interface GetRequest extends Omit<GetInput, "contextId" | "key"> {

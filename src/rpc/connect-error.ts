@@ -25,11 +25,18 @@ export const codeNumbers: Readonly<Record<ErrorCode, Code>> = {
   INTERNAL: Code.Internal,
   UNAVAILABLE: Code.Unavailable,
   DATA_LOSS: Code.DataLoss,
+  UNAUTHENTICATED: Code.Unauthenticated,
+  PERMISSION_DENIED: Code.PermissionDenied,
 };
 
 export const codeNames = new Map<number, ErrorCode>(
   Object.entries(codeNumbers).map(([name, code]) => [code, name as ErrorCode]),
 );
+
+/** Returns the headers that HTTP asks of an answer with this status. */
+export function challenge(status: number): Record<string, string> {
+  return status === 401 ? { "www-authenticate": "Bearer" } : {};
+}
 
 /** Returns how a call ended that was answered with `error`. */
 export function callCode(error: ConnectError | undefined): CallCode {

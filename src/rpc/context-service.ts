@@ -29,13 +29,15 @@ import { takesSalt, withProof } from "./acknowledged.ts";
 import { outgoingOf } from "./large/in-pieces.ts";
 import { checkReadable, largeGet, largeSnapshot } from "./large/large-message.ts";
 import type { ProofItem } from "../ledger/watcher.ts";
+import { ledgerOf } from "./guard.ts";
 
-/** converge.context.v1.ContextService over a ledger; errors are LedgerErrors. */
-export function createContextService(ledger: LedgerApi): ServiceImpl<typeof ContextService> {
+/** converge.context.v1.ContextService over the ledger of each caller; errors are LedgerErrors. */
+export function createContextService(): ServiceImpl<typeof ContextService> {
   return {
     async append(request, context) {
       const { contextId, proof, minCopies } = request;
       const terms = { minCopies, salt: takesSalt(request), timeoutMs: context.timeoutMs() };
+      const ledger = ledgerOf(context);
       const appending = ledger.append(contextId, appendInput(request), terms);
       const appended = await (proof ? withProof(ledger, contextId, appending) : appending);
       return fromBinary(AppendResponseSchema, writeAppendAnswer(appended, 0));
@@ -45,7 +47,7 @@ export function createContextService(ledger: LedgerApi): ServiceImpl<typeof Cont
       const outgoing = outgoingOf(context.values);
       const hold = (bytes: number): void => outgoing?.add(bytes);
       const anyCopy = request.read === Read.ANY;
-      const result = await ledger.get({ ...request, anyCopy, hold }, context.signal);
+      const result = await ledgerOf(context).get({ ...request, anyCopy, hold }, context.signal);
       outgoing?.take(result.entries);
       if (outgoing?.isLarge === true) {
         await checkReadable(result.entries);
@@ -65,7 +67,7 @@ export function createContextService(ledger: LedgerApi): ServiceImpl<typeof Cont
       const outgoing = outgoingOf(context.values);
       const chunks: Uint8Array[] = [];
       let bytes = 0;
-      for await (const part of ledger.snapshot(contextId)) {
+      for await (const part of ledgerOf(context).snapshot(contextId)) {
         if (part.kind === "summary") {
           const sequence = BigInt(part.summary.latestSequence);
           const rest = { sequence, metadata: snapshotMetadata(part.summary) };
@@ -86,14 +88,14 @@ export function createContextService(ledger: LedgerApi): ServiceImpl<typeof Cont
       throw refused("INTERNAL", "a snapshot had no end");
     },
 
-    async load(request) {
+    async load(request, context) {
       const { snapshot } = request;
       if (snapshot.length > limits.answerBytesMax)
         throw messageTooLong(LoadRequestSchema, limits.answerBytesMax, snapshot.length);
-      return loadMessage(await ledger.load(request, oneChunk(snapshot)));
+      return loadMessage(await ledgerOf(context).load(request, oneChunk(snapshot)));
     },
 
-    watch: (request, { signal }) => watchStream(ledger, watchRequest(request), signal),
+    watch: (request, context) => watchStream(ledgerOf(context), watchRequest(request), context.signal),
   };
 }
 

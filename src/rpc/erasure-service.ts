@@ -3,6 +3,7 @@ import { refused } from "../core/reasons.ts";
 import type { Erasures, Recorded } from "../erasure/erasures.ts";
 import type { LocalErasures } from "../erasure/local-erasures.ts";
 import { type EraseResponseSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { passOf } from "./guard.ts";
 import { type Served, served } from "./router.ts";
 
 /** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
@@ -15,7 +16,7 @@ export function erasureService(erasures: Erasures, local: Pick<LocalErasures, "c
         const text = whole ? "whole is set, and a sequence too" : "the request does not say what to erase";
         throw refused("ERASURE_RANGE_INVALID", text, { field: "whole", value: String(whole), remedy });
       }
-      const by = "anonymous";
+      const by = passOf(context).caller.author || "anonymous";
       const result = await erasures.erase(
         { contextId, from, to, by, reason, idempotencyKey },
         context.signal,

@@ -21,23 +21,21 @@ import { takesSalt, withProofs } from "./acknowledged.ts";
 import { writeBatchAnswer } from "./fast/plain-answers.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
+import { ledgerOf } from "./guard.ts";
 
-/** converge.ledger.v1.LedgerService over a ledger; errors are LedgerErrors. Watches end when `draining` fires. */
-export function createLedgerService(
-  ledger: LedgerApi,
-  draining: AbortSignal,
-): ServiceImpl<typeof LedgerService> {
+/** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
+export function createLedgerService(draining: AbortSignal): ServiceImpl<typeof LedgerService> {
   const watched = new ContextsWatched();
   return {
-    appendBatch: (request, context) => appendBatch(ledger, request, context),
+    appendBatch: (request, context) => appendBatch(ledgerOf(context), request, context),
 
     appendStream(requests, context) {
       refuseOverGrpcWeb(context, "AppendStream", "converge.ledger.v1.LedgerService/AppendBatch");
-      return appendStream(ledger, requests, context);
+      return appendStream(ledgerOf(context), requests, context);
     },
 
-    async *snapshotStream({ contextId }) {
-      for await (const part of ledger.snapshot(contextId)) yield snapshotMessage(part);
+    async *snapshotStream({ contextId }, context) {
+      for await (const part of ledgerOf(context).snapshot(contextId)) yield snapshotMessage(part);
     },
 
     async loadStream(requests, context) {
@@ -47,20 +45,24 @@ export function createLedgerService(
       const options = first.done === true ? undefined : first.value.options;
       if (first.done === true || options === undefined)
         throw refused("OPTIONS_MISSING", "the first message has no options", { field: "options" });
-      return loadMessage(await ledger.load(options, chunksOf(first.value, iterator)));
+      return loadMessage(await ledgerOf(context).load(options, chunksOf(first.value, iterator)));
     },
 
-    async listContexts(request) {
-      const { contexts, more, unanswered = [] } = await ledger.list(request);
+    async listContexts(request, context) {
+      const { contexts, more, unanswered = [] } = await ledgerOf(context).list(request);
       return { contexts: contexts.map(contextInfoMessage), more, unanswered: [...unanswered] };
     },
 
-    async getContext({ contextId }) {
-      return { context: contextInfoMessage(await ledger.describe(contextId)) };
+    async getContext({ contextId }, context) {
+      return { context: contextInfoMessage(await ledgerOf(context).describe(contextId)) };
     },
 
-    watchContexts: (request, { signal }) =>
-      watchContexts({ ledger, watched }, request, AbortSignal.any([signal, draining])),
+    watchContexts: (request, context) =>
+      watchContexts(
+        { ledger: ledgerOf(context), watched },
+        request,
+        AbortSignal.any([context.signal, draining]),
+      ),
   };
 }
 

@@ -5,7 +5,7 @@ import {
   type ConnectError,
   type Interceptor,
 } from "@connectrpc/connect";
-import type { UniversalHandlerFn } from "@connectrpc/connect/protocol";
+import type { UniversalServerRequest, UniversalServerResponse } from "@connectrpc/connect/protocol";
 import type { Operation, Metrics, Protocol } from "../core/metrics.ts";
 import { limits } from "../core/limits.ts";
 import type { Log } from "../core/log.ts";
@@ -30,6 +30,9 @@ import { answeringInPieces } from "./large/in-pieces.ts";
 import type { ByteBudget } from "./byte-budget.ts";
 import type { Shutdown } from "./shutdown.ts";
 import { abortError, callCode, toConnectError, unlessAborted } from "./connect-error.ts";
+import type { Pass } from "../access/pass.ts";
+import type { Right } from "../access/rights.ts";
+import { guardCalls, rightOf, withPass } from "./guard.ts";
 
 /** A service, and what answers its calls. */
 export interface Served {
@@ -38,7 +41,11 @@ export interface Served {
 }
 
 /** One method on its general path, with what listeners must know of it beforehand. */
-export type MethodHandler = UniversalHandlerFn & {
+export type MethodHandler = ((
+  request: UniversalServerRequest,
+  pass: Pass,
+) => Promise<UniversalServerResponse>) & {
+  readonly right: Right;
   /** True if either side streams: such a call lasts as long as its client likes. */
   readonly isStream: boolean;
   /** How metrics name it; undefined if it is not measured. */
@@ -90,8 +97,8 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
   const { ledger, readiness } = parts;
   const { draining, over } = parts.shutdown;
   const measured = [
-    served(ContextService, createContextService(ledger)),
-    served(LedgerService, createLedgerService(ledger, draining)),
+    served(ContextService, createContextService()),
+    served(LedgerService, createLedgerService(draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
     ...parts.services,
   ];
@@ -107,7 +114,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     readMaxBytes: limits.loadRequestBytesMax,
     // A stream's answer may be a google.rpc.Status, whose details are messages of any type.
     jsonOptions: { registry: createRegistry(file_google_rpc_error_details) },
-    interceptors: [withParsedMessages(parts.log), observeCalls(parts.metrics, operations)],
+    interceptors: [withParsedMessages(parts.log), observeCalls(parts.metrics, operations), guardCalls],
     shutdownSignal: over,
   });
   for (const { service, implementation } of measured) router.service(service, implementation);
@@ -119,13 +126,19 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     router.handlers.map((handler) => {
       const { requestPath, method } = handler;
       const answer = longAnswers.has(method) ? answeringInPieces(handler, parts.answers) : handler;
-      const withText = withWebText((request) =>
-        request.method === "GET"
-          ? answerQuery(request, method, answer)
-          : answer(withCheckedBody(request, method, incoming)),
-      );
+      const serve = (sent: UniversalServerRequest, pass: Pass): Promise<UniversalServerResponse> => {
+        const guarded = withPass(answer, method, pass);
+        return withWebText((request) =>
+          request.method === "GET"
+            ? answerQuery(request, method, guarded)
+            : guarded(withCheckedBody(request, method, incoming)),
+        )(sent);
+      };
       const isStream = method.methodKind !== "unary";
-      return [requestPath, Object.assign(withText, { isStream, operation: operations.get(method) })];
+      return [
+        requestPath,
+        Object.assign(serve, { isStream, right: rightOf(method), operation: operations.get(method) }),
+      ];
     }),
   );
 }

@@ -14,6 +14,7 @@ import type { Shutdown } from "../rpc/shutdown.ts";
 import type { Renewals } from "../system/renewals.ts";
 import { followTls } from "./certificate.ts";
 import type { TreeReadiness } from "./notice-board.ts";
+import type { Access } from "./access.ts";
 
 /** A listener that comes back on the port it had. */
 export interface Listening {
@@ -33,6 +34,7 @@ export function listenerParts(parts: {
   readonly config: ServerConfig;
   readonly log: Log;
   readonly ledger: LedgerApi;
+  readonly gates: Access["gates"];
   readonly services: RouterParts["services"];
   readonly metrics: PrometheusMetrics;
   readonly readiness: TreeReadiness;
@@ -43,13 +45,13 @@ export function listenerParts(parts: {
   /** Of the program. */
   readonly version: string;
 }): Listeners {
-  const { config, log, ledger, metrics, readiness, shutdown, answers, notices } = parts;
+  const { config, log, gates, metrics, readiness, shutdown, answers, notices } = parts;
   const budget = requestBudget();
   const handlers = createRpcHandlers({ ...parts, budget });
   const tls = followTls(parts, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
-  const common = { ledger, metrics, handlers, shutdown, budget, answers, notices, log };
+  const common = { metrics, handlers, shutdown, budget, answers, notices, log };
   /** What a listener is opened with now: a restarted one shows the certificate that was read last. */
   const place = (
     { host }: HostPort,
@@ -63,7 +65,7 @@ export function listenerParts(parts: {
     running: undefined,
     start: (port) =>
       listen({ flag: "--grpc", address: config.grpc }, async () =>
-        startGrpcListener({ ...common, ...place(config.grpc, port) }),
+        startGrpcListener({ ...common, ...place(config.grpc, port), gate: gates.grpc }),
       ),
   };
   const http: Listening = {
@@ -74,6 +76,7 @@ export function listenerParts(parts: {
         startHttpListener({
           ...common,
           ...place(config.http, port),
+          gate: gates.http,
           grpcPort: () => grpc.running?.port ?? config.grpc.port,
           readiness,
           heartbeatMs: config.watchHeartbeatMs,

@@ -35,6 +35,7 @@ import { createZstd, inflate } from "../system/decoders.ts";
 import { openFiles, openFilesMax, watchProcess } from "../system/process-reading.ts";
 import { Renewals } from "../system/renewals.ts";
 import { createSystemClock, systemRandom } from "../system/system-clock.ts";
+import { createAccess } from "./access.ts";
 
 /** What is left after both: the last words to clients, and the end of the storage. */
 const lastStepsMs = 1500;
@@ -166,13 +167,14 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const database = postgres && onPostgres(postgres, signer, local);
   const groups = database?.groups ?? extension?.groups ?? new LocalGroups(local);
   const discovery = { groups, clock, random: systemRandom, draining: draining.signal };
+  const access = createAccess({ config, ledger: extension?.ledger ?? ledger });
   const services: Served[] = [
     ...(extension?.services ?? []),
     discoveryOf(discovery),
     erasureService(extension?.erasures ?? ledger.erasures, ledger.erasures),
   ];
   const common = { metrics, readiness, shutdown, answers, notices, renewals };
-  const answering = { ledger: extension?.ledger ?? ledger, services, ...common };
+  const answering = { ledger: extension?.ledger ?? ledger, services, gates: access.gates, ...common };
   const listening = listenerParts({ config, log, ...answering, version: options.build.version });
   const parts = { config, notices, storage, ledger, signer, clock, listening, extension };
   const opened = async (): Promise<void> => {

@@ -97,7 +97,7 @@ describe("runCli()", () => {
     ["a file for no gossip key", ["keygen", "-o", "f"], "needs --gossip"],
     ["gossip that everybody reaches", ["serve", "--gossip", "0.0.0.0:7946"], "keygen --gossip"],
     ["an unknown shell", ["completion", "tcsh"], "Allowed choices are bash"],
-    ["a bind that everybody reaches", ["serve", "--http", "0.0.0.0:80"], "--insecure"],
+    ["an unknown kind of authentication", ["serve", "--auth", "on"], "--auth"],
   ])("%s ends with 2 and says so on standard error", async (_, args, message) => {
     const { code, io } = await run(args);
     expect(code).toBe(2);

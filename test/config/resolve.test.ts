@@ -18,6 +18,7 @@ const serverDefaults = {
   http: { host: "127.0.0.1", port: 8080 },
   tlsCert: undefined,
   tlsKey: undefined,
+  auth: "remote",
   insecure: false,
   gossip: undefined,
   gossipAdvertise: undefined,
@@ -107,6 +108,7 @@ describe("resolveConfig()", () => {
       http: ["[::1]:81", "[::1]:81", '"[::1]:81"'],
       "tls-cert": ["c.pem", "c.pem", '"c.pem"'],
       "tls-key": ["k.pem", "k.pem", '"k.pem"'],
+      auth: ["always", "always", '"always"'],
       insecure: [true, "1", "true"],
       "store-password-file": ["p", "p", '"p"'],
       "key-file": ["k", "k", '"k"'],
@@ -147,6 +149,7 @@ describe("resolveConfig()", () => {
       http: { host: "::1", port: 81 },
       tlsCert: "c.pem",
       tlsKey: "k.pem",
+      auth: "always",
       insecure: true,
       gossip: { host: "10.0.0.1", port: 7946 },
       gossipAdvertise: { host: "203.0.113.7", port: 1 },
@@ -303,19 +306,6 @@ describe("resolveConfig()", () => {
       [["tlsCert", "--tls-cert: --tls-cert needs --tls-key"]],
     ],
     ["a key without a certificate", { tlsKey: "k" }, [["tlsKey", "--tls-key: --tls-key needs --tls-cert"]]],
-    [
-      "listeners that other machines can reach",
-      { grpc: "0.0.0.0:1", http: "[::]:2" },
-      [
-        ["grpc", "--grpc: refused to listen on 0.0.0.0:1"],
-        ["http", "--http: refused to listen on [::]:2"],
-      ],
-    ],
-    [
-      "a name that is not localhost",
-      { http: "ledger.example:80" },
-      [["http", "--http: refused to listen on"]],
-    ],
     [
       "one port for two listeners",
       { grpc: "127.0.0.1:9", http: "127.0.0.1:9" },

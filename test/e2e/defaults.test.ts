@@ -54,31 +54,6 @@ describe("addresses", () => {
     expect((await fetch(`http://127.0.0.1:${server.httpPort}/healthz`)).status).toBe(200);
   });
 
-  test.each([
-    ["--grpc", "0.0.0.0:0"],
-    ["--http", "0.0.0.0:0"],
-    ["--grpc", "[::]:0"],
-    ["--http", "192.0.2.1:8080"],
-    ["--grpc", "ledger.example:50051"],
-  ])("%s %s is refused with exit code 2 and a remedy, and nothing is made", async (flag, address) => {
-    using directory = temporaryDirectory();
-    const data = join(directory.path, "data");
-    const other = flag === "--grpc" ? "--http" : "--grpc";
-    const { code, stdout, stderr } = await runExecutable([
-      "serve",
-      "--data",
-      data,
-      flag,
-      address,
-      other,
-      "127.0.0.1:0",
-    ]);
-    expect([code, stdout]).toEqual([2, ""]);
-    expect(stderr).toContain(`${flag}: refused to listen on ${address}`);
-    expect(stderr).toMatch(/use 127\.0\.0\.1:\d+, or give --insecure/);
-    expect(existsSync(data)).toBe(false);
-  });
-
   test("--insecure allows every address, and every Host", async () => {
     using directory = temporaryDirectory();
     const args = ["serve", "--data", "d", "--grpc", "0.0.0.0:0", "--http", "0.0.0.0:0", "--insecure"];

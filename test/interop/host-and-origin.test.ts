@@ -36,7 +36,9 @@ describe.skipIf(!hasCurl)("the Host of a loopback listener (needs curl with HTTP
   };
 
   test("is refused on both listeners unless it is loopback or allowed", async () => {
-    await using server = await startServerProcess({ flags: ["--allow-host", "ledger.internal"] });
+    await using server = await startServerProcess({
+      flags: ["--allow-host", "ledger.internal", "--auth", "off"],
+    });
     for (const host of [
       "evil.example",
       "127.0.0.1.evil.example",

@@ -25,6 +25,7 @@ test("docs/api.md names every reason that an error can have, and no other", asyn
   const codes = new Set([
     "INVALID_ARGUMENT",
     "NOT_FOUND",
+    "PERMISSION_DENIED",
     "ALREADY_EXISTS",
     "FAILED_PRECONDITION",
     "OUT_OF_RANGE",

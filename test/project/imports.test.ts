@@ -40,16 +40,17 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "ledger", "proofs", "damage", "store", "system"],
     packages: ["bun:sqlite", "node:"],
   },
+  access: { mayUse: ["core", "ledger", "proofs", "snapshots"], packages: ["node:"] },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   rpc: {
-    mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines"],
+    mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines", "access"],
     packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:", "bun:ffi"],
   },
   // Nobody but server/ uses it.
   cluster: {
     mayUse: [
       ...["core", "config.ts", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["erasure", "system", "supervisor", "gen", "server/extension.ts", "server/repeatedly.ts"],
+      ...["erasure", "system", "supervisor", "access", "gen", "server/extension.ts", "server/repeatedly.ts"],
     ],
     packages: [...connect, "bun:sqlite", "node:"],
   },
@@ -74,7 +75,7 @@ const rules: Readonly<Record<string, Rule>> = {
   server: {
     mayUse: [
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["erasure", "system", "supervisor", "cluster"],
+      ...["erasure", "system", "supervisor", "access", "cluster"],
     ],
     packages: ["node:"],
   },

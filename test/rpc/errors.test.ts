@@ -27,6 +27,8 @@ const codes: Record<ErrorCode, Code> = {
   INTERNAL: Code.Internal,
   UNAVAILABLE: Code.Unavailable,
   DATA_LOSS: Code.DataLoss,
+  UNAUTHENTICATED: Code.Unauthenticated,
+  PERMISSION_DENIED: Code.PermissionDenied,
 };
 
 describe("toConnectError()", () => {
@@ -77,7 +79,7 @@ describe("toConnectError()", () => {
   });
 
   test("leaves a ConnectError as it is", () => {
-    const error = new ConnectError("x", Code.Unauthenticated);
+    const error = new ConnectError("x", Code.Unknown);
     expect(toConnectError(error)).toBe(error);
     expect(callCode(error)).toBe("UNKNOWN");
     expect(callCode(undefined)).toBe("OK");

@@ -11,6 +11,7 @@ import { roomsOf } from "../../src/rpc/grpc/unsent.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { get, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";
+import { openPass } from "../support/open-pass.ts";
 
 test("createFastGrpc() joins a body once, however many pieces it comes in", async () => {
   const { ledger } = ledgerWorld();
@@ -23,7 +24,6 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
   };
   const never = new AbortController().signal;
   const takeFast = createFastGrpc({
-    ledger,
     metrics,
     shutdown: { draining: never, over: never },
     budget: requestBudget(),
@@ -43,7 +43,7 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
 
   const concat = spyOn(Buffer, "concat");
   try {
-    expect(takeFast(stream as unknown as ServerHttp2Stream, headers, () => {})).toBe(true);
+    expect(takeFast(stream as unknown as ServerHttp2Stream, headers, openPass(ledger), () => {})).toBe(true);
     for (let at = 0; at < body.length; at += 1) stream.emit("data", body.subarray(at, at + 1));
     stream.emit("end");
     expect(concat.mock.calls.length).toBe(1);

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createHttpApp } from "../../src/rpc/http/app.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { fakeIntegrity, note, tileBytes } from "./fake-integrity.ts";
+import { openPass } from "../support/open-pass.ts";
 
 const context = { kind: "context", contextId: "c" } as const;
 const node = { kind: "node" } as const;
@@ -9,8 +10,8 @@ const node = { kind: "node" } as const;
 /** Returns the general path of HTTP over a ledger that can do nothing but prove. */
 function appOver(corsOrigins: readonly string[] = []) {
   const integrity = fakeIntegrity();
+  const pass = openPass({ integrity } as unknown as Ledger);
   const app = createHttpApp({
-    ledger: { integrity } as unknown as Ledger,
     metrics: {} as never,
     heartbeatMs: 0,
     handlers: new Map(),
@@ -22,7 +23,7 @@ function appOver(corsOrigins: readonly string[] = []) {
     rest: () => undefined,
   });
   const get = (path: string, headers: Record<string, string> = {}, method = "GET"): Promise<Response> =>
-    Promise.resolve(app.fetch(new Request(`http://localhost${path}`, { method, headers })));
+    Promise.resolve(app.fetch(new Request(`http://localhost${path}`, { method, headers }), { pass }));
   return { integrity, get };
 }
 

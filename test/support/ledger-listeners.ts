@@ -15,6 +15,7 @@ import { answerBudget, type ByteBudget, requestBudget } from "../../src/rpc/byte
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/rpc/router.ts";
 import { hostCheck } from "../../src/server/listening.ts";
 import { ledgerWorld, type LedgerWorld, seededRandom } from "./ledger-world.ts";
+import { Gate } from "../../src/access/gate.ts";
 
 /** A ledger with both of its listeners, on ports of their own. */
 export interface Listening extends LedgerWorld, AsyncDisposable {
@@ -113,7 +114,7 @@ export async function startListeners(
   const host = "127.0.0.1";
   const isHostAllowed = hostCheck(options.listensOn ?? host, allowHost);
   const common = {
-    ledger,
+    gate: new Gate({ ledger, policy: "nobody" }),
     metrics,
     handlers,
     tls: options.tls,
@@ -164,9 +165,9 @@ function counted(
 ): ReadonlyMap<string, MethodHandler> {
   return new Map(
     [...handlers].map(([path, handler]) => {
-      const counting = (request: Parameters<MethodHandler>[0]): ReturnType<MethodHandler> => {
+      const counting = (...call: Parameters<MethodHandler>): ReturnType<MethodHandler> => {
         general.calls += 1;
-        return handler(request);
+        return handler(...call);
       };
       return [path, Object.assign<typeof counting, MethodHandler>(counting, handler)];
     }),

@@ -26,6 +26,8 @@ import type { ListRange } from "../../ledger/store-port.ts";
 import { type Served, served } from "../../rpc/router.ts";
 import type { ServiceImpl } from "@connectrpc/connect";
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { passOf } from "../../rpc/guard.ts";
+import { listReadable } from "../../access/readable-list.ts";
 
 /** converge.ledger.v1.ClusterService over a view of the copies; errors are LedgerErrors. */
 export function createClusterService(view: ReplicationView): ServiceImpl<typeof ClusterService> {
@@ -35,12 +37,14 @@ export function createClusterService(view: ReplicationView): ServiceImpl<typeof 
       return { status: contextStatusMessage(await view.contextStatus(contextId, signal)) };
     },
 
-    async listContextStatus({ prefix, startAfter, limit: asked }) {
+    async listContextStatus({ prefix, startAfter, limit: asked }, context) {
       checkText("prefix", prefix);
       checkText("start_after", startAfter);
       checkListLimit(asked);
       const limit = asked === 0 ? limits.listContextsDefault : asked;
-      return await view.list({ prefix, startAfter, limit });
+      const range = { prefix, startAfter, limit };
+      const { contexts, more } = await listReadable(passOf(context), range, (part) => view.list(part));
+      return { contexts: [...contexts], more };
     },
 
     async listForks({ contextId, limit: asked, pageToken, hashes }) {

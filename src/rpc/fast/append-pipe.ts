@@ -16,6 +16,7 @@ import { type Shutdown, shuttingDown } from "../shutdown.ts";
 import { FrameSplitter } from "./frame-splitter.ts";
 import { frameHeaderBytes, framed, writeStreamAnswer } from "./plain-answers.ts";
 import { type PlainBatch, readBatch } from "./plain-requests.ts";
+import type { Pass } from "../../access/pass.ts";
 
 /** The answer to one request; its frame is undefined while it is under way. */
 interface Answer {
@@ -34,7 +35,7 @@ interface PipeEnds {
 }
 
 interface PipeParts extends Pick<CallParts, "metrics" | "protocol" | "timeoutMs"> {
-  readonly ledger: LedgerApi;
+  readonly pass: Pass;
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
 }
@@ -63,7 +64,7 @@ export class AppendPipe {
   #error: ConnectError | undefined;
 
   constructor(parts: PipeParts, ends: PipeEnds) {
-    this.#ledger = parts.ledger;
+    this.#ledger = parts.pass.ledger;
     this.#account = parts.budget.open();
     this.#ends = ends;
     const { draining, over } = parts.shutdown;

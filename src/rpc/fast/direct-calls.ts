@@ -16,9 +16,11 @@ import { type ControlKind, controlFrame } from "../messages.ts";
 import { frameHeaderBytes, writeAppendAnswer, writeBatchAnswer } from "./plain-answers.ts";
 import { readAppend, readBatch, readGet, readWatch } from "./plain-requests.ts";
 import { callCode, deadlineExceeded, toConnectError } from "../connect-error.ts";
+import type { Pass } from "../../access/pass.ts";
 
 /** One call in the form of its protocol. */
 export interface DirectCall {
+  readonly pass: Pass;
   readonly timeoutMs: number | undefined;
   /** Bytes that are left free before a message, for the header of its frame. */
   readonly prefix: number;
@@ -42,11 +44,10 @@ export const appendStreamPath = `${ledgerService}AppendStream`;
 
 /** Returns the methods that are answered directly, by path. */
 export function directMethods(parts: {
-  readonly ledger: LedgerApi;
   readonly metrics: Metrics;
   readonly protocol: Protocol;
 }): ReadonlyMap<string, DirectMethod> {
-  const { ledger, metrics, protocol } = parts;
+  const { metrics, protocol } = parts;
   return new Map<string, DirectMethod>([
     [`${contextService}Append`, append],
     [`${contextService}Get`, get],
@@ -66,6 +67,7 @@ export function directMethods(parts: {
       open.end(error);
       return true;
     }
+    const { ledger } = call.pass;
     const appending = ledger.append(contextId, request, {
       minCopies: 0,
       salt: takesSalt(request),
@@ -82,6 +84,7 @@ export function directMethods(parts: {
     if (request === undefined) return false;
     const { contextId, entries, proof, minCopies } = request;
     const open = begin("AppendBatch", call);
+    const { ledger } = call.pass;
     const appending = ledger.appendBatch(contextId, entries, {
       minCopies,
       salt: takesSalt(request),
@@ -97,7 +100,9 @@ export function directMethods(parts: {
     const request = readGet(message);
     if (request === undefined) return false;
     const hold = (bytes: number): void => call.hold(bytes);
-    settle(begin("Get", call), ledger.get({ ...request, hold }), (result) => call.answerGet(result));
+    settle(begin("Get", call), call.pass.ledger.get({ ...request, hold }), (result) =>
+      call.answerGet(result),
+    );
     return true;
   }
 
@@ -156,6 +161,8 @@ export function onlyMessage(body: Uint8Array): Uint8Array | undefined {
 }
 
 export interface CallParts {
+  /** Of a stream, which ends when its caller is no longer accepted. */
+  readonly pass?: Pass;
   readonly metrics: Metrics;
   readonly protocol: Protocol;
   readonly operation: Operation;
@@ -171,10 +178,12 @@ export class OpenCall {
   readonly #parts: CallParts;
   readonly #startMs = performance.now();
   readonly #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #unwatch: (() => void) | undefined;
   #isOver = false;
 
   constructor(parts: CallParts) {
     this.#parts = parts;
+    this.#unwatch = parts.pass?.whileValid((refusal) => this.end(refusal));
     const { timeoutMs } = parts;
     this.#timer =
       timeoutMs === undefined ? undefined : setTimeout(() => this.end(deadlineExceeded()), timeoutMs);
@@ -198,6 +207,7 @@ export class OpenCall {
     this.#isOver = true;
     if (this.#timer !== undefined) clearTimeout(this.#timer);
     const { metrics, protocol, operation, release } = this.#parts;
+    this.#unwatch?.();
     release?.();
     metrics.operation(operation, protocol, code, (performance.now() - this.#startMs) / 1000);
   }
@@ -207,7 +217,7 @@ export class OpenCall {
 export class OpenWatch extends OpenCall {
   #watching: Watching | undefined;
 
-  constructor(parts: Omit<CallParts, "operation" | "release">) {
+  constructor(parts: Omit<CallParts, "operation" | "release"> & { readonly pass: Pass }) {
     const { metrics, protocol } = parts;
     const release = (): void => {
       this.#watching?.close();

@@ -11,7 +11,6 @@ import type { ConnectError } from "@connectrpc/connect";
 import { parseTimeout } from "@connectrpc/connect/protocol-grpc";
 import type { Metrics, Operation } from "../../core/metrics.ts";
 import type { WatchRequest } from "../../gen/converge/context/v1/context_pb.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
@@ -48,12 +47,12 @@ import {
   type Rooms,
   uncountedAnswerBytes,
 } from "./unsent.ts";
+import type { Pass } from "../../access/pass.ts";
 
 /** Hands a stream to the general path, with what has been read of its body. */
 type General = (received: Received) => void;
 
 export interface FastGrpcParts {
-  readonly ledger: LedgerApi;
   readonly metrics: Metrics;
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
@@ -64,9 +63,9 @@ export interface FastGrpcParts {
 /** Returns a function that takes over a stream if it can, and says so. */
 export function createFastGrpc(
   parts: FastGrpcParts,
-): (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, general: General) => boolean {
+): (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, pass: Pass, general: General) => boolean {
   const methods = directMethods({ ...parts, protocol: "grpc" });
-  return (stream, headers, general) => {
+  return (stream, headers, pass, general) => {
     const path = headers[":path"] ?? "";
     const method = methods.get(path);
     if ((method === undefined && path !== appendStreamPath) || !isPlain(headers)) return false;
@@ -74,13 +73,13 @@ export function createFastGrpc(
     if (timeout.error !== undefined) return false;
     const { timeoutMs } = timeout;
     if (method === undefined) {
-      appendStreamOverGrpc(parts, stream, timeoutMs);
+      appendStreamOverGrpc(parts, pass, stream, timeoutMs);
       return true;
     }
     const accepts = headers["grpc-accept-encoding"] as string | undefined;
     receive(stream, parts.budget, general, (body) => {
       const message = onlyMessage(body);
-      return message !== undefined && method(message, new GrpcCall(parts, stream, timeoutMs, accepts));
+      return message !== undefined && method(message, new GrpcCall(parts, pass, stream, timeoutMs, accepts));
     });
     return true;
   };
@@ -96,6 +95,7 @@ class GrpcCall implements DirectCall {
 
   constructor(
     parts: FastGrpcParts,
+    readonly pass: Pass,
     stream: ServerHttp2Stream,
     timeoutMs: number | undefined,
     accepts: string | undefined,
@@ -129,7 +129,7 @@ class GrpcCall implements DirectCall {
   }
 
   watch(request: WatchRequest): void {
-    watchOverGrpc(this.#parts, this.#stream, request, this.timeoutMs).catch(reportError);
+    watchOverGrpc(this.#parts, this.pass, this.#stream, request, this.timeoutMs).catch(reportError);
   }
 
   refuse(error: ConnectError): void {
@@ -139,7 +139,8 @@ class GrpcCall implements DirectCall {
 
 /** Serves one watch on a stream until either side ends it. Never rejects. */
 async function watchOverGrpc(
-  { ledger, metrics, large, rooms }: FastGrpcParts,
+  { metrics, large, rooms }: FastGrpcParts,
+  pass: Pass,
   stream: ServerHttp2Stream,
   request: WatchRequest,
   timeoutMs: number | undefined,
@@ -158,7 +159,7 @@ async function watchOverGrpc(
     if (early === undefined) writer.end();
     else if (error !== undefined) answerError(stream, error);
   };
-  const watch = new OpenWatch({ metrics, protocol: "grpc", timeoutMs, tell });
+  const watch = new OpenWatch({ pass, metrics, protocol: "grpc", timeoutMs, tell });
   const writer = new PacedWriter(stream, rooms.watches, {
     drained() {
       taken();
@@ -192,7 +193,7 @@ async function watchOverGrpc(
   try {
     const asked = watchRequest(request);
     const entries = (span: Span): boolean => (isSmallPage(span) ? write(framesOf(span)) : writeLarge(span));
-    if (!(await watch.begin(ledger, asked, { ...framedSink(asked.resets, write), entries }))) return;
+    if (!(await watch.begin(pass.ledger, asked, { ...framedSink(asked.resets, write), entries }))) return;
   } catch (error) {
     return watch.end(error);
   }
@@ -206,13 +207,14 @@ async function watchOverGrpc(
 /** Serves one AppendStream on a stream until either side ends it. */
 function appendStreamOverGrpc(
   parts: FastGrpcParts,
+  pass: Pass,
   stream: ServerHttp2Stream,
   timeoutMs: number | undefined,
 ): void {
   // What the client is told if the connection is closed in the middle.
   let trailers: OutgoingHttpHeaders = errorTrailers(shuttingDown());
   const pipe: AppendPipe = new AppendPipe(
-    { ...parts, protocol: "grpc", timeoutMs },
+    { ...parts, pass, protocol: "grpc", timeoutMs },
     {
       write: (frames) => writer.write(frames),
       pause(isPaused) {

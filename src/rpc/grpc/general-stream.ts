@@ -11,6 +11,7 @@ import type { MethodHandler } from "../router.ts";
 import { spellMessage, type LargeAnswers, MessageMeter, errorTrailers, respond } from "./grpc-answer.ts";
 import { HeldAnswer, pieceBytes, type Unsent } from "./unsent.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
+import type { Pass } from "../../access/pass.ts";
 
 /** Body bytes that were read before the general path got the stream. */
 export interface Received {
@@ -22,6 +23,7 @@ export interface Received {
 /** Serves a stream by its universal handler. Never rejects. */
 export async function serveStream(parts: {
   handler: MethodHandler;
+  pass: Pass;
   stream: ServerHttp2Stream;
   headers: IncomingHttpHeaders;
   received: Received | undefined;
@@ -37,7 +39,7 @@ export async function serveStream(parts: {
     const held = operation === "Append" ? new HeldAnswer(appends, stream) : undefined;
     const body =
       held === undefined ? request.body : repeated(request.body as AsyncIterable<Uint8Array>, held, stream);
-    const answer = await handler({ ...request, body });
+    const answer = await handler({ ...request, body }, parts.pass);
     const { ":method": method = "", "content-type": type = "" } = headers;
     const refused = answer.body === undefined ? formError(answer.status, method, type) : undefined;
     if (refused !== undefined) return refuse(stream, headers, answer.status, refused);
@@ -171,7 +173,7 @@ export function refuse(
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
   status: number,
-  error: LedgerError,
+  error: unknown,
 ): void {
   // What is still on its way of the request is thrown away.
   stream.resume();

@@ -8,7 +8,6 @@ import http2 from "node:http2";
 import { once } from "node:events";
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
-import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import type { ByteBudget } from "../byte-budget.ts";
@@ -20,8 +19,13 @@ import { hostRefused } from "../http/refusals.ts";
 import { http2Options, OpenConnections } from "./open-connections.ts";
 import { LargeAnswers } from "./grpc-answer.ts";
 import { type Rooms, roomsOf } from "./unsent.ts";
+import type { Pass } from "../../access/pass.ts";
+import type { Gate } from "../../access/gate.ts";
+import { toConnectError } from "../connect-error.ts";
+import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 
 interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms"> {
+  readonly gate: Gate;
   readonly answers: ByteBudget;
   /** For answers that clients have not taken; unless given, that of {@link roomsOf}. */
   readonly rooms?: Rooms;
@@ -73,9 +77,23 @@ function createDispatcher(
       stream.once("close", longStreams.begin(stream.session));
       return true;
     } catch (error) {
-      refuse(stream, headers, 429, error as LedgerError);
+      refuse(stream, headers, 429, error);
       return false;
     }
+  };
+  const answer = (
+    handler: MethodHandler,
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    pass: Pass,
+  ): void => {
+    if (handler.isStream && !hasPlace(stream, headers)) return;
+    const serve = (received: Received | undefined): void => {
+      serveStream({ handler, pass, stream, headers, received, log, large, appends: rooms.appends }).catch(
+        reportError,
+      );
+    };
+    if (!takeFast(stream, headers, pass, serve)) serve(undefined);
   };
   return (stream, headers) => {
     // Without a listener a reset by the client would end the process.
@@ -87,13 +105,15 @@ function createDispatcher(
     const path = pathOf(headers[":path"] ?? "");
     const handler = handlers.get(path);
     if (handler === undefined) return refuse(stream, headers, 404, pathUnknown(path));
-    if (handler.isStream && !hasPlace(stream, headers)) return;
-    const serve = (received: Received | undefined): void => {
-      serveStream({ handler, stream, headers, received, log, large, appends: rooms.appends }).catch(
-        reportError,
-      );
-    };
-    if (!takeFast(stream, headers, serve)) serve(undefined);
+    const shown = { connection: stream, header: (name: string) => headers[name]?.toString() };
+    const admitted = options.gate.admit(shown, handler.right);
+    if (!(admitted instanceof Promise)) return answer(handler, stream, headers, admitted);
+    admitted
+      .then(
+        (pass) => (stream.destroyed ? undefined : answer(handler, stream, headers, pass)),
+        (error: unknown) => refuse(stream, headers, codeToHttpStatus(toConnectError(error).code), error),
+      )
+      .catch(reportError);
   };
 }
 

@@ -1,7 +1,6 @@
 import { Hono } from "hono";
 import { cors } from "hono/cors";
 import {
-  type UniversalHandlerFn,
   type UniversalServerResponse,
   universalServerRequestFromFetch,
   universalServerResponseToFetch,
@@ -18,8 +17,11 @@ import type { Rest } from "./rest/routes.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
 import { serveTlog } from "./tlog-routes.ts";
+import type { Pass } from "../../access/pass.ts";
+import { onAll } from "../../access/scopes.ts";
+import { refuseCaller } from "./admission.ts";
 
-export interface HttpAppParts extends Omit<SseParts, "slips"> {
+export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   /** Answers the plain routes. */
   readonly rest: Rest;
   readonly log?: Log;
@@ -50,9 +52,16 @@ const streamType = /^application\/(connect|grpc-web)/;
 const grpcType = /^application\/grpc(?!-web)/i;
 const text = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
 
+/** Answers with a refusal that is made already, in a way that pages of the allowed origins can read. Preflights show no token. */
+export function createRefusingApp(corsOrigins: readonly string[]): Hono<{ Bindings: { refusal: Response } }> {
+  const app = new Hono<{ Bindings: { refusal: Response } }>({ getPath: () => "/" });
+  if (corsOrigins.length > 0) app.use(corsFor(corsOrigins));
+  return app.all("/", ({ env }) => env.refusal);
+}
+
 /** Returns everything the HTTP listener serves on its general path. */
-export function createHttpApp(parts: HttpAppParts): Hono {
-  const app = new Hono({ getPath: ({ url }) => rawPath(url) });
+export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pass } }> {
+  const app = new Hono<{ Bindings: { pass: Pass } }>({ getPath: ({ url }) => rawPath(url) });
   const slips = new SlipReports(parts.log);
   if (parts.corsOrigins.length > 0) app.use(corsFor(parts.corsOrigins));
   app.use(async (context, next) => {
@@ -64,6 +73,13 @@ export function createHttpApp(parts: HttpAppParts): Hono {
   app.get("/readyz", (context) => {
     const query = readQuery(context.req.raw.url, readyzParameters);
     const verbose = query.values.get("verbose") ?? "false";
+    const { pass } = context.env;
+    try {
+      if (verbose !== "false") pass.demand(onAll("operate"));
+    } catch (error) {
+      return refuseCaller(context.req.raw, error);
+    }
+    if (!pass.may(onAll("operate"))) return probe(isReady(parts.readiness));
     return readyz(parts.readiness, verbose !== "false", slips.headers("/readyz", query.slips));
   });
   app.get("/metrics", async () => {
@@ -74,17 +90,17 @@ export function createHttpApp(parts: HttpAppParts): Hono {
     const request = context.req.raw;
     const path = rawPath(request.url);
     const id = watchPath.exec(path)?.[1];
-    if (id === undefined) return parts.rest(request, path) ?? context.notFound();
+    if (id === undefined) return parts.rest(request, path, context.env.pass) ?? context.notFound();
     if (request.method !== "GET" && request.method !== "HEAD") return context.notFound();
     // Nobody reads the body of an answer to HEAD, so nothing would end its watch.
     if (request.method === "HEAD") return new Response(null, { headers: eventStreamHeaders });
     parts.keepOpen(request);
-    return watchOverSse({ ...parts, slips }, request, id);
+    return watchOverSse({ ...parts, slips, pass: context.env.pass }, request, id);
   });
   app.get("/tlog/*", async (context) => {
     const request = context.req.raw;
     parts.keepOpen(request);
-    const answer = await serveTlog(parts.ledger.integrity, request, rawPath(request.url));
+    const answer = await serveTlog(context.env.pass.ledger.integrity, request, rawPath(request.url));
     if (answer === undefined) return context.notFound();
     const query = readQuery(request.url, tlogParameters);
     for (const [name, value] of Object.entries(slips.headers("/tlog/", query.slips)))
@@ -95,7 +111,7 @@ export function createHttpApp(parts: HttpAppParts): Hono {
     const handler = parts.handlers.get(rawPath(context.req.raw.url));
     if (handler === undefined) return context.notFound();
     parts.keepOpen(context.req.raw);
-    return serveRpc(handler, context.req.raw, undefined);
+    return serveRpc(handler, context.req.raw, context.env.pass, undefined);
   });
   app.notFound((context) => refusePath(context.req.raw));
   return app;
@@ -103,8 +119,9 @@ export function createHttpApp(parts: HttpAppParts): Hono {
 
 /** Answers a call by its universal handler; `body` is what was read of the request's body before, if anything. */
 export async function serveRpc(
-  handler: UniversalHandlerFn,
+  handler: MethodHandler,
   request: Request,
+  pass: Pass,
   body: ReceivedBody | undefined,
 ): Promise<Response> {
   // Connect refuses bidirectional streams over HTTP/1.1; this listener streams both ways on it too.
@@ -114,7 +131,7 @@ export async function serveRpc(
     body === undefined
       ? universalServerRequestFromFetch(request, { httpVersion })
       : { httpVersion, url, method, signal, body: allOf(body) };
-  const answer = await handler({ ...universal, header: withoutEndlessDeadline(headers) });
+  const answer = await handler({ ...universal, header: withoutEndlessDeadline(headers) }, pass);
   const response = inWords(request, responseOf(answer));
   // Proxies such as nginx would collect a stream until it ends.
   if (streamType.test(response.headers.get("content-type") ?? ""))
@@ -156,6 +173,11 @@ function withEnd(body: AsyncIterable<Uint8Array>, ended: () => void): AsyncItera
   };
 }
 
+/** Says whether the server is ready, and nothing else. */
+function probe(ok: boolean): Response {
+  return new Response(checkLine({ name: "server", ok }), { status: ok ? 200 : 503, headers: text });
+}
+
 /** One line per part: `[+]name ok`, `[!]name degraded` and why, or `[-]name` and why not. */
 function readyz(readiness: Readiness, verbose: boolean, warnings: Record<string, string>): Response {
   const status = isReady(readiness) ? 200 : 503;
@@ -181,7 +203,7 @@ function corsFor(origins: readonly string[]): ReturnType<typeof cors> {
     allowMethods: [...connectCors.allowedMethods],
     // Those that a page asks for: logins, traces and proxies have headers of their own, and the origin is trusted.
     allowHeaders: [],
-    exposeHeaders: [...connectCors.exposedHeaders, "ETag", "Warning"],
+    exposeHeaders: [...connectCors.exposedHeaders, "ETag", "Warning", "WWW-Authenticate"],
     maxAge: 7200,
   });
 }

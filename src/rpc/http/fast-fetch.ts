@@ -17,7 +17,6 @@ import {
 import type { Metrics, Operation } from "../../core/metrics.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { WatchRequest } from "../../gen/converge/context/v1/context_pb.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { ByteBudget } from "../byte-budget.ts";
@@ -41,9 +40,9 @@ import { largeGet } from "../large/large-message.ts";
 import { watchRequest } from "../messages.ts";
 import { EventStream } from "./event-stream.ts";
 import { announcedLength, BodyReader, type ReceivedBody } from "./received-body.ts";
+import type { Pass } from "../../access/pass.ts";
 
 export interface FastFetchParts {
-  readonly ledger: LedgerApi;
   readonly metrics: Metrics;
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
@@ -51,7 +50,7 @@ export interface FastFetchParts {
 }
 
 /** Answers a request on the general path; `body` is its body, if that was read. */
-export type General = (request: Request, body: ReceivedBody) => Promise<Response>;
+export type General = (request: Request, pass: Pass, body: ReceivedBody) => Promise<Response>;
 
 const unaryType = "application/proto";
 const streamType = "application/connect+proto";
@@ -61,30 +60,34 @@ const streamHeaders = { "content-type": streamType, "x-accel-buffering": "no" };
 /** Returns a function that answers a request by its path if it can, and undefined otherwise. */
 export function createFastFetch(
   parts: FastFetchParts,
-): (request: Request, path: string, general: General) => Promise<Response> | undefined {
+): (request: Request, path: string, pass: Pass, general: General) => Promise<Response> | undefined {
   const bodies = new BodyReader(parts.budget);
   const methods = directMethods({ ...parts, protocol: "connect" });
 
-  return (request, path, general) => {
+  return (request, path, pass, general) => {
     const method = methods.get(path);
     if (method === undefined && path !== appendStreamPath) return undefined;
     const terms = plainTerms(request, method === undefined || path === watchPath ? streamType : unaryType);
     if (terms === undefined) return undefined;
     if (method === undefined)
-      return Promise.resolve(appendStreamOverConnect(parts, request, terms.timeoutMs));
+      return Promise.resolve(appendStreamOverConnect(parts, pass, request, terms.timeoutMs));
     const { length, timeoutMs } = terms;
     const take = (bytes: Uint8Array): Promise<Response> | undefined => {
       const message = path === watchPath ? onlyMessage(bytes) : bytes;
       if (message === undefined) return undefined;
       const { promise, resolve } = Promise.withResolvers<Response>();
-      return method(message, new ConnectCall(parts, request, timeoutMs, resolve)) ? promise : undefined;
+      return method(message, new ConnectCall(parts, pass, request, timeoutMs, resolve)) ? promise : undefined;
     };
     if (length !== undefined && length <= uncountedBytesMax)
-      return request.bytes().then((bytes) => take(bytes) ?? general(request, { bytes, rest: undefined }));
+      return request
+        .bytes()
+        .then((bytes) => take(bytes) ?? general(request, pass, { bytes, rest: undefined }));
     // Where there is no room for a body that is long, or of unknown length, the general path says so.
     return bodies
       .read(request, length, plainBytesMax)
-      .then((body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, body));
+      .then(
+        (body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, pass, body),
+      );
   };
 }
 
@@ -99,6 +102,7 @@ class ConnectCall implements DirectCall {
 
   constructor(
     parts: FastFetchParts,
+    readonly pass: Pass,
     request: Request,
     timeoutMs: number | undefined,
     resolve: (response: Response | Promise<Response>) => void,
@@ -136,7 +140,7 @@ class ConnectCall implements DirectCall {
   }
 
   watch(request: WatchRequest): void {
-    this.#resolve(watchOverConnect(this.#parts, this.#request, request, this.timeoutMs));
+    this.#resolve(watchOverConnect(this.#parts, this.pass, this.#request, request, this.timeoutMs));
   }
 
   refuse(error: ConnectError): void {
@@ -148,13 +152,14 @@ class ConnectCall implements DirectCall {
 
 /** Serves one watch until either side ends it. Never rejects. */
 async function watchOverConnect(
-  { ledger, metrics }: FastFetchParts,
+  { metrics }: FastFetchParts,
+  pass: Pass,
   { signal }: Request,
   request: WatchRequest,
   timeoutMs: number | undefined,
 ): Promise<Response> {
   const tell = (error: ConnectError | undefined): void => endStream(stream, error);
-  const watch = new OpenWatch({ metrics, protocol: "connect", timeoutMs, tell });
+  const watch = new OpenWatch({ pass, metrics, protocol: "connect", timeoutMs, tell });
   const gone = (): void => watch.count("CANCELLED");
   const stream = new EventStream({ onRoom: () => watch.resume(), onGone: gone });
   signal.addEventListener("abort", gone);
@@ -162,7 +167,7 @@ async function watchOverConnect(
     const asked = watchRequest(request);
     const sink = framedSink(asked.resets, (frame) => stream.write(frame));
     const entries = (span: Span): boolean => stream.write(span.encoded("frames", writeWatchFrames));
-    if (await watch.begin(ledger, asked, { ...sink, entries })) watch.wake();
+    if (await watch.begin(pass.ledger, asked, { ...sink, entries })) watch.wake();
   } catch (error) {
     watch.end(error);
   }
@@ -172,13 +177,14 @@ async function watchOverConnect(
 /** Serves one AppendStream until either side ends it. */
 function appendStreamOverConnect(
   parts: FastFetchParts,
+  pass: Pass,
   { body, signal }: Request,
   timeoutMs: number | undefined,
 ): Response {
   let flowing = Promise.resolve();
   let flow = (): void => {};
   const pipe: AppendPipe = new AppendPipe(
-    { ...parts, protocol: "connect", timeoutMs },
+    { ...parts, pass, protocol: "connect", timeoutMs },
     {
       write: (frames) => stream.write(frames),
       pause(isPaused) {

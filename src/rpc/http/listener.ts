@@ -5,21 +5,25 @@
  * @module
  */
 
-import type { UniversalHandlerFn } from "@connectrpc/connect/protocol";
-import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import type { MethodHandler } from "../router.ts";
-import { createHttpApp, type HttpAppParts, serveRpc, watchPath } from "./app.ts";
-import { rawPath, refusal, refuseHost } from "./refusals.ts";
+import { createHttpApp, createRefusingApp, type HttpAppParts, serveRpc, watchPath } from "./app.ts";
+import { rawPath, refusal, refuseHost, refusePath } from "./refusals.ts";
 import { afterBody } from "./received-body.ts";
 import { onceEnded } from "./event-stream.ts";
 import { createRest } from "./rest/routes.ts";
 import { withKeepAlive, VanishedClients } from "./vanished-clients.ts";
 import { createFastFetch, type FastFetchParts, type General } from "./fast-fetch.ts";
+import type { Pass } from "../../access/pass.ts";
+import type { Gate } from "../../access/gate.ts";
+import { anonymous } from "../../access/caller.ts";
+import { rightOfRoute } from "../../access/rights.ts";
+import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
 
 interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOpen" | "rest"> {
+  readonly gate: Gate;
   readonly host: string;
   /** 0 picks a free one. */
   readonly port: number;
@@ -43,15 +47,19 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
   const keepOpen = (request: Request): void => servers.first.timeout(request, 0);
   const rest = createRest(options);
   const app = createHttpApp({ ...options, keepOpen, rest });
+  const refusing = createRefusingApp(options.corsOrigins);
   const takeFast = createFastFetch(options);
-  const general: General = (request, body) => serveRpc(handlerOf(options.handlers, request), request, body);
+  const general: General = (request, pass, body) =>
+    serveRpc(handlerOf(options.handlers, request), request, pass, body);
   const fastAllowed = options.corsOrigins.length === 0;
   const streams = new LongStreams<string>(limits.httpConnectionStreamsMax);
 
-  const answer = (request: Request, path: string): Response | Promise<Response> => {
+  const answer = (request: Request, path: string, pass: Pass): Response | Promise<Response> => {
     const isDirect = fastAllowed || request.headers.get("origin") === null;
-    if (!isDirect || watchPath.test(path)) return app.fetch(request);
-    return takeFast(request, path, general) ?? rest(request, path) ?? app.fetch(request);
+    if (!isDirect || watchPath.test(path)) return app.fetch(request, { pass });
+    return (
+      takeFast(request, path, pass, general) ?? rest(request, path, pass) ?? app.fetch(request, { pass })
+    );
   };
 
   const fetch = (request: Request): Response | Promise<Response> => {
@@ -59,11 +67,31 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       return afterBody(request, refuseHost(request), refusedStreamMs);
     }
     const path = rawPath(request.url);
+    const right = options.handlers.get(path)?.right ?? rightOfRoute(path);
+    const enter = (pass: Pass): Response | Promise<Response> => {
+      if (pass.caller === anonymous) return serve(request, path, pass);
+      if (right === undefined) return refuse(request, refusePath(request));
+      const response = serve(request, path, pass);
+      return request.method === "POST" ? response : Promise.resolve(response).then(privately);
+    };
+    const admitted = options.gate.admit(new RequestCredentials(request), right ?? { first: "caller" });
+    if (!(admitted instanceof Promise)) return enter(admitted);
+    return admitted.then(
+      // Nothing would end the stream of a client that has gone meanwhile.
+      (pass) => (request.signal.aborted ? new Response(null, { status: 499 }) : enter(pass)),
+      (error: unknown) => refuse(request, refuseCaller(request, error)),
+    );
+  };
+
+  const refuse = async (request: Request, refusal: Response): Promise<Response> =>
+    await afterBody(request, await refusing.fetch(request, { refusal }), refusedStreamMs);
+
+  const serve = (request: Request, path: string, pass: Pass): Response | Promise<Response> => {
     if (options.handlers.get(path)?.isStream === true || watchPath.test(path))
-      return answerStream(request, path);
+      return answerStream(request, path, pass);
     // It may wait for an entry, and its answer may be long.
     if (path.endsWith("/Get") || path.endsWith("/entries")) keepOpen(request);
-    return answer(request, path);
+    return answer(request, path, pass);
   };
 
   const open = ({ tls, ...place }: Place): Bun.Server<undefined> =>
@@ -82,18 +110,18 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       },
     });
 
-  async function answerStream(request: Request, path: string): Promise<Response> {
+  async function answerStream(request: Request, path: string, pass: Pass): Promise<Response> {
     keepOpen(request);
     const client = servers.first.requestIP(request);
-    if (client === null) return answer(request, path);
+    if (client === null) return answer(request, path, pass);
     let close: () => void;
     try {
       close = streams.begin(`${client.address} ${client.port}`);
     } catch (error) {
-      return afterBody(request, refusal(request, 429, error as LedgerError), refusedStreamMs);
+      return afterBody(request, refusal(request, 429, error), refusedStreamMs);
     }
     request.signal.addEventListener("abort", close);
-    const response = await answer(request, path);
+    const response = await answer(request, path, pass);
     onceEnded(response, close);
     return response;
   }
@@ -136,7 +164,7 @@ async function stop(servers: SuccessiveServers, graceMs: number, over: AbortSign
   clearTimeout(timer);
 }
 
-function handlerOf(handlers: ReadonlyMap<string, MethodHandler>, request: Request): UniversalHandlerFn {
+function handlerOf(handlers: ReadonlyMap<string, MethodHandler>, request: Request): MethodHandler {
   const handler = handlers.get(rawPath(request.url));
   if (handler === undefined) throw new Error("the fast paths are a part of the general one");
   return handler;

@@ -7,7 +7,7 @@
 import { refused } from "../../core/reasons.ts";
 import { errorToJsonBytes } from "@connectrpc/connect/protocol-connect";
 import { type LedgerError, quote } from "../../core/errors.ts";
-import { toConnectError } from "../connect-error.ts";
+import { challenge, toConnectError } from "../connect-error.ts";
 import { errorTrailers } from "../grpc/grpc-answer.ts";
 import { endFrame } from "./fast-fetch.ts";
 
@@ -16,7 +16,7 @@ const pagePath = /^\/(?:healthz|readyz|metrics|v1\/contexts\/.+\/watch|tlog\/.*)
 export const rpcPath = /^\/[\w.]+\/\w+$/;
 
 /** Answers with an HTTP status and the words of an error: in headers for gRPC and gRPC-Web, as JSON for Connect, else as text. */
-export function refusal(request: Request, status: number, error: LedgerError): Response {
+export function refusal(request: Request, status: number, error: unknown): Response {
   const told = toConnectError(error);
   const type = (request.headers.get("content-type") ?? "").toLowerCase();
   if (type.startsWith("application/grpc")) {
@@ -28,10 +28,10 @@ export function refusal(request: Request, status: number, error: LedgerError): R
   }
   const pathname = rawPath(request.url);
   if (!rpcPath.test(pathname) && !/^application\/(json|proto|connect)/.test(type))
-    return new Response(`${told.rawMessage}\n`, { status, headers: text });
+    return new Response(`${told.rawMessage}\n`, { status, headers: { ...text, ...challenge(status) } });
   return new Response(errorToJsonBytes(told, undefined), {
     status,
-    headers: { "content-type": "application/json", "cache-control": "no-store" },
+    headers: { "content-type": "application/json", "cache-control": "no-store", ...challenge(status) },
   });
 }
 

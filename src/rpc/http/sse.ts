@@ -20,6 +20,7 @@ import { EventStream } from "./event-stream.ts";
 import { errorResponse } from "./fast-fetch.ts";
 import { type Parameter, readQuery, unescaped, type SlipReports } from "./query.ts";
 import { cursorEvent, entryEvents, proofEvents, readableEvents, resetEvent } from "./sse-events.ts";
+import type { Pass } from "../../access/pass.ts";
 
 /** Headers of every event stream. */
 export const eventStreamHeaders = {
@@ -32,7 +33,7 @@ export const eventStreamHeaders = {
 const retryField = "retry: 1000\n\n";
 
 export interface SseParts {
-  readonly ledger: LedgerApi;
+  readonly pass: Pass;
   readonly metrics: Metrics;
   readonly heartbeatMs: number;
   readonly slips: SlipReports;
@@ -40,8 +41,9 @@ export interface SseParts {
 
 /** Answers `GET /v1/contexts/{id}/watch`; `id` is as it stands in the path. Never rejects. */
 export async function watchOverSse(parts: SseParts, request: Request, escapedId: string): Promise<Response> {
-  const { ledger, metrics } = parts;
-  const watch = new OpenWatch({ metrics, protocol: "sse", tell: () => stream.end() });
+  const { pass, metrics } = parts;
+  const { ledger } = pass;
+  const watch = new OpenWatch({ pass, metrics, protocol: "sse", tell: () => stream.end() });
   const gone = (): void => watch.count("CANCELLED");
   const stream = new EventStream({ onRoom: () => watch.resume(), onGone: gone });
   request.signal.addEventListener("abort", gone);

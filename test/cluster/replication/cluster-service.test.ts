@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { toJson } from "@bufbuild/protobuf";
-import { createClient, createRouterTransport } from "@connectrpc/connect";
+import { createClient, createRouterTransport, type Interceptor } from "@connectrpc/connect";
 import { readFailure } from "../../../src/client/failure.ts";
 import type { Epoch } from "../../../src/cluster/rules/epoch.ts";
 import { limits } from "../../../src/core/limits.ts";
@@ -19,6 +19,8 @@ import {
   type ReplicationView,
 } from "../../../src/cluster/replication/cluster-service.ts";
 import { observeCalls, operationNames } from "../../../src/rpc/router.ts";
+import { passKey } from "../../../src/rpc/guard.ts";
+import { openPass } from "../../support/open-pass.ts";
 
 const epoch = (counter: number, nodeId = "a"): Epoch => ({ counter, nodeId });
 const root = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);
@@ -67,9 +69,13 @@ function clientOf(view: Partial<ReplicationView>) {
     forks: async () => [],
     ...view,
   };
+  const admit: Interceptor = (next) => (request) => {
+    request.contextValues.set(passKey, openPass({} as never));
+    return next(request);
+  };
   const transport = createRouterTransport(
     (router) => void router.service(ClusterService, createClusterService(whole)),
-    { router: { interceptors: [observeCalls(metrics, operationNames([ClusterService]))] } },
+    { router: { interceptors: [admit, observeCalls(metrics, operationNames([ClusterService]))] } },
   );
   return createClient(ClusterService, transport);
 }

@@ -7,7 +7,7 @@ import { readPayload, typeOf } from "../../../core/readable-payload.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
-import { callCode, toConnectError } from "../../connect-error.ts";
+import { callCode, challenge, toConnectError } from "../../connect-error.ts";
 
 /** Reasons that have a status of their own in HTTP. */
 const statuses = new Map([
@@ -45,7 +45,11 @@ export function problem(thrown: unknown): Response {
   const text = JSON.stringify(body, (_, value: unknown) =>
     typeof value === "bigint" ? String(value) : value,
   );
-  const headers = new Headers({ "content-type": "application/problem+json", "cache-control": "no-store" });
+  const headers = new Headers({
+    "content-type": "application/problem+json",
+    "cache-control": "no-store",
+    ...challenge(status),
+  });
   if (retryAfterMs !== undefined) headers.set("retry-after", String(Math.ceil(retryAfterMs / 1000)));
   return new Response(`${withoutControls(text)}\n`, { status, headers });
 }

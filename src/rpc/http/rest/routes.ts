@@ -33,9 +33,10 @@ import {
   readEntries,
   readPayloadOf,
 } from "./read-entries.ts";
+import type { Pass } from "../../../access/pass.ts";
+import { onContext } from "../../../access/scopes.ts";
 
 interface RestParts {
-  readonly ledger: LedgerApi;
   readonly metrics: Metrics;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
@@ -47,7 +48,8 @@ interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends Pick<RestParts, "ledger" | "budget" | "answers" | "corsOrigins"> {
+export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins"> {
+  readonly ledger: LedgerApi;
   readonly bodies: BodyReader;
   readonly request: Request;
   /** As it came, without the query. */
@@ -155,17 +157,17 @@ function refusePacked({ headers }: Request): void {
 }
 
 /** Answers a request by its path; returns undefined if no route has it. Never rejects. */
-export type Rest = (request: Request, path: string) => Promise<Response> | undefined;
+export type Rest = (request: Request, path: string, pass: Pass) => Promise<Response> | undefined;
 
 export function createRest(parts: RestParts): Rest {
-  const { ledger, budget, answers, corsOrigins } = parts;
-  const shared = { ledger, budget, answers, corsOrigins, bodies: new BodyReader(budget) };
+  const { budget, answers, corsOrigins } = parts;
+  const shared = { budget, answers, corsOrigins, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
-  return (request, path) => {
-    return answerTo(request, path)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
+  return (request, path, pass) => {
+    return answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
   };
 
-  function answerTo(request: Request, path: string): Promise<Response> | undefined {
+  function answerTo(request: Request, path: string, pass: Pass): Promise<Response> | undefined {
     const method = request.method === "HEAD" ? "GET" : request.method;
     if (method === "GET" && path === "/") return Promise.resolve(frontPage(request));
     if (method === "GET" && path === "/v1/openapi.json")
@@ -183,7 +185,17 @@ export function createRest(parts: RestParts): Rest {
         const query = readParameters(request.url, route.parameters, route.method === "POST");
         const contextId = unescaped("context_id", id);
         if (contextId !== "") checkContextId(contextId);
-        return await route.answer({ ...shared, request, path, contextId, sequence: Number(sequence), query });
+        // Before the body is read.
+        if (route.method === "POST") pass.demand(onContext("append", contextId));
+        return await route.answer({
+          ...shared,
+          ledger: pass.ledger,
+          request,
+          path,
+          contextId,
+          sequence: Number(sequence),
+          query,
+        });
       } catch (error) {
         code = callCode(toConnectError(error instanceof PartlyDone ? error.cause : error));
         return problem(error);

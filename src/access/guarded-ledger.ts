@@ -1,0 +1,156 @@
+import type { AppendInput } from "../core/validate.ts";
+import type { Appended, Receipt } from "../ledger/append-unit.ts";
+import type {
+  AppendTerms,
+  ContextInfo,
+  ContextPage,
+  GetRequest,
+  LedgerApi,
+  Watching,
+  WatchRequest,
+} from "../ledger/ledger-api.ts";
+import type { GetResult } from "../ledger/reader.ts";
+import type { ListRange } from "../ledger/store-port.ts";
+import type { WatchSink } from "../ledger/watcher.ts";
+import type { Integrity, LogName } from "../proofs/integrity.ts";
+import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
+import type { SnapshotPart } from "../snapshots/snapshots.ts";
+import type { Need } from "./decide.ts";
+import type { Pass } from "./pass.ts";
+import { listReadable } from "./readable-list.ts";
+import type { ReservedContexts } from "./reserved-contexts.ts";
+import { type ContextVerb, covers, onAll, onContext } from "./scopes.ts";
+
+export type Writes = Pick<LedgerApi, "append" | "appendBatch" | "load">;
+
+/** The ledger as one caller may use it. Streams are ended by their protocols, see `Pass.whileValid`. */
+export class GuardedLedger implements LedgerApi {
+  readonly #pass: Pass;
+  readonly #ledger: LedgerApi;
+  readonly #writes: Writes;
+  readonly #reserved: ReservedContexts;
+
+  constructor(pass: Pass, ledger: LedgerApi, writes: Writes, reserved: ReservedContexts) {
+    this.#pass = pass;
+    this.#ledger = ledger;
+    this.#writes = writes;
+    this.#reserved = reserved;
+  }
+
+  get integrity(): Integrity {
+    return guardedIntegrity(this.#pass, this.#ledger.integrity);
+  }
+
+  get hasOthers(): boolean {
+    return this.#ledger.hasOthers;
+  }
+
+  append(contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended> {
+    return this.#change("append", contextId, () =>
+      this.#writes.append(contextId, input, this.#authored(terms)),
+    );
+  }
+
+  appendBatch(
+    contextId: string,
+    inputs: readonly AppendInput[],
+    terms: AppendTerms,
+  ): Promise<readonly Receipt[]> {
+    return this.#change("append", contextId, () =>
+      this.#writes.appendBatch(contextId, inputs, this.#authored(terms)),
+    );
+  }
+
+  load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
+    const mayErase = this.#pass.may(onContext("erase", input.contextId));
+    return this.#change("load", input.contextId, () =>
+      this.#writes.load({ ...input, mayErase }, this.#whileValid(chunks)),
+    );
+  }
+
+  /** Part of the answer to an append that was allowed: a refusal now would say that nothing was written. */
+  prove(...entries: Parameters<LedgerApi["prove"]>): ReturnType<LedgerApi["prove"]> {
+    return this.#ledger.prove(...entries);
+  }
+
+  async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
+    this.#pass.demand(onContext("read", request.contextId));
+    const result = await this.#ledger.get(request, signal);
+    // It may have waited for an entry that came after a revocation.
+    if (request.minSequence > 0n) this.#pass.demand("caller");
+    return result;
+  }
+
+  async watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {
+    this.#pass.demand(onContext("read", request.contextId));
+    return await this.#ledger.watch(request, sink);
+  }
+
+  list(range: ListRange): Promise<ContextPage> {
+    return listReadable(this.#pass, range, (part) => this.#ledger.list(part));
+  }
+
+  onChange(listener: (contextId: string) => void): () => void {
+    return this.#ledger.onChange((contextId) => {
+      if (covers(this.#pass.caller.scopes, onContext("read", contextId))) listener(contextId);
+    });
+  }
+
+  async describe(contextId: string): Promise<ContextInfo> {
+    this.#pass.demand(onContext("read", contextId));
+    return await this.#ledger.describe(contextId);
+  }
+
+  snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
+    this.#pass.demand(onContext("read", contextId));
+    return this.#ledger.snapshot(contextId);
+  }
+
+  /** Not `async`, which would cost every append further promises. */
+  #change<T>(verb: ContextVerb, contextId: string, change: () => Promise<T>): Promise<T> {
+    try {
+      this.#pass.demand(onContext(verb, contextId));
+      return this.#reserved.unlessReserved(contextId, change);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  #authored(terms: AppendTerms): AppendTerms {
+    const { author } = this.#pass.caller;
+    return author === "" ? terms : { ...terms, author };
+  }
+
+  async *#whileValid(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      this.#pass.demand("caller");
+      yield chunk;
+    }
+    this.#pass.demand("caller");
+  }
+}
+
+/** Every caller may have hashes, checkpoints and keys of the log of logs. Its records name all contexts. */
+export function needOfLog(log: LogName, part: "hashes" | "records"): Need {
+  if (log.kind === "context") return onContext("read", log.contextId);
+  return part === "hashes" ? "caller" : onAll("read");
+}
+
+function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
+  const given = (need: Need): Integrity => {
+    pass.demand(need);
+    return integrity;
+  };
+  return {
+    inclusion: async (id, ...rest) => given(onContext("read", id)).inclusion(id, ...rest),
+    evidence: async (id, sequence) => given(onContext("read", id)).evidence(id, sequence),
+    contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
+    treeHead: async (log, ...rest) => given(needOfLog(log, "hashes")).treeHead(log, ...rest),
+    consistency: async (log, ...rest) => given(needOfLog(log, "hashes")).consistency(log, ...rest),
+    checkpoint: async (log) => given(needOfLog(log, "hashes")).checkpoint(log),
+    verifierKeys: async (log) => given(needOfLog(log, "hashes")).verifierKeys(log),
+    tile: async (log, tile) => given(needOfLog(log, "hashes")).tile(log, tile),
+    entryBundle: async (log, bundle) => given(needOfLog(log, "records")).entryBundle(log, bundle),
+    verify: (log, signal) => given(needOfLog(log, "records")).verify(log, signal),
+  };
+}

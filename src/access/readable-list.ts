@@ -1,0 +1,52 @@
+import { compareCodePoints } from "../core/entry.ts";
+import { limits } from "../core/limits.ts";
+import { checkListLimit } from "../ledger/request-checks.ts";
+import type { ListRange } from "../ledger/store-port.ts";
+import type { Pass } from "./pass.ts";
+import { covers, type Scope, type Scopes } from "./scopes.ts";
+
+interface Page<Item> {
+  readonly contexts: readonly Item[];
+  readonly more: boolean;
+  readonly unanswered?: readonly string[];
+}
+
+/** Returns a page of the contexts that a caller may read. Asks `list` once for each scope at most, and for nothing outside of it. */
+export async function listReadable<Item extends { readonly contextId?: string }>(
+  pass: Pick<Pass, "caller" | "demand">,
+  range: ListRange,
+  list: (range: ListRange) => Promise<Page<Item>>,
+): Promise<Page<Item>> {
+  const asked: Scope = { verb: "read", id: range.prefix, isPrefix: true };
+  const { scopes } = pass.caller;
+  pass.demand(scopes.some(({ verb }) => verb === "read") ? "caller" : asked);
+  if (covers(scopes, asked)) return await list(range);
+  checkListLimit(range.limit);
+  const limit = range.limit || limits.listContextsDefault;
+  const contexts: Item[] = [];
+  const unanswered = new Set<string>();
+  let more = false;
+  for (const { id, isPrefix } of partsOf(asked, scopes)) {
+    const { startAfter } = range;
+    if (compareCodePoints(id, startAfter) <= 0 && !(isPrefix && startAfter.startsWith(id))) continue;
+    const room = limit - contexts.length;
+    // An id is the first of those that begin with it.
+    const page = await list({ ...range, prefix: id, limit: isPrefix ? Math.max(1, room) : 1 });
+    const found = isPrefix ? page.contexts : page.contexts.filter(({ contextId }) => contextId === id);
+    for (const name of page.unanswered ?? []) unanswered.add(name);
+    contexts.push(...found.slice(0, room));
+    more = found.length > room || (isPrefix && page.more);
+    if (more) break;
+  }
+  return { contexts, more, unanswered: [...unanswered].sort() };
+}
+
+/** Returns the scopes within `asked` in the order of their ids, without overlaps. */
+function partsOf(asked: Scope, scopes: Scopes): Scopes {
+  const sorted = scopes
+    .filter((scope) => covers([asked], scope))
+    .sort((a, b) => compareCodePoints(a.id, b.id) || Number(b.isPrefix) - Number(a.isPrefix));
+  const parts: Scope[] = [];
+  for (const scope of sorted) if (!covers(parts.slice(-1), scope)) parts.push(scope);
+  return parts;
+}

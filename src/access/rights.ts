@@ -1,0 +1,120 @@
+/**
+ * What every method and route needs. A server with a method that has no row does not start; a route without one is not served to
+ * callers who need a token.
+ *
+ * @module
+ */
+
+import type { Need } from "./decide.ts";
+import { needOfLog } from "./guarded-ledger.ts";
+import { type ContextVerb, onAll, onContext } from "./scopes.ts";
+
+/** The fields by which requests say what they are about. */
+interface Subject {
+  readonly contextId?: string;
+  readonly nodeLog?: boolean;
+}
+
+export interface Right {
+  /** Asked before the body is read. */
+  readonly first: Need;
+  /** Asked for the request message. */
+  readonly of?: (request: Subject) => Need;
+  /** A caller who may do this to no context is refused before a large body is read. */
+  readonly verb?: ContextVerb;
+}
+
+const open: Right = { first: "public" };
+const anyCaller: Right = { first: "caller" };
+const operate: Right = { first: onAll("operate") };
+const grant: Right = { first: onAll("grant") };
+
+/** The scope for the `context_id` of the request. */
+function on(verb: ContextVerb): Right {
+  return { first: "caller", verb, of: ({ contextId = "" }) => onContext(verb, contextId) };
+}
+
+/** The scope for each context that the call touches, which `GuardedLedger` and `listReadable` ask for. */
+function onEach(verb: ContextVerb): Right {
+  return { first: "caller", verb };
+}
+
+function onLog(part: "hashes" | "records"): Right {
+  return {
+    first: "caller",
+    of: ({ contextId = "", nodeLog }) =>
+      needOfLog(nodeLog && contextId === "" ? { kind: "node" } : { kind: "context", contextId }, part),
+  };
+}
+
+export const methodRights: Readonly<Record<string, Readonly<Record<string, Right>>>> = {
+  "converge.context.v1.ContextService": {
+    Append: on("append"),
+    Get: on("read"),
+    Snapshot: on("read"),
+    Load: on("load"),
+    Watch: on("read"),
+  },
+  "converge.ledger.v1.LedgerService": {
+    AppendBatch: on("append"),
+    AppendStream: onEach("append"),
+    SnapshotStream: on("read"),
+    LoadStream: onEach("load"),
+    ListContexts: onEach("read"),
+    GetContext: on("read"),
+    WatchContexts: onEach("read"),
+  },
+  "converge.ledger.v1.IntegrityService": {
+    GetCheckpoint: onLog("hashes"),
+    GetTreeHead: onLog("hashes"),
+    ProveInclusion: on("read"),
+    ProveConsistency: onLog("hashes"),
+    ProveContext: on("read"),
+    VerifyContext: onLog("records"),
+    GetVerifierKeys: onLog("hashes"),
+  },
+  "converge.ledger.v1.DiscoveryService": { Join: on("read"), Members: on("read"), Broadcast: on("append") },
+  "converge.ledger.v1.ClusterService": {
+    GetContextStatus: on("read"),
+    ListContextStatus: onEach("read"),
+    ListForks: {
+      ...onEach("read"),
+      of: ({ contextId }) => (contextId ? onContext("read", contextId) : onAll("read")),
+    },
+  },
+  "converge.ledger.v1.MembershipService": {
+    Members: operate,
+    WatchMembers: operate,
+    Join: operate,
+    Leave: operate,
+    ForgetMember: operate,
+    ListGossipKeys: operate,
+    AddGossipKey: operate,
+    UseGossipKey: operate,
+    RemoveGossipKey: operate,
+  },
+  "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
+  "converge.ledger.v1.AccessService": {
+    IssueToken: grant,
+    ListTokens: grant,
+    RevokeToken: grant,
+    WhoAmI: anyCaller,
+    IssueTicket: on("read"),
+  },
+  "grpc.health.v1.Health": { Check: open, List: open, Watch: open },
+  "grpc.reflection.v1.ServerReflection": { ServerReflectionInfo: anyCaller },
+  "grpc.reflection.v1alpha.ServerReflection": { ServerReflectionInfo: anyCaller },
+};
+
+const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
+  // These reach contexts through `GuardedLedger` alone.
+  [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
+  [/^\/v1\/openapi\.json$/, anyCaller],
+  [/^\/metrics$/, operate],
+  // The details of /readyz need `operate`.
+  [/^\/(?:healthz|readyz|)$/, open],
+];
+
+export function rightOfRoute(path: string): Right | undefined {
+  return routeRights.find(([pattern]) => pattern.test(path))?.[1];
+}

@@ -1,0 +1,37 @@
+/**
+ * How requests of the HTTP listener pass its gate.
+ *
+ * @module
+ */
+
+import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
+import type { Credentials } from "../../access/gate.ts";
+import { toConnectError } from "../connect-error.ts";
+import { rawPath, refusal } from "./refusals.ts";
+import { problem } from "./rest/answers.ts";
+
+export class RequestCredentials implements Credentials {
+  readonly connection: Request;
+
+  constructor(request: Request) {
+    this.connection = request;
+  }
+
+  header(name: string): string | undefined {
+    return this.connection.headers.get(name) ?? undefined;
+  }
+}
+
+/** Answers a request that the gate has refused, in its protocol. */
+export function refuseCaller(request: Request, error: unknown): Response {
+  if (rawPath(request.url).startsWith("/v1/")) return problem(error);
+  return refusal(request, codeToHttpStatus(toConnectError(error).code), error);
+}
+
+/** Keeps shared caches from giving what one caller may read to others. */
+export function privately(response: Response): Response {
+  const caching = response.headers.get("cache-control");
+  if (caching === null) response.headers.set("cache-control", "private");
+  else if (caching !== "no-store") response.headers.set("cache-control", `private, ${caching}`);
+  return response;
+}
