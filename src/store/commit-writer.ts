@@ -53,8 +53,8 @@ export class CommitWriter {
   readonly #erasures: ErasureWriter;
   readonly #tables: TablesWriter | undefined;
   readonly #staged: StagedRows;
-  /** Logs that an earlier instance left with rows that no head may cover. */
-  readonly #orphans: Set<number>;
+  /** Logs with rows that no head may cover: left by an earlier instance, or found by a wipe. */
+  readonly #orphans = new Set<number>();
   /** Log numbers below this are reserved on disk. */
   #reserved: number;
 
@@ -69,8 +69,7 @@ export class CommitWriter {
     this.#tables = createTables?.(db);
     try {
       this.#staged = new StagedRows(this.#tables?.archives());
-      const staged = queryOnce(db, "SELECT log FROM staging ORDER BY log").map(([log]) => Number(log));
-      this.#orphans = new Set(staged.filter((log) => !this.#staged.isArchive(log)));
+      this.adoptLeftovers();
       this.#forgetOrphanTrees();
     } catch (error) {
       this.finalize();
@@ -139,7 +138,13 @@ export class CommitWriter {
     }
   }
 
-  /** Deletes a bounded number of rows that an earlier instance left; true while more are left. */
+  /** Leaves all rows that wait to be discarded to `discardOrphans`. Those of a load under way stay. Throws what SQLite throws. */
+  adoptLeftovers(): void {
+    for (const [log] of queryOnce(this.#db, "SELECT log FROM staging ORDER BY log"))
+      if (!this.#staged.isArchive(Number(log))) this.#orphans.add(Number(log));
+  }
+
+  /** Deletes a bounded number of rows that were left over; true while more are left. */
   discardOrphans(): boolean {
     const [log] = this.#orphans;
     if (log === undefined) return false;

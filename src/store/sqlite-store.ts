@@ -70,7 +70,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
     commit: (commit) => access.write((writer, nextLog) => writer.commit(commit, nextLog)),
     discard: (log, after) => access.write((writer) => writer.discard(log, after)),
     erase: (steps) => access.write((writer) => writer.erase(steps)),
-    wipe: coalesced(() => access.write((writer) => writer.wipe())),
+    wipe: coalesced(() => access.wipe()),
     compact: coalesced(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),
     abort: () => (ended = access.end("abort")),

@@ -12,8 +12,9 @@ import { DirectoryLock } from "./directory-lock.ts";
 import { openLoneReader } from "./lone-reader.ts";
 import { networkWarning } from "./network-file-system.ts";
 import { makeLogDurable, toOpenError } from "./open-ledger.ts";
-import { StoreOpenError } from "./sqlite-failure.ts";
+import { StoreOpenError, toStoreError } from "./sqlite-failure.ts";
 import { SqliteReader } from "./sqlite-reader.ts";
+import { OpenFiles } from "./wipe/page-file.ts";
 import { openingHindrance } from "./write-hindrance.ts";
 import { WriterClient } from "./writer-client.ts";
 
@@ -50,6 +51,7 @@ export class StoreAccess {
   readonly crashed: Promise<Error>;
   readonly #options: StoreAccessOptions;
   readonly #paths: DataPaths;
+  readonly #files = new OpenFiles();
   #reportCrash: (error: Error) => void = () => undefined;
   #lock: DirectoryLock | undefined;
   /** Undefined only while the file is opened anew. */
@@ -93,6 +95,16 @@ export class StoreAccess {
     return this.#writer === undefined ? Promise.reject(this.#refusal) : work(this.#writer, this.#nextLog);
   }
 
+  /** Rejects with StoreError. */
+  async wipe(): Promise<void> {
+    try {
+      this.requireCertain();
+      await this.write((writer) => writer.wipe(this.#files.descriptors(this.#paths)));
+    } catch (error) {
+      throw toStoreError("wipe the ledger file", error);
+    }
+  }
+
   newLog(): number {
     return this.#nextLog++;
   }
@@ -106,6 +118,7 @@ export class StoreAccess {
     try {
       await this.#writer?.[how]();
     } finally {
+      this.#files.close();
       this.#lock?.release();
     }
   }

@@ -21,6 +21,8 @@ const keptBytes = { underLoad: 1.5 * limits.walBytesMax, always: 2 * 1024 * 1024
 const noopVersion = [3, 51] as const;
 
 export class WriteAheadLog {
+  /** Is called by `pendingBytes`, which follows each commit, and before each checkpoint. */
+  onUse: (() => void) | undefined;
   readonly #db: Database;
   readonly #path: string;
   readonly #checkpoint: Statement;
@@ -43,6 +45,7 @@ export class WriteAheadLog {
 
   /** Bytes of commits that are not in the ledger file yet. Takes about 3 µs. */
   pendingBytes(): number {
+    this.onUse?.();
     if (this.#state === undefined) return this.#fileBytes;
     const [, frames, copied] = this.#state.values()[0] ?? [];
     return Math.max(0, Number(frames) - Number(copied)) * this.#pageBytes;
@@ -53,10 +56,11 @@ export class WriteAheadLog {
    * Returns the bytes that a reader kept from being copied. Throws what SQLite throws.
    */
   checkpoint(): number {
+    this.onUse?.();
     const [, frames, copied] = this.#checkpoint.values()[0] ?? [];
     this.#usedBytes = Number(frames) * this.#pageBytes;
     const left = Math.max(0, Number(frames) - Number(copied)) * this.#pageBytes;
-    if (left === 0 && this.#state === undefined) this.#empty();
+    if (left === 0 && this.#state === undefined) this.drain("TRUNCATE");
     return left;
   }
 
@@ -70,7 +74,7 @@ export class WriteAheadLog {
    * waited for. Throws what SQLite throws.
    */
   shrink(): boolean {
-    if (this.isLong) this.#empty();
+    if (this.isLong) this.drain("TRUNCATE");
     return !this.isLong;
   }
 
@@ -79,14 +83,15 @@ export class WriteAheadLog {
     this.#checkpoint.finalize();
   }
 
-  /** Does nothing where a reader is in the way. */
-  #empty(): void {
-    const waitMs = Number(queryOnce(this.#db, "PRAGMA busy_timeout")[0]?.[0]);
-    queryOnce(this.#db, "PRAGMA busy_timeout = 0");
+  /** Copies all of the WAL, and with TRUNCATE empties it. Returns false if a reader is in the way for longer than `waitMs`. */
+  drain(mode: "FULL" | "TRUNCATE", waitMs = 0): boolean {
+    this.onUse?.();
+    const usualMs = Number(queryOnce(this.#db, "PRAGMA busy_timeout")[0]?.[0]);
+    queryOnce(this.#db, `PRAGMA busy_timeout = ${waitMs}`);
     try {
-      queryOnce(this.#db, "PRAGMA wal_checkpoint(TRUNCATE)");
+      return Number(queryOnce(this.#db, `PRAGMA wal_checkpoint(${mode})`)[0]?.[0]) === 0;
     } finally {
-      queryOnce(this.#db, `PRAGMA busy_timeout = ${waitMs}`);
+      queryOnce(this.#db, `PRAGMA busy_timeout = ${usualMs}`);
     }
   }
 

@@ -15,6 +15,7 @@ import type { DataPaths } from "./data-directory.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import { packCommit } from "./packed-commit.ts";
 import { StoreOpenError } from "./sqlite-failure.ts";
+import type { Descriptors } from "./wipe/page-file.ts";
 import type { WriterReply, WriterRequest } from "./writer-messages.ts";
 
 /** A packed commit of up to this many bytes leaves its buffer behind for the next one. */
@@ -97,10 +98,10 @@ export class WriterClient {
     await this.#call(call, { kind: "erase", call, steps: owning(steps) });
   }
 
-  async wipe(): Promise<void> {
+  async wipe(descriptors: Descriptors): Promise<void> {
     this.requireOpen();
     const call = this.#nextCall();
-    await this.#call(call, { kind: "wipe", call });
+    await this.#call(call, { kind: "wipe", call, descriptors });
   }
 
   async compact(): Promise<Compacted> {

@@ -14,6 +14,7 @@ import type {
 import type { DataPaths } from "./data-directory.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import type { StoreOpenFailure } from "./sqlite-failure.ts";
+import type { Descriptors } from "./wipe/page-file.ts";
 
 export type WriterRequest =
   | { readonly kind: "open"; readonly paths: DataPaths; readonly options: OpenLedgerOptions }
@@ -26,7 +27,7 @@ export type WriterRequest =
     }
   | { readonly kind: "discard"; readonly call: number; readonly log: number; readonly after: number }
   | { readonly kind: "erase"; readonly call: number; readonly steps: readonly ErasureStep[] }
-  | { readonly kind: "wipe"; readonly call: number }
+  | { readonly kind: "wipe"; readonly call: number; readonly descriptors: Descriptors }
   | { readonly kind: "compact"; readonly call: number }
   /** Ends the Worker's work: nothing may follow. */
   | { readonly kind: "close" };

@@ -7,12 +7,13 @@
 
 import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
-import { StoreError } from "../ledger/store-port.ts";
+import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
-import { rebuildFile } from "./compact.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
 import { toStoreError } from "./sqlite-failure.ts";
+import { StepQueue, type Steps } from "./wipe/step-queue.ts";
+import { Wiper } from "./wipe/wiper.ts";
 import { WriteAheadLog } from "./write-ahead-log.ts";
 import type { WriterReply, WriterRequest } from "./writer-messages.ts";
 import { startUpkeep, type Upkeep } from "./writer-upkeep.ts";
@@ -27,6 +28,8 @@ interface OpenWriter {
   readonly writer: CommitWriter;
   readonly wal: WriteAheadLog;
   readonly upkeep: Upkeep;
+  readonly wiper: Wiper;
+  readonly jobs: StepQueue;
   readonly fileWatch: ReturnType<typeof setInterval>;
 }
 
@@ -55,7 +58,8 @@ function open(
     reply({ kind: "opened", nextLog: writer.nextLog });
     const present = createFilePresence(paths.ledger);
     const fileWatch = setInterval(() => present.check(), fileCheckMs);
-    return { db, writer, wal, upkeep, fileWatch };
+    const jobs = new StepQueue(() => upkeep.committed());
+    return { db, writer, wal, upkeep, wiper: new Wiper({ db, writer, wal }), jobs, fileWatch };
   } catch (error) {
     db?.close();
     const { kind, message } = toOpenError(paths, error);
@@ -90,40 +94,41 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       });
       break;
     case "wipe":
-      answering(request.call, () => {
-        parts.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
-        reply({ kind: "done", call: request.call });
-      });
-      break;
     case "compact":
-      answering(request.call, () => {
-        const bytesBefore = statSync(parts.db.filename).size;
-        rebuildFile(parts.db);
-        parts.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
-        reply({
-          kind: "compacted",
-          call: request.call,
-          sizes: { bytesBefore, bytesAfter: statSync(parts.db.filename).size },
-        });
-      });
+      parts.jobs.add(job(parts.wiper, request));
       break;
     case "close":
       close(parts);
   }
 }
 
-/** Runs one call; its failure is the reply, unless nobody can know the outcome before this thread is gone. */
+function* job(wiper: Wiper, request: WriterRequest & { kind: "wipe" | "compact" }): Steps<void> {
+  const { call } = request;
+  try {
+    if (request.kind === "compact") return reply({ kind: "compacted", call, sizes: yield* wiper.compact() });
+    yield* wiper.wipe(request.descriptors);
+    reply({ kind: "done", call });
+  } catch (error) {
+    fail(call, toStoreError(`${request.kind} the ledger file`, error));
+  }
+}
+
 function answering(call: number, work: () => void): void {
   try {
     work();
   } catch (error) {
-    const { failure, message } = error instanceof StoreError ? error : toStoreError("write", error);
-    if (failure === "unknown") throw error;
-    reply({ kind: "failed", call, failure, message });
+    fail(call, toStoreError("write", error));
   }
 }
 
-function close({ db, writer, wal, upkeep, fileWatch }: OpenWriter): void {
+/** The failure of a call is its reply, unless nobody can know the outcome before this thread is gone. */
+function fail(call: number, error: StoreError): void {
+  if (error.failure === "unknown") throw error;
+  reply({ kind: "failed", call, failure: error.failure, message: error.message });
+}
+
+function close({ db, writer, wal, upkeep, jobs, fileWatch }: OpenWriter): void {
+  jobs.stop();
   clearInterval(fileWatch);
   upkeep.stop();
   writer.finalize();

@@ -201,7 +201,7 @@ describe("a full disk", () => {
 
   test.skipIf(!canMount).each([
     ["newer than this program", "INSERT INTO migration VALUES (99, 'later', 'x', 0)", "newer-schema", /99/],
-    ["older", "DELETE FROM migration WHERE version = 5", "no-space", /version 4 and must be brought to 5/],
+    ["older", "DELETE FROM migration WHERE version >= 5", "no-space", /version 4 and must be brought to 6/],
   ])("opens no ledger whose schema is %s (needs the right to mount)", async (_, change, kind, message) => {
     using tmpfs = mountTmpfs(4 * 1024);
     const { directory, ballast } = await closedLedger(tmpfs);

@@ -6,6 +6,9 @@ import { type DataPaths, dataPaths, prepareDirectory } from "../../src/store/dat
 import { openLedger } from "../../src/store/open-ledger.ts";
 import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import { OpenFiles } from "../../src/store/wipe/page-file.ts";
+import type { Steps } from "../../src/store/wipe/step-queue.ts";
+import { Wiper } from "../../src/store/wipe/wiper.ts";
 import { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
 
 /** The commit class on the thread of the test, with the connection beside it. */
@@ -15,6 +18,8 @@ export interface OpenWriter extends Disposable {
   readonly writer: CommitWriter;
   readonly wal: WriteAheadLog;
   newLog(): number;
+  wipe(): Steps<void>;
+  compact(): Steps<unknown>;
   commit(commit: Commit): CommitOutcome;
   /** Returns the first column of the first row. */
   number(sql: string): number;
@@ -27,12 +32,16 @@ export function openWriter(directory: string, synchronous: "FULL" | "OFF" = "FUL
   const db = openLedger(paths, { expectExisting: false, synchronous });
   const writer = new CommitWriter(db, (connection) => new ClusterWriter(connection));
   const wal = new WriteAheadLog(db);
+  const wiper = new Wiper({ db, writer, wal });
+  const files = new OpenFiles();
   let next = writer.nextLog;
   return {
     paths,
     db,
     writer,
     wal,
+    wipe: () => wiper.wipe(files.descriptors(paths)),
+    compact: () => wiper.compact(),
     newLog: () => next++,
     commit: ({ rows, heads, ...extras }) =>
       writer.commit(unpackCommit(packCommit({ rows, heads }, undefined, 0)), extras, next),
@@ -41,6 +50,7 @@ export function openWriter(directory: string, synchronous: "FULL" | "OFF" = "FUL
       writer.finalize();
       wal.finalize();
       db.close();
+      files.close();
     },
   };
 }

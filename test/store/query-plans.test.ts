@@ -30,6 +30,7 @@ const mayScan = new Map([
   ["SELECT count(*) FROM roster", "once for a copy; a row for each node"],
   ["SELECT sequence, content_hash, wire FROM entry INDEXED BY entry_by_id", "only the rows with one id"],
   ["SELECT id, p.log, sequence FROM pending_erasure", "passes over the records of loads under way"],
+  ["SELECT pageno, pagetype, unused FROM dbstat", "once for a file of an older version, in steps"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -68,6 +69,8 @@ async function useEverything(): Promise<void> {
     open.commit(
       clusterCommit({ rows: [], heads: [], replicas: [sampleReplica("c", 1)], forks: [sampleFork("c", 1)] }),
     );
+    open.db.run("UPDATE erasure_state SET has_remnants = 1");
+    Array.from(open.wipe());
     const reader = new SqliteReader(open.paths.ledger);
     const cluster = kept(reader);
     for (const contextId of ["c", undefined]) {

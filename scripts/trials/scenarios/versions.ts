@@ -5,7 +5,7 @@ import { until } from "../world/until.ts";
 import { goesOn, isReady } from "./progress.ts";
 import type { Scenario, Trial } from "./scenario.ts";
 
-const what = "all nodes run another version, are upgraded one at a time, killed in between, and go back";
+const what = "all nodes run another version, are upgraded one at a time, and are killed in between";
 const readyMsMax = 30_000;
 
 export const upgrade: Scenario = {
@@ -16,7 +16,7 @@ export const upgrade: Scenario = {
     for (const node of cluster.nodes) node.executable = otherVersion(cluster.options.other);
     await cluster.start();
   },
-  run: async (trial) => await upAndDown(trial),
+  run: async (trial) => await oneAtATime(trial),
 };
 
 export const upgradeTwo: Scenario = {
@@ -26,32 +26,23 @@ export const upgradeTwo: Scenario = {
   nodes: 2,
 };
 
-/** The home of the first context goes first both times, so that each version leads the other. */
-async function upAndDown(trial: Trial): Promise<readonly string[]> {
+/** No node goes back: a program refuses a ledger with steps of the schema that it lacks. */
+async function oneAtATime(trial: Trial): Promise<readonly string[]> {
   const { nodes, options } = trial.cluster;
-  const thisVersion = { version: "this version", executable: options.executable };
-  const other = { version: "the other version", executable: otherVersion(options.other) };
   const found: string[] = [];
-  for (const next of [thisVersion, other])
-    for (const node of nodes) {
-      await trial.load();
-      trial.say(`${node.name} goes on with ${next.version}`);
-      await node.end();
-      node.executable = next.executable;
-      await node.start();
-      found.push(...(await together(trial, `${node.name} was started with ${next.version}`)));
-      const killed = trial.random.of(nodes);
-      trial.say(`${killed.name} is killed`);
-      await killed.kill();
-      await killed.start();
-      found.push(...(await together(trial, `${killed.name} was killed`)));
-    }
-  // The cluster ends with both.
-  const first = trial.cluster.node(0);
-  await first.end();
-  first.executable = thisVersion.executable;
-  await first.start();
-  found.push(...(await together(trial, `${first.name} was started with ${thisVersion.version}`)));
+  for (const node of nodes) {
+    await trial.load();
+    trial.say(`${node.name} goes on with this version`);
+    await node.end();
+    node.executable = options.executable;
+    await node.start();
+    found.push(...(await together(trial, `${node.name} was upgraded`)));
+    const killed = trial.random.of(nodes);
+    trial.say(`${killed.name} is killed`);
+    await killed.kill();
+    await killed.start();
+    found.push(...(await together(trial, `${killed.name} was killed`)));
+  }
   await trial.load();
   return [...found, ...(await errorsIn(nodes))];
 }

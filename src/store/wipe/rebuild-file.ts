@@ -7,8 +7,8 @@
 import type { Database } from "bun:sqlite";
 import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { StoreError } from "../ledger/store-port.ts";
-import { queryOnce } from "./sqlite-failure.ts";
+import { StoreError } from "../../ledger/store-port.ts";
+import { queryOnce } from "../sqlite-failure.ts";
 
 const mebibyte = 1024 * 1024;
 

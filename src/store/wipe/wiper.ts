@@ -1,0 +1,139 @@
+/**
+ * Wiping and compacting the ledger file, on the writer's thread and in steps between which commits run. `docs/storage.md` says why
+ * this is complete and safe.
+ *
+ * @module
+ */
+
+import type { Database } from "bun:sqlite";
+import { fsyncSync } from "node:fs";
+import { type Compacted, StoreError } from "../../ledger/store-port.ts";
+import type { CommitWriter } from "../commit-writer.ts";
+import { fileBytes } from "../data-directory.ts";
+import { queryOnce } from "../sqlite-failure.ts";
+import type { WriteAheadLog } from "../write-ahead-log.ts";
+import { type Descriptors, PageFile } from "./page-file.ts";
+import { rebuildFile } from "./rebuild-file.ts";
+import { clearRemnants } from "./remnants.ts";
+import type { Steps } from "./step-queue.ts";
+import { certainPagesMax, hasTreeKind, zeroUnused } from "./unused-bytes.ts";
+import { WrittenPages } from "./written-pages.ts";
+
+/** A step looks at `min` pages more than commits have written since the last one. */
+const pagesPerStep = { min: 1024, max: 16_384 };
+/** How a reader that is in the way is waited for: 5 s in all. Commits wait with it for `waitMs`. */
+const patience = { tries: 40, waitMs: 25, pauseMs: 100 };
+
+/** One job at a time. Steps throw StoreError, and what SQLite and the system throw. */
+export class Wiper {
+  readonly #db: Database;
+  readonly #writer: CommitWriter;
+  readonly #wal: WriteAheadLog;
+  /** Undefined until the first wipe, so that a ledger that erases nothing pays nothing. */
+  #written: WrittenPages | undefined;
+  /** True if remnants could not be cleared; it is not tried again on the same pages. */
+  #isDamaged = false;
+
+  constructor({ db, writer, wal }: { db: Database; writer: CommitWriter; wal: WriteAheadLog }) {
+    this.#db = db;
+    this.#writer = writer;
+    this.#wal = wal;
+  }
+
+  *wipe(descriptors: Descriptors): Steps<void> {
+    const file = new PageFile(descriptors.ledger);
+    const written = (this.#written ??= new WrittenPages(descriptors.walIndex));
+    this.#wal.onUse = () => written.note();
+    yield* this.#discardLeftovers();
+    if (
+      !this.#isDamaged &&
+      Number(queryOnce(this.#db, "SELECT has_remnants FROM erasure_state")[0]?.[0]) === 1
+    ) {
+      yield* this.#drain("TRUNCATE");
+      if (yield* clearRemnants(this.#db, file)) this.#forgetRemnants();
+      else this.#isDamaged = true;
+    }
+    const passedOver = new Set<number>();
+    try {
+      yield* this.#zeroTrees(file, written, passedOver);
+    } finally {
+      for (const page of passedOver) written.add(page);
+    }
+    yield* this.#drain("TRUNCATE");
+    fsyncSync(descriptors.wal);
+    if (!this.#isDamaged && passedOver.size === 0) return;
+    const why =
+      file.count() < certainPagesMax ? "are damaged" : "cannot be told from payloads in a file of this size";
+    throw new StoreError(
+      "io",
+      `Cannot wipe all of the ledger file: some pages ${why}, and may still hold erased bytes; "compact" rebuilds them`,
+    );
+  }
+
+  *compact(): Steps<Compacted> {
+    yield* this.#discardLeftovers();
+    yield* this.#drain("TRUNCATE");
+    const bytesBefore = fileBytes(this.#db.filename) ?? 0;
+    rebuildFile(this.#db);
+    this.#forgetRemnants();
+    yield;
+    yield* this.#drain("TRUNCATE");
+    return { bytesBefore, bytesAfter: fileBytes(this.#db.filename) ?? 0 };
+  }
+
+  *#discardLeftovers(): Steps<void> {
+    this.#writer.adoptLeftovers();
+    while (this.#writer.discardOrphans()) yield;
+  }
+
+  /** Ends with a step after which no page is left: a commit may carry unused bytes from one page to another. */
+  *#zeroTrees(file: PageFile, written: WrittenPages, passedOver: Set<number>): Steps<void> {
+    for (let left = Infinity, number = 0; ;) {
+      yield* this.#drain("FULL");
+      const count = file.count();
+      written.refresh(count);
+      const share = Math.min(pagesPerStep.max, pagesPerStep.min + Math.max(0, written.size - left));
+      for (let taken = 0; taken < share && written.size > 0; taken += 1) {
+        number = written.take(number);
+        passedOver.add(number);
+        if (zeroPage(file, number, count)) passedOver.delete(number);
+      }
+      file.sync();
+      if (written.size === 0) break;
+      left = written.size;
+      yield;
+    }
+    // Or the next commit would write the old bytes back.
+    this.#db.run("PRAGMA shrink_memory");
+  }
+
+  /** Ends, without a pause after it, when the ledger file has all commits. */
+  *#drain(mode: "FULL" | "TRUNCATE"): Steps<void> {
+    for (let tries = 0; tries < patience.tries; tries += 1) {
+      if (this.#wal.drain(mode, patience.waitMs)) return;
+      yield patience.pauseMs;
+    }
+    throw new StoreError(
+      "io",
+      "Cannot empty the write-ahead log: another program reads ledger.db in a long transaction; end that program, and try again",
+    );
+  }
+
+  #forgetRemnants(): void {
+    this.#db.run("UPDATE erasure_state SET has_remnants = 0");
+    this.#isDamaged = false;
+  }
+}
+
+/** Returns false if the page may have unused bytes that are not zero. */
+function zeroPage(file: PageFile, number: number, count: number): boolean {
+  // Page 1 has only the schema.
+  if (number <= 1 || number > count || number === file.lockPage) return true;
+  const page = file.read(number);
+  if (!hasTreeKind(page)) return true;
+  const mayBeOverflow = page.readUInt32BE(0) <= count;
+  const outcome = zeroUnused(page);
+  if (mayBeOverflow) return outcome !== "changed";
+  if (outcome === "changed") file.write(number, page);
+  return outcome !== "unsound";
+}
