@@ -98,7 +98,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The write-ahead log of {{ $labels.instance }} has {{ $value | humanize1024 }}B"
-          description: "Another program, such as a backup, keeps ledger.db open."
+          description: "Another program, such as sqlite3, keeps ledger.db open."
 
       - alert: LedgerContextsReadOnly
         expr: converge_ledger_led_contexts_short > 0
@@ -121,3 +121,18 @@ groups:
         annotations:
           summary: "{{ $value }} nodes of the cluster are dead"
           description: "Start them, or run converge-ledger members forget NAME for those that will not return."
+
+      - alert: LedgerBackupOld
+        expr: time() - max by (job) (converge_ledger_backup_taken_timestamp_seconds) > 36 * 3600
+        labels: { severity: ticket }
+        annotations:
+          summary: "The newest verified backup is {{ $value | humanizeDuration }} old"
+          description: "Run converge-ledger backup PLACE, then converge-ledger backup verify PLACE."
+
+      - alert: LedgerBackupMissing
+        expr: max by (job) (converge_ledger_entries) > 0 unless on (job) converge_ledger_backup_taken_timestamp_seconds
+        for: 2d
+        labels: { severity: ticket }
+        annotations:
+          summary: "No backup of the ledger was ever verified"
+          description: "Run converge-ledger backup PLACE, then converge-ledger backup verify PLACE. Remove this rule if you back up by other means."

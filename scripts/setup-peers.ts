@@ -5,6 +5,7 @@
  * @module
  */
 
+import { condaPrefix, rclone } from "./steps/conda-peers.ts";
 import { capture, run } from "./steps/run.ts";
 
 interface Peer {
@@ -48,6 +49,19 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
   await install(missing);
   missing = await missingPackages();
 }
+if (!(await succeeds([rclone, "version"])) && Bun.which("micromamba") !== null)
+  await run([
+    "micromamba",
+    "create",
+    "--yes",
+    "--quiet",
+    "--prefix",
+    condaPrefix,
+    "--channel",
+    "conda-forge",
+    "rclone>=1.68",
+  ]);
+if (!(await succeeds([rclone, "version"]))) missing.push("rclone (from conda-forge, by micromamba)");
 console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(" ")}`);
 process.exit(missing.length === 0 ? 0 : 1);
 

@@ -43,6 +43,10 @@ function tools(): Tools {
       await using store = await (await postgresAt(url, passwordFile, { mayCreate: false })).open();
       yield* verifyStore(store, await loadHasher());
     },
+    async backupAt(place) {
+      const { backupAt } = await import("./backup/backup-tools.ts");
+      return backupAt(place, { workerUrl, env: process.env, passwordFile: undefined }, await loadHasher());
+    },
     async copy(request) {
       const { copyLedger } = await import("./copy/copy-ledger.ts");
       const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };

@@ -18,13 +18,13 @@ import { type ClusterCalls } from "./cluster-calls.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
 import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
-import { type Fetch } from "./foreign-answer.js";
+import type { Fetch } from "./foreign-answer.js";
 import { type GroupCalls } from "./group-calls.js";
 import { type IntegrityCalls } from "./integrity-calls.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
-import { type Token } from "./token.js";
+import type { Token } from "./token.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
 export interface LedgerClientOptions {

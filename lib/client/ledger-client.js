@@ -12,7 +12,6 @@
  */
 import { create } from "@bufbuild/protobuf";
 import { createClient } from "@connectrpc/connect";
-import { createConnectTransport } from "@connectrpc/connect-web";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
@@ -24,13 +23,12 @@ import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.js";
 import { LedgerService, } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.js";
 import { AcknowledgedSequences } from "./acknowledged-sequences.js";
-import { fetchFromAny, readAddresses } from "./addresses.js";
+import { readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { ledgerEntry, payloadOf } from "./entry.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
-import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
 import { groupCalls } from "./group-calls.js";
 import { integrityCalls } from "./integrity-calls.js";
 import { membershipCalls } from "./membership-calls.js";
@@ -39,18 +37,13 @@ import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
 import { tellWaits } from "./tell-waits.js";
-import { sendToken } from "./token.js";
+import { ledgerTransport } from "./transport.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
 /** Returns a client; connections are made as needed, there is nothing to close. */
 export function createLedgerClient(options) {
     const addresses = readAddresses(options.url);
-    const transport = createConnectTransport({
-        baseUrl: addresses[0],
-        useBinaryFormat: true,
-        interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
-        fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)),
-    });
+    const transport = ledgerTransport(options);
     const contexts = createClient(ContextService, transport);
     const ledger = createClient(LedgerService, transport);
     const policy = {

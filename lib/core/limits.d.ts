@@ -118,6 +118,14 @@ export declare const limits: {
     /** Rows read from the store between two turns of the event loop. */
     readonly readPageEntries: 128;
     readonly readPageBytes: number;
+    /** Logs that a backup lists, or reads, with one call. */
+    readonly backupLogsPerCall: 500;
+    /** A response to a backup ends once it has this much. */
+    readonly backupPageBytes: number;
+    /** So does a file of a backup, before it is compressed. */
+    readonly backupPieceBytes: number;
+    /** Of a manifest, or any other file of a backup when it is unpacked. */
+    readonly backupFileBytesMax: number;
     readonly watchersMax: 100000;
     /** Contexts of one WatchContexts, and of all of them together. */
     readonly watchedContextsMax: 65536;

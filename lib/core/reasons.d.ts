@@ -6,6 +6,7 @@
 import { type ErrorFacts, LedgerError } from "./errors.js";
 export declare const reasons: {
     readonly INVALID_ARGUMENT: {
+        readonly BACKUP_REQUEST_INVALID: "use `converge-ledger backup`";
         readonly BASE64_INVALID: null;
         readonly BATCH_EMPTY: "send at least one entry";
         readonly CHECKPOINT_MALFORMED: "fetch it again, and keep its bytes as they are";
@@ -88,6 +89,8 @@ export declare const reasons: {
         readonly ERASURE_NEEDS_UPGRADE: "upgrade all servers first";
         readonly ERASURE_RECORDS_STAY: "name other entries";
         readonly SNAPSHOT_ERASES: "load it with the right to erase that context";
+        readonly BACKUP_NOT_TRUSTED: null;
+        readonly BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from";
         readonly CHECKPOINTS_MISMATCH: null;
         readonly COPIES_MISSING: null;
         readonly GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one";
@@ -141,6 +144,7 @@ export declare const reasons: {
         readonly WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix";
     };
     readonly UNAVAILABLE: {
+        readonly BACKUP_INCOMPLETE: "start the nodes of the cluster, or forget those that will not return";
         readonly ERASURE_UNFINISHED: readonly ["try again", 1000];
         readonly ANSWER_NOT_TAKEN: readonly ["call again, and read the answer as it comes; continue a watch after its last entry", 500];
         readonly BEING_COPIED: readonly ["try again: it takes entries once they are there", 1000];
@@ -185,6 +189,7 @@ export declare const reasons: {
         readonly STREAMING_OVER_GRPC_WEB: null;
     };
     readonly DATA_LOSS: {
+        readonly BACKUP_DAMAGED: "put back an intact copy of the file, or back up to a new place";
         readonly CHECKPOINTS_FORK: null;
         readonly CONTEXT_NOT_LOGGED: "find the damage with verify";
         readonly ENTRY_DAMAGED: null;

@@ -94,6 +94,13 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     RemoveGossipKey: operate,
   },
   "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
+  "converge.ledger.v1.BackupService": {
+    BeginBackup: operate,
+    ListBackupLogs: operate,
+    ReadBackupLogs: operate,
+    SignBackup: operate,
+    RecordVerifiedBackup: operate,
+  },
   "converge.ledger.v1.AccessService": {
     IssueToken: grant,
     ListTokens: grant,

@@ -109,6 +109,8 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   load: async () => (await import("./commands/load.ts")).loadCommand,
   erase: async () => (await import("./commands/erase.ts")).eraseCommand,
   compact: async () => (await import("./commands/compact.ts")).compactCommand,
+  backup: async () => (await import("./commands/backup.ts")).backupCommand,
+  restore: async () => (await import("./commands/restore.ts")).restoreCommand,
   copy: async () => (await import("./commands/copy.ts")).copyCommand,
   prove: async () => (await import("./commands/prove.ts")).proveCommand,
   verify: async () => (await import("./commands/verify.ts")).verifyCommand,

@@ -31,7 +31,7 @@ export async function reportFailure(error: unknown, json: boolean): Promise<Fail
     };
   }
   if (error instanceof ConfigError) return { exitCode: 2, text: textOf(describeConfig(error), json) };
-  return { exitCode: 1, text: textOf(await describe(error), json) };
+  return { exitCode: 1, text: textOf(await describeFailure(error), json) };
 }
 
 /** Commander has printed its text already, unless JSON is wanted. */
@@ -50,10 +50,10 @@ function describeConfig({ message, problems }: ConfigError): ReportedError {
   return { code: "INVALID_ARGUMENT", reason: "CONFIG", message, ...defined({ field, value, remedy }) };
 }
 
-async function describe(error: unknown): Promise<ReportedError> {
+export async function describeFailure(error: unknown): Promise<ReportedError> {
   if (error instanceof UnreachableError) return { ...error.facts, message: error.message, value: error.url };
   if (error instanceof AccessError) {
-    const refusal = await describe(error.cause);
+    const refusal = await describeFailure(error.cause);
     return { ...refusal, message: `${refusal.message}\n${error.message}` };
   }
   if (isCallError(error)) {
@@ -105,8 +105,6 @@ const commands: Readonly<Record<string, string>> = {
   start: "serve",
   server: "serve",
   run: "serve",
-  backup: "snapshot CTX -o FILE",
-  restore: "load CTX FILE",
   health: "status",
   ping: "status",
 };

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { Sink } from "./cli-io.ts";
-import { sizeText } from "./text.ts";
+import { countText, sizeText } from "./text.ts";
 
 /** Sent as bytes, because texts have no control characters under --json. */
 const clearLine = "\r\u{1b}[K";
@@ -60,6 +60,35 @@ export class Progress extends BarLine {
   async add(bytes: number): Promise<void> {
     this.#done += bytes;
     await this.draw((seconds) => progressLine({ done: this.#done, total: this.#total, seconds }));
+  }
+}
+
+/** How often progress is a line of its own where there is no terminal. */
+const lineMs = 5000;
+
+/** Shows how many entries are done in each phase of a long job: as a bar on a terminal, elsewhere as a line now and then. */
+export class PhaseProgress extends BarLine {
+  readonly #sink: Sink;
+  readonly #json: boolean;
+  #told = { phase: "", sinceMs: 0, atMs: 0 };
+
+  constructor(sink: Sink, json: boolean) {
+    super(sink);
+    this.#sink = sink;
+    this.#json = json;
+  }
+
+  /** `total` is 0 if it is not known. */
+  async tell(phase: string, done: number, total: number): Promise<void> {
+    const nowMs = performance.now();
+    if (phase !== this.#told.phase) this.#told = { phase, sinceMs: nowMs, atMs: Number.NEGATIVE_INFINITY };
+    const seconds = Math.max(0.1, (nowMs - this.#told.sinceMs) / 1000);
+    if (this.#sink.isTerminal)
+      return await this.draw(() => `${phase} ${countLine({ done, total, seconds })}`);
+    if (nowMs - this.#told.atMs < lineMs) return;
+    this.#told.atMs = nowMs;
+    const count = total === 0 ? countText(done) : `${done} of ${countText(total)}`;
+    await this.#sink.write(`${this.#json ? JSON.stringify({ phase, done, total }) : `${phase}: ${count}`}\n`);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { BackupTools } from "../backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../config.ts";
 import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
@@ -15,6 +16,8 @@ export interface Tools {
   verifyData(directory: string): AsyncIterable<DataStep>;
   /** Does the same with a PostgreSQL database, whose servers may run. */
   verifyDatabase(url: string, passwordFile: string | undefined): AsyncIterable<DataStep>;
+  /** Takes a directory or an s3:// address. Throws an Error that says why it cannot be used. */
+  backupAt(place: string): Promise<BackupTools>;
   /** Copies a whole ledger and verifies the copy. Throws an Error that says why it cannot. */
   copy(request: CopyRequest): Promise<CopyResult>;
   /**

@@ -13,7 +13,6 @@
 
 import { create } from "@bufbuild/protobuf";
 import { type CallOptions as ConnectOptions, createClient, type Interceptor } from "@connectrpc/connect";
-import { createConnectTransport } from "@connectrpc/connect-web";
 import type { Backoff } from "../core/backoff.ts";
 import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
@@ -38,13 +37,13 @@ import {
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
-import { fetchFromAny, readAddresses } from "./addresses.ts";
+import { readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { type Failure, readFailure } from "./failure.ts";
-import { explainForeignAnswers, type Fetch, withForeignAnswers } from "./foreign-answer.ts";
+import type { Fetch } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
 import { integrityCalls, type IntegrityCalls } from "./integrity-calls.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
@@ -53,7 +52,8 @@ import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
 import { type RetryPolicy, withRetries } from "./retry.ts";
 import { tellWaits } from "./tell-waits.ts";
-import { sendToken, type Token } from "./token.ts";
+import type { Token } from "./token.ts";
+import { ledgerTransport } from "./transport.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
 
@@ -179,12 +179,7 @@ export interface LedgerClient extends ErasureCalls {
 /** Returns a client; connections are made as needed, there is nothing to close. */
 export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   const addresses = readAddresses(options.url);
-  const transport = createConnectTransport({
-    baseUrl: addresses[0],
-    useBinaryFormat: true,
-    interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
-    fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)) as typeof globalThis.fetch,
-  });
+  const transport = ledgerTransport(options);
   const contexts = createClient(ContextService, transport);
   const ledger = createClient(LedgerService, transport);
   const policy: RetryPolicy = {

@@ -19,6 +19,7 @@ import type { Endpoint } from "./swim/endpoint.ts";
 import type { LedgerError } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import type { Groups } from "../groups/groups-port.ts";
+import { listStored } from "../ledger/census.ts";
 import type { ServerInside } from "../server/extension.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
 import type { Socket } from "node:net";
@@ -70,6 +71,7 @@ export class ClusterNode {
     const routing = (): ContextRouting => this.#running?.replication ?? this.#nowhere;
     const parts: ClusterParts = {
       ...{ local, clock, hasher, random: Math.random, timing: clusterTiming },
+      stored: (range) => listStored(server.ledgerParts.store, range),
       get routing() {
         return routing();
       },

@@ -6,6 +6,7 @@ import {
   replicationLines,
   replicationTrouble,
 } from "./cluster-metrics.ts";
+import { listStored } from "../ledger/census.ts";
 import { Ledger } from "../ledger/ledger.ts";
 import type { Check } from "../rpc/health-service.ts";
 import { aloneReplication, ClusterReplication } from "./replication/cluster-replication.ts";
@@ -48,6 +49,19 @@ export function joinCluster(server: ServerInside): Extension {
     ...{ local, early, late, goodByeMs: node === undefined ? 0 : 5000, misfit },
     ledger: node?.ledger ?? local,
     erasures: node?.erasures ?? local.erasures,
+    census: {
+      memberIds: () => shared?.roster.members().map(({ nodeId }) => nodeId) ?? [],
+      async list(range) {
+        if (node !== undefined) return await node.ledger.census(range, server.config);
+        // A member of a cluster that was started without gossip.
+        const others =
+          shared?.roster.members().filter(({ nodeId }) => nodeId !== server.identity().nodeId) ?? [];
+        return {
+          ...(await listStored(ledgerParts.store, range)),
+          unanswered: others.map(({ name }) => name),
+        };
+      },
+    },
     groups: node?.groups,
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.

@@ -129,7 +129,7 @@ class Copy {
 
   async copyLogs(): Promise<Omit<CopyResult, "keyFile">> {
     const { source, target } = this;
-    const copier = new LogCopier(source, target, this.hasher);
+    const copier = new LogCopier(target, this.hasher);
     const { entries: total } = await source.totals();
     const sums = { contexts: 0, entries: 0, added: 0 };
     for await (const page of logsOf(source)) {
@@ -138,7 +138,7 @@ class Copy {
         const weight = context.contextId === nodeLogId ? 0 : 1;
         sums.contexts += weight;
         sums.entries += weight * (heads[index]?.latest ?? 0);
-        for await (const count of copier.copy(context, heads[index])) {
+        for await (const count of copier.copy(source, context, heads[index])) {
           sums.entries += weight * count;
           sums.added += weight * count;
           await this.progress("copying", sums.entries, total);

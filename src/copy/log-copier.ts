@@ -16,6 +16,7 @@ import {
   nodeLogId,
   type Store,
   type StoredContext,
+  type StoredEntry,
   type WholeStore,
 } from "../ledger/store-port.ts";
 import { completedSubtrees } from "../proofs/completed-subtrees.ts";
@@ -29,7 +30,7 @@ export function logText(contextId: string): string {
 }
 
 export class LogCopier {
-  readonly #source: WholeStore;
+  readonly #damaged: typeof damagedInSource;
   readonly #target: Store;
   readonly #hasher: Hasher;
   #rows: NewRow[] = [];
@@ -37,46 +38,60 @@ export class LogCopier {
   readonly #heads = new Map<string, HeadChange>();
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(source: WholeStore, target: Store, hasher: Hasher) {
-    this.#source = source;
+  constructor(target: Store, hasher: Hasher, damaged: typeof damagedInSource = damagedInSource) {
+    this.#damaged = damaged;
     this.#target = target;
     this.#hasher = hasher;
   }
 
   /** Adds what follows `has`, the head in the target; yields the number of entries of each page. The log of logs comes last. */
-  async *copy({ contextId, head }: StoredContext, has: Head | undefined): AsyncGenerator<number, void> {
+  async *copy(
+    source: WholeStore,
+    { contextId, head }: StoredContext,
+    has: Head | undefined,
+  ): AsyncGenerator<number, void> {
     for (let from = has; (from?.latest ?? 0) < head.latest;) {
-      const to = { ...(from ?? { ...head, log: this.#target.newLog(), latest: 0, bytes: 0 }) };
-      const rows = await this.#source.read({
-        log: head.log,
-        after: to.latest,
-        through: head.latest,
-        ...page,
-      });
-      if (rows.length === 0) throw damaged(contextId, to.latest + 1, "it is missing");
-      const verdicts = judgeRows(contextId, rows, this.#hasher);
-      for (const [index, row] of rows.entries()) {
-        const { problem, content } = verdicts[index] ?? {};
-        to.latest += 1;
-        if (row.sequence !== to.latest) throw damaged(contextId, to.latest, "it is missing");
-        if (problem !== undefined || content === undefined) throw damaged(contextId, to.latest, problem);
-        const isFindable = contextId !== nodeLogId && !isTimeBased(content.id, content.appendedAtNs);
-        this.#rows.push({
-          ...row,
-          log: to.log,
-          key: content.key,
-          findableId: isFindable ? content.id : undefined,
-        });
-        this.#bytes += row.wire.length;
-        to.bytes += content.bytes;
-      }
-      const change = this.#heads.get(contextId) ?? { contextId, from };
-      // Its clocks are right with the last page.
-      from = { ...head, log: to.log, latest: to.latest, bytes: to.bytes };
-      this.#heads.set(contextId, { ...change, to: from });
-      if (this.#rows.length >= page.entriesMax || this.#bytes >= page.bytesMax) await this.#send();
+      const after = from?.latest ?? 0;
+      const rows = await source.read({ log: head.log, after, through: head.latest, ...page });
+      if (rows.length === 0) throw this.#damaged(contextId, after + 1, "it is missing");
+      from = await this.add(contextId, head, from, rows);
       yield rows.length;
     }
+  }
+
+  /** Adds a page of rows after `from`, and returns the new head. The clocks are those of the whole log: right with its last page. */
+  async add(
+    contextId: string,
+    { lamport, appendedAtNs, createdAtNs }: Omit<Head, "log" | "latest" | "bytes">,
+    from: Head | undefined,
+    rows: readonly StoredEntry[],
+  ): Promise<Head> {
+    const to = {
+      ...(from ?? { log: this.#target.newLog(), latest: 0, bytes: 0 }),
+      lamport,
+      appendedAtNs,
+      createdAtNs,
+    };
+    const verdicts = judgeRows(contextId, rows, this.#hasher);
+    for (const [index, row] of rows.entries()) {
+      const { problem, content } = verdicts[index] ?? {};
+      to.latest += 1;
+      if (row.sequence !== to.latest) throw this.#damaged(contextId, to.latest, "it is missing");
+      if (problem !== undefined || content === undefined)
+        throw this.#damaged(contextId, to.latest, problem ?? "it cannot be read");
+      const isFindable = contextId !== nodeLogId && !isTimeBased(content.id, content.appendedAtNs);
+      this.#rows.push({
+        ...row,
+        log: to.log,
+        key: content.key,
+        findableId: isFindable ? content.id : undefined,
+      });
+      this.#bytes += row.wire.length;
+      to.bytes += content.bytes;
+    }
+    this.#heads.set(contextId, { ...(this.#heads.get(contextId) ?? { contextId, from }), to });
+    if (this.#rows.length >= page.entriesMax || this.#bytes >= page.bytesMax) await this.#send();
+    return to;
   }
 
   /** Resolves when everything is on the target's disk. */
@@ -105,7 +120,7 @@ export class LogCopier {
   }
 }
 
-function damaged(contextId: string, sequence: number, problem = "it cannot be read"): Error {
+function damagedInSource(contextId: string, sequence: number, problem: string): Error {
   return new Error(
     `entry ${sequence} of ${logText(contextId)} is damaged in the source: ${problem}; restore the source from a backup, and copy again`,
   );

@@ -5,7 +5,7 @@
  */
 
 import { Database } from "bun:sqlite";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { unhex } from "../core/hex.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import type { Store, WholeStore } from "../ledger/store-port.ts";
@@ -35,6 +35,8 @@ export interface Target extends AsyncDisposable {
   /** Gives it the identity of the source. No server starts on it until `finish`. */
   begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
   finish(): Promise<void>;
+  /** Tells if something was begun and not finished. */
+  isUnfinished(): Promise<boolean>;
 }
 
 /** The second column changes when a process opens the ledger, and when one that stood still goes on. */
@@ -77,6 +79,8 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       async begin(ledgerId, publicKeys) {
         if (!(await postgres.beginCopy(ledgerId, publicKeys))) throw inUse(place);
       },
+      isUnfinished: async () =>
+        theRow(await postgres.execute<[boolean]>("SELECT is_copying FROM ledger.ledger"))[0],
       async finish() {
         await postgres.execute("UPDATE ledger.ledger SET is_copying = false");
       },
@@ -93,6 +97,7 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL");
       db.run("UPDATE node SET id = ?", [ledgerId]);
     },
+    isUnfinished: async () => existsSync(paths.unfinishedCopy),
     async finish() {
       rmSync(paths.unfinishedCopy);
       syncDirectory(paths.directory);
@@ -123,11 +128,11 @@ async function openDatabase(
 }
 
 function inUse(url: string): Error {
-  return new Error(`a server has ${withoutPassword(url)} open; stop all of its servers, and copy again`);
+  return new Error(`a server has ${withoutPassword(url)} open; stop all of its servers, and try again`);
 }
 
 function ofCluster(directory: string): Error {
   return new Error(
-    `${directory} is one node of a cluster, which need not have every context; let the other nodes leave first, or move contexts with snapshot and load`,
+    `${directory} is one node of a cluster, which need not have every context; use backup while the cluster runs, and then restore`,
   );
 }

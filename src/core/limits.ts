@@ -131,6 +131,14 @@ export const limits = {
   /** Rows read from the store between two turns of the event loop. */
   readPageEntries: 128,
   readPageBytes: 1 * MiB,
+  /** Logs that a backup lists, or reads, with one call. */
+  backupLogsPerCall: 500,
+  /** A response to a backup ends once it has this much. */
+  backupPageBytes: 1 * MiB,
+  /** So does a file of a backup, before it is compressed. */
+  backupPieceBytes: 8 * MiB,
+  /** Of a manifest, or any other file of a backup when it is unpacked. */
+  backupFileBytesMax: 256 * MiB,
   watchersMax: 100_000,
   /** Contexts of one WatchContexts, and of all of them together. */
   watchedContextsMax: 65_536,

@@ -11,6 +11,7 @@ type Remedy = string | null | readonly [remedy: string | null, retryAfterMs: num
 
 export const reasons = {
   INVALID_ARGUMENT: {
+    BACKUP_REQUEST_INVALID: "use `converge-ledger backup`",
     BASE64_INVALID: null,
     BATCH_EMPTY: "send at least one entry",
     CHECKPOINT_MALFORMED: "fetch it again, and keep its bytes as they are",
@@ -97,6 +98,8 @@ export const reasons = {
     ERASURE_NEEDS_UPGRADE: "upgrade all servers first",
     ERASURE_RECORDS_STAY: "name other entries",
     SNAPSHOT_ERASES: "load it with the right to erase that context",
+    BACKUP_NOT_TRUSTED: null,
+    BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from",
     CHECKPOINTS_MISMATCH: null,
     COPIES_MISSING: null,
     GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one",
@@ -151,6 +154,7 @@ export const reasons = {
     WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix",
   },
   UNAVAILABLE: {
+    BACKUP_INCOMPLETE: "start the nodes of the cluster, or forget those that will not return",
     ERASURE_UNFINISHED: ["try again", 1000],
     ANSWER_NOT_TAKEN: [
       "call again, and read the answer as it comes; continue a watch after its last entry",
@@ -202,6 +206,7 @@ export const reasons = {
     STREAMING_OVER_GRPC_WEB: null,
   },
   DATA_LOSS: {
+    BACKUP_DAMAGED: "put back an intact copy of the file, or back up to a new place",
     CHECKPOINTS_FORK: null,
     CONTEXT_NOT_LOGGED: "find the damage with verify",
     ENTRY_DAMAGED: null,

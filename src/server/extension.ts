@@ -8,6 +8,7 @@ import type { ConfigError, ServerConfig } from "../config.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
 import type { Erasures } from "../erasure/erasures.ts";
+import type { Census } from "../ledger/census.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Ledger, LedgerParts } from "../ledger/ledger.ts";
 import type { LastingStore } from "../store/replaceable-store.ts";
@@ -50,6 +51,8 @@ export interface Extension {
   /** Answers clients. */
   readonly ledger: LedgerApi;
   readonly erasures: Erasures;
+  /** What a backup must have. */
+  readonly census: Census;
   /** Takes the place of the groups of a server alone. */
   readonly groups: Groups | undefined;
   /** Served beside those of the ledger. */

@@ -19,6 +19,7 @@ import { erasureService } from "../rpc/erasure-service.ts";
 import { PrometheusMetrics } from "../rpc/metrics.ts";
 import type { Served } from "../rpc/router.ts";
 import { shuttingDown } from "../rpc/shutdown.ts";
+import { type Backups, backupsOf } from "./backups.ts";
 import { DescriptorGuard } from "./descriptor-guard.ts";
 import type { ServerInside } from "./extension.ts";
 import { listenerParts } from "./listening.ts";
@@ -105,7 +106,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     process: readProcess,
     scrub: () => ledger.scrubbed,
     erased: () => ledger.erasures.erased,
-    further: () => (extension?.metrics() ?? "") + (database?.metrics() ?? ""),
+    further: () => (extension?.metrics() ?? "") + (database?.metrics() ?? "") + backups.verified.metrics(),
     checks: () => readiness.checks(),
   });
   const refusals = new RefusalLog({ log, notices, nowMs: () => clock.monotonicMs() });
@@ -149,8 +150,10 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     changed: () => readiness.changed(),
   });
   const ledger: Ledger = extension?.local ?? new Ledger(ledgerParts);
+  const backups: Backups = backupsOf({ ledger, store, signer, clock, hasher }, extension);
   const readiness: TreeReadiness = new TreeReadiness({
-    ...{ ledger, extension, notices },
+    ...{ ledger, extension },
+    notices: { checks: () => [...backups.verified.checks(), ...notices.checks()] },
     tree: () => tree.state(),
     report: () => ({ ...extension?.report(), database: postgres?.reading }),
   });
@@ -171,6 +174,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const services: Served[] = [
     ...(extension?.services ?? []),
     discoveryOf(discovery),
+    backups.service,
     erasureService(extension?.erasures ?? ledger.erasures, ledger.erasures),
   ];
   const common = { metrics, readiness, shutdown, answers, notices, renewals };
@@ -193,6 +197,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   });
   await tree.start();
   renewals.start();
+  backups.verified.follow(draining.signal);
   // The listeners have their ports now. The next heartbeat tells them otherwise.
   await postgres?.announce().catch(() => {});
   const guard = new DescriptorGuard({

@@ -26,7 +26,8 @@ export function dataPaths(directory: string): DataPaths {
   return { directory: absolute, ledger, wal: `${ledger}-wal`, lock, unfinishedCopy };
 }
 
-export const copyUnfinished = "a copy into it is not finished; run `converge-ledger copy` again";
+export const copyUnfinished =
+  "a copy into it is not finished; run `converge-ledger copy` again, or `converge-ledger restore` if it is of a backup";
 
 /** Throws StoreOpenError if the directory may have only a part of its ledger. */
 export function requireFinishedCopy(directory: string): void {

@@ -11,6 +11,7 @@ export const clientTools: Tools = {
   verifyDatabase: () => {
     throw new Error("verifyDatabase was called");
   },
+  backupAt: () => Promise.reject(new Error("backupAt was called")),
   copy: () => Promise.reject(new Error("copy was called")),
   changeKeys: () => Promise.reject(new Error("changeKeys was called")),
   storedKeys: () => Promise.reject(new Error("storedKeys was called")),

@@ -66,3 +66,17 @@ tests:
           - { labels: '{alertname="LedgerCommitsNothing"}', value: 1 }
           - { labels: '{alertname="LedgerPartCrashes"}', value: 1 }
           - { labels: '{alertname="LedgerRestarts"}', value: 1 }
+
+  - name: a backup that is old, and one that is not
+    interval: 1m
+    input_series:
+      - { series: 'converge_ledger_backup_taken_timestamp_seconds{job="old"}', values: "-200000x5" }
+      - { series: 'converge_ledger_backup_taken_timestamp_seconds{job="new"}', values: "0x5" }
+      - { series: 'converge_ledger_entries{job="new"}', values: "1x5" }
+      - { series: 'converge_ledger_entries{job="none"}', values: "1x5" }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertname=~"LedgerBackup.*"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="LedgerBackupOld", job="old"}', value: 1 }
+          - { labels: '{alertname="LedgerBackupMissing", job="none"}', value: 1 }

@@ -41,6 +41,10 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["bun:sqlite", "node:"],
   },
   access: { mayUse: ["core", "ledger", "proofs", "snapshots"], packages: ["node:"] },
+  backup: {
+    mayUse: ["core", "ledger", "proofs", "damage", "copy", "store/data-directory.ts", "system", "rpc", "gen"],
+    packages: [...connect, "node:"],
+  },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   rpc: {
     mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines", "access"],
@@ -66,6 +70,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "config.ts",
       "config",
       "copy/copy-ledger.ts",
+      "backup/backup-tools.ts",
       ...files,
     ],
     // proto/ is the project's own folder: the executable carries the text of its files.
@@ -75,7 +80,7 @@ const rules: Readonly<Record<string, Rule>> = {
   server: {
     mayUse: [
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["erasure", "system", "supervisor", "access", "cluster"],
+      ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],
     packages: ["node:"],
   },

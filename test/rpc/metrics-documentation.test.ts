@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { backupLines } from "../../src/backup/server/verified-backups.ts";
 import { membershipLines, replicationLines } from "../../src/cluster/cluster-metrics.ts";
 import { PrometheusMetrics } from "../../src/rpc/metrics.ts";
 import { fakeCluster } from "../cluster/support/fake-cluster.ts";
@@ -14,7 +15,10 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
     watches: () => ({ contexts: 0, lagging: 0 }),
     erased: () => 0,
     scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
-    further: () => membershipLines(fakeCluster()) + replicationLines(replicationReading),
+    further: () =>
+      membershipLines(fakeCluster()) +
+      replicationLines(replicationReading) +
+      backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),
     process: () => ({
       cpuSeconds: 0,
       residentBytes: 0,

@@ -4,7 +4,7 @@ import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../../core/pos
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
-import { BarLine, countLine } from "../progress.ts";
+import { PhaseProgress } from "../progress.ts";
 import { countText, escapeText, row } from "../text.ts";
 import type { Tools } from "../tools.ts";
 
@@ -19,9 +19,6 @@ again: it goes on where it was, and until then no server starts on the target.
 
 Servers of the copy need the key file of the source, and its --log-name and --node-name if it had them. Then proofs and
 checkpoints that were made before stay valid. Do not serve both sides afterwards: they would sign two histories under one name.`;
-
-/** How often progress is a line of its own where there is no terminal. */
-const lineMs = 5000;
 
 /** `copy`: copies a whole ledger between data directories and PostgreSQL databases. */
 export function copyCommand(io: CliIo, tools: Tools): Command {
@@ -38,23 +35,10 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
     if (resolve(from) === resolve(to))
       throw new UsageError("--from and --to are the same; name another target");
     const { config } = await loadSettings(io, "server", flags);
-    await using bar = new BarLine(io.stderr);
-    let told = { phase: "", sinceMs: 0, atMs: 0 };
+    await using bar = new PhaseProgress(io.stderr, json);
     const { keyFile, ...sums } = await tools.copy({
       ...{ from, to, keyFile: config.keyFile, passwordFile: config.storePasswordFile },
-      async progress(phase, done, total) {
-        const nowMs = performance.now();
-        if (phase !== told.phase) told = { phase, sinceMs: nowMs, atMs: Number.NEGATIVE_INFINITY };
-        const seconds = Math.max(0.1, (nowMs - told.sinceMs) / 1000);
-        if (io.stderr.isTerminal)
-          return await bar.draw(() => `${phase} ${countLine({ done, total, seconds })}`);
-        if (nowMs - told.atMs < lineMs) return;
-        told.atMs = nowMs;
-        const line = json
-          ? JSON.stringify({ phase, done, total })
-          : `${phase}: ${done} of ${countText(total)}`;
-        await io.stderr.write(`${line}\n`);
-      },
+      progress: (phase, done, total) => bar.tell(phase, done, total),
     });
     await bar.clear();
     if (json) return await io.stdout.write(`${JSON.stringify({ ...sums, verified: true, keyFile })}\n`);

@@ -15,6 +15,7 @@ import {
   forwardedLoad,
 } from "./calls.ts";
 import { ClusterAppends } from "./cluster-appends.ts";
+import { censusPages, forwardedCensus, ownCensus } from "./cluster-census.ts";
 import { ClusterCopies, ClusterLoads } from "./cluster-copies.ts";
 import { ClusterIntegrity, forwardedProve, forwardedTile, prove, proverNames } from "./cluster-integrity.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
@@ -32,6 +33,7 @@ import {
 } from "./streams.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { ForwardRequest } from "../rules/peer-messages.ts";
+import type { CopyRules } from "../rules/view.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
@@ -120,6 +122,12 @@ export class ClusterLedger implements LedgerApi {
 
   list(range: ListRange): Promise<ContextPage> {
     return listAll(this.#parts, range);
+  }
+
+  /** As `Census.list`. */
+  async census(range: ListRange, rules: CopyRules): Promise<ContextPage> {
+    const { pages, unanswered } = await censusPages(this.#parts, range, rules);
+    return { ...mergedList(pages, range), unanswered };
   }
 
   onChange(listener: (contextId: string) => void): () => void {
@@ -213,6 +221,7 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
       on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),
       on(forwardedList, (range) => this.#parts.local.list(range)),
+      on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),
       on(forwardedProve, (call, terms) => this.#reads.prove(call, terms)),
       on(forwardedTile, ({ contextId, level, ...tile }, terms) => {

@@ -9,6 +9,8 @@ import type { LedgerApi } from "../../ledger/ledger-api.ts";
 export interface ClusterParts {
   /** This node's own part, of which clients see the committed prefix. */
   readonly local: LedgerApi;
+  /** Lists what is on its disk, committed or not; without it, `local` is asked. */
+  readonly stored?: LedgerApi["list"];
   readonly routing: ContextRouting;
   readonly peers: Peers;
   /** Likewise, and round cut links. */

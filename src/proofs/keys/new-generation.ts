@@ -15,14 +15,14 @@ import { replaceFile, syncDirectory } from "../../system/replace-file.ts";
 const file = "new-generation";
 
 /** More than forks add to a generation between two restores. */
-const apart = 1000;
+export const generationsApart = 1000;
 
 /**
  * Asks for a generation after `current`, and returns its number: the time, so that of two ledgers that are restored from one
  * copy each has its own. Throws LedgerError if the directory cannot be written.
  */
 export function askForGeneration(directory: string, current: number, nowNs: bigint): number {
-  const generation = Math.max(Number(nowNs / 1_000_000n), current + apart);
+  const generation = Math.max(Number(nowNs / 1_000_000n), current + generationsApart);
   const path = join(directory, file);
   try {
     replaceFile(path, `${generation}\n`);

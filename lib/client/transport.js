@@ -1,0 +1,14 @@
+import { createConnectTransport } from "@connectrpc/connect-web";
+import { fetchFromAny, readAddresses } from "./addresses.js";
+import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
+import { sendToken } from "./token.js";
+/** Returns what makes one attempt of a call. */
+export function ledgerTransport(options) {
+    const addresses = readAddresses(options.url);
+    return createConnectTransport({
+        baseUrl: addresses[0],
+        useBinaryFormat: true,
+        interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
+        fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)),
+    });
+}

@@ -1,0 +1,17 @@
+/**
+ * Takes backups under load, and restores and compares each: `bun scripts/backup-trials.ts [ROUNDS] [WRITERS]`.
+ *
+ * @module
+ */
+
+import { backupRounds } from "./backup-trials/rounds.ts";
+
+const [rounds = 50, writers = 8] = process.argv.slice(2).map(Number);
+if (![rounds, writers].every((count) => Number.isInteger(count) && count > 0)) {
+  console.error("usage: bun scripts/backup-trials.ts [ROUNDS] [WRITERS]");
+  process.exit(2);
+}
+const { compared, erased, killed } = await backupRounds({ rounds, writers, say: console.log });
+console.log(
+  `${rounds} rounds: ${compared} entries compared, none missing; ${erased} erased; ${killed} commands killed`,
+);

@@ -1,0 +1,130 @@
+/**
+ * Writes a backup into a store, and verifies what the store has then.
+ *
+ * @module
+ */
+
+import { LogCopier, logText } from "../copy/log-copier.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { readHeadRecord } from "../damage/read-head-record.ts";
+import { verifyStore } from "../damage/verify-data.ts";
+import { type File, PieceSchema } from "../gen/converge/backup/v1/files_pb.ts";
+import { type Head, nodeLogId, type Store, type WholeStore } from "../ledger/store-port.ts";
+import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
+import type { Progress } from "./backup-tools.ts";
+import { rowsOf } from "./runs.ts";
+import { damaged, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
+
+interface Filling {
+  readonly backup: SavedBackup;
+  readonly store: Store;
+  readonly hasher: Hasher;
+  readonly progress: Progress;
+}
+
+const contextsPerPage = 1000;
+
+/** Continues after what the store has. Returns the greatest generation that any log was signed in. */
+export async function fillStore(filling: Filling): Promise<number> {
+  const { backup, store, hasher } = filling;
+  const { checkpoint } = backup.manifest;
+  const heads = await headsIn(store);
+  const isResumed = heads.size > 0;
+  const generations = await copyPieces(filling, heads);
+  for (const { contextId, generation } of backup.logs.values())
+    generations.set(contextId, Number(generation));
+  const root = emptyRoot(hasher);
+  const signed = [...generations]
+    .filter(([contextId, generation]) => contextId !== nodeLogId && generation > checkpoint.generation)
+    .map(([contextId, generation]) => ({ contextId, generation, size: 0, root }));
+  signed.push({
+    contextId: nodeLogId,
+    generation: checkpoint.generation,
+    size: checkpoint.size,
+    root: checkpoint.root,
+  });
+  for (let at = 0; at < signed.length; at += contextsPerPage)
+    await store.commit({ rows: [], heads: [], signed: signed.slice(at, at + contextsPerPage) });
+  await verify(filling, (what, problem) =>
+    isResumed
+      ? new Error(
+          `the restore that was continued does not verify: ${what}: ${problem}; restore into an empty target`,
+        )
+      : damaged(backup.place, what, problem),
+  );
+  return signed.reduce((most, { generation }) => Math.max(most, generation), 0);
+}
+
+async function headsIn(store: Store): Promise<Map<string, Head | undefined>> {
+  const heads = new Map<string, Head | undefined>();
+  for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
+    const page = await store.list({ prefix: "", startAfter, limit: contextsPerPage });
+    for (const { contextId, head } of page) heads.set(contextId, head);
+    startAfter = page.at(-1)?.contextId;
+  }
+  const nodeHead = await store.head(nodeLogId);
+  return nodeHead === undefined ? heads : heads.set(nodeLogId, nodeHead);
+}
+
+/** Returns generations for contexts that the log of logs names and a cluster has lost with a node. */
+async function copyPieces(
+  { backup, store, hasher, progress }: Filling,
+  heads: Map<string, Head | undefined>,
+): Promise<Map<string, number>> {
+  const { place, manifest, logs } = backup;
+  const { entries: total } = summaryOf(backup);
+  const lost = new Map<string, number>();
+  const copier = new LogCopier(store, hasher, (contextId, sequence, problem) =>
+    damaged(place, `entry ${sequence} of ${logText(contextId)}`, problem),
+  );
+  const rank = ({ first }: File): number => Number(first?.contextId === nodeLogId);
+  let done = 0;
+  for (const file of manifest.pieces.toSorted((a, b) => rank(a) - rank(b))) {
+    for (const run of (await readPacked(place, file, PieceSchema)).runs) {
+      const { contextId } = run;
+      const log = logs.get(contextId);
+      if (log === undefined) throw damaged(place, file.name, `${logText(contextId)} is not in the index`);
+      const has = heads.get(contextId);
+      const rows = rowsOf(run).filter(({ sequence }) => sequence > (has?.latest ?? 0));
+      if (rows.length > 0) heads.set(contextId, await copier.add(contextId, log, has, rows));
+      if (contextId !== nodeLogId) done += run.entries.length;
+      else
+        for (const leaf of run.entries.flatMap((wire) => readHeadRecord(wire) ?? []))
+          if (!logs.has(leaf.contextId)) lost.set(leaf.contextId, leaf.generation + 1);
+    }
+    await progress("restoring", done, total);
+  }
+  await copier.flush();
+  return lost;
+}
+
+async function verify(
+  { backup, store, hasher, progress }: Filling,
+  wrong: (what: string, problem: string) => Error,
+): Promise<void> {
+  const { entries: total } = summaryOf(backup);
+  const whole: WholeStore = {
+    ...store,
+    contexts: (startAfter, limit) => store.list({ prefix: "", startAfter, limit }),
+    // Both were derived from the entries a moment ago.
+    ...{ misplacedIds: () => [], signedHeads: () => [] },
+  };
+  const unseen = new Map(backup.logs);
+  for await (const step of verifyStore(whole, hasher)) {
+    if (step.kind === "progress") await progress("verifying", Math.min(step.verified, total), total);
+    if (step.kind !== "damage" && step.kind !== "log") continue;
+    const contextId = step.log.kind === "context" ? step.log.contextId : nodeLogId;
+    if (step.kind === "damage")
+      throw wrong(
+        `${step.sequence > 0 ? `entry ${step.sequence} of ` : ""}${logText(contextId)}`,
+        step.detail,
+      );
+    const log = unseen.get(contextId);
+    if (log === undefined || !sameBytes(step.root, rootOf(log, hasher)))
+      throw wrong(logText(contextId), "its entries do not have the root that the server signed");
+    unseen.delete(contextId);
+  }
+  const [missing] = unseen.keys();
+  if (missing !== undefined) throw wrong(logText(missing), "its entries are missing");
+}

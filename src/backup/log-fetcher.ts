@@ -1,0 +1,162 @@
+/**
+ * Fetches what logs have beyond a backup, many logs with one call. Every entry is hashed, and the root over the backup's entries and
+ * the new ones must be the server's.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { logText } from "../copy/log-copier.ts";
+import type { ErasedMark } from "../core/entry.ts";
+import { accountsFor, erasureIn, erasureKey } from "../core/erasure.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { limits } from "../core/limits.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { utf8Length } from "../core/utf8.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
+import { type SavedLog, SavedLogSchema } from "../gen/converge/backup/v1/files_pb.ts";
+import type { BackupLog, BackupPage, BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
+import type { BackupServer } from "./backup-tools.ts";
+import type { FileWriter } from "./file-writer.ts";
+import type { Erasures } from "./piece-eraser.ts";
+import { rowsOf } from "./runs.ts";
+import { rootOf } from "./saved-backup.ts";
+
+export type WantedLog = Omit<BackupLog, "$typeName">;
+
+interface FetcherParts {
+  readonly server: BackupServer;
+  readonly nodeId: string;
+  /** What the backup has; moved along. */
+  readonly logs: Map<string, SavedLog>;
+  readonly writer: FileWriter;
+  readonly hasher: Hasher;
+}
+
+interface Job {
+  readonly wanted: WantedLog;
+  readonly log: SavedLog;
+  /** Tombstones whose record has not come yet, one for each erasure, by its time. The backup cannot end before that record. */
+  readonly open: Map<bigint, { readonly sequence: number; readonly mark: ErasedMark }[]>;
+}
+
+/** Of a range in a request, beside its context id. */
+const rangeBytes = 32;
+/** Of a stored entry, beside what a head counts. */
+const entryBytes = 100;
+
+export function otherHistory(contextId: string, how: string): Error {
+  return new Error(
+    `the server does not have all that the backup has of ${logText(contextId)}: ${how}. The backup may be the only copy of it, and was not changed; back up to a new place`,
+  );
+}
+
+export class LogFetcher {
+  /** The records among what was fetched. */
+  readonly erasures: Erasures = new Map();
+  readonly #parts: FetcherParts;
+
+  constructor(parts: FetcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Yields the number of entries of each call. */
+  async *fetch(all: readonly WantedLog[]): AsyncGenerator<number, void> {
+    const { server, nodeId } = this.#parts;
+    for (let at = 0; at < all.length; at += limits.backupLogsPerCall) {
+      let jobs = all.slice(at, at + limits.backupLogsPerCall).map((wanted) => this.#jobOf(wanted));
+      while (jobs.length > 0) {
+        const ranges = fitting(jobs).map((job) => ({
+          contextId: job.log.contextId,
+          after: job.log.size,
+          through: endOf(job),
+        }));
+        const { pages } = await server.readBackupLogs({ nodeId, ranges });
+        const answered = jobs.splice(0, Math.max(1, pages.length));
+        let entries = 0;
+        for (const [index, job] of answered.entries()) entries += await this.#take(job, pages[index]);
+        jobs = [...answered.filter((job) => job.log.size < endOf(job)), ...jobs];
+        yield entries;
+      }
+    }
+  }
+
+  #jobOf(wanted: WantedLog): Job {
+    const { contextId, createdAtNs, lamport } = wanted;
+    const log = this.#parts.logs.get(contextId) ?? create(SavedLogSchema, { contextId, createdAtNs });
+    if (lamport > log.lamport) log.lamport = lamport;
+    this.#parts.logs.set(contextId, log);
+    return { wanted, log, open: new Map() };
+  }
+
+  async #take(job: Job, page: BackupPage | undefined): Promise<number> {
+    const { hasher, writer } = this.#parts;
+    const { log } = job;
+    const isStuck = page?.run?.entries.length === 0 && log.size < endOf(job);
+    if (page?.run?.contextId !== log.contextId || page.run.after !== log.size || isStuck)
+      throw unusable(log, Number(log.size) + 1, "it was not sent");
+    const { run, root, generation } = page;
+    if (run.entries.length > 0) {
+      this.#judge(job, run);
+      const grown = hasher.extend(
+        { size: Number(log.size), subtrees: log.frontier },
+        run.contentHashes,
+        "rfc6962",
+      );
+      log.size = BigInt(grown.size);
+      log.frontier = grown.subtrees;
+      await writer.add(run);
+    }
+    if (!sameBytes(rootOf(log, hasher), root))
+      throw otherHistory(log.contextId, "its history is another one");
+    log.generation = generation;
+    return run.entries.length;
+  }
+
+  #judge({ log, open }: Job, run: BackupRun): void {
+    const rows = rowsOf(run);
+    const verdicts = judgeRows(log.contextId, rows, this.#parts.hasher);
+    for (const [index, row] of rows.entries()) {
+      const { problem, content } = verdicts[index] ?? {};
+      if (problem !== undefined || content === undefined) throw unusable(log, row.sequence, problem);
+      const { lamport, appendedAtNs, erased: mark, key } = content;
+      if (lamport > log.lamport) log.lamport = lamport;
+      if (appendedAtNs > log.appendedAtNs) log.appendedAtNs = appendedAtNs;
+      if (mark !== undefined) {
+        const known = open.get(mark.erasedAtNs) ?? [];
+        if (known.every((one) => one.mark.recordSequence !== mark.recordSequence))
+          open.set(mark.erasedAtNs, [...known, { sequence: row.sequence, mark }]);
+      }
+      const record = key === erasureKey ? erasureIn(row) : undefined;
+      if (record === undefined) continue;
+      this.erasures.set(log.contextId, (this.erasures.get(log.contextId) ?? new Set()).add(record));
+      const left =
+        open.get(record.erasedAtNs)?.filter((one) => !accountsFor(record, one.sequence, one.mark)) ?? [];
+      if (left.length > 0) open.set(record.erasedAtNs, left);
+      else open.delete(record.erasedAtNs);
+    }
+  }
+}
+
+function endOf({ wanted, log, open }: Job): bigint {
+  return open.size > 0 && log.size >= wanted.size ? log.size + 1n : wanted.size;
+}
+
+/** Returns the first jobs: as many as fit in a request, and as are expected to fit in its response. */
+function fitting(jobs: readonly Job[]): readonly Job[] {
+  let [asked, expected] = [2 * rangeBytes, 0];
+  const end = jobs.findIndex(({ wanted, log }) => {
+    asked += rangeBytes + utf8Length(log.contextId);
+    if (asked > limits.smallRequestBytesMax || expected >= limits.backupPageBytes) return true;
+    expected +=
+      Math.max(0, Number(wanted.size - log.size)) * (entryBytes + Number(wanted.bytes / (wanted.size || 1n)));
+    return false;
+  });
+  return end === -1 ? jobs : jobs.slice(0, end);
+}
+
+function unusable({ contextId }: SavedLog, sequence: number, problem = "it cannot be read"): Error {
+  return new Error(
+    `entry ${sequence} of ${logText(contextId)} is damaged on the server: ${problem}. The backup was not changed; run \`converge-ledger verify\``,
+  );
+}

@@ -1,0 +1,58 @@
+import { statSync } from "node:fs";
+import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { systemErrorText } from "../../core/errors.ts";
+import { syncDirectory } from "../../system/replace-file.ts";
+import { hasCode, type Place } from "./place.ts";
+
+export function directoryPlace(directory: string): Place {
+  const at = async <T>(action: string, name: string, work: (path: string) => Promise<T>): Promise<T> => {
+    const path = join(directory, name);
+    try {
+      return await work(path);
+    } catch (cause) {
+      throw new Error(`cannot ${action} ${path}: ${systemErrorText(cause)}`, { cause });
+    }
+  };
+  return {
+    name: directory,
+    list: () =>
+      at("list", "", async () =>
+        ((await readdir(directory).catch(unlessMissing)) ?? []).flatMap((name) => {
+          const stats = statSync(join(directory, name), { throwIfNoEntry: false });
+          return stats === undefined ? [] : [{ name, bytes: stats.size, modifiedMs: stats.mtimeMs }];
+        }),
+      ),
+    read: (name) => at("read", name, (path) => readFile(path).catch(unlessMissing)),
+    write: (name, bytes) =>
+      at("write", name, async (path) => {
+        const made = await mkdir(directory, { recursive: true, mode: 0o700 });
+        if (made !== undefined) syncDirectory(dirname(made));
+        const partial = `${path}.partial`;
+        try {
+          await writeDurably(partial, bytes);
+          await rename(partial, path);
+        } catch (error) {
+          await rm(partial, { force: true });
+          throw error;
+        }
+        syncDirectory(directory);
+      }),
+    async remove(names) {
+      for (const name of names) await at("delete", name, (path) => rm(path, { force: true }));
+      if (names.length > 0) syncDirectory(directory);
+    },
+    isPrivate: (name) => at("read", name, async (path) => (statSync(path).mode & 0o077) === 0),
+  };
+}
+
+async function writeDurably(path: string, bytes: Uint8Array): Promise<void> {
+  await using file = await open(path, "wx", 0o600);
+  await file.writeFile(bytes);
+  await file.sync();
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (hasCode(error, "ENOENT")) return undefined;
+  throw error;
+}

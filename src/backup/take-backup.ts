@@ -1,0 +1,217 @@
+/**
+ * Brings the backup in a place up to date. New files come first, then the manifest that names them, and only then is anything deleted.
+ *
+ * @module
+ */
+
+import { create, toJsonString } from "@bufbuild/protobuf";
+import { statSync } from "node:fs";
+import { quote } from "../core/errors.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
+import { type File, ManifestSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
+import type { BackupSource } from "../gen/converge/ledger/v1/backup_pb.ts";
+import { nodeLogId } from "../ledger/store-port.ts";
+import { formatKeyText, type NodeKeySet } from "../proofs/keys/ed25519.ts";
+import { readNodeKeys } from "../proofs/keys/node-keys.ts";
+import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
+import type { BackupServer, Progress } from "./backup-tools.ts";
+import { numberOf, ofKind } from "./file-names.ts";
+import { FileWriter } from "./file-writer.ts";
+import { LogFetcher, otherHistory, type WantedLog } from "./log-fetcher.ts";
+import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest, sha256Hex } from "./manifest.ts";
+import { withoutErased } from "./piece-eraser.ts";
+import { lockPlace } from "./place-lock.ts";
+import type { Place } from "./places/place.ts";
+import { type BackupSummary, openBackup, type SavedBackup, summaryOf } from "./saved-backup.ts";
+import { sealText } from "./seal.ts";
+import { parseNote } from "../proofs/tlog/signed-note.ts";
+
+export interface BackupRequest {
+  readonly server: BackupServer;
+  /** The private key to put in the backup; false for none. Unless given, the server's own if it can be read here and kept private there. */
+  readonly keyFile: string | false | undefined;
+  readonly progress: Progress;
+}
+
+export interface BackupResult extends BackupSummary {
+  /** Entries that the place did not have. */
+  readonly added: number;
+  readonly writtenBytes: number;
+  /** On the server's machine. */
+  readonly serverKeyFile: string;
+}
+
+/** Rejects with an Error that says why; the earlier backup is then as it was. */
+export async function takeBackup(
+  place: Place,
+  request: BackupRequest,
+  hasher: Hasher,
+): Promise<BackupResult> {
+  await refuseForeignFiles(place);
+  await using lock = await lockPlace(place);
+  const before = await openBackup(place, await place.list(), hasher);
+  const { source, keyFile: serverKeyFile } = await request.server.beginBackup({});
+  if (source === undefined) throw new Error("the server does not say which ledger it has");
+  if (before?.manifest.source.memberIds.some((id) => source.memberIds.includes(id)) === false)
+    throw new Error(
+      `${place.name} holds a backup of another ledger, ${before.manifest.checkpoint.origin}; name an empty place`,
+    );
+  const writer = new FileWriter(place, lock.run);
+  const run = new Update({ ...request, place, writer, hasher, source, before });
+  // Tells the pieces of a first backup that was cut off from those that have lost their manifest.
+  const first = `${lock.run}.first`;
+  let bytes: Uint8Array;
+  try {
+    if (before === undefined) await place.write(first, encodeUtf8("unfinished\n"));
+    const key = await run.key((await place.isPrivate(`${lock.run}.lock`)) ? serverKeyFile : undefined);
+    bytes = await run.manifest(await run.pieces(), key);
+    await lock.requireHeld();
+  } catch (error) {
+    // What stays is deleted by the next backup.
+    await writer
+      .discard()
+      .then(() => place.remove([first]))
+      .catch(() => {});
+    throw error;
+  }
+  const manifest = parseManifest(bytes, hasher);
+  await place.write(`${lock.run}.manifest`, bytes);
+  // A run that takes over after this begins with the new manifest, and has a greater number.
+  await lock.requireHeld();
+  const own = ["manifest", "lock", "alive"].map((kind) => `${lock.run}.${kind}`);
+  const needed = new Set([...own, ...filesOf(manifest).map(({ name }) => name)]);
+  const names = (await place.list()).map(({ name }) => name);
+  await place.remove(
+    names.filter((name) => !needed.has(name) && (numberOf(name) ?? Infinity) <= lock.number),
+  );
+  const summary = summaryOf({ place, manifest, logs: run.logs });
+  return { ...summary, added: run.added, writtenBytes: writer.bytes + bytes.length, serverKeyFile };
+}
+
+async function refuseForeignFiles(place: Place): Promise<void> {
+  const files = await place.list();
+  const foreign = files.find(
+    ({ name }) => numberOf(name) === undefined && name !== "lost+found" && !name.startsWith("."),
+  );
+  if (foreign !== undefined && ofKind(files, "manifest").length === 0)
+    throw new Error(
+      `${place.name} holds no backup but other files, such as ${quote(foreign.name)}; name an empty place`,
+    );
+}
+
+interface UpdateParts extends BackupRequest {
+  readonly place: Place;
+  readonly writer: FileWriter;
+  readonly hasher: Hasher;
+  readonly source: BackupSource;
+  readonly before: SavedBackup | undefined;
+}
+
+class Update {
+  readonly logs: Map<string, SavedLog>;
+  added = 0;
+  readonly #parts: UpdateParts;
+
+  constructor(parts: UpdateParts) {
+    this.#parts = parts;
+    this.logs = parts.before?.logs ?? new Map<string, SavedLog>();
+  }
+
+  /** Returns the file with the private key, if the backup is to have one. `suggested` is the path that the server names. */
+  async key(suggested: string | undefined): Promise<File | undefined> {
+    const { keyFile, writer, source, before, hasher } = this.#parts;
+    if (keyFile === false) return undefined;
+    const newestOf = ({ verifierKeys }: BackupSource): Uint8Array =>
+      parseVerifierKey(verifierKeys[0] ?? "", hasher).publicKey;
+    const keys = keyFile === undefined ? keysIfReadable(suggested) : readNodeKeys(keyFile);
+    const publicKey = keys?.active[0]?.publicKey;
+    if (keys !== undefined && publicKey !== undefined && (await this.#signsWith(publicKey)))
+      return await writer.file("key", encodeUtf8(formatKeyText(keys)));
+    if (keyFile !== undefined)
+      throw new Error(`${keyFile} is not the key that the server signs with; name its key file`);
+    return before !== undefined && sameBytes(newestOf(before.manifest.source), newestOf(source))
+      ? before.manifest.key
+      : undefined;
+  }
+
+  /** Fetches what is new, and returns all pieces. */
+  async pieces(): Promise<File[]> {
+    const { source, before, writer, progress } = this.#parts;
+    const { logs } = this;
+    let kept = before?.manifest.pieces ?? [];
+    // Each node of a cluster has a log of logs of its own.
+    if (before?.manifest.source.nodeId !== source.nodeId) {
+      logs.delete(nodeLogId);
+      kept = kept.filter(({ first }) => first?.contextId !== nodeLogId);
+    }
+    const contexts = await this.#contexts();
+    const size = BigInt(checkpointOf(source).size);
+    const nodeLog = {
+      contextId: nodeLogId,
+      size,
+      bytes: 0n,
+      lamport: 0n,
+      createdAtNs: source.takenAtMs * 1_000_000n,
+    };
+    const sizes = new Map([...contexts, nodeLog].map((log) => [log.contextId, log.size]));
+    for (const { contextId, size: saved } of logs.values()) {
+      const has = sizes.get(contextId) ?? 0n;
+      if (has < saved) throw otherHistory(contextId, `it has ${has} of ${saved} entries`);
+    }
+    const total = contexts.reduce(
+      (sum, log) => sum + Number(log.size - (logs.get(log.contextId)?.size ?? 0n)),
+      0,
+    );
+    const fetcher = new LogFetcher({ ...this.#parts, logs, nodeId: source.nodeId });
+    const tell = (): Promise<void> => progress("copying", this.added, Math.max(total, this.added));
+    for await (const count of fetcher.fetch(contexts)) {
+      this.added += count;
+      await tell();
+    }
+    const pieces = await withoutErased([...kept, ...(await writer.flush())], fetcher.erasures, this.#parts);
+    for await (const _ of fetcher.fetch([nodeLog])) await tell();
+    return [...pieces, ...(await writer.flush())];
+  }
+
+  /** Writes the index, and returns the manifest as the server has signed it. */
+  async manifest(pieces: File[], key: File | undefined): Promise<Uint8Array> {
+    const { source, before, writer } = this.#parts;
+    const indexes = await writer.indexes([...this.logs.values()], before?.manifest.indexes ?? []);
+    const json = toJsonString(ManifestSchema, create(ManifestSchema, { source, indexes, pieces, key }));
+    return formatManifest(json, await this.#seal(sha256Hex(json)));
+  }
+
+  async #contexts(): Promise<WantedLog[]> {
+    const all: WantedLog[] = [];
+    for (;;) {
+      const { logs, more } = await this.#parts.server.listBackupLogs({
+        startAfter: all.at(-1)?.contextId ?? "",
+      });
+      all.push(...logs);
+      if (!more) return all;
+    }
+  }
+
+  /** The server shows that it has the key, so that naming a path does not get it the key of another ledger on this machine. */
+  async #signsWith(publicKey: Uint8Array): Promise<boolean> {
+    const challenge = sha256Hex(crypto.randomUUID());
+    const note = await this.#seal(challenge);
+    return parseNote(note).text === sealText(challenge) && hasSigned(publicKey, note);
+  }
+
+  async #seal(sha256: string): Promise<string> {
+    const { server, source } = this.#parts;
+    return (await server.signBackup({ nodeId: source.nodeId, manifestSha256: Uint8Array.fromHex(sha256) }))
+      .note;
+  }
+}
+
+function keysIfReadable(path: string | undefined): NodeKeySet | undefined {
+  try {
+    return path !== undefined && statSync(path).isFile() ? readNodeKeys(path) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * What `backup` and `restore` have in common.
+ *
+ * @module
+ */
+
+import type { Command } from "commander";
+import type { BackupSummary, Progress } from "../backup/backup-tools.ts";
+import type { CliIo } from "./cli-io.ts";
+import { Ended, interruptedExitCode, UsageError } from "./errors.ts";
+import { collect } from "./options.ts";
+import { PhaseProgress } from "./progress.ts";
+import { countText, escapeText } from "./text.ts";
+import type { Tools } from "./tools.ts";
+
+/** Throws UsageError for a mistyped address, which must not become a directory. */
+export function checkPlace(place: string): void {
+  if (place.trim() !== "" && place !== "-" && (place.startsWith("s3://") || !/:\/\/|^\s*s3:/i.test(place)))
+    return;
+  throw new UsageError("the place of a backup is a directory or s3://BUCKET/PREFIX");
+}
+
+export function addTrustOption(command: Command): Command {
+  return command.option(
+    "--key <VKEY>",
+    'accept only a backup that this key signed, as "converge-ledger key" prints it, or a file of such; may be repeated',
+    collect,
+  );
+}
+
+export async function trustedKeys(values: readonly string[] | undefined, tools: Tools): Promise<string[]> {
+  if (values === undefined) return [];
+  return await (await import("./verify-files.ts")).readKeyOptions(values, await tools.loadHasher());
+}
+
+/** Shows the progress of `work`, and ends it at its next step if the user interrupts, so that it cleans up. */
+export async function withProgress<T>(
+  io: CliIo,
+  json: boolean,
+  work: (progress: Progress) => Promise<T>,
+): Promise<T> {
+  await using bar = new PhaseProgress(io.stderr, json);
+  const interrupted = new AbortController();
+  const forget = io.onInterrupt(() => interrupted.abort(new Ended(interruptedExitCode)));
+  try {
+    return await work((phase, done, total) => {
+      interrupted.signal.throwIfAborted();
+      return bar.tell(phase, done, total);
+    });
+  } finally {
+    forget();
+  }
+}
+
+export function summaryCells(
+  place: string,
+  outcome: string,
+  { takenAt, contexts, entries }: BackupSummary,
+): string[] {
+  return [
+    escapeText(place),
+    outcome,
+    takenAt,
+    countText(contexts, "context", "contexts"),
+    countText(entries),
+  ];
+}
+
+export function tell(io: CliIo, ...lines: readonly string[]): Promise<void> {
+  return io.stderr.write(lines.map((line) => `${escapeText(line)}\n`).join(""));
+}

@@ -1,0 +1,125 @@
+import { Command } from "commander";
+import type { BackupServer, VerifyResult } from "../../backup/backup-tools.ts";
+import { addTrustOption, checkPlace, summaryCells, tell, trustedKeys, withProgress } from "../backups.ts";
+import type { CliIo } from "../cli-io.ts";
+import { Ended, UsageError } from "../errors.ts";
+import { describeFailure } from "../failure-report.ts";
+import { addServerOptions, loadTarget, type SessionOptions, type Target, withSession } from "../session.ts";
+import { row, sizeText } from "../text.ts";
+import type { Tools } from "../tools.ts";
+
+const examples = `
+Examples:
+  converge-ledger backup /mnt/backups/ledger
+  converge-ledger backup s3://backups/ledger --url https://ledger.example.org
+  converge-ledger backup verify /mnt/backups/ledger --key ledger.vkey
+
+A backup has everything that was acknowledged before it began. Run the command again to add what is new, and to remove what
+was erased. The signing key is included if the place is a directory and this user can read the server's key file.
+
+"backup verify" restores into a temporary directory below TMPDIR, hashes everything and checks the signatures. It needs no
+server; one of the same ledger at --url is told, for /readyz and its metrics.
+
+S3 is set by AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for other providers, AWS_ENDPOINT_URL.
+To copy one context, use "converge-ledger snapshot".`;
+
+interface BackupOptions extends SessionOptions {
+  readonly keyFile?: string;
+  readonly withoutKey?: boolean;
+  readonly key?: readonly string[];
+  readonly offline?: boolean;
+}
+
+/** `backup PLACE` and `backup verify PLACE`. */
+export function backupCommand(io: CliIo, tools: Tools): Command {
+  const command = new Command("backup")
+    .description("back up the whole ledger of a running server to a directory or to S3, or verify a backup")
+    .usage("[verify] [options] <PLACE>")
+    .argument(
+      "<PLACE...>",
+      'a directory or s3://BUCKET/PREFIX; with "verify" before it, the backup there is verified',
+    )
+    .option("--key-file <FILE>", "put this private signing key of the server in the backup")
+    .option("--without-key", "keep the private signing key out of the backup");
+  addTrustOption(command).option("--offline", "verify: tell no server");
+  addServerOptions(command).addHelpText("after", examples);
+  return command.action(async (words: readonly string[], options: BackupOptions) => {
+    const verifies = words[0] === "verify";
+    const [place, ...more] = words.slice(verifies ? 1 : 0);
+    if (place === undefined || more.length > 0)
+      throw new UsageError('use "backup PLACE" or "backup verify PLACE"');
+    checkPlace(place);
+    await (verifies ? verify : take)(io, tools, place, options);
+  });
+}
+
+async function take(io: CliIo, tools: Tools, place: string, options: BackupOptions): Promise<void> {
+  const { json = false, withoutKey = false } = options;
+  if ((options.key ?? options.offline) !== undefined)
+    throw new UsageError('--key and --offline belong to "backup verify"');
+  if (withoutKey && options.keyFile !== undefined)
+    throw new UsageError("use either --key-file or --without-key");
+  const keyFile = withoutKey ? false : options.keyFile;
+  const backup = await tools.backupAt(place);
+  const result = await withServer(io, await loadTarget(io, options), (server) =>
+    withProgress(io, json, (progress) => backup.take({ server, keyFile, progress })),
+  );
+  if (json) return await io.stdout.write(`${JSON.stringify(result)}\n`);
+  const written = `${sizeText(result.writtenBytes)} written`;
+  await io.stdout.write(row([...summaryCells(place, "saved", result), `${result.added} new`, written]));
+  await tell(
+    io,
+    result.hasKey
+      ? "the backup holds the private signing key: protect it like the data directory, or use --without-key"
+      : `the backup holds no signing key: keep a copy of the server's ${result.serverKeyFile}, or include it with --key-file`,
+  );
+}
+
+async function verify(io: CliIo, tools: Tools, place: string, options: BackupOptions): Promise<void> {
+  const { json = false, offline = false } = options;
+  if ((options.keyFile ?? options.withoutKey) !== undefined)
+    throw new UsageError(
+      '--key-file and --without-key belong to "backup PLACE"; name a verifier key with --key',
+    );
+  const trusted = await trustedKeys(options.key, tools);
+  const target = offline ? undefined : await loadTarget(io, options);
+  const backup = await tools.backupAt(place);
+  const result = await withProgress(io, json, (progress) => backup.verify({ trusted, progress }));
+  const notRecorded = target && (await record(io, target, result));
+  const recorded = !offline && notRecorded === undefined;
+  const { memberIds: _, ...facts } = result;
+  if (json)
+    return await io.stdout.write(`${JSON.stringify({ ...facts, verified: true, recorded, notRecorded })}\n`);
+  await io.stdout.write(row(summaryCells(place, "verified", result)));
+  const hint =
+    trusted.length > 0 ? "" : " (as the backup says; --key checks it against a key that you trust)";
+  await tell(io, `signed by ${result.verifierKey}${hint}`);
+  if (!offline)
+    await tell(io, recorded ? "the server has recorded it" : `no server has recorded it: ${notRecorded}`);
+}
+
+/** Tells the server of a verified backup; returns why that failed, if it did. */
+async function record(io: CliIo, target: Target, result: VerifyResult): Promise<string | undefined> {
+  const { memberIds, takenAt, contexts, entries } = result;
+  const facts = {
+    takenAtMs: BigInt(Date.parse(takenAt)),
+    contexts: BigInt(contexts),
+    entries: BigInt(entries),
+  };
+  try {
+    await withServer(io, target, (server) => server.recordVerifiedBackup({ memberIds, ...facts }));
+    return undefined;
+  } catch (error) {
+    if (error instanceof Ended) throw error;
+    return (await describeFailure(error)).message;
+  }
+}
+
+async function withServer<T>(
+  io: CliIo,
+  target: Target,
+  work: (server: BackupServer) => Promise<T>,
+): Promise<T> {
+  const { backupServer } = await import("../backup-server.ts");
+  return await withSession(io, {}, ({ signal }) => work(backupServer(target, signal)), target);
+}

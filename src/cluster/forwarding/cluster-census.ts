@@ -1,0 +1,57 @@
+import { copiesRequired } from "../../core/write-copies.ts";
+import type { ContextPage } from "../../ledger/ledger-api.ts";
+import { checkListLimit } from "../../ledger/request-checks.ts";
+import type { ListRange } from "../../ledger/store-port.ts";
+import { notExchanged } from "../replication/refusals.ts";
+import { hasReason } from "../rules/failures.ts";
+import type { ClusterView, CopyRules } from "../rules/view.ts";
+import { forwardedList } from "./calls.ts";
+import type { ClusterParts } from "./cluster-parts.ts";
+
+/** Unlike a list it counts entries that a node does not know to be committed, as after a crash. */
+export const forwardedCensus: typeof forwardedList = { ...forwardedList, method: "census" };
+
+export function ownCensus({ stored, local }: ClusterParts, range: ListRange): Promise<ContextPage> {
+  checkListLimit(range.limit);
+  return stored?.(range) ?? local.list(range);
+}
+
+/** Returns pages of what the nodes store, and the names of those that are missed. */
+export async function censusPages(
+  parts: ClusterParts,
+  range: ListRange,
+  rules: CopyRules,
+): Promise<{ pages: ContextPage[]; unanswered: string[] }> {
+  const { view, relays, timing } = parts;
+  if (!view.hasExchanged) throw notExchanged();
+  const silent = new Set<string>();
+  const ask = async (nodeId: string, call = forwardedCensus): Promise<ContextPage[]> => {
+    if (nodeId === view.selfId) return [await ownCensus(parts, range)];
+    try {
+      if (view.isAlive(nodeId) && !silent.has(nodeId)) {
+        const request = { hops: 1, method: call.method, body: call.encode(range) };
+        const { body } = await relays.call(nodeId, "forward", request, { timeoutMs: timing.listMs });
+        return [call.decodeAnswer(body)];
+      }
+    } catch (error) {
+      // Nodes of earlier versions.
+      if (call !== forwardedList && hasReason(error, "FORWARD_UNKNOWN"))
+        return await ask(nodeId, forwardedList);
+    }
+    silent.add(nodeId);
+    return [];
+  };
+  const round = (): Promise<ContextPage[][]> => Promise.all(view.roster().map((nodeId) => ask(nodeId)));
+  // A context that moves between two nodes while they answer is found the second time.
+  const pages = [await round(), await round()].flat(2);
+  const missed = canDoWithout([...silent], view, rules) ? [] : [...silent];
+  return { pages, unanswered: missed.map((nodeId) => view.nameOf(nodeId)).sort() };
+}
+
+/** One node at most: a context may have only two replicas while it is being placed. */
+function canDoWithout([nodeId, ...more]: readonly string[], view: ClusterView, rules: CopyRules): boolean {
+  if (nodeId === undefined) return true;
+  if (more.length > 0 || copiesRequired(rules.writeCopies, rules.replicas) < 2) return false;
+  const wasHeard = view.placedAmong(nodeId) !== undefined;
+  return wasHeard && !view.mayKeepAlone(nodeId) && view.leftWith([nodeId]).length === 0;
+}
