@@ -46,6 +46,11 @@ export interface LedgerClientOptions {
     readonly retryMs?: number;
     /** Attempts of one call while the server is unavailable; no bound unless given. */
     readonly attemptsMax?: number;
+    /**
+     * A write that meets a rate limit is always repeated after the wait that the server names. If this is true, it is repeated until it
+     * passes: `retryMs`, `attemptsMax` and `timeoutMs` begin again after each such wait.
+     */
+    readonly waitForRateLimits?: boolean;
     readonly backoff?: Backoff;
     /** How long a call with a single answer may take, with all its attempts; no bound unless given. Streams have no end. */
     readonly timeoutMs?: number;

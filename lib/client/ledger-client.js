@@ -54,6 +54,7 @@ export function createLedgerClient(options) {
         // oxlint-disable-next-line no-console -- a program that shows nothing looks broken while it waits
         onRetry: options.onRetry ?? tellWaits((message) => console.warn(message)),
         timeoutMs: options.timeoutMs,
+        waitForRateLimits: options.waitForRateLimits,
         renewsToken: typeof options.token === "function",
     };
     const timeout = defined({ timeoutMs: options.timeoutMs });

@@ -9,7 +9,8 @@ export async function pause(delayMs, signal) {
         const timer = setTimeout(() => {
             signal?.removeEventListener("abort", stop);
             resolve();
-        }, delayMs);
+            // A timer that is set for longer fires at once.
+        }, Math.min(delayMs, 2 ** 31 - 1));
         signal?.addEventListener("abort", stop, { once: true });
     });
 }

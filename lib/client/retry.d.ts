@@ -10,6 +10,8 @@ export interface RetryPolicy {
     readonly timeoutMs?: number | undefined;
     /** True if the next attempt may have another token. */
     readonly renewsToken?: boolean;
+    /** True if waits for a rate limit count towards none of these bounds. */
+    readonly waitForRateLimits?: boolean | undefined;
     readonly backoff: Backoff;
     readonly random: () => number;
     /** Called before each wait. */

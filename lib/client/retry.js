@@ -11,10 +11,11 @@ export function isEnough({ attemptsMax, retryMs = Infinity }, attempts, beganMs)
  */
 export async function withRetries(policy, signal, call) {
     const { timeoutMs = Infinity } = policy;
-    const firstMs = performance.now();
-    const giveUpMs = firstMs + timeoutMs;
+    let firstMs = performance.now();
+    let limited = 0;
     for (let attempt = 1;; attempt += 1) {
         const beganMs = performance.now();
+        const giveUpMs = firstMs + timeoutMs;
         try {
             const leftMs = Math.max(1, Math.ceil(giveUpMs - beganMs));
             return await call(timeoutMs === Infinity ? {} : { timeoutMs: leftMs });
@@ -22,6 +23,11 @@ export async function withRetries(policy, signal, call) {
         catch (error) {
             signal?.throwIfAborted();
             const failure = readFailure(error);
+            if (policy.waitForRateLimits === true && failure.reason === "RATE_LIMITED") {
+                await waitBefore(policy, signal, failure, (limited += 1));
+                [attempt, firstMs] = [0, performance.now()];
+                continue;
+            }
             const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
             // One that takes as long would be cut off, and nobody would know any more why it fails.
             const nowMs = performance.now();

@@ -53,6 +53,7 @@ export declare const reasons: {
         readonly PEER_ROWS_INVALID: "verify the context on the node that sent it";
         readonly POSITION_OUTSIDE_PREFIX: "send the positions that were told for this prefix";
         readonly PROFILE_UNAVAILABLE: null;
+        readonly QUOTA_INVALID: null;
         readonly PROFILE_UNKNOWN: "use TREE_PROFILE_RFC6962 or TREE_PROFILE_SEED";
         readonly RECEIVED_LAMPORT_JUMP: "check that the sender's clock is a Lamport time and not a wall-clock time";
         readonly RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received";
@@ -63,6 +64,9 @@ export declare const reasons: {
         readonly VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints";
     };
     readonly UNAUTHENTICATED: {
+        readonly CERTIFICATE_INVALID: "show a valid one from an authority of --tls-client-ca, or send a token";
+        readonly CERTIFICATE_UNKNOWN: "add its subject to the file of --tls-client-scopes, or send a token";
+        readonly JWT_INVALID: "get one for this ledger from its issuer";
         readonly TOKEN_EXPIRED: "get a new one";
         readonly TOKEN_MALFORMED: "copy the whole token again";
         readonly TOKEN_MISSING: "send the header Authorization: Bearer TOKEN; `converge-ledger token new` makes one";
@@ -138,6 +142,8 @@ export declare const reasons: {
         readonly PAYLOAD_TOO_LARGE: "store the content elsewhere and append its address and hash, or split it";
         readonly PEER_BUSY: readonly [null, 100];
         readonly PEER_MESSAGE_TOO_LARGE: null;
+        readonly QUOTA_EXCEEDED: "waiting does not help: ask the operator for a higher limit";
+        readonly RATE_LIMITED: null;
         readonly ROSTER_FULL: "forget members that do not come back";
         readonly SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream";
         readonly TOO_MANY_WATCHERS: readonly [null, 1000];
@@ -150,12 +156,14 @@ export declare const reasons: {
         readonly BEING_COPIED: readonly ["try again: it takes entries once they are there", 1000];
         readonly COPY_DAMAGED: readonly ["try again", 500];
         readonly COPY_MOVED: readonly ["watch again from the last sequence", 100];
+        readonly CREDENTIALS_CHANGED: readonly ["call again", 100];
         readonly DATA_DIRECTORY_COPIED: null;
         readonly DEPOSED: "try again";
         readonly FIRST_ATTEMPT_FAILED: readonly ["retry", 100];
         readonly GOSSIP_STOPPED: "try again when it is back";
         readonly GROUP_SESSION_OVER: readonly ["announce them again", 100];
         readonly HOME_UNREACHABLE: null;
+        readonly ISSUER_UNREACHABLE: readonly ["try again; /readyz of the server says why", 2000];
         readonly KEYRING_INCOMPLETE: "repeat the command when they answer, or remove them from the cluster";
         readonly MIN_COPIES_NOT_REACHED: readonly ["try again with the same idempotency_key", 1000];
         readonly NODE_KEY_BUSY: "wait for them to end and try again";

@@ -1,8 +1,9 @@
 import type { LedgerError } from "../core/errors.ts";
+import type { Quota } from "../core/quota.ts";
 import { allScopes, type Scopes } from "./scopes.ts";
 
 /** Who makes a call. Sources return the same object for the same credential: what is made for a caller is cached by it. */
-export interface Caller {
+export interface Caller extends Tenant {
   /** Unique among all sources; empty without a credential. */
   readonly id: string;
   /** For people; several callers may share one. */
@@ -13,6 +14,16 @@ export interface Caller {
   readonly expiresAtMs?: number | undefined;
   /** Returns why it is no longer accepted, such as a revocation. Asked for every call, and while its streams are open. */
   readonly refusal?: () => LedgerError | undefined;
+}
+
+/** A caller, as far as limits go. */
+export interface Tenant {
+  readonly id: string;
+  readonly name: string;
+  /** The limits that its token was made with. */
+  readonly quota?: Quota | undefined;
+  /** The caller that made its token, whose limits count for it too. */
+  readonly maker?: Tenant | undefined;
 }
 
 /** A caller without a credential where none is needed. */

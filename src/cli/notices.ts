@@ -1,3 +1,4 @@
+import type { Failure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { EntryPrinter } from "./print.ts";
@@ -18,6 +19,17 @@ export async function notify(
   facts: object = {},
 ): Promise<void> {
   await io.stderr.write(`${json ? JSON.stringify({ notice, ...facts, message }) : message}\n`);
+}
+
+/** Returns what says once that a command waits for a rate limit. */
+export function tellRateLimit(listener: Listener): (failure: Failure) => void {
+  let isTold = false;
+  return ({ reason, message }) => {
+    if (isTold || reason !== "RATE_LIMITED") return;
+    isTold = true;
+    // A notice that cannot be written is no reason to fail.
+    notify(listener, "rate-limited", `waiting: ${escapeText(message)}`).catch(() => {});
+  };
 }
 
 /** What was asked for and brought nothing. */

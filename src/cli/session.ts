@@ -6,6 +6,7 @@ import type { LedgerError } from "../core/errors.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { Credentials } from "./credentials.ts";
 import { AccessError, Ended, interruptedExitCode, UnreachableError } from "./errors.ts";
+import { tellRateLimit } from "./notices.ts";
 import { addScope, type Flags, loadSettings } from "./options.ts";
 
 /** What every command that talks to a server can be told. */
@@ -82,8 +83,17 @@ export async function withSession<Result>(
     controller.abort(new Ended(interruptedExitCode));
     io.stdin.close();
   });
+  const onRetry = tellRateLimit({ io, json: options.json ?? false });
   const { token, fetch } = credentials;
-  const client = createLedgerClient({ url, token, fetch, timeoutMs, attemptsMax: 3, onRetry: () => {} });
+  const client = createLedgerClient({
+    url,
+    token,
+    fetch,
+    timeoutMs,
+    attemptsMax: 3,
+    waitForRateLimits: true,
+    onRetry,
+  });
   try {
     return await work({
       io,

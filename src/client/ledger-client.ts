@@ -76,6 +76,11 @@ export interface LedgerClientOptions {
   readonly retryMs?: number;
   /** Attempts of one call while the server is unavailable; no bound unless given. */
   readonly attemptsMax?: number;
+  /**
+   * A write that meets a rate limit is always repeated after the wait that the server names. If this is true, it is repeated until it
+   * passes: `retryMs`, `attemptsMax` and `timeoutMs` begin again after each such wait.
+   */
+  readonly waitForRateLimits?: boolean;
   readonly backoff?: Backoff;
   /** How long a call with a single answer may take, with all its attempts; no bound unless given. Streams have no end. */
   readonly timeoutMs?: number;
@@ -190,6 +195,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     // oxlint-disable-next-line no-console -- a program that shows nothing looks broken while it waits
     onRetry: options.onRetry ?? tellWaits((message) => console.warn(message)),
     timeoutMs: options.timeoutMs,
+    waitForRateLimits: options.waitForRateLimits,
     renewsToken: typeof options.token === "function",
   };
   const timeout = defined({ timeoutMs: options.timeoutMs });

@@ -6,10 +6,14 @@ export async function pause(delayMs: number, signal: AbortSignal | undefined): P
       clearTimeout(timer);
       reject(signal?.reason);
     };
-    const timer = setTimeout(() => {
-      signal?.removeEventListener("abort", stop);
-      resolve();
-    }, delayMs);
+    const timer = setTimeout(
+      () => {
+        signal?.removeEventListener("abort", stop);
+        resolve();
+        // A timer that is set for longer fires at once.
+      },
+      Math.min(delayMs, 2 ** 31 - 1),
+    );
     signal?.addEventListener("abort", stop, { once: true });
   });
 }

@@ -12,6 +12,8 @@ export interface RetryPolicy {
   readonly timeoutMs?: number | undefined;
   /** True if the next attempt may have another token. */
   readonly renewsToken?: boolean;
+  /** True if waits for a rate limit count towards none of these bounds. */
+  readonly waitForRateLimits?: boolean | undefined;
   readonly backoff: Backoff;
   readonly random: () => number;
   /** Called before each wait. */
@@ -37,16 +39,22 @@ export async function withRetries<T>(
   call: (limit: { readonly timeoutMs?: number }) => Promise<T>,
 ): Promise<T> {
   const { timeoutMs = Infinity } = policy;
-  const firstMs = performance.now();
-  const giveUpMs = firstMs + timeoutMs;
+  let firstMs = performance.now();
+  let limited = 0;
   for (let attempt = 1; ; attempt += 1) {
     const beganMs = performance.now();
+    const giveUpMs = firstMs + timeoutMs;
     try {
       const leftMs = Math.max(1, Math.ceil(giveUpMs - beganMs));
       return await call(timeoutMs === Infinity ? {} : { timeoutMs: leftMs });
     } catch (error) {
       signal?.throwIfAborted();
       const failure = readFailure(error);
+      if (policy.waitForRateLimits === true && failure.reason === "RATE_LIMITED") {
+        await waitBefore(policy, signal, failure, (limited += 1));
+        [attempt, firstMs] = [0, performance.now()];
+        continue;
+      }
       const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
       // One that takes as long would be cut off, and nobody would know any more why it fails.
       const nowMs = performance.now();

@@ -1,10 +1,12 @@
 import { limits } from "../core/limits.ts";
 import { writeCopiesValues } from "../core/write-copies.ts";
 import {
+  anyName,
   bool,
   gossipLabel,
   hostNames,
   hostPort,
+  issuerUrl,
   type Kind,
   nameOfLog,
   wholeNumber,
@@ -13,6 +15,7 @@ import {
   path,
   peerAddresses,
   postgresUrl,
+  quotaRules,
   retentionRules,
   serverUrl,
 } from "./kinds.ts";
@@ -120,6 +123,33 @@ const server = {
     bool,
     false,
     "let anyone who reaches the server do everything, unless --auth is given; also allow gossip off loopback without a key",
+  ),
+  tlsClientCa: setting(
+    path("FILE"),
+    undefined,
+    "accept client certificates of these authorities, in PEM; needs --tls-client-scopes",
+  ),
+  tlsClientScopes: setting(
+    path("FILE"),
+    undefined,
+    "scopes of client certificates: lines like CN=planner read:team/*",
+  ),
+  oidcIssuer: setting(
+    issuerUrl,
+    undefined,
+    "accept tokens of this OpenID Connect issuer; needs --oidc-audience",
+  ),
+  oidcAudience: setting(anyName, undefined, "the audience that those tokens must be for"),
+  oidcClaim: setting(anyName, "scope", "the claim that holds their scopes"),
+  limit: setting(
+    quotaRules,
+    [],
+    "limit the writes of a prefix or token, like 'team/* entries/s=100 bytes=10GiB'",
+  ),
+  limitsFile: setting(
+    path("FILE"),
+    undefined,
+    "further limits, one rule on each line; read again when it changes",
   ),
   /** May hold a password. */
   store: setting(

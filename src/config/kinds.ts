@@ -1,7 +1,9 @@
-import { canonicalHost } from "../core/hosts.ts";
+import { asError } from "../core/errors.ts";
+import { canonicalHost, isProtectedUrl } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
+import { parseQuotaRule } from "../core/quota.ts";
 import { parseRetention } from "../core/retention.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
@@ -119,6 +121,25 @@ export const retentionRules: Kind<readonly string[]> = list(
   "PATTERN=AGE",
   "a context or a prefix with *, =, and an age in s, m, h or d, or forever",
   (value) => (parseRetention(value) === undefined ? { remedy: "write it like 'traces/*=30d'" } : { value }),
+);
+
+export const quotaRules: Kind<readonly string[]> = list("RULE", "a target and its limits", (value) => {
+  try {
+    parseQuotaRule(value);
+    return { value };
+  } catch (error) {
+    return { remedy: asError(error).message };
+  }
+});
+
+export const issuerUrl: Kind<string> = text("URL", "a URL with https, or with http on loopback", (value) =>
+  isProtectedUrl(value) && !/[?#@\s]|\/\.well-known\//.test(value)
+    ? { value }
+    : { remedy: 'write the "iss" of its tokens, like https://login.example.org' },
+);
+
+export const anyName: Kind<string> = text("NAME", "any text", (value) =>
+  value === "" ? { remedy: "write a name" } : { value },
 );
 
 /** What sets gossip apart from that of other clusters on the same network. */

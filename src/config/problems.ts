@@ -44,16 +44,27 @@ function settingProblem(setting: Setting, said: string, remedy: string): ConfigP
   return { field: field.name, source, value: text, remedy, message: `${source}: ${said}; ${remedy}` };
 }
 
+/** A setting, and one that it needs. */
+const companions = [
+  ["tlsCert", "tlsKey"],
+  ["tlsKey", "tlsCert"],
+  ["tlsClientCa", "tlsCert"],
+  ["tlsClientCa", "tlsClientScopes"],
+  ["tlsClientScopes", "tlsClientCa"],
+  ["oidcIssuer", "oidcAudience"],
+  ["oidcAudience", "oidcIssuer"],
+] as const;
+
 /** Returns what is wrong with server settings that are all right one by one. */
 export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
   const byName = new Map(settings.map((setting) => [setting.field.name, setting]));
-  const cert = byName.get("tlsCert");
-  const key = byName.get("tlsKey");
-  const problems: ConfigProblem[] = [];
-  if (cert?.value !== undefined && key?.value === undefined) problems.push(alone(cert, "--tls-key"));
-  if (key?.value !== undefined && cert?.value === undefined) problems.push(alone(key, "--tls-cert"));
+  const problems = companions.flatMap(([name, needs]) => {
+    const [given, needed] = [byName.get(name), byName.get(needs)];
+    return given?.value !== undefined && needed?.from === "default" ? [alone(given, needed.field.flag)] : [];
+  });
 
   const listeners = [byName.get("grpc"), byName.get("http")].filter((setting) => setting !== undefined);
+  problems.push(...callersWithoutAuth(withImpliedAuth(settings)));
   problems.push(...longLogName(byName.get("logName"), byName.get("nodeName")));
   const hasStore = byName.get("store")?.value !== undefined;
   problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(byName)));
@@ -75,6 +86,21 @@ export function withImpliedAuth(settings: readonly Setting[]): readonly Setting[
   return settings.map((setting) =>
     setting.field.name === "auth" && setting.from === "default" ? { ...setting, ...implied } : setting,
   );
+}
+
+/** Such a server would look protected, and be open. */
+function callersWithoutAuth(settings: readonly Setting[]): ConfigProblem[] {
+  const auth = settings.find(({ field }) => field.name === "auth");
+  if (auth?.value !== "off") return [];
+  return settings
+    .filter(({ field, value }) => ["tlsClientCa", "oidcIssuer"].includes(field.name) && value !== undefined)
+    .map((setting) =>
+      settingProblem(
+        setting,
+        `${auth.source} lets everybody in without credentials`,
+        "give --auth remote or --auth always",
+      ),
+    );
 }
 
 /** A derived node name is this long. */

@@ -22,3 +22,9 @@ export function isLoopbackHost(host: string): boolean {
   const name = bare.toLowerCase();
   return name === "localhost" || name === "::1" || ipv4Loopback.test(name) || mappedLoopback.test(name);
 }
+
+/** Tells if nobody on the network can change what an address answers: it has TLS, or is on this machine. */
+export function isProtectedUrl(text: string): boolean {
+  const url = URL.parse(text);
+  return url?.protocol === "https:" || (url?.protocol === "http:" && isLoopbackHost(url.hostname));
+}

@@ -205,6 +205,8 @@ export function planEntries(
 }
 
 const bytesPerId = 10;
+/** What salt adds to the size of an entry. */
+export const saltBytes = saltMetadataName.length + 2 * bytesPerId;
 const idsPerDraw = 256;
 
 /** Makes UUIDv7 ids and salt, drawing random bytes for many of them at once. */
@@ -228,7 +230,7 @@ export class IdSource {
     const at = this.#draw();
     const salt = hex(this.#pool.subarray(at, at + bytesPerId));
     const metadata = sortMetadata([...input.metadata, [saltMetadataName, salt]]);
-    return { ...input, metadata, bytes: input.bytes + saltMetadataName.length + salt.length };
+    return { ...input, metadata, bytes: input.bytes + saltBytes };
   }
 
   /** Returns where fresh bytes are in the pool. */

@@ -112,3 +112,9 @@ export interface LedgerApi {
   /** Restores a snapshot; nothing is visible before all of it is verified. What `chunks` throws comes back as it is. */
   load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult>;
 }
+
+/** Tells retries from new entries without appending. */
+export interface StoredKeys {
+  /** Returns those of the idempotency keys that have an entry in the context. */
+  storedKeys(contextId: string, keys: readonly string[]): Promise<readonly string[]>;
+}

@@ -55,6 +55,7 @@ import {
   type StoredEntry,
   type Totals,
 } from "./store-port.ts";
+import { storedKeys } from "./stored-keys.ts";
 import { beginWatch, WatchRegistry } from "./watch-registry.ts";
 import type { Watcher, WatchSink } from "./watcher.ts";
 import { contextNotFound } from "../proofs/checkpoints.ts";
@@ -289,6 +290,10 @@ export class Ledger implements LedgerApi {
 
   onChange(listener: (contextId: string) => void): () => void {
     return this.#watches.onChange(listener);
+  }
+
+  storedKeys(contextId: string, keys: readonly string[]): Promise<readonly string[]> {
+    return storedKeys(this.inside, contextId, keys);
   }
 
   async describe(contextId: string): Promise<ContextInfo> {

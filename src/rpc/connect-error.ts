@@ -87,6 +87,8 @@ export function toConnectError(error: unknown): ConnectError {
     const nanos = (retryAfterMs - seconds * 1000) * 1_000_000;
     const retryDelay = create(DurationSchema, { seconds: BigInt(seconds), nanos });
     connectError.details.push({ desc: RetryInfoSchema, value: { retryDelay } });
+    if (reason === "RATE_LIMITED")
+      connectError.metadata.set("retry-after", String(Math.ceil(retryAfterMs / 1000)));
   }
   return connectError;
 }

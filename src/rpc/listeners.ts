@@ -4,6 +4,8 @@ import { refused } from "../core/reasons.ts";
 export interface Tls {
   readonly cert: string;
   readonly key: string;
+  /** The authorities of client certificates; without them clients are not asked for one. */
+  readonly ca?: readonly string[];
 }
 
 export interface Listener {

@@ -24,7 +24,7 @@ export function followTls(
 ): () => Tls | undefined {
   renewals.follow({
     name: "certificate",
-    paths: [config.tlsCert, config.tlsKey],
+    paths: [config.tlsCert, config.tlsKey, config.tlsClientCa],
     renew() {
       const read = readTls(config);
       if (read === undefined || Bun.deepEquals(read, tls))
@@ -40,22 +40,24 @@ export function followTls(
 }
 
 /** Returns what the TLS settings name; undefined without them. Throws ConfigError if it cannot be read or used. */
-export function readTls({ tlsCert, tlsKey }: Pick<ServerConfig, "tlsCert" | "tlsKey">): Tls | undefined {
+export function readTls({ tlsCert, tlsKey, tlsClientCa }: Partial<ServerConfig>): Tls | undefined {
   if (tlsCert === undefined || tlsKey === undefined) return undefined;
   const problems: ConfigProblem[] = [];
   const cert = readPem({ ...certificateFile, path: tlsCert }, problems);
   const key = readPem({ ...keyFile, path: tlsKey }, problems);
-  if (cert !== undefined && key !== undefined) {
+  const ca =
+    tlsClientCa === undefined ? undefined : readPem({ ...authoritiesFile, path: tlsClientCa }, problems);
+  if (cert !== undefined && key !== undefined && problems.length === 0) {
     const problem = pairProblem({ path: tlsCert, ...cert }, { path: tlsKey, ...key });
-    if (problem === undefined) return { cert: cert.text, key: key.text };
+    if (problem === undefined) return { cert: cert.text, key: key.text, ...(ca && { ca: ca.parsed }) };
     problems.push(problem);
   }
   throw new ConfigError(problems);
 }
 
 interface PemFile<T> {
-  readonly field: "tlsCert" | "tlsKey";
-  readonly flag: "--tls-cert" | "--tls-key";
+  readonly field: keyof ServerConfig;
+  readonly flag: string;
   readonly what: string;
   readonly remedy: string;
   parse(text: string): T;
@@ -67,6 +69,16 @@ const certificateFile: PemFile<X509Certificate> = {
   what: "a certificate in PEM",
   remedy: "name the file with -----BEGIN CERTIFICATE-----",
   parse: (text) => new X509Certificate(text),
+};
+
+const authoritiesFile: PemFile<readonly string[]> = {
+  ...certificateFile,
+  field: "tlsClientCa",
+  flag: "--tls-client-ca",
+  parse(text) {
+    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g) ?? [text];
+    return blocks.map((block) => new X509Certificate(block).toString());
+  },
 };
 
 const keyFile: PemFile<KeyObject> = {

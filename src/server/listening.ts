@@ -73,7 +73,7 @@ export function listenerParts(parts: {
     running: undefined,
     start: (port) =>
       listen({ flag: "--http", address: config.http }, async () =>
-        startHttpListener({
+        startHttp({
           ...common,
           ...place(config.http, port),
           gate: gates.http,
@@ -88,6 +88,13 @@ export function listenerParts(parts: {
       ),
   };
   return { grpc, http };
+}
+
+async function startHttp(options: Parameters<typeof startHttpListener>[0]): Promise<Listener> {
+  const { host, port, tls } = options;
+  if (tls?.ca === undefined) return startHttpListener(options);
+  const { startTlsFront } = await import("../rpc/http/tls-front.ts");
+  return await startTlsFront({ host, port, tls }, (behind) => startHttpListener({ ...options, ...behind }));
 }
 
 async function listen(attempt: ListenAttempt, open: () => Promise<Listener>): Promise<Listener> {

@@ -1,8 +1,10 @@
 import { readFileSync, statSync } from "node:fs";
 import { ConfigError } from "../config.ts";
 import { asError, quote } from "../core/errors.ts";
+import type { Log } from "../core/log.ts";
 import { asWritten, decodeTextFile } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
+import type { Renewals } from "../system/renewals.ts";
 
 const bytesMax = 16 * 1024 * 1024;
 
@@ -39,4 +41,20 @@ export function readRuleFile<Rule>({ field, flag, path }: NamedFile, parse: (lin
       throw problem(`line ${index + 1}: ${asError(error).message}`, "correct that line");
     }
   });
+}
+
+/** Hands the rules of a file to `use`, now and whenever it has changed. Throws ConfigError if it cannot be used now. */
+export function followRuleFile<Rule>(
+  { renewals, log }: { readonly renewals: Renewals; readonly log: Log },
+  file: NamedFile,
+  parse: (line: string) => Rule,
+  use: (rules: readonly Rule[]) => void,
+): void {
+  const renew = (): void => {
+    const rules = readRuleFile(file, parse);
+    use(rules);
+    log.info("rules were read", { setting: file.flag, rules: rules.length });
+  };
+  renewals.follow({ name: file.flag.slice(2), paths: [file.path], renew });
+  renew();
 }

@@ -20,6 +20,7 @@ import { PrometheusMetrics } from "../rpc/metrics.ts";
 import type { Served } from "../rpc/router.ts";
 import { shuttingDown } from "../rpc/shutdown.ts";
 import { type Backups, backupsOf } from "./backups.ts";
+import { callerSources } from "./caller-sources.ts";
 import { DescriptorGuard } from "./descriptor-guard.ts";
 import type { ServerInside } from "./extension.ts";
 import { listenerParts } from "./listening.ts";
@@ -28,6 +29,7 @@ import { onPostgres } from "./on-postgres.ts";
 import { plugged } from "./plugged.ts";
 import { damageReports, dateReports, RefusalLog, WriteAbility } from "./reports.ts";
 import { supervisedParts } from "./supervised-parts.ts";
+import { tenantLimits } from "./tenant-limits.ts";
 import { ReplaceableStore } from "../store/replaceable-store.ts";
 import type { Postgres } from "../store/postgres/postgres-store.ts";
 import type { SupervisionEvent, Within } from "../supervisor/spec.ts";
@@ -106,7 +108,11 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     process: readProcess,
     scrub: () => ledger.scrubbed,
     erased: () => ledger.erasures.erased,
-    further: () => (extension?.metrics() ?? "") + (database?.metrics() ?? "") + backups.verified.metrics(),
+    further: () =>
+      (extension?.metrics() ?? "") +
+      (database?.metrics() ?? "") +
+      backups.verified.metrics() +
+      tenants.metrics(),
     checks: () => readiness.checks(),
   });
   const refusals = new RefusalLog({ log, notices, nowMs: () => clock.monotonicMs() });
@@ -170,7 +176,20 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const database = postgres && onPostgres(postgres, signer, local);
   const groups = database?.groups ?? extension?.groups ?? new LocalGroups(local);
   const discovery = { groups, clock, random: systemRandom, draining: draining.signal };
-  const access = createAccess({ config, ledger: extension?.ledger ?? ledger });
+  const tenants = tenantLimits({
+    ...ledgerParts,
+    config,
+    log,
+    renewals,
+    ledger: extension?.ledger ?? ledger,
+  });
+  const sources = await callerSources({ config, log, clock, notices, renewals, draining: draining.signal });
+  const access = createAccess({
+    sources,
+    writesOf: tenants.writesOf,
+    config,
+    ledger: extension?.ledger ?? ledger,
+  });
   const services: Served[] = [
     ...(extension?.services ?? []),
     discoveryOf(discovery),
@@ -225,6 +244,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
         guard.stop();
         renewals.stop();
         readiness.drain();
+        await tenants.close();
         draining.abort(shuttingDown());
         ledger.endWatches(goingAway());
         extension?.endWatches(goingAway());

@@ -45,6 +45,8 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "ledger", "proofs", "damage", "copy", "store/data-directory.ts", "system", "rpc", "gen"],
     packages: [...connect, "node:"],
   },
+  identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
+  quotas: { mayUse: ["core", "access", "ledger", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   rpc: {
     mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines", "access"],
@@ -79,6 +81,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
+      ...["identity", "quotas"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],

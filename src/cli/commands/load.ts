@@ -5,6 +5,7 @@ import type { LoadStreamRequestSchema, LoadStreamResponse } from "../../gen/conv
 import type { CliIo } from "../cli-io.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
+import { tellRateLimit } from "../notices.ts";
 import { printAnswer } from "../print.ts";
 import { Progress } from "../progress.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
@@ -50,7 +51,22 @@ async function loadSnapshot(
   { failIfExists = false, expectRoot = "", allowUnverified = false }: LoadOptions,
 ): Promise<void> {
   const options = { contextId, failIfExists, expectedRoot: expectRoot, allowUnverified };
-  await printAnswer(session, await send(session, file, options), answerText);
+  const [{ readFailure }, { pause }] = await Promise.all([
+    import("../../client/failure.ts"),
+    import("../../client/pause.ts"),
+  ]);
+  const tell = tellRateLimit(session);
+  for (;;) {
+    try {
+      return await printAnswer(session, await send(session, file, options), answerText);
+    } catch (error) {
+      const failure = readFailure(error);
+      // A pipe cannot be read again.
+      if (failure.reason !== "RATE_LIMITED" || (await sizeOf(file)) === undefined) throw error;
+      tell(failure);
+      await pause(failure.retryAfterMs, session.signal);
+    }
+  }
 }
 
 /** Sends a snapshot as it is read, so its size does not matter. */

@@ -38,6 +38,7 @@ import {
   GetAnswerSchema,
   LoadStepAnswerSchema,
   LoadStepSchema,
+  StoredKeysSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import { decodeStored } from "../../ledger/data-loss.ts";
@@ -179,6 +180,20 @@ export const forwardedDescribe: ForwardedCall<string, ContextInfo> = messageCall
     toInput: ({ contextId }) => contextId,
     toAnswer: (info: ContextInfo) => ({ context: contextInfoMessage(info) }),
     toOutput: ({ context }) => contextInfo(context),
+  },
+);
+
+export const forwardedStoredKeys = messageCall(
+  "stored-keys",
+  { question: StoredKeysSchema, answer: StoredKeysSchema },
+  {
+    toQuestion: ({ contextId, keys }: { contextId: string; keys: readonly string[] }) => ({
+      contextId,
+      keys: [...keys],
+    }),
+    toInput: ({ contextId, keys }) => ({ contextId, keys }),
+    toAnswer: (keys: readonly string[]) => ({ keys: [...keys] }),
+    toOutput: ({ keys }) => keys,
   },
 );
 

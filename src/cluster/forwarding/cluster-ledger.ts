@@ -13,6 +13,7 @@ import {
   forwardedGet,
   forwardedList,
   forwardedLoad,
+  forwardedStoredKeys,
 } from "./calls.ts";
 import { ClusterAppends } from "./cluster-appends.ts";
 import { censusPages, forwardedCensus, ownCensus } from "./cluster-census.ts";
@@ -142,6 +143,10 @@ export class ClusterLedger implements LedgerApi {
     return this.#reads.describe(contextId, { hops: 0 });
   }
 
+  storedKeys(contextId: string, keys: readonly string[]): Promise<readonly string[]> {
+    return this.#reads.storedKeys(contextId, keys, { hops: 0 });
+  }
+
   snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
     return this.#copies.snapshot(contextId);
   }
@@ -220,6 +225,7 @@ export class ClusterLedger implements LedgerApi {
       ),
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
       on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),
+      on(forwardedStoredKeys, ({ contextId, keys }, terms) => this.#reads.storedKeys(contextId, keys, terms)),
       on(forwardedList, (range) => this.#parts.local.list(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),

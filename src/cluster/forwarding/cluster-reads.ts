@@ -1,5 +1,5 @@
 import { hasReason } from "../rules/failures.ts";
-import { type AskedCall, forwardedDescribe, forwardedGet } from "./calls.ts";
+import { type AskedCall, forwardedDescribe, forwardedGet, forwardedStoredKeys } from "./calls.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { asHome, isHomeless, notCurrent } from "./outcomes.ts";
@@ -74,6 +74,21 @@ export class ClusterReads {
     checkContextId(contextId);
     const local = (): Promise<ContextInfo> => this.#parts.local.describe(contextId);
     return await this.atHome({ contextId, call: forwardedDescribe, input: contextId, local }, terms);
+  }
+
+  async storedKeys(contextId: string, keys: readonly string[], terms: CallTerms): Promise<readonly string[]> {
+    checkContextId(contextId);
+    const local = (): Promise<readonly string[]> => this.#parts.local.storedKeys(contextId, keys);
+    try {
+      return await this.atHome(
+        { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local },
+        terms,
+      );
+    } catch (error) {
+      // The leader runs an older version.
+      if (hasReason(error, "FORWARD_UNKNOWN")) return await local();
+      throw error;
+    }
   }
 
   /** Proves entries of an append, where it was answered. */

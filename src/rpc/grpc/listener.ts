@@ -15,6 +15,7 @@ import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import { createFastGrpc, type FastGrpcParts } from "./fast-stream.ts";
 import { pathUnknown, type Received, refuse, serveStream } from "./general-stream.ts";
 import type { MethodHandler } from "../router.ts";
+import { renewalOf, secureOptions } from "../secure-connections.ts";
 import { hostRefused } from "../http/refusals.ts";
 import { http2Options, OpenConnections } from "./open-connections.ts";
 import { LargeAnswers } from "./grpc-answer.ts";
@@ -44,9 +45,7 @@ interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms"> {
 export async function startGrpcListener(options: GrpcListenerOptions): Promise<Listener> {
   const { tls, log } = options;
   const secure =
-    tls === undefined
-      ? undefined
-      : http2.createSecureServer({ ...http2Options, cert: tls.cert, key: tls.key });
+    tls === undefined ? undefined : http2.createSecureServer({ ...http2Options, ...secureOptions(tls) });
   const server = secure ?? http2.createServer(http2Options);
   const connections = new OpenConnections(server);
   server.on("sessionError", (error) => log.debug("a connection failed", { error }));
@@ -58,7 +57,7 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   return {
     port: (server.address() as AddressInfo).port,
     crashed,
-    renew: ({ cert, key }) => secure?.setSecureContext({ cert, key }),
+    ...(secure && tls && { renew: renewalOf(secure, tls) }),
     stop: (graceMs) => (stopped ??= connections.close(graceMs)),
   };
 }

@@ -203,7 +203,7 @@ function corsFor(origins: readonly string[]): ReturnType<typeof cors> {
     allowMethods: [...connectCors.allowedMethods],
     // Those that a page asks for: logins, traces and proxies have headers of their own, and the origin is trusted.
     allowHeaders: [],
-    exposeHeaders: [...connectCors.exposedHeaders, "ETag", "Warning", "WWW-Authenticate"],
+    exposeHeaders: [...connectCors.exposedHeaders, "ETag", "Retry-After", "Warning", "WWW-Authenticate"],
     maxAge: 7200,
   });
 }

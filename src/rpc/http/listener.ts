@@ -12,6 +12,7 @@ import type { MethodHandler } from "../router.ts";
 import { createHttpApp, createRefusingApp, type HttpAppParts, serveRpc, watchPath } from "./app.ts";
 import { rawPath, refusal, refuseHost, refusePath } from "./refusals.ts";
 import { afterBody } from "./received-body.ts";
+import type { FromFront } from "./tls-front.ts";
 import { onceEnded } from "./event-stream.ts";
 import { createRest } from "./rest/routes.ts";
 import { withKeepAlive, VanishedClients } from "./vanished-clients.ts";
@@ -28,6 +29,8 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   /** 0 picks a free one. */
   readonly port: number;
   readonly tls: Tls | undefined;
+  /** Set if the listener stands behind one that speaks TLS for it. */
+  readonly front?: FromFront;
   /** Returns false for a request that came under a name it must not come under. */
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly log: Log;
@@ -63,6 +66,8 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
   };
 
   const fetch = (request: Request): Response | Promise<Response> => {
+    if (options.front?.(request, servers.first.requestIP(request)) === false)
+      return closing(new Response(null, { status: 421 }));
     if (!options.isHostAllowed(request.headers.get("host") ?? undefined)) {
       return afterBody(request, refuseHost(request), refusedStreamMs);
     }

@@ -11,7 +11,7 @@ import { snapshotRootMismatch } from "./snapshot-error.ts";
 import type { SnapshotSummary } from "./snapshot-format.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
 
-interface LoadReaderOptions {
+export interface LoadReaderOptions {
   readonly hasher: Hasher;
   readonly zstd: ZstdDecoder;
   readonly inflate: Inflate;

@@ -169,7 +169,7 @@ export class ClusterWorld {
     await this.node(to).local.load(input, chunks(this.node(from).local));
   }
 
-  protected localOf(ledger: Ledger): LedgerApi {
+  protected localOf(ledger: Ledger): Ledger {
     return ledger;
   }
 

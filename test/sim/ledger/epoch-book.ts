@@ -8,7 +8,7 @@ export class EpochBook {
   readonly #epochs = new Map<string, string>();
 
   /** Returns a ledger whose acknowledgements are remembered. */
-  watching(ledger: Ledger, replication: Replication): LedgerApi {
+  watching(ledger: Ledger, replication: Replication): Ledger {
     const epochOf = async (contextId: string): Promise<string | undefined> => {
       const { lead } = await replication.open(contextId);
       return lead && `${lead.epoch.counter} ${lead.epoch.nodeId}`;
@@ -24,7 +24,7 @@ export class EpochBook {
         for (const { contentHash } of answers) this.#epochs.set(hex(contentHash), after);
       return answers;
     };
-    return new Proxy<LedgerApi>(ledger, {
+    return new Proxy(ledger, {
       get: (target, name) => {
         const own: Partial<LedgerApi> = {
           append: async (contextId, input, terms) => {

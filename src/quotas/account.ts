@@ -1,0 +1,174 @@
+/**
+ * The limits of one prefix or token, and the line of writes that wait until its total is known.
+ *
+ * @module
+ */
+
+import type { LedgerError } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import type { Quota } from "../core/quota.ts";
+import { refused } from "../core/reasons.ts";
+import { overloaded } from "../ledger/store-failure.ts";
+import { type Amount, amountOf, exceeded, minus, nothing, plus, type Unit } from "./amount.ts";
+
+/** Knows how much has been written. */
+export interface Total {
+  /** As far as it is known now. */
+  readonly used: Amount;
+  /** Tells if there is room for `wanted` without asking anybody. */
+  covers(quota: Quota, wanted: Amount): boolean;
+  /** Brings `used` up to date, and gets room for `wanted` if the quota has it. */
+  provide(quota: Quota, wanted: () => Amount): Promise<void>;
+  /** A write has ended, which added this. */
+  add(quota: Quota, added: Amount): void;
+}
+
+/** One append, batch or load. */
+export interface Write {
+  /** The most that it can add. */
+  readonly cost: Amount;
+  /** What it has added, once it has ended. */
+  readonly added: Amount;
+  /** Takes entries that are stored already out of `cost`. */
+  discount(): Promise<void>;
+}
+
+export class Account<Kind extends Total = Total> {
+  quota: Quota = {};
+  readonly total: Kind;
+  readonly #label: string;
+  /** Two leaky buckets: what was written and has not drained at the rate yet. */
+  #recent = nothing;
+  #recentAtMs = 0;
+  #underWay = nothing;
+  #onIdle: (() => void) | undefined;
+  #line: Promise<unknown> = Promise.resolve();
+  #waiting = nothing;
+  /** Why the total could not be learnt last time. */
+  #failure: { readonly error: unknown } | undefined;
+
+  /** `label` names the prefix or token in refusals. */
+  constructor(label: string, total: Kind) {
+    this.#label = label;
+    this.total = total;
+  }
+
+  get hasTotal(): boolean {
+    return this.quota.entries !== undefined || this.quota.bytes !== undefined;
+  }
+
+  get isIdle(): boolean {
+    return this.#underWay.entries === 0 && this.#waiting.entries === 0;
+  }
+
+  /**
+   * Returns the refusal for a write that comes too soon. Its size does not matter, so a large one has the same chance as small ones;
+   * those after it wait the longer.
+   */
+  tooSoon(nowMs: number): LedgerError | undefined {
+    this.charge(nothing, nowMs);
+    const waits = amountOf((unit) => {
+      const rate = this.#rate(unit);
+      return rate === undefined ? 0 : (1000 * (this.#recent[unit] + 1 - Math.max(rate, 1))) / rate;
+    });
+    const unit = waits.entries >= waits.bytes ? "entries" : "bytes";
+    const retryAfterMs = Math.ceil(waits[unit]);
+    if (retryAfterMs <= 0) return undefined;
+    const [limit, value] = [this.#rate(unit) ?? 0, Math.ceil(this.#recent[unit])];
+    return refused(
+      "RATE_LIMITED",
+      `${this.#label} is limited to ${limit} ${unit} a second, and ${value} were written just now`,
+      {
+        ...{ field: `${unit}/s`, value, limit, retryAfterMs },
+        remedy: `retry in ${retryAfterMs} ms`,
+      },
+    );
+  }
+
+  /** Counts an amount towards the rates; a negative one is given back. */
+  charge(amount: Amount, nowMs: number): void {
+    const seconds = (nowMs - this.#recentAtMs) / 1000;
+    this.#recentAtMs = nowMs;
+    this.#recent = amountOf((unit) => {
+      const rate = this.#rate(unit);
+      return rate === undefined
+        ? 0
+        : Math.max(0, Math.max(0, this.#recent[unit] - rate * seconds) + amount[unit]);
+    });
+  }
+
+  #rate(unit: Unit): number | undefined {
+    return unit === "entries" ? this.quota["entries/s"] : this.quota["bytes/s"];
+  }
+
+  /** Returns the refusal for a write that does not fit beside `used`. */
+  tooMuch(used: Amount, cost: Amount): LedgerError | undefined {
+    const unit = exceeded(this.quota, used, cost);
+    if (unit === undefined) return undefined;
+    const [limit, value] = [this.quota[unit] ?? 0, used[unit] + cost[unit]];
+    const text = `${this.#label} is limited to ${limit} ${unit} in total, and ${cost[unit]} more would make ${value}`;
+    return refused("QUOTA_EXCEEDED", text, { field: unit, value, limit });
+  }
+
+  /** Calls `run` if the total has room for the write, in the order of the calls; at once unless the total must be looked up. */
+  spend<Result>(write: Write, run: () => Promise<Result>): Promise<Result> {
+    const waiting = this.#waiting;
+    if (waiting.entries === 0 && this.#covers(write)) return this.#run(write, run);
+    // A load holds no more memory than a batch.
+    const place = { entries: 1, bytes: Math.min(write.cost.bytes, limits.batchBytesMax) };
+    if (waiting.entries >= limits.queuedEntriesMax || waiting.bytes + place.bytes > limits.queuedBytesMax)
+      return Promise.reject(overloaded(waiting, write.cost));
+    this.#waiting = plus(waiting, place);
+    const failureBefore = this.#failure;
+    const turn = this.#line.then(async () => {
+      try {
+        // Otherwise each of those in line would wait for the same timeout.
+        if (this.#failure !== failureBefore) throw this.#failure?.error;
+        if (!this.#covers(write)) await this.#makeRoom(write);
+        return { running: this.#run(write, run) };
+      } finally {
+        this.#waiting = minus(this.#waiting, place);
+      }
+    });
+    this.#line = turn.then(
+      () => {},
+      () => {},
+    );
+    return turn.then(({ running }) => running);
+  }
+
+  #covers({ cost }: Write): boolean {
+    return !this.hasTotal || cost.entries === 0 || this.total.covers(this.quota, plus(this.#underWay, cost));
+  }
+
+  async #makeRoom(write: Write): Promise<void> {
+    for (;;) {
+      const isExact = this.#underWay.entries === 0;
+      await write.discount();
+      if (this.#covers(write)) return;
+      await this.total
+        .provide(this.quota, () => plus(this.#underWay, write.cost))
+        .catch((error: unknown) => {
+          this.#failure = { error };
+          throw error;
+        });
+      const refusal = this.tooMuch(plus(this.total.used, this.#underWay), write.cost);
+      if (refusal === undefined) return;
+      if (isExact) throw refusal;
+      // Those under way may fail, or be the first attempt of this one.
+      if (this.#underWay.entries > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+    }
+  }
+
+  async #run<Result>(write: Write, run: () => Promise<Result>): Promise<Result> {
+    const { cost } = write;
+    this.#underWay = plus(this.#underWay, cost);
+    try {
+      return await run();
+    } finally {
+      this.#underWay = minus(this.#underWay, cost);
+      this.total.add(this.quota, write.added);
+      if (this.#underWay.entries === 0) this.#onIdle?.();
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import type { CallerSources } from "../access/caller.ts";
+import type { ServerConfig } from "../config.ts";
+import type { Log, Notices } from "../core/log.ts";
+import type { Clock } from "../core/ports.ts";
+import { socketOf } from "../rpc/secure-connections.ts";
+import type { Renewals } from "../system/renewals.ts";
+import { followRuleFile } from "./rule-file.ts";
+
+interface SourceParts {
+  readonly config: ServerConfig;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly notices: Notices;
+  readonly renewals: Renewals;
+  readonly draining: AbortSignal;
+}
+
+/** Returns the ways besides tokens of the ledger in which callers are known. Rejects with ConfigError. */
+export async function callerSources(parts: SourceParts): Promise<CallerSources> {
+  return { certificate: await byCertificate(parts), bearer: await byIssuer(parts) };
+}
+
+async function byCertificate(parts: SourceParts): Promise<CallerSources["certificate"]> {
+  const path = parts.config.tlsClientScopes;
+  if (path === undefined) return undefined;
+  const { ClientCertificates, parseSubjectRule } = await import("../identity/client-certificates.ts");
+  const certificates = new ClientCertificates();
+  followRuleFile(
+    parts,
+    { field: "tlsClientScopes", flag: "--tls-client-scopes", path },
+    parseSubjectRule,
+    (rules) => (certificates.rules = rules),
+  );
+  return (connection) => {
+    const socket = socketOf(connection);
+    return socket && certificates.identify(socket);
+  };
+}
+
+async function byIssuer({ config, clock, notices, draining }: SourceParts): Promise<CallerSources["bearer"]> {
+  const { oidcIssuer: issuer, oidcAudience: audience, oidcClaim: claim } = config;
+  if (issuer === undefined || audience === undefined) return undefined;
+  const { Oidc } = await import("../identity/oidc.ts");
+  const oidc = new Oidc({ issuer, audience, claim, clock, notices });
+  // The server starts without its issuer too.
+  oidc.keys.refresh().catch(reportError);
+  draining.addEventListener("abort", () => oidc.keys.stop());
+  return (token) => oidc.identify(token);
+}

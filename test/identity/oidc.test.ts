@@ -1,0 +1,139 @@
+import { afterAll, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
+import { exportJWK, generateKeyPair, type JWTPayload, SignJWT, UnsecuredJWT } from "jose";
+import { createLedgerClient, readFailure } from "../../src/client/index.ts";
+import type { LedgerError } from "../../src/core/errors.ts";
+import { Oidc } from "../../src/identity/oidc.ts";
+import { NoticeBoard } from "../../src/server/notice-board.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { silentLog } from "../support/silent-log.ts";
+import { patienceMs, until } from "../support/until.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+async function newKey(alg: string) {
+  const { publicKey, privateKey } = await generateKeyPair(alg);
+  return { alg, privateKey, jwk: await exportJWK(publicKey) };
+}
+const [first, second, third] = await Promise.all([newKey("RS256"), newKey("ES256"), newKey("ES256")]);
+/** Undefined while the issuer is down. */
+let published: (typeof first)[] | undefined;
+let requests = 0;
+beforeEach(() => {
+  published = [first];
+});
+const provider = Bun.serve({
+  hostname: "127.0.0.1",
+  port: 0,
+  fetch({ url }): Response {
+    requests += 1;
+    if (published === undefined) return new Response("down", { status: 503 });
+    return Response.json(
+      url.endsWith("/keys")
+        ? { keys: published.map(({ jwk }) => jwk) }
+        : { issuer, jwks_uri: `${issuer}keys` },
+    );
+  },
+});
+afterAll(() => provider.stop(true));
+const issuer = provider.url.href;
+const claims = {
+  iss: issuer,
+  aud: ["ledger", "other"],
+  sub: "planner",
+  exp: Date.now() / 1000 + 3600,
+  scope: "openid read:a append:a",
+};
+
+function sign(changed: object = {}, { alg, privateKey } = first): Promise<string> {
+  return new SignJWT({ ...claims, ...changed } satisfies JWTPayload)
+    .setProtectedHeader({ alg })
+    .sign(privateKey);
+}
+
+function verifier(address = issuer) {
+  let nowMs = 0;
+  const clock = { monotonicMs: () => (nowMs += 1000), after: () => () => {} };
+  const notices = new NoticeBoard(silentLog, () => 0);
+  const oidc = new Oidc({ issuer: address, audience: "ledger", claim: "scope", clock, notices });
+  const ask = async (token: string | Promise<string>): Promise<string> =>
+    await Promise.resolve(oidc.identify(await token)).then(
+      ({ name }) => name,
+      (error: LedgerError) => error.facts.reason,
+    );
+  return { oidc, ask, notices };
+}
+
+test("only a signed token of the issuer for this audience passes", async () => {
+  const { ask } = verifier(issuer.slice(0, -1));
+  expect([await ask(sign()), await ask(sign({ exp: 1 })), await ask("word")]).toEqual([
+    "oidc:planner",
+    "TOKEN_EXPIRED",
+    "TOKEN_MALFORMED",
+  ]);
+  const wrong = [
+    { aud: "other" },
+    { iss: "other" },
+    { exp: undefined },
+    { sub: undefined },
+    { nbf: claims.exp },
+  ].map((changed) => sign(changed));
+  const shared = new SignJWT(claims).setProtectedHeader({ alg: "HS256" }).sign(new Uint8Array(32));
+  for (const token of [...wrong, sign({}, second), shared, new UnsecuredJWT(claims).encode(), "a.b.c"])
+    expect(await ask(token)).toBe("JWT_INVALID");
+});
+
+test("keys are rotated, and outlast an issuer that is down", async () => {
+  const { oidc, ask, notices } = verifier();
+  const token = await sign();
+  published = undefined;
+  expect(await ask(token)).toBe("ISSUER_UNREACHABLE");
+  [published, requests] = [[first], 0];
+  await Promise.all([ask(token), ask(token), ask(token)]);
+  expect([requests, notices.checks()]).toEqual([2, []]);
+  expect(oidc.identify(token)).not.toBeInstanceOf(Promise);
+  published = undefined;
+  expect([await ask(sign({}, third)), await ask(sign({ sub: "a\nb" }))]).toEqual([
+    "ISSUER_UNREACHABLE",
+    "oidc:a\u{FFFD}b",
+  ]);
+  expect(notices.checks()[0]?.detail).toContain("HTTP 503");
+  published = [second, third];
+  expect([await ask(sign({}, third)), await ask(token)]).toEqual(["oidc:planner", "JWT_INVALID"]);
+});
+
+test("an issuer that has another name is not trusted", async () => {
+  const { ask, notices } = verifier(`${issuer}realm`);
+  expect(await ask(sign())).toBe("ISSUER_UNREACHABLE");
+  expect(notices.checks()[0]?.detail).toContain("it calls itself");
+});
+
+test("a server starts without its issuer; scopes and limits hold, and a watch outlives its tokens", async () => {
+  published = undefined;
+  await using server = await startServerProcess({
+    flags: [
+      "--auth",
+      "always",
+      "--oidc-issuer",
+      issuer,
+      "--oidc-audience",
+      "ledger",
+      "--limit",
+      "token:* entries=2",
+    ],
+  });
+  await until("it says so", () => server.stderr().includes("cannot fetch the keys"));
+  published = [first];
+  const client = createLedgerClient({ url: server.url, token: () => sign({ jti: crypto.randomUUID() }) });
+  await client.append("a", "k", "1");
+  expect(await client.append("b", "k", "1").catch(readFailure)).toMatchObject({ reason: "SCOPE_MISSING" });
+  let asked = 0;
+  const token = () => sign(asked++ === 0 ? { exp: Date.now() / 1000 + 5 } : {});
+  const entries = createLedgerClient({ url: server.url, token }).entries("a");
+  await entries.next();
+  const next = entries.next();
+  await until("the token is renewed", () => asked > 1);
+  await client.append("a", "k", "2");
+  expect((await next).value.sequence).toBe(2n);
+  await entries.return(undefined as never);
+  expect(await client.append("a", "k", "3").catch(readFailure)).toMatchObject({ reason: "QUOTA_EXCEEDED" });
+});

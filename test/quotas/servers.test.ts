@@ -1,0 +1,116 @@
+/** Limits in the executable: alone, in a cluster, and on PostgreSQL. */
+
+import { createClient } from "@connectrpc/connect";
+import { createGrpcTransport } from "@connectrpc/connect-node";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { createLedgerClient, readFailure } from "../../src/client/index.ts";
+import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
+import { describePostgres } from "../postgres/with-postgres.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { patienceMs, until } from "../support/until.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+function post({ url }: ServerProcess, contextId: string, headers = {}, body = "p"): Promise<Response> {
+  return fetch(`${url}/v1/contexts/${contextId}/entries?key=k`, { method: "POST", body, headers });
+}
+
+test("one server tells every protocol, commands wait, erasure frees bytes, and the file is read again", async () => {
+  using directory = temporaryDirectory();
+  const at = (name: string): string => `${directory.path}/${name}`;
+  writeFileSync(at("limits"), "slow entries/s=0.001\nsmall* bytes=10kB");
+  await using server = await startServerProcess({
+    flags: ["--limits-file", at("limits"), "--limit", "fast* entries/s=2000"],
+  });
+  const run = (...args: string[]) => runExecutable([...args, "--url", server.url]);
+
+  expect((await post(server, "slow")).status).toBe(201);
+  const connect = fetch(`${server.url}/converge.context.v1.ContextService/Append`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: '{"contextId":"slow","key":"k"}',
+  });
+  for (const { status, headers } of [await post(server, "slow"), await connect])
+    expect([status, Number(headers.get("retry-after")) > 500]).toEqual([429, true]);
+  const grpc = createClient(LedgerService, createGrpcTransport({ baseUrl: `http://${server.grpc}` }));
+  const batch = { contextId: "slow", entries: [{ key: "k" }] };
+  expect(await grpc.appendBatch(batch).catch(readFailure)).toMatchObject({
+    reason: "RATE_LIMITED",
+    field: "entries/s",
+    limit: "0.001",
+    transient: true,
+  });
+  async function* requests() {
+    yield* [batch, { ...batch, contextId: "free" }];
+  }
+  expect(await Array.fromAsync(grpc.appendStream(requests()), ({ result }) => result.case)).toEqual([
+    "error",
+    "appended",
+  ]);
+
+  writeFileSync(at("lines"), '{"key":"k","text":"payload"}\n'.repeat(4000));
+  expect(await run("append", "fast", "--json-lines", "--input", at("lines"))).toMatchObject({ code: 0 });
+  await run("snapshot", "fast", "-o", at("copy"));
+  for (const id of ["fast2", "fast3"]) expect(await run("load", id, at("copy"))).toMatchObject({ code: 0 });
+  expect((await run("load", "small", at("copy"))).stderr).toContain("waiting does not help");
+
+  const large = async (): Promise<number> => (await post(server, "small", {}, "x".repeat(6000))).status;
+  expect([await large(), await large()]).toEqual([201, 429]);
+  expect(await (await fetch(`${server.url}/metrics`)).text()).toContain(
+    'limit_used{target="small*",limit="entries"} 1\n',
+  );
+  expect(await run("erase", "small@1", "--yes")).toMatchObject({ code: 0 });
+  await until("there is room", async () => (await large()) === 201);
+  writeFileSync(at("limits"), "# none");
+  await until("the limit is gone", async () => (await post(server, "slow")).ok);
+});
+
+const limit = ["--limit", "t* entries=12"];
+
+async function expectSharedTotal(servers: readonly [ServerProcess, ServerProcess]): Promise<void> {
+  const [one, other] = servers.map(({ url }) => createLedgerClient({ url }));
+  // The second round retries each entry at the other server.
+  for (const round of [0, 1]) {
+    const outcomes = [];
+    for (let i = 0; i < 16; i += 1) {
+      const appending = ((i + round) % 2 === 0 ? one : other)?.append(`t${i % 5}`, "k", "p", {
+        idempotencyKey: `${i}`,
+      });
+      outcomes.push(
+        await appending?.then(
+          ({ duplicate }) => duplicate,
+          (error: unknown) => readFailure(error).reason,
+        ),
+      );
+    }
+    expect(outcomes).toEqual(outcomes.map((_, i) => (i < 12 ? round === 1 : "QUOTA_EXCEEDED")));
+  }
+}
+
+test("nodes of a cluster share totals", async () => {
+  const flags = [...limit, "--gossip", "127.0.0.1:0", "--replicas", "1"];
+  await using first = await startServerProcess({ flags });
+  await using second = await startServerProcess({
+    flags: [...flags, "--join", /gossip +(\S+)/.exec(first.stdout())?.[1] ?? ""],
+  });
+  await until("it has joined", async () => (await fetch(`${second.url}/readyz`)).ok);
+  await expectSharedTotal([first, second]);
+});
+
+describePostgres("servers of a database", (postgres) => {
+  test("share totals", async () => {
+    using directory = temporaryDirectory();
+    const flags = [
+      ...limit,
+      "--store",
+      await postgres().newDatabase(),
+      "--key-file",
+      `${directory.path}/key`,
+    ];
+    await using first = await startServerProcess({ flags });
+    await using second = await startServerProcess({ flags });
+    await expectSharedTotal([first, second]);
+  });
+});
