@@ -15,8 +15,8 @@ COPY --from=build /src/dist/converge-ledger /usr/local/bin/converge-ledger
 COPY --from=build --chown=65532:65532 /data /data
 VOLUME /data
 
-# The container has its own network, so the server listens on all of its addresses. There is no authentication yet:
-# publish the ports on 127.0.0.1, as above, or to networks that you trust.
+# The container has its own network, so the server listens on all of its addresses. Calls need no token: publish the
+# ports on 127.0.0.1, as above, or add -e CONVERGE_LEDGER_AUTH=always and take the first token from "docker logs".
 ENV CONVERGE_LEDGER_DATA=/data \
     CONVERGE_LEDGER_GRPC=0.0.0.0:50051 \
     CONVERGE_LEDGER_HTTP=0.0.0.0:8080 \

@@ -126,6 +126,7 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
       process,
       notices,
       within,
+      print: (text) => process.stdout.write(text),
     });
   } catch (error) {
     const why = startFailure(error);
@@ -233,7 +234,7 @@ async function announce(config: ServerConfig, server: Server): Promise<void> {
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,
-      ...(process.stdout.isTTY ? [tryText(`${scheme}://${http}`)] : []),
+      ...(process.stdout.isTTY && server.isOpen ? [tryText(`${scheme}://${http}`)] : []),
       `ready in ${Math.round(performance.now())} ms\n`,
     ].join("\n"),
   );

@@ -51,7 +51,7 @@ services:
       ledger-1: { condition: service_healthy, restart: true }
       ledger-2: { condition: service_healthy, restart: true }
     ports:
-      # There is no authentication yet, so only programs on this machine reach the ledger.
+      # Calls need no token. Before you publish on other addresses, give the ledger CONVERGE_LEDGER_AUTH=always.
       - 127.0.0.1:8080:8080
       - 127.0.0.1:50051:50051
     volumes:

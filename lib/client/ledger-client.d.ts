@@ -27,6 +27,7 @@ import { type PageRange } from "./read-pages.js";
 import type { Token } from "./token.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
+import { type AccessCalls } from "./access-calls.js";
 export interface LedgerClientOptions {
     /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
     readonly url: string | readonly string[];
@@ -136,6 +137,8 @@ export interface LedgerClient extends ErasureCalls {
     readonly membership: MembershipCalls;
     /** Where copies are. */
     readonly cluster: ClusterCalls;
+    /** Tokens and tickets. */
+    readonly access: AccessCalls;
     /** Processes that belong to a context. */
     readonly groups: GroupCalls;
 }

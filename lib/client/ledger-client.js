@@ -40,6 +40,8 @@ import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
+import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
+import { accessCalls } from "./access-calls.js";
 /** Returns a client; connections are made as needed, there is nothing to close. */
 export function createLedgerClient(options) {
     const addresses = readAddresses(options.url);
@@ -132,6 +134,7 @@ export function createLedgerClient(options) {
         ...erasureCalls(createClient(ErasureService, transport), call),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, policy),
+        access: accessCalls(createClient(AccessService, transport), call),
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
     };

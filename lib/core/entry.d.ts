@@ -54,6 +54,8 @@ export declare function entryBytes(entry: Pick<Entry, "key" | "payload" | "metad
 export declare const reservedMetadataPrefix = "converge-ledger/";
 /** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
 export declare const saltMetadataName = "converge-ledger/salt";
+/** Who appended an entry, if the call had a credential. */
+export declare const authorMetadataName = "converge-ledger/by";
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export declare const movedMetadataName = "converge-ledger/moved";
 /**

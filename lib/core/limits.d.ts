@@ -13,6 +13,15 @@ export declare const limits: {
     readonly metadataBytesMax: number;
     /** Of one token. */
     readonly scopesMax: 64;
+    readonly tokenNameBytesMax: 64;
+    /** Valid at one time. */
+    readonly tokensMax: 100000;
+    /** Expired and revoked tokens that are listed, and refused as such; at most twice as many. */
+    readonly endedTokensKept: 10000;
+    /** Tokens and tickets whose check is remembered, or under way. */
+    readonly callersCachedMax: 10000;
+    /** Callers whose refusals one node records in a minute. */
+    readonly refusedCallersMax: 1000;
     readonly idempotencyKeyBytesMax: 128;
     /** Of an id in a loaded entry; ids given here are 32 bytes. */
     readonly entryIdBytesMax: 128;

@@ -60,6 +60,7 @@ export declare const reasons: {
         readonly SCOPE_INVALID: "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant";
         readonly SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again";
         readonly TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one";
+        readonly TOKEN_NAME_INVALID: "choose a short name, such as planner";
         readonly TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint";
         readonly VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints";
     };
@@ -70,8 +71,11 @@ export declare const reasons: {
         readonly TOKEN_EXPIRED: "get a new one";
         readonly TOKEN_MALFORMED: "copy the whole token again";
         readonly TOKEN_MISSING: "send the header Authorization: Bearer TOKEN; `converge-ledger token new` makes one";
+        readonly TOKEN_REVOKED: "get a new one";
+        readonly TOKEN_UNKNOWN: "check the address of the server, or get a new token";
     };
     readonly PERMISSION_DENIED: {
+        readonly GRANT_EXCEEDED: null;
         readonly SCOPE_MISSING: "use a token that has it";
     };
     readonly NOT_FOUND: {
@@ -83,6 +87,7 @@ export declare const reasons: {
         readonly GROUP_MEMBER_NOT_FOUND: "join before, or leave from_member_id out";
         readonly MEMBER_NOT_FOUND: "list the members";
         readonly TILE_NOT_SIGNED: "fetch a checkpoint, and only the tiles of its size";
+        readonly TOKEN_NOT_FOUND: "list the tokens";
     };
     readonly ALREADY_EXISTS: {
         readonly CONTEXT_EXISTS: "load into another context_id, or leave fail_if_exists unset";
@@ -112,6 +117,8 @@ export declare const reasons: {
         readonly ORIGIN_NOT_ALLOWED: "start the server with --cors-origin and that origin";
         readonly SETTINGS_DIFFER: "start the server with the settings of that cluster, which the outcome names";
         readonly SIGNATURE_INVALID: null;
+        readonly TICKET_NEEDS_TOKEN: "send one that `converge-ledger token new` has made, in the Authorization header";
+        readonly TOKENS_NEED_UPGRADE: "upgrade every server first";
         readonly TOO_FEW_HOLDERS: null;
     };
     readonly ABORTED: {
@@ -146,10 +153,12 @@ export declare const reasons: {
         readonly RATE_LIMITED: null;
         readonly ROSTER_FULL: "forget members that do not come back";
         readonly SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream";
+        readonly TOKENS_TOO_MANY: "revoke those that are not used";
         readonly TOO_MANY_WATCHERS: readonly [null, 1000];
         readonly WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix";
     };
     readonly UNAVAILABLE: {
+        readonly ACCESS_UNKNOWN: readonly ["try again, at another node if there is one", 1000];
         readonly BACKUP_INCOMPLETE: "start the nodes of the cluster, or forget those that will not return";
         readonly ERASURE_UNFINISHED: readonly ["try again", 1000];
         readonly ANSWER_NOT_TAKEN: readonly ["call again, and read the answer as it comes; continue a watch after its last entry", 500];

@@ -60,6 +60,7 @@ export const reasons = {
         SCOPE_INVALID: "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant",
         SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again",
         TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one",
+        TOKEN_NAME_INVALID: "choose a short name, such as planner",
         TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint",
         VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints",
     },
@@ -70,8 +71,11 @@ export const reasons = {
         TOKEN_EXPIRED: "get a new one",
         TOKEN_MALFORMED: "copy the whole token again",
         TOKEN_MISSING: "send the header Authorization: Bearer TOKEN; `converge-ledger token new` makes one",
+        TOKEN_REVOKED: "get a new one",
+        TOKEN_UNKNOWN: "check the address of the server, or get a new token",
     },
     PERMISSION_DENIED: {
+        GRANT_EXCEEDED: null,
         SCOPE_MISSING: "use a token that has it",
     },
     NOT_FOUND: {
@@ -83,6 +87,7 @@ export const reasons = {
         GROUP_MEMBER_NOT_FOUND: "join before, or leave from_member_id out",
         MEMBER_NOT_FOUND: "list the members",
         TILE_NOT_SIGNED: "fetch a checkpoint, and only the tiles of its size",
+        TOKEN_NOT_FOUND: "list the tokens",
     },
     ALREADY_EXISTS: {
         CONTEXT_EXISTS: "load into another context_id, or leave fail_if_exists unset",
@@ -112,6 +117,8 @@ export const reasons = {
         ORIGIN_NOT_ALLOWED: "start the server with --cors-origin and that origin",
         SETTINGS_DIFFER: "start the server with the settings of that cluster, which the outcome names",
         SIGNATURE_INVALID: null,
+        TICKET_NEEDS_TOKEN: "send one that `converge-ledger token new` has made, in the Authorization header",
+        TOKENS_NEED_UPGRADE: "upgrade every server first",
         TOO_FEW_HOLDERS: null,
     },
     ABORTED: {
@@ -146,10 +153,12 @@ export const reasons = {
         RATE_LIMITED: null,
         ROSTER_FULL: "forget members that do not come back",
         SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream",
+        TOKENS_TOO_MANY: "revoke those that are not used",
         TOO_MANY_WATCHERS: [null, 1000],
         WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix",
     },
     UNAVAILABLE: {
+        ACCESS_UNKNOWN: ["try again, at another node if there is one", 1000],
         BACKUP_INCOMPLETE: "start the nodes of the cluster, or forget those that will not return",
         ERASURE_UNFINISHED: ["try again", 1000],
         ANSWER_NOT_TAKEN: [

@@ -18,6 +18,7 @@ import { type Line, verdictOf } from "./line.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
+import { appendWithToken } from "./rows/append-with-token.ts";
 import { appendWithTrees } from "./rows/append-with-trees.ts";
 import { appendStream } from "./rows/append-stream.ts";
 import { clusterRows } from "./rows/cluster.ts";
@@ -54,6 +55,7 @@ const rows: readonly Row[] = [
   ready,
   appendWithTrees,
   appendWithProof,
+  appendWithToken,
   proofs,
   hashing,
   snapshot,

@@ -1,3 +1,4 @@
+import { LedgerError } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { anonymous, type Caller, type CallerSources, stranger } from "./caller.ts";
 import { Pass, type PassParts } from "./pass.ts";
@@ -39,22 +40,25 @@ export class Gate {
 
   /** Answers at once for callers that are known. Never throws; rejects with LedgerError. */
   admit(shown: Credentials, right: Right): Pass | Promise<Pass> {
+    let caller: Caller | Promise<Caller> | undefined;
     try {
-      const caller = this.#identify(shown);
+      caller = this.#identify(shown);
       if (!(caller instanceof Promise)) return this.#pass(caller, shown, right);
-      return caller.then(
-        (found) => this.#pass(found, shown, right),
-        (error: unknown) => this.#unidentified(error, shown, right),
-      );
     } catch (error) {
-      return this.#unidentified(error, shown, right);
+      return caller === undefined ? this.#unidentified(error, shown, right) : Promise.reject(error);
     }
+    return caller.then(
+      (found) => this.#pass(found, shown, right),
+      (error: unknown) => this.#unidentified(error, shown, right),
+    );
   }
 
   /** A probe is answered whatever it shows. */
   async #unidentified(error: unknown, shown: Credentials, right: Right): Promise<Pass> {
-    if (right.first !== "public") throw error;
-    return this.#pass(this.#isOpenTo(shown) ? anonymous : stranger, shown, right);
+    if (right.first === "public")
+      return this.#pass(this.#isOpenTo(shown) ? anonymous : stranger, shown, right);
+    if (error instanceof LedgerError) this.#parts.onRefusal?.(stranger, error);
+    throw error;
   }
 
   #identify(shown: Credentials): Caller | Promise<Caller> {

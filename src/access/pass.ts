@@ -11,8 +11,6 @@ export interface PassParts {
   readonly reserved: ReservedContexts;
   /** Returns what every allowed append and load of a caller goes through, also of one without a token. */
   readonly writesOf?: ((caller: Caller, ledger: LedgerApi) => Writes) | undefined;
-  /** Returns why no decision can be trusted now. */
-  readonly doubt?: (caller: Caller) => LedgerError | undefined;
   readonly onRefusal?: (caller: Caller, refusal: LedgerError) => void;
 }
 
@@ -55,8 +53,7 @@ export class Pass {
   }
 
   #decide(need: Need): LedgerError | undefined {
-    const refusal = decide(this.caller, need, Date.now());
-    return refusal ?? (need === "public" ? undefined : this.#parts.doubt?.(this.caller));
+    return decide(this.caller, need, Date.now());
   }
 
   #recheck(): void {

@@ -116,7 +116,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
-  [/^\/v1\/openapi\.json$/, anyCaller],
+  [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^\/metrics$/, operate],
   // The details of /readyz need `operate`.
   [/^\/(?:healthz|readyz|)$/, open],

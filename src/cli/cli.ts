@@ -124,6 +124,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   join: async () => (await import("./commands/join.ts")).joinCommand,
   leave: async () => (await import("./commands/leave.ts")).leaveCommand,
   keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
+  token: async () => (await import("./commands/token.ts")).tokenCommand,
   config: async () => (await import("./commands/config.ts")).configCommand,
   proto: async () => (await import("./commands/proto.ts")).protoCommand,
   completion: async () => (await import("./commands/completion.ts")).completionCommand,

@@ -7,6 +7,7 @@
 import { createRegistry, type Message, toJson } from "@bufbuild/protobuf";
 import { assert } from "../core/assert.ts";
 import { file_converge_context_v1_context } from "../gen/converge/context/v1/context_pb.ts";
+import { file_converge_ledger_v1_access } from "../gen/converge/ledger/v1/access_pb.ts";
 import { file_converge_ledger_v1_cluster } from "../gen/converge/ledger/v1/cluster_pb.ts";
 import { file_converge_ledger_v1_discovery } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { file_converge_ledger_v1_erasure } from "../gen/converge/ledger/v1/erasure_pb.ts";
@@ -15,6 +16,7 @@ import { file_converge_ledger_v1_ledger } from "../gen/converge/ledger/v1/ledger
 import { file_converge_ledger_v1_membership } from "../gen/converge/ledger/v1/membership_pb.ts";
 
 export { create } from "@bufbuild/protobuf";
+export { TokenState } from "../gen/converge/ledger/v1/access_pb.ts";
 export { CopiesAgreement } from "../gen/converge/ledger/v1/cluster_pb.ts";
 export {
   DiscoveryServiceJoinResponseSchema,
@@ -30,6 +32,7 @@ export {
 
 const registry = createRegistry(
   file_converge_context_v1_context,
+  file_converge_ledger_v1_access,
   file_converge_ledger_v1_cluster,
   file_converge_ledger_v1_discovery,
   file_converge_ledger_v1_erasure,

@@ -56,6 +56,8 @@ import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
+import { AccessService } from "../gen/converge/ledger/v1/access_pb.ts";
+import { accessCalls, type AccessCalls } from "./access-calls.ts";
 
 export interface LedgerClientOptions {
   /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
@@ -177,6 +179,8 @@ export interface LedgerClient extends ErasureCalls {
   readonly membership: MembershipCalls;
   /** Where copies are. */
   readonly cluster: ClusterCalls;
+  /** Tokens and tickets. */
+  readonly access: AccessCalls;
   /** Processes that belong to a context. */
   readonly groups: GroupCalls;
 }
@@ -284,6 +288,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     ...erasureCalls(createClient(ErasureService, transport), call),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, policy),
+    access: accessCalls(createClient(AccessService, transport), call),
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
   };

@@ -110,6 +110,8 @@ export function entryBytes(entry: Pick<Entry, "key" | "payload" | "metadata">): 
 export const reservedMetadataPrefix = "converge-ledger/";
 /** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
 export const saltMetadataName = `${reservedMetadataPrefix}salt`;
+/** Who appended an entry, if the call had a credential. */
+export const authorMetadataName = `${reservedMetadataPrefix}by`;
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
 

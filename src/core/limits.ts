@@ -17,6 +17,15 @@ export const limits = {
   metadataBytesMax: 16 * KiB,
   /** Of one token. */
   scopesMax: 64,
+  tokenNameBytesMax: 64,
+  /** Valid at one time. */
+  tokensMax: 100_000,
+  /** Expired and revoked tokens that are listed, and refused as such; at most twice as many. */
+  endedTokensKept: 10_000,
+  /** Tokens and tickets whose check is remembered, or under way. */
+  callersCachedMax: 10_000,
+  /** Callers whose refusals one node records in a minute. */
+  refusedCallersMax: 1000,
   idempotencyKeyBytesMax: 128,
   /** Of an id in a loaded entry; ids given here are 32 bytes. */
   entryIdBytesMax: 128,

@@ -6,7 +6,7 @@
 
 import { refused } from "./reasons.ts";
 import type { Metadata } from "./entry.ts";
-import { saltMetadataName, sortMetadata } from "./entry.ts";
+import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.ts";
 import { LedgerError, quote } from "./errors.ts";
 import { limits } from "./limits.ts";
 import { utf8Length } from "./utf8.ts";
@@ -66,6 +66,16 @@ export function checkAppend(input: AppendInput): CheckedInput {
     idempotencyKey,
     bytes: payload.length + keyBytes + bytes,
   };
+}
+
+/** Returns the input with its author, which does not count towards the limits of metadata. */
+export function withAuthor(input: CheckedInput, author: string | undefined): CheckedInput {
+  if (author === undefined) return input;
+  const { key, payload, receivedLamport, idempotencyKey } = input;
+  const pair = [authorMetadataName, author] as const;
+  const metadata = input.metadata.length === 0 ? [pair] : sortMetadata([...input.metadata, pair]);
+  const bytes = input.bytes + authorMetadataName.length + utf8Length(author);
+  return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
 }
 
 /** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */

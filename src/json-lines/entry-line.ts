@@ -2,6 +2,7 @@ import { plainBase64 } from "../core/base64.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { parseExactJson } from "../core/exact-json.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
+import { authorMetadataName } from "../core/entry.ts";
 
 /** An entry as a line describes it. */
 export interface EntryLine {
@@ -41,7 +42,7 @@ export function parseEntryLine(line: string, defaultKey: string | undefined): En
   return {
     key,
     payload: payloadOf(fields),
-    metadata: metadataOf(fields),
+    metadata: isRead ? withoutAuthor(metadataOf(fields)) : metadataOf(fields),
     idempotencyKey: optionalString(fields, "idempotencyKey") ?? "",
     receivedLamport: receivedLamportOf(fields),
   };
@@ -74,6 +75,11 @@ function base64Of(text: string): Uint8Array {
   const plain = plainBase64(text);
   if (plain === undefined) throw new Error('"payload" is not base64; use "text" for text');
   return Uint8Array.fromBase64(plain);
+}
+
+/** An entry that is appended again has a new author. */
+function withoutAuthor(metadata: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(metadata).filter(([name]) => name !== authorMetadataName));
 }
 
 function metadataOf(fields: ReadonlyMap<string, unknown>): Record<string, string> {

@@ -16,6 +16,7 @@ import {
   checkBatch,
   checkContextId,
   checkKeyFilter,
+  withAuthor,
 } from "../core/validate.ts";
 import { DamageList } from "../damage/damage-list.ts";
 import { Scrubber, type ScrubReading } from "../damage/scrubber.ts";
@@ -195,10 +196,10 @@ export class Ledger implements LedgerApi {
   }
 
   /** Adds one entry; resolves when it is on disk. */
-  append(contextId: string, input: AppendInput, { minCopies, salt }: AppendTerms): Promise<Appended> {
+  append(contextId: string, input: AppendInput, { minCopies, salt, author }: AppendTerms): Promise<Appended> {
     try {
       checkContextId(contextId);
-      const checked = checkAppend(input);
+      const checked = withAuthor(checkAppend(input), author);
       checkCopies(minCopies, this.#others?.durability.copies);
       return this.#appender.append(contextId, [salt ? this.#ids.salted(checked) : checked]).then(theOnly);
     } catch (error) {
@@ -210,14 +211,15 @@ export class Ledger implements LedgerApi {
   async appendBatch(
     contextId: string,
     inputs: readonly AppendInput[],
-    { minCopies, salt }: AppendTerms,
+    { minCopies, salt, author }: AppendTerms,
   ): Promise<Appended[]> {
     checkContextId(contextId);
     if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
     const checked = inputs.map(checkAppend);
     checkBatch(checked);
     checkCopies(minCopies, this.#others?.durability.copies);
-    return this.#appender.append(contextId, salt ? checked.map((input) => this.#ids.salted(input)) : checked);
+    const all = checked.map((input) => withAuthor(input, author));
+    return this.#appender.append(contextId, salt ? all.map((input) => this.#ids.salted(input)) : all);
   }
 
   /** Takes every context that has grown into the log of logs, and signs it, unless that is for another process to do. */

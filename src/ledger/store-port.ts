@@ -282,6 +282,8 @@ export interface Store {
   erase(steps: readonly ErasureStep[]): Promise<void>;
   /** Returns those that a head covers, ascending by log and sequence; `after` is exclusive. */
   pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): Promise<PendingErasure[]>;
+  /** How many entries `converge-ledger/access` had when a version with tokens first opened the store. Clients wrote those. */
+  inheritedAccess(): Promise<number>;
   /** Answers only for logs of which something is erased or hidden. */
   erased(logs: readonly number[]): Promise<Map<number, Erased>>;
   /**

@@ -192,3 +192,10 @@ export class PrometheusMetrics implements Metrics {
 function checkStatus({ name, ok, degraded = false }: Check): readonly [string, number] {
   return [name, ok ? Number(degraded) : 2];
 }
+
+/** Returns the lines about refused callers. */
+export function accessLines(byReason: ReadonlyMap<string, number>): string {
+  return metricLines({
+    access_refused_total: ["Calls refused for their token or its scopes.", by("reason", byReason)],
+  });
+}

@@ -1,22 +1,114 @@
-import type { CallerSources } from "../access/caller.ts";
+import { anonymous, type CallerSources } from "../access/caller.ts";
 import { Gate, type GateParts, type Policy } from "../access/gate.ts";
+import { Issuer } from "../access/issuer.ts";
+import { appendRecord, serverAuthor } from "../access/records.ts";
+import { RefusalTrail } from "../access/refusal-trail.ts";
+import { Register, type RegisterParts } from "../access/register.ts";
+import { tokenCallers } from "../access/token-callers.ts";
+import { newToken } from "../access/token-text.ts";
 import type { HostPort, ServerConfig } from "../config.ts";
+import { asError } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
+import type { Log } from "../core/log.ts";
+import { accessService } from "../rpc/access-service.ts";
+import { accessLines } from "../rpc/metrics.ts";
+import type { Served } from "../rpc/router.ts";
+import { keepFirstToken } from "./first-token.ts";
 
-interface AccessParts extends Pick<GateParts, "ledger" | "writesOf"> {
+interface AccessParts extends Pick<GateParts, "ledger" | "writesOf">, Omit<RegisterParts, "ledger"> {
   readonly config: ServerConfig;
+  readonly log: Log;
   readonly sources?: CallerSources;
+  readonly olderServers: () => Promise<readonly string[]>;
 }
 
 export interface Access {
   readonly gates: { readonly grpc: Gate; readonly http: Gate };
+  readonly service: Served;
+  /** Returns lines of `/metrics`. */
+  metrics(): string;
+  /** Makes the first token if one is needed, and has it printed. Waits briefly for that: a cluster may not take entries yet. */
+  start(print: ((text: string) => void) | undefined): Promise<void>;
 }
+
+const startMs = 2000;
+const retryMs = 250;
+const quietAttempts = 4;
 
 /** Puts together who may do what. */
 export function createAccess(parts: AccessParts): Access {
-  const { config } = parts;
-  const gate = (address: HostPort): Gate => new Gate({ ...parts, policy: policyOf(config, address) });
-  return { gates: { grpc: gate(config.grpc), http: gate(config.http) } };
+  const { config, log, ledger, clock, notices, draining } = parts;
+  const register = new Register(parts);
+  const issuer = new Issuer({ ...parts, register });
+  const trail = new RefusalTrail(ledger, clock);
+  draining.addEventListener("abort", () => trail.stop());
+  const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail) };
+  const gate = (address: HostPort): Gate => new Gate({ ...shared, policy: policyOf(config, address) });
+  const needsTokens = [config.grpc, config.http].some((address) => policyOf(config, address) === "everybody");
+  return {
+    gates: { grpc: gate(config.grpc), http: gate(config.http) },
+    service: accessService(issuer),
+    metrics: () => accessLines(trail.byReason),
+    async start(print) {
+      if (needsTokens) for (const warning of warningsOf(config)) log.warn(warning);
+      const late = Promise.withResolvers<void>();
+      const cancel = clock.after(startMs, late.resolve);
+      await Promise.race([prepare(print), late.promise]);
+      cancel();
+    },
+  };
+
+  /** Tries until it has succeeded or the server stops. Never rejects. */
+  async function prepare(print: ((text: string) => void) | undefined): Promise<void> {
+    const made = needsTokens ? newToken() : undefined;
+    for (let attempt = 1; !draining.aborted; attempt += 1) {
+      try {
+        await voidInherited();
+        if (made !== undefined && (await issuer.issueFirst(made))) {
+          const text = keepFirstToken(made.text, config.data, log);
+          print?.(text);
+          warnOfEarlierTokens();
+        }
+        return notices.clear("tokens");
+      } catch (error) {
+        const detail = `they are not set up yet: ${asError(error).message}`;
+        if (attempt > quietAttempts && !draining.aborted) notices.raise("tokens", { ok: true, detail });
+        await new Promise<void>((resolve) => clock.after(retryMs, resolve));
+      }
+    }
+  }
+
+  /** Only this store knows what it had before its upgrade; an entry tells new nodes, copies and backups. */
+  async function voidInherited(): Promise<void> {
+    const through = await parts.inherited();
+    if (through === 0) return;
+    await register.refresh();
+    if (register.voidedThrough < through) await appendRecord(ledger, "voided", { through }, serverAuthor);
+  }
+
+  function warnOfEarlierTokens(): void {
+    const { length } = [...register.tokens.values()].filter(
+      ({ issued, state }) => issued.by === anonymous.name && state === "valid",
+    );
+    if (length > 0)
+      log.warn('tokens were issued while the server was open; check them with "token ls"', {
+        tokens: length,
+      });
+  }
+}
+
+/** Returns what weakens the tokens of a server that needs them. */
+export function warningsOf({ grpc, http, tlsCert, gossip, gossipKeyFile }: ServerConfig): string[] {
+  const warnings: string[] = [];
+  if (tlsCert === undefined && [grpc, http].some(({ host }) => !isLoopbackHost(host)))
+    warnings.push(
+      "tokens cross the network unencrypted; give --tls-cert and --tls-key, or use a proxy with TLS",
+    );
+  if (gossip !== undefined && gossipKeyFile === undefined)
+    warnings.push(
+      "any program that reaches the gossip port can join and needs no token; give --gossip-key-file",
+    );
+  return warnings;
 }
 
 /** The address of the listener counts, never that of the peer, which may be a proxy on this machine. */

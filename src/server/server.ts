@@ -38,7 +38,7 @@ import { createZstd, inflate } from "../system/decoders.ts";
 import { openFiles, openFilesMax, watchProcess } from "../system/process-reading.ts";
 import { Renewals } from "../system/renewals.ts";
 import { createSystemClock, systemRandom } from "../system/system-clock.ts";
-import { createAccess } from "./access.ts";
+import { createAccess, policyOf } from "./access.ts";
 
 /** What is left after both: the last words to clients, and the end of the storage. */
 const lastStepsMs = 1500;
@@ -56,6 +56,8 @@ export interface ServerOptions {
   readonly process: Pick<NodeJS.Process, "cpuUsage" | "memoryUsage">;
   /** Where all parts say what somebody should look after. */
   readonly notices: NoticeBoard;
+  /** Shows what must not be in the log: the first token. */
+  readonly print?: (text: string) => void;
   /** Lets parts learn of errors that nobody catches. */
   readonly within?: Within;
 }
@@ -63,6 +65,8 @@ export interface ServerOptions {
 export interface Server {
   readonly grpcPort: number;
   readonly httpPort: number;
+  /** True if calls on that port need no token. */
+  readonly isOpen: boolean;
   /** Where else it can be reached: a label, and the place. */
   readonly places: readonly (readonly [label: string, place: string])[];
   /** The key that verifies what this node signs for all of its contexts together, as text for verifiers. */
@@ -109,6 +113,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     scrub: () => ledger.scrubbed,
     erased: () => ledger.erasures.erased,
     further: () =>
+      access.metrics() +
       (extension?.metrics() ?? "") +
       (database?.metrics() ?? "") +
       backups.verified.metrics() +
@@ -185,6 +190,9 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   });
   const sources = await callerSources({ config, log, clock, notices, renewals, draining: draining.signal });
   const access = createAccess({
+    ...{ log, clock, notices, draining: draining.signal },
+    inherited: () => store.inheritedAccess(),
+    olderServers: () => ledger.erasures.olderServers(),
     sources,
     writesOf: tenants.writesOf,
     config,
@@ -193,6 +201,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const services: Served[] = [
     ...(extension?.services ?? []),
     discoveryOf(discovery),
+    access.service,
     backups.service,
     erasureService(extension?.erasures ?? ledger.erasures, ledger.erasures),
   ];
@@ -219,6 +228,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   backups.verified.follow(draining.signal);
   // The listeners have their ports now. The next heartbeat tells them otherwise.
   await postgres?.announce().catch(() => {});
+  await access.start(options.print);
   const guard = new DescriptorGuard({
     ...{ open: openFiles, max: openFilesMax, clock, notices },
     close: () => {
@@ -233,6 +243,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   return {
     grpcPort: listening.grpc.port,
     httpPort: listening.http.port,
+    isOpen: policyOf(config, config.http) !== "everybody",
     places: extension?.places() ?? [],
     logKey: async () => (await ledger.integrity.verifierKeys({ kind: "node" })).keys[0] ?? "",
     crashed: tree.crashed,

@@ -147,6 +147,11 @@ export class SqliteReader {
     });
   }
 
+  inheritedAccess(): number {
+    const [row] = this.query("read the inherited access context", "SELECT latest FROM inherited_access");
+    return Number(row?.[0] ?? 0);
+  }
+
   close(): void {
     if (this.#closed) return;
     this.#closed = true;

@@ -79,7 +79,15 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
 
 type Reads = Pick<
   Store,
-  "read" | "findByIds" | "list" | "totals" | "unlogged" | "pendingErasures" | "erased" | FactRead
+  | "read"
+  | "findByIds"
+  | "list"
+  | "totals"
+  | "unlogged"
+  | "pendingErasures"
+  | "erased"
+  | "inheritedAccess"
+  | FactRead
 > &
   TablesReader;
 
@@ -97,6 +105,7 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     unlogged: (limit) => read((reader) => reader.unlogged(limit)),
     pendingErasures: (after, limit) => read((reader) => reader.pendingErasures(after, limit)),
     erased: (logs) => read((reader) => reader.erased(logs)),
+    inheritedAccess: () => read((reader) => reader.inheritedAccess()),
     query: (...query) => read((reader) => reader.query(...query)),
     ...(Object.fromEntries(facts) as Pick<Store, FactRead>),
   };

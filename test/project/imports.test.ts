@@ -72,6 +72,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "config.ts",
       "config",
       "copy/copy-ledger.ts",
+      "access/scopes.ts",
       "backup/backup-tools.ts",
       ...files,
     ],

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { backupLines } from "../../src/backup/server/verified-backups.ts";
 import { membershipLines, replicationLines } from "../../src/cluster/cluster-metrics.ts";
-import { PrometheusMetrics } from "../../src/rpc/metrics.ts";
+import { accessLines, PrometheusMetrics } from "../../src/rpc/metrics.ts";
 import { fakeCluster } from "../cluster/support/fake-cluster.ts";
 import { replicationReading } from "../cluster/support/replication-reading.ts";
 
@@ -16,6 +16,7 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
     erased: () => 0,
     scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
     further: () =>
+      accessLines(new Map([["TOKEN_MISSING", 1]])) +
       membershipLines(fakeCluster()) +
       replicationLines(replicationReading) +
       backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),

@@ -83,6 +83,7 @@ async function useEverything(): Promise<void> {
       cluster.replica("c"),
       cluster.replicas("", 9),
     ]);
+    reader.inheritedAccess();
     reader.close();
   }
   using offline = openOfflineStore(directory.path);
@@ -134,7 +135,7 @@ function statementsIn(text: string): RegExp[] {
 }
 
 /** Tables of one row, and what SQLite calls a statement without a table. */
-const single = new Set(["totals", "erasure_state", "node", "CONSTANT"]);
+const single = new Set(["totals", "erasure_state", "inherited_access", "node", "CONSTANT"]);
 
 /** Returns what a statement reads beyond the rows that it returns or changes, undefined if that is nothing. */
 function excessOf(sql: string): string | undefined {

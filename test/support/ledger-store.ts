@@ -172,6 +172,10 @@ export class FaultyStore implements LastingStore {
     return this.#inner.pendingErasures(...range);
   }
 
+  inheritedAccess(): Promise<number> {
+    return this.#inner.inheritedAccess();
+  }
+
   async erased(logs: readonly number[]): Promise<Map<number, Erased>> {
     this.#checkRead();
     return this.#inner.erased(logs);

@@ -20,6 +20,7 @@ export interface LoadResult {
 }
 
 export interface UnaryLoad {
+  readonly token?: string | undefined;
   readonly protocol: Protocol;
   readonly port: number;
   readonly path: string;
@@ -40,7 +41,7 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
   const framed = load.bodies.map((body) => (load.protocol === "grpc" ? envelope(body) : body));
   return await finished(bench, [
     "unary",
-    ...(await heads(bench, load.protocol, "unary", load.port, load.path)),
+    ...(await heads(bench, load.protocol, "unary", load.port, load.path, load.token)),
     ...(await fileOptions(bench, "body", framed)),
     `connections=${load.connections}`,
     `streams=${load.streams}`,
@@ -51,6 +52,7 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
 }
 
 export interface PipeLoad {
+  readonly token?: string | undefined;
   readonly protocol: Protocol;
   readonly port: number;
   readonly message: Uint8Array;
@@ -70,7 +72,7 @@ export async function pipeLoad(bench: Bench, load: PipeLoad): Promise<LoadResult
   const message = envelope(load.message);
   const result = await finished(bench, [
     "pipe",
-    ...(await heads(bench, load.protocol, "stream", load.port, paths.appendStream)),
+    ...(await heads(bench, load.protocol, "stream", load.port, paths.appendStream, load.token)),
     ...(await fileOptions(bench, "body", [message])),
     `connections=${load.connections}`,
     `streams=${load.streams}`,
@@ -175,8 +177,12 @@ async function heads(
   kind: "unary" | "stream",
   port: number,
   path: string,
+  token?: string,
 ): Promise<readonly string[]> {
-  const headers = callHeaders(protocol, kind, port, path);
+  const headers = [
+    ...callHeaders(protocol, kind, port, path),
+    ...(token === undefined ? [] : [["authorization", `Bearer ${token}`] as const]),
+  ];
   const first = await fileOptions(bench, "first", [firstHeaderBlock(headers)]);
   const again = await fileOptions(bench, "again", [laterHeaderBlock(headers)]);
   return [...first, ...again, `port=${port}`];

@@ -9,6 +9,7 @@
 
 import context from "../../../proto/converge/context/v1/context.proto" with { type: "text" };
 import backup from "../../../proto/converge/ledger/v1/backup.proto" with { type: "text" };
+import access from "../../../proto/converge/ledger/v1/access.proto" with { type: "text" };
 import cluster from "../../../proto/converge/ledger/v1/cluster.proto" with { type: "text" };
 import discovery from "../../../proto/converge/ledger/v1/discovery.proto" with { type: "text" };
 import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { type: "text" };
@@ -22,6 +23,7 @@ import status from "../../../proto/google/rpc/status.proto" with { type: "text" 
 export const clientProtos: Readonly<Record<string, string>> = {
   "converge/context/v1/context.proto": context,
   "converge/ledger/v1/backup.proto": backup,
+  "converge/ledger/v1/access.proto": access,
   "converge/ledger/v1/cluster.proto": cluster,
   "converge/ledger/v1/discovery.proto": discovery,
   "converge/ledger/v1/erasure.proto": erasure,

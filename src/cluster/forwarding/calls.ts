@@ -15,6 +15,7 @@ import {
   type MessageShape,
   toBinary,
 } from "@bufbuild/protobuf";
+import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { contentHashFieldBytes } from "../../core/entry-wire.ts";
 import type { Entry } from "../../core/entry.ts";
 import type { AppendInput } from "../../core/validate.ts";
@@ -99,9 +100,34 @@ export interface AppendCall<Inputs> {
   readonly given: Inputs;
   readonly minCopies: number;
   readonly salt: boolean;
+  readonly author?: string | undefined;
 }
 
-export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = {
+/** Field 2047 of a request, which only nodes read from each other. A node of a version without authors skips it. */
+const authorField = 2047;
+
+/** Returns a call that sends the author, if there is one, before the other fields. */
+function authored<Inputs, Output>(
+  call: ForwardedCall<AppendCall<Inputs>, Output>,
+): ForwardedCall<AppendCall<Inputs>, Output> {
+  const tag = new BinaryWriter().tag(authorField, WireType.LengthDelimited).finish();
+  return {
+    ...call,
+    encode: (input) =>
+      input.author === undefined
+        ? call.encode(input)
+        : new BinaryWriter().raw(tag).string(input.author).raw(call.encode(input)).finish(),
+    decode(body) {
+      if (body[0] !== tag[0] || body[1] !== tag[1]) return call.decode(body);
+      const reader = new BinaryReader(body);
+      reader.tag();
+      const author = reader.string();
+      return { ...call.decode(body.subarray(reader.pos)), author };
+    },
+  };
+}
+
+export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = authored({
   method: "append",
   encode: ({ given, ...rest }) => encodeMessage(AppendRequestSchema, { ...rest, ...inputFields(given) }),
   decode(body) {
@@ -120,26 +146,28 @@ export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> =
     const { copies = 1, holders = 1 } = durability ?? {};
     return { ...stored, id, appendedAtNs, lamport, duplicate, copies, holders };
   },
-};
+});
 
-export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, readonly Receipt[]> = {
-  method: "appendBatch",
-  encode: ({ given, ...rest }) =>
-    encodeMessage(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
-  decode(body) {
-    const { contextId, entries, minCopies, salt } = readBatch(body) ?? batchOf(body);
-    return { contextId, given: entries, minCopies, salt };
+export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, readonly Receipt[]> = authored(
+  {
+    method: "appendBatch",
+    encode: ({ given, ...rest }) =>
+      encodeMessage(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
+    decode(body) {
+      const { contextId, entries, minCopies, salt } = readBatch(body) ?? batchOf(body);
+      return { contextId, given: entries, minCopies, salt };
+    },
+    encodeAnswer: (receipts) => writeBatchAnswer(receipts, 0),
+    decodeAnswer(body) {
+      const { receipts, durability } = fromBinary(AppendBatchResponseSchema, body);
+      const { copies = 1, holders = 1 } = durability ?? {};
+      return receipts.map(({ id, sequence, appendedAtNs, lamport, contentHash, duplicate }) => ({
+        ...{ id, appendedAtNs, lamport, contentHash, duplicate, copies, holders },
+        sequence: Number(sequence),
+      }));
+    },
   },
-  encodeAnswer: (receipts) => writeBatchAnswer(receipts, 0),
-  decodeAnswer(body) {
-    const { receipts, durability } = fromBinary(AppendBatchResponseSchema, body);
-    const { copies = 1, holders = 1 } = durability ?? {};
-    return receipts.map(({ id, sequence, appendedAtNs, lamport, contentHash, duplicate }) => ({
-      ...{ id, appendedAtNs, lamport, contentHash, duplicate, copies, holders },
-      sequence: Number(sequence),
-    }));
-  },
-};
+);
 
 function batchOf(body: Uint8Array): {
   contextId: string;

@@ -16,9 +16,10 @@ import { type AppendCall, type AskedCall, forwardedAppend, forwardedBatch } from
 import { type CallTerms, type ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { afterAppend, afterAttempts, beforeAppend, mayAppendAgain } from "./outcomes.ts";
+import type { AppendTerms } from "../../ledger/ledger-api.ts";
 
 /** How an append came to this node, and how many nodes must have it; 0 means the rule of the cluster. */
-export type WriteTerms = CallTerms & { readonly minCopies: number; readonly salt?: boolean | undefined };
+export type WriteTerms = CallTerms & AppendTerms;
 
 /** One append, of one entry or a batch. */
 interface Write<Input, Output> {
@@ -49,7 +50,8 @@ export class ClusterAppends {
     return this.#append({
       ...{ contextId, inputs: [input], terms, call: forwardedAppend },
       given: ([checked = input]) => checked,
-      local: () => this.#parts.local.append(contextId, input, { minCopies: 0, salt: terms.salt }),
+      local: () =>
+        this.#parts.local.append(contextId, input, { minCopies: 0, salt: terms.salt, author: terms.author }),
       last: (appended) => appended,
       with: (appended, copies) => ({ ...appended, ...copies }),
     });
@@ -63,7 +65,12 @@ export class ClusterAppends {
     return this.#append({
       ...{ contextId, inputs, terms, call: forwardedBatch },
       given: (checked) => checked,
-      local: () => this.#parts.local.appendBatch(contextId, inputs, { minCopies: 0, salt: terms.salt }),
+      local: () =>
+        this.#parts.local.appendBatch(contextId, inputs, {
+          minCopies: 0,
+          salt: terms.salt,
+          author: terms.author,
+        }),
       last: (receipts) => receipts.reduce((a, b) => (b.sequence > a.sequence ? b : a)),
       with: (receipts, copies) => receipts.map((receipt) => ({ ...receipt, ...copies })),
     });
@@ -101,7 +108,7 @@ export class ClusterAppends {
         ...{
           contextId,
           call,
-          input: { contextId, given, minCopies, salt: terms.salt === true },
+          input: { contextId, given, minCopies, salt: terms.salt === true, author: terms.author },
           terms,
           writes: true,
         },

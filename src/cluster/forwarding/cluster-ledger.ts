@@ -217,11 +217,11 @@ export class ClusterLedger implements LedgerApi {
 
   #allAnswers(): [string, Answer][] {
     return [
-      on(forwardedAppend, ({ contextId, given, minCopies, salt }, terms) =>
-        this.#appends.append(contextId, given, { ...terms, minCopies, salt }),
+      on(forwardedAppend, ({ contextId, given, minCopies, salt, author }, terms) =>
+        this.#appends.append(contextId, given, { ...terms, minCopies, salt, author }),
       ),
-      on(forwardedBatch, ({ contextId, given, minCopies, salt }, terms) =>
-        this.#appends.appendBatch(contextId, given, { ...terms, minCopies, salt }),
+      on(forwardedBatch, ({ contextId, given, minCopies, salt, author }, terms) =>
+        this.#appends.appendBatch(contextId, given, { ...terms, minCopies, salt, author }),
       ),
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
       on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),

@@ -9,12 +9,17 @@ import type { Credentials } from "../../access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
+import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
   readonly connection: Request;
 
   constructor(request: Request) {
     this.connection = request;
+  }
+
+  fromBrowser(): string | undefined {
+    return browserCredential(this.connection);
   }
 
   header(name: string): string | undefined {

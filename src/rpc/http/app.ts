@@ -20,6 +20,7 @@ import { serveTlog } from "./tlog-routes.ts";
 import type { Pass } from "../../access/pass.ts";
 import { onAll } from "../../access/scopes.ts";
 import { refuseCaller } from "./admission.ts";
+import { answerSession, sessionPath } from "./browser-credentials.ts";
 
 export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   /** Answers the plain routes. */
@@ -86,6 +87,7 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
     const headers = { "content-type": parts.metricsContentType, "cache-control": "no-store" };
     return new Response(await parts.renderMetrics(), { headers });
   });
+  app.all(sessionPath, ({ req, env }) => answerSession(req.raw, env.pass));
   app.all("/v1/*", (context) => {
     const request = context.req.raw;
     const path = rawPath(request.url);

@@ -22,6 +22,7 @@ import type { Gate } from "../../access/gate.ts";
 import { anonymous } from "../../access/caller.ts";
 import { rightOfRoute } from "../../access/rights.ts";
 import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
+import { sessionPath } from "./browser-credentials.ts";
 
 interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOpen" | "rest"> {
   readonly gate: Gate;
@@ -59,7 +60,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
 
   const answer = (request: Request, path: string, pass: Pass): Response | Promise<Response> => {
     const isDirect = fastAllowed || request.headers.get("origin") === null;
-    if (!isDirect || watchPath.test(path)) return app.fetch(request, { pass });
+    if (!isDirect || path === sessionPath || watchPath.test(path)) return app.fetch(request, { pass });
     return (
       takeFast(request, path, pass, general) ?? rest(request, path, pass) ?? app.fetch(request, { pass })
     );

@@ -158,6 +158,7 @@ const parameters: readonly Parameter[] = [
   { name: "lastEventId", guesses: ["event_id"] },
   { name: "proofs" },
   { name: "readable" },
+  { name: "ticket" },
 ];
 
 /** Returns what an SSE request asks for. Throws INVALID_ARGUMENT. */

@@ -23,3 +23,8 @@ CREATE TABLE erasure_state (
 ) STRICT;
 
 INSERT INTO erasure_state (one, erased_bytes, has_remnants) SELECT 1, 0, next_log > 1 FROM totals;
+
+-- Until this step clients could write the context that holds the tokens: entries up to here grant nothing.
+CREATE TABLE inherited_access (latest INTEGER NOT NULL) STRICT;
+
+INSERT INTO inherited_access (latest) SELECT latest FROM context WHERE id = CAST('converge-ledger/access' AS BLOB);

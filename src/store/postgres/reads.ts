@@ -106,6 +106,9 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
         toPending,
       );
     },
+    async inheritedAccess() {
+      return Number((await query("SELECT latest FROM ledger.inherited_access"))[0]?.[0] ?? 0);
+    },
     async erased(logs) {
       return toErased(await query("SELECT log, bytes, hidden_at FROM ledger.erased_of($1)", array(logs)));
     },

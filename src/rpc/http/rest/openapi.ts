@@ -125,9 +125,9 @@ export function openApi(routes: readonly Route[], version: string): Json {
       license: { name: "MIT", identifier: "MIT" },
     },
     servers: [{ url: "/" }],
-    security: [],
+    security: [{ token: [] }, {}],
     paths,
-    components: { schemas },
+    components: { schemas, securitySchemes: { token: { type: "http", scheme: "bearer" } } },
   };
 }
 

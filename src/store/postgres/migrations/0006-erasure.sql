@@ -154,3 +154,7 @@ BEGIN
     LATERAL (SELECT * FROM ledger.entry x WHERE (~x.log) = (~asked.log) AND x.id = asked.id ORDER BY x.sequence LIMIT 1) e
   WHERE e.sequence <= (SELECT latest FROM ledger.context c WHERE c.log = e.log);
 END $$;
+
+-- Until this step clients could write the context that holds the tokens: entries up to here grant nothing.
+CREATE TABLE ledger.inherited_access (latest bigint PRIMARY KEY);
+INSERT INTO ledger.inherited_access SELECT latest FROM ledger.context WHERE id = 'converge-ledger/access'::bytea;

@@ -1,0 +1,23 @@
+import type { Client } from "@connectrpc/connect";
+import type { AccessService, IssueTicketResponse, IssueTokenResponse, RevokeTokenResponse, TokenInfo, WhoAmIResponse } from "../gen/converge/ledger/v1/access_pb.js";
+import type { SendCall } from "./integrity-calls.js";
+export interface AccessCallOptions {
+    readonly signal?: AbortSignal;
+}
+/** Tokens and tickets. */
+export interface AccessCalls {
+    /** Makes a token. If an answer is lost, the retry leaves a second token in the list, whose secret is known to no one. */
+    issue(name: string, scopes: readonly string[], options?: AccessCallOptions & {
+        readonly expiresInSeconds?: number;
+    }): Promise<IssueTokenResponse>;
+    /** Lists the tokens whose scopes the caller has too, page by page. */
+    tokens(options?: AccessCallOptions): AsyncGenerator<TokenInfo, void>;
+    revoke(id: string, options?: AccessCallOptions & {
+        readonly inSeconds?: number;
+    }): Promise<RevokeTokenResponse>;
+    whoAmI(options?: AccessCallOptions): Promise<WhoAmIResponse>;
+    /** Makes a ticket with which an EventSource watches one context for an hour. */
+    ticket(contextId: string, options?: AccessCallOptions): Promise<IssueTicketResponse>;
+}
+/** Returns the calls of AccessService. */
+export declare function accessCalls(service: Client<typeof AccessService>, call: SendCall): AccessCalls;

@@ -1,0 +1,178 @@
+import { quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import { refused } from "../core/reasons.ts";
+import { utf8Length } from "../core/utf8.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Pass } from "./pass.ts";
+import { appendRecord, serverAuthor } from "./records.ts";
+import type { Register } from "./register.ts";
+import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
+import { ticketKey } from "./ticket-text.ts";
+import { newToken, secretHash, tokenIdPattern, type TokenText } from "./token-text.ts";
+import type { Token } from "./token.ts";
+import { fromStoreError } from "../ledger/store-failure.ts";
+
+export interface IssuerParts {
+  /** Unguarded. */
+  readonly ledger: Pick<LedgerApi, "append">;
+  readonly register: Register;
+  /** Resolves with the servers of the ledger that run a version without tokens. */
+  readonly olderServers: () => Promise<readonly string[]>;
+}
+
+interface Grant {
+  readonly name: string;
+  readonly scopes: Scopes;
+  readonly expiresAtMs: number | undefined;
+}
+
+/** Issues, lists and revokes tokens for callers who have `grant`. Every failure is a LedgerError. */
+export class Issuer {
+  readonly #parts: IssuerParts;
+
+  constructor(parts: IssuerParts) {
+    this.#parts = parts;
+  }
+
+  /** `seconds` 0 means as long as the caller is valid. */
+  async issue(
+    pass: Pass,
+    name: string,
+    texts: readonly string[],
+    seconds: number,
+  ): Promise<{ text: string; token: Token }> {
+    const { register } = this.#parts;
+    checkName(name);
+    const scopes = parseScopes(texts);
+    if (scopes.length === 0) throw refused("SCOPE_INVALID", "a token needs a scope", { field: "scopes" });
+    // A caller who was revoked a moment ago at another node must not leave a token behind.
+    await register.refresh();
+    for (const scope of scopes) pass.demand(scope);
+    const expiresAtMs = expiryWithin(seconds, pass.caller.expiresAtMs);
+    const limit = limits.tokensMax;
+    if (
+      register.tokens.size >= limit &&
+      [...register.tokens.values()].filter(({ state }) => state === "valid").length >= limit
+    )
+      throw refused("TOKENS_TOO_MANY", `${limit} tokens are valid already`, { limit });
+    const made = newToken();
+    return {
+      text: made.text,
+      token: await this.#record(made, { name, scopes, expiresAtMs }, authorOf(pass)),
+    };
+  }
+
+  /**
+   * Makes `made` the first token, with all scopes, unless the ledger has had one; tells if it is. Of servers that try at once the
+   * earliest entry counts. After a failure call it again with the same token.
+   */
+  async issueFirst(made: TokenText): Promise<boolean> {
+    const { register, ledger } = this.#parts;
+    await register.refresh();
+    if (register.firstId === undefined)
+      await this.#record(made, { name: "admin", scopes: allScopes, expiresAtMs: undefined }, serverAuthor);
+    if (register.firstId === made.id) return true;
+    if (register.tokens.has(made.id))
+      await appendRecord(ledger, "revoked", { id: made.id, at: undefined }, serverAuthor);
+    return false;
+  }
+
+  /** Returns the tokens after an id that are no wider than the caller: the scopes of others name their contexts. */
+  async list({ caller }: Pass, startAfter: string): Promise<Token[]> {
+    const { register } = this.#parts;
+    await register.refresh();
+    return [...register.tokens.values()]
+      .filter(({ id, scopes }) => id > startAfter && scopes.every((scope) => covers(caller.scopes, scope)))
+      .sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  async revoke(pass: Pass, id: string, seconds: number): Promise<Token> {
+    const { register, ledger } = this.#parts;
+    await register.refresh();
+    const token = register.tokens.get(id);
+    // What is no id may be a secret.
+    if (token === undefined) {
+      const text = tokenIdPattern.test(id)
+        ? `no token has the id ${id}`
+        : "the id of a token is the 10 characters after cvl_";
+      throw refused("TOKEN_NOT_FOUND", text, { field: "id" });
+    }
+    pass.demand("caller");
+    if (!token.scopes.every((scope) => pass.may(scope)))
+      throw refused("GRANT_EXCEEDED", `the token ${id} has scopes that ${quote(pass.caller.name)} lacks`, {
+        field: "id",
+        remedy: "revoke it with a token that has them all",
+      });
+    const atMs = Date.now() + seconds * 1000;
+    if (token.state === "revoked" || atMs >= (token.revokedAtMs ?? Infinity)) return token;
+    await appendRecord(
+      ledger,
+      "revoked",
+      { id, at: timeText(seconds === 0 ? undefined : atMs) },
+      authorOf(pass),
+    );
+    token.revoke({ id, atMs, isAtOnce: seconds === 0 });
+    return token;
+  }
+
+  async #record(
+    { id, secret }: TokenText,
+    { name, scopes, expiresAtMs }: Grant,
+    author: string,
+  ): Promise<Token> {
+    const { register, ledger, olderServers } = this.#parts;
+    const value = (
+      await olderServers().catch((error: unknown) => Promise.reject(fromStoreError(error)))
+    ).join(", ");
+    // Its clients can write the access context, so its upgrade voids what is in there.
+    if (value !== "")
+      throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
+    const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs) };
+    await appendRecord(
+      ledger,
+      "issued",
+      { ...record, sha256: secretHash(secret), ticketKey: ticketKey(secret) },
+      author,
+    );
+    await register.refresh();
+    const token = register.tokens.get(id);
+    if (token === undefined) throw refused("ACCESS_UNKNOWN", "the new token cannot be read back");
+    return token;
+  }
+}
+
+function authorOf({ caller }: Pass): string {
+  return caller.author || caller.name;
+}
+
+function timeText(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : new Date(ms).toISOString();
+}
+
+function checkName(name: string): void {
+  const limit = limits.tokenNameBytesMax;
+  if (name.trim() !== "" && utf8Length(name) <= limit && !/[\p{Cc}\p{Cs}\p{Bidi_Control}]/u.test(name))
+    return;
+  throw refused("TOKEN_NAME_INVALID", `name is not 1 to ${limit} bytes of text without control characters`, {
+    field: "name",
+    value: utf8Length(name),
+    limit,
+  });
+}
+
+function expiryWithin(seconds: number, ownEndMs: number | undefined): number | undefined {
+  if (seconds === 0) return ownEndMs;
+  const nowMs = Date.now();
+  const limit = Math.floor(((ownEndMs ?? Infinity) - nowMs) / 1000);
+  if (seconds <= limit) return nowMs + seconds * 1000;
+  throw refused(
+    "GRANT_EXCEEDED",
+    `the token would outlast that of the caller, which ends at ${timeText(ownEndMs)}`,
+    {
+      field: "expires_in_seconds",
+      value: seconds,
+      limit,
+      remedy: "ask for less time, or for no expiry to end with the caller",
+    },
+  );
+}

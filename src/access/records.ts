@@ -1,0 +1,113 @@
+/**
+ * The entries of `converge-ledger/access`: JSON under the keys of {@link Records}.
+ *
+ * @module
+ */
+
+import { randomUUID } from "node:crypto";
+import { authorMetadataName, type Entry } from "../core/entry.ts";
+import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { accessContextId } from "./reserved-contexts.ts";
+import { parseScopes, type Scopes } from "./scopes.ts";
+
+/** Times are in ISO 8601. */
+interface Records {
+  readonly issued: {
+    id: string;
+    name: string;
+    scopes: string[];
+    sha256: string;
+    ticketKey: string;
+    expires: string | undefined;
+  };
+  /** Without `at` it holds at once, whatever the clock of a node says. */
+  readonly revoked: { id: string; at: string | undefined };
+  /** `reason` and `scope` are those of the last of `count` refusals. */
+  readonly refused: { id: string; name: string; count: number; reason: string; scope: string | undefined };
+  /** Entries up to this sequence are from the time when clients could write the context. */
+  readonly voided: { through: number };
+}
+
+/** The author of what no caller has asked for. */
+export const serverAuthor = "server";
+
+export async function appendRecord<Key extends keyof Records>(
+  ledger: Pick<LedgerApi, "append">,
+  key: Key,
+  record: Records[Key],
+  author: string,
+): Promise<void> {
+  const payload = encodeUtf8(JSON.stringify(record));
+  const metadata = [["content-type", "application/json"]] as const;
+  // With a key a cluster may send it again.
+  const input = { key, payload, metadata, receivedLamport: 0n, idempotencyKey: randomUUID() };
+  await ledger.append(accessContextId, input, { minCopies: 0, author });
+}
+
+export interface Issued {
+  readonly id: string;
+  readonly name: string;
+  readonly scopes: Scopes;
+  readonly sha256: string;
+  readonly ticketKey: string;
+  /** Infinity for never. */
+  readonly expiresAtMs: number;
+  readonly atMs: number;
+  readonly by: string;
+  readonly sequence: number;
+}
+
+export interface Revoked {
+  readonly id: string;
+  readonly atMs: number;
+  readonly isAtOnce: boolean;
+}
+
+/** Returns undefined unless a server has written it: clients cannot append an author. */
+export function readIssued(entry: Entry): Issued | undefined {
+  const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1];
+  const { id, name, scopes, sha256, ticketKey, expires } = fieldsOf(entry);
+  const expiresAtMs = expires === undefined ? Infinity : timeOf(expires);
+  if (by === undefined || !isText(id) || !isText(name) || !isText(sha256) || !isText(ticketKey))
+    return undefined;
+  if (!Array.isArray(scopes) || !scopes.every(isText) || Number.isNaN(expiresAtMs)) return undefined;
+  try {
+    const given = { id, name, scopes: parseScopes(scopes), sha256, ticketKey, expiresAtMs };
+    return { ...given, by, atMs: msOf(entry), sequence: entry.sequence };
+  } catch {
+    return undefined;
+  }
+}
+
+export function readRevoked(entry: Entry): Revoked | undefined {
+  const { id, at } = fieldsOf(entry);
+  const isAtOnce = Number.isNaN(timeOf(at));
+  return isText(id) ? { id, isAtOnce, atMs: isAtOnce ? msOf(entry) : timeOf(at) } : undefined;
+}
+
+/** No entry voids those that follow it. */
+export function readVoided(entry: Entry): number | undefined {
+  const { through } = fieldsOf(entry);
+  return typeof through === "number" && through < entry.sequence ? through : undefined;
+}
+
+function fieldsOf({ payload }: Entry): Readonly<Record<string, unknown>> {
+  try {
+    return (JSON.parse(decodeUtf8(payload)) ?? {}) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === "string";
+}
+
+function timeOf(value: unknown): number {
+  return isText(value) ? Date.parse(value) : Number.NaN;
+}
+
+function msOf({ appendedAtNs }: Entry): number {
+  return Number(appendedAtNs / 1_000_000n);
+}

@@ -1,0 +1,127 @@
+import { LedgerError } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import type { Notices } from "../core/log.ts";
+import type { Clock } from "../core/ports.ts";
+import { refused } from "../core/reasons.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { type News, RecordReader } from "./record-reader.ts";
+import { serverAuthor } from "./records.ts";
+import { accessContextId } from "./reserved-contexts.ts";
+import { Token } from "./token.ts";
+
+export interface RegisterParts {
+  readonly ledger: Pick<LedgerApi, "get">;
+  readonly clock: Clock;
+  readonly notices: Notices;
+  /** Resolves with how many entries the access context had in this store while clients could write it. */
+  readonly inherited: () => Promise<number>;
+  /** Fires when the server stops. */
+  readonly draining: AbortSignal;
+}
+
+const followMs = 400;
+/** Between two reads, however many unknown tokens ask for one. */
+const restMs = 10;
+/** What a node knows counts for so long after its last read: longer than a new leader takes. */
+const trustMs = 10_000;
+
+/**
+ * The tokens of the ledger. From its first use on it reads the access context at intervals, which unlike a silent watch shows that
+ * nothing was missed. Records only add up: a revocation outlasts a fork that supersedes its entry.
+ */
+export class Register {
+  /** The earliest token that a server has made. */
+  firstId: string | undefined;
+  /** As the context says. */
+  voidedThrough = 0;
+  readonly #parts: RegisterParts;
+  readonly #reader: RecordReader;
+  readonly #tokens = new Map<string, Token>();
+  #inherited: number | undefined;
+  #rested: Promise<unknown> = Promise.resolve();
+  #next: Promise<void> | undefined;
+  #cancel = (): void => {};
+  #readAtMs = -Infinity;
+  #doubt: LedgerError | undefined;
+  #sizeAfterPruning = 0;
+
+  constructor(parts: RegisterParts) {
+    this.#parts = parts;
+    this.#reader = new RecordReader(parts.ledger, parts.clock);
+    parts.draining.addEventListener("abort", () => this.#cancel());
+  }
+
+  get tokens(): ReadonlyMap<string, Token> {
+    return this.#tokens;
+  }
+
+  /** Resolves after a read that begins after this call; callers share one. Rejects with UNAVAILABLE. */
+  refresh(): Promise<void> {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#rested.then(() => this.#read());
+    const rest = (): Promise<void> => new Promise((resolve) => this.#parts.clock.after(restMs, resolve));
+    this.#next = next;
+    this.#rested = next.then(rest, rest);
+    return next;
+  }
+
+  async #read(): Promise<void> {
+    const { clock, notices, draining } = this.#parts;
+    this.#next = undefined;
+    this.#cancel();
+    try {
+      this.#inherited ??= await this.#parts.inherited();
+      this.#take(await this.#reader.read(), this.#inherited);
+      this.#readAtMs = clock.monotonicMs();
+      this.#doubt = undefined;
+      notices.clear("access");
+    } catch (cause) {
+      const reason = cause instanceof LedgerError ? cause.facts.reason : "STORAGE_FAILED";
+      const detail = `tokens cannot be checked, because ${accessContextId} cannot be read (${reason === "ACCESS_UNKNOWN" ? "no current answer" : reason})`;
+      const failure = refused("ACCESS_UNKNOWN", detail, {}, { cause });
+      if (clock.monotonicMs() - this.#readAtMs > trustMs && !draining.aborted) {
+        this.#doubt = failure;
+        // A node that has not joined yet must stay reachable for the others, and says so itself.
+        if (reason !== "NOT_JOINED") notices.raise("access", { ok: false, detail });
+      }
+      throw failure;
+    } finally {
+      const follow = (): void => {
+        this.refresh().catch(() => {});
+      };
+      if (!draining.aborted) this.#cancel = clock.after(followMs, follow);
+    }
+  }
+
+  #take({ issued, revoked, voided }: News, inherited: number): void {
+    for (const through of voided) this.#void(through);
+    for (const record of issued) {
+      if (record.sequence <= Math.max(inherited, this.voidedThrough) || this.#tokens.has(record.id)) continue;
+      this.#tokens.set(record.id, new Token(record, this.#currentDoubt));
+      if (record.by === serverAuthor) this.firstId ??= record.id;
+    }
+    for (const record of revoked) this.#tokens.get(record.id)?.revoke(record);
+    if (this.#tokens.size > this.#sizeAfterPruning + limits.endedTokensKept) this.#prune();
+  }
+
+  readonly #currentDoubt = (): LedgerError | undefined => this.#doubt;
+
+  #void(through: number): void {
+    if (through <= this.voidedThrough) return;
+    this.voidedThrough = through;
+    for (const [id, token] of this.#tokens) {
+      if (token.issued.sequence > through) continue;
+      token.revoke({ id, atMs: Date.now(), isAtOnce: true });
+      this.#tokens.delete(id);
+      if (id === this.firstId) this.firstId = undefined;
+    }
+  }
+
+  /** Forgets the tokens that ended longest ago; they are unknown from then on. */
+  #prune(): void {
+    const ended = [...this.#tokens.values()].filter(({ state }) => state !== "valid");
+    ended.sort((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0));
+    for (const { id } of ended.slice(limits.endedTokensKept)) this.#tokens.delete(id);
+    this.#sizeAfterPruning = this.#tokens.size;
+  }
+}

@@ -1,0 +1,59 @@
+import { type LedgerError, quote } from "../core/errors.ts";
+import { refused } from "../core/reasons.ts";
+import type { Caller } from "./caller.ts";
+import type { Issued, Revoked } from "./records.ts";
+import { covers, onAll, type Scopes } from "./scopes.ts";
+
+/** A token of the ledger, as this node knows it. */
+export class Token implements Caller {
+  readonly id: string;
+  readonly name: string;
+  readonly author: string;
+  readonly scopes: Scopes;
+  readonly issued: Issued;
+  #revoked: Revoked | undefined;
+  readonly #doubt: () => LedgerError | undefined;
+
+  /** `doubt` returns why this node may have missed a revocation. */
+  constructor(issued: Issued, doubt: () => LedgerError | undefined) {
+    this.id = issued.id;
+    this.name = issued.name;
+    this.author = `${issued.name} (${issued.id})`;
+    this.scopes = issued.scopes;
+    this.issued = issued;
+    this.#doubt = doubt;
+  }
+
+  /** By its expiry or its revocation, whichever is first. */
+  get expiresAtMs(): number | undefined {
+    const endMs = Math.min(this.issued.expiresAtMs, this.#revoked?.atMs ?? Infinity);
+    return endMs === Infinity ? undefined : endMs;
+  }
+
+  get revokedAtMs(): number | undefined {
+    return this.#revoked?.atMs;
+  }
+
+  get state(): "valid" | "expired" | "revoked" {
+    if (this.#isRevoked) return "revoked";
+    return Date.now() < this.issued.expiresAtMs ? "valid" : "expired";
+  }
+
+  /** The earliest revocation counts. */
+  revoke(revoked: Revoked): void {
+    if (this.#isRevoked) return;
+    if (revoked.isAtOnce || revoked.atMs < (this.#revoked?.atMs ?? Infinity)) this.#revoked = revoked;
+  }
+
+  refusal(): LedgerError | undefined {
+    if (this.#isRevoked)
+      return refused("TOKEN_REVOKED", `the token ${this.id} of ${quote(this.name)} is revoked`);
+    const doubt = this.#doubt();
+    // Operators need the metrics and the members to end the trouble.
+    return doubt === undefined || covers(this.scopes, onAll("operate")) ? undefined : doubt;
+  }
+
+  get #isRevoked(): boolean {
+    return this.#revoked !== undefined && (this.#revoked.isAtOnce || Date.now() >= this.#revoked.atMs);
+  }
+}

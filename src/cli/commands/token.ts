@@ -1,0 +1,132 @@
+import { Argument, Command, InvalidArgumentError } from "commander";
+import { allScopes, parseScopes, scopeText } from "../../access/scopes.ts";
+import { asError } from "../../core/errors.ts";
+import type { TokenInfo } from "../../gen/converge/ledger/v1/access_pb.ts";
+import type { CliIo } from "../cli-io.ts";
+import { UsageError } from "../errors.ts";
+import { collect } from "../options.ts";
+import { printAnswer } from "../print.ts";
+import { addServerOptions, type Session, type SessionOptions, withSession } from "../session.ts";
+import { escapeText, row, textOrDash, timeText, valueName } from "../text.ts";
+
+interface TokenOptions extends SessionOptions {
+  readonly allow?: readonly string[];
+  readonly expires?: number;
+  readonly in?: number;
+}
+
+const actions = ["new", "ls", "revoke", "whoami"] as const;
+type Action = (typeof actions)[number];
+
+const examples = `
+Examples:
+  converge-ledger token new planner --allow 'read:team/*' --allow 'append:team/*' --expires 30d
+  converge-ledger token ls
+  converge-ledger token revoke k3x7q2m5ab --in 24h
+  converge-ledger token whoami
+
+Scopes: read:ID, append:ID, load:ID, erase:ID, where ID is a context or a prefix with * at its end; operate; grant. "all" stands
+for all of them. "new" prints the token, and it cannot be shown again.
+
+Text columns, separated by tabs: id, name, state, end, issuer, scopes. Of whoami: id, name, end, scopes.`;
+
+/** `token new|ls|revoke|whoami`. */
+export function tokenCommand(io: CliIo): Command {
+  const command = new Command("token")
+    .description("issue, list and revoke tokens, or show the one in use")
+    .addArgument(new Argument("<ACTION>", "what to do").choices(actions))
+    .argument("[NAME]", "new: a name for the token; revoke: its id")
+    .option("--allow <SCOPE>", "new: what the token may do; repeatable", collect)
+    .option(
+      "--expires <TIME>",
+      "new: end after this time, such as 90m, 12h or 30d; without it when your own token ends",
+      seconds,
+    )
+    .option("--in <TIME>", "revoke: after this time instead of now", seconds);
+  addServerOptions(command).addHelpText("after", examples);
+  return command.action(async (action: Action, name: string | undefined, options: TokenOptions) => {
+    await withSession(io, options, workOf(action, name, options));
+  });
+}
+
+function workOf(
+  action: Action,
+  name: string | undefined,
+  options: TokenOptions,
+): (session: Session) => Promise<void> {
+  for (const [flag, owner] of [
+    ["allow", "new"],
+    ["expires", "new"],
+    ["in", "revoke"],
+  ] as const)
+    if (options[flag] !== undefined && action !== owner)
+      throw new UsageError(`--${flag} is for "token ${owner}"`);
+  if (action === "ls" || action === "whoami") {
+    if (name !== undefined) throw new UsageError(`${action} takes no NAME`);
+    return action === "ls" ? list : whoAmI;
+  }
+  if (action === "revoke") {
+    if (name === undefined) throw new UsageError('missing id: "token ls" shows it');
+    // Of a whole token only the id is sent.
+    return (session) => revoke(session, /^cvl_([^_]*)_/.exec(name)?.[1] ?? name, options.in ?? 0);
+  }
+  if (name === undefined) throw new UsageError("missing NAME: say who or what the token is for");
+  const scopes = scopesOf(options.allow ?? []);
+  return async (session) => {
+    const how = { signal: session.signal, expiresInSeconds: options.expires ?? 0 };
+    await printAnswer(session, await session.client.access.issue(name, scopes, how), ({ token }) =>
+      row([escapeText(token)]),
+    );
+  };
+}
+
+function scopesOf(allowed: readonly string[]): string[] {
+  if (allowed.length === 0)
+    throw new UsageError("missing --allow: give a scope, such as --allow 'read:team/*'");
+  try {
+    return parseScopes(allowed.flatMap((text) => (text === "all" ? allScopes.map(scopeText) : text))).map(
+      scopeText,
+    );
+  } catch (error) {
+    throw new UsageError(`--allow: ${asError(error).message}`);
+  }
+}
+
+async function list(session: Session): Promise<void> {
+  const tokens = await Array.fromAsync(session.client.access.tokens({ signal: session.signal }));
+  for (const info of tokens.sort((a, b) => Number(a.sequence - b.sequence)))
+    await printAnswer(session, info, () => tokenLine(session, info));
+}
+
+async function revoke(session: Session, id: string, inSeconds: number): Promise<void> {
+  const { info } = await session.client.access.revoke(id, { signal: session.signal, inSeconds });
+  if (info !== undefined) await printAnswer(session, info, () => tokenLine(session, info));
+}
+
+async function whoAmI(session: Session): Promise<void> {
+  const caller = await session.client.access.whoAmI({ signal: session.signal });
+  await printAnswer(session, caller, ({ id, name, expiresAtNs, scopes }) =>
+    row([id, name, endText(expiresAtNs), scopes.join(" ")].map(textOrDash)),
+  );
+}
+
+function tokenLine({ schemas }: Session, info: TokenInfo): string {
+  const state = valueName(schemas.TokenState[info.state]);
+  const end = endText(info.expiresAtNs, info.revokedAtNs);
+  return row([info.id, info.name, state, end, info.issuedBy, info.scopes.join(" ")].map(escapeText));
+}
+
+/** Returns the earliest of the times that are set, to the second. */
+function endText(...timesNs: readonly bigint[]): string {
+  const [first] = timesNs.filter((ns) => ns > 0n).sort((a, b) => Number(a - b));
+  return first === undefined ? "never" : `${timeText(first).slice(0, 19)}Z`;
+}
+
+const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+
+function seconds(text: string): number {
+  const [, count, unit = ""] = /^(\d+)([smhd])$/.exec(text) ?? [];
+  const value = Number(count) * (unitSeconds[unit] ?? 0);
+  if (value >= 1 && value <= 36_500 * 86_400) return value;
+  throw new InvalidArgumentError("Write a whole number and s, m, h or d, from 1s to 36500d.");
+}

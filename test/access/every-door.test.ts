@@ -1,0 +1,191 @@
+/**
+ * Every method of every service and every route, with every kind of token. What each needs is stated here a second time, so a new
+ * one fails until it has a line, and asks.
+ *
+ * @module
+ */
+
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import { createClient, type Transport } from "@connectrpc/connect";
+import { createConnectTransport } from "@connectrpc/connect-node";
+import { allScopes, scopeText } from "../../src/access/scopes.ts";
+import { newToken, tokenText } from "../../src/access/token-text.ts";
+import type { AppendStreamResponse } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
+import { Health } from "../../src/gen/grpc/health/v1/health_pb.ts";
+import { createHttpApp } from "../../src/rpc/http/app.ts";
+import { routes } from "../../src/rpc/http/rest/routes.ts";
+import { until } from "../support/until.ts";
+import {
+  answers,
+  bearer,
+  clientOf,
+  type GuardedServer,
+  idOf,
+  outcome,
+  startGuarded,
+} from "./guarded-server.ts";
+
+const methodNeeds: Readonly<Record<string, RegExp>> = {
+  public: /^Health\//,
+  caller: /^ServerReflection\/|\/WhoAmI$/,
+  "read:c":
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
+  "read:*": /\/(ListContexts|WatchContexts|ListContextStatus)$/,
+  "append:c": /\/(Append(Batch|Stream)?|Broadcast)$/,
+  "load:c": /\/Load(Stream)?$/,
+  "erase:c": /\/Erase$/,
+  operate: /^(Membership|Backup)Service\/|\/Compact$/,
+  grant: /\/(IssueToken|ListTokens|RevokeToken)$/,
+};
+
+/** By the patterns of the app and of the plain routes: requests, and what each needs. */
+const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "ALL /*": { "GET /": "public" },
+  "GET /healthz": { "GET /healthz": "public" },
+  "GET /readyz": { "GET /readyz": "public", "GET /readyz?verbose": "operate" },
+  "GET /metrics": { "GET /metrics": "operate", "HEAD /metrics": "operate" },
+  "ALL /v1/session": { "POST /v1/session": "caller", "DELETE /v1/session": "caller" },
+  "ALL /v1/*": { "GET /v1/openapi.json": "caller", "GET /v1/contexts/c/watch": "read:c" },
+  "GET /tlog/*": {
+    "GET /tlog/contexts/c/checkpoint": "read:c",
+    "GET /tlog/contexts/c/vkey": "read:c",
+    "GET /tlog/contexts/c/tile/0/000.p/1": "read:c",
+    "GET /tlog/contexts/c/tile/entries/000.p/1": "read:c",
+    "GET /tlog/node/checkpoint": "caller",
+    "GET /tlog/node/vkey": "caller",
+    "GET /tlog/node/tile/0/000.p/1": "caller",
+    "GET /tlog/node/tile/entries/000.p/1": "read:*",
+  },
+  "GET /v1/contexts": { "GET /v1/contexts": "read:*" },
+  "GET /v1/contexts/{context}": { "GET /v1/contexts/c": "read:c" },
+  "GET /v1/contexts/{context}/entries": {
+    "GET /v1/contexts/c/entries": "read:c",
+    "HEAD /v1/contexts/c/entries": "read:c",
+  },
+  "POST /v1/contexts/{context}/entries": { "POST /v1/contexts/c/entries?key=k": "append:c" },
+  "GET /v1/contexts/{context}/entries/{sequence}": { "GET /v1/contexts/c/entries/1": "read:c" },
+};
+
+const services: DescService[] = [];
+for (const path of new Bun.Glob("**/*_pb.ts").scanSync({
+  cwd: `${import.meta.dir}/../../src/gen`,
+  absolute: true,
+}))
+  services.push(
+    ...Object.values((await import(path)) as Record<string, DescService>).filter(
+      ({ kind }) => kind === "service",
+    ),
+  );
+
+let server: GuardedServer;
+let served: string[];
+/** By need: tokens, and what each is answered. */
+const cases = new Map<string, (readonly [token: string, outcome: string])[]>();
+
+beforeAll(async () => {
+  server = await startGuarded("--cors-origin", "https://page.example");
+  const all = allScopes.map(scopeText);
+  const { token: expired } = await server.admin.access.issue("brief", all, { expiresInSeconds: 1 });
+  const revoked = await server.issue(...all);
+  await clientOf(server, revoked).append("c", "k", "first");
+  await server.admin.access.revoke(idOf(revoked));
+  await server.admin.integrity.proveContext("c");
+  const invalid = [
+    ["", "TOKEN_MISSING"],
+    [newToken().text, "TOKEN_UNKNOWN"],
+    [tokenText(idOf(server.adminToken), newToken().secret), "TOKEN_UNKNOWN"],
+    [expired, "TOKEN_EXPIRED"],
+    [revoked, "TOKEN_REVOKED"],
+  ] as const;
+  cases.set(
+    "public",
+    invalid.map(([token]) => [token, "allowed"]),
+  );
+  cases.set("caller", [...invalid, [await server.issue("append:other"), "allowed"]]);
+  for (const need of Object.keys(methodNeeds).filter((name) => !cases.has(name))) {
+    const others = all.filter((scope) => scope.split(":")[0] !== need.split(":")[0]);
+    const narrow = await server.issue(...others, ...(need.endsWith(":c") ? [`${need}/*`, `${need}c`] : []));
+    cases.set(need, [...invalid, [narrow, "SCOPE_MISSING"], [await server.issue(need), "allowed"]]);
+  }
+  const health = createClient(Health, createConnectTransport({ baseUrl: server.url, httpVersion: "1.1" }));
+  served = Object.keys((await health.list({})).statuses).filter((name) => name !== "");
+  await until(
+    "a token has expired",
+    async () => (await outcome(clientOf(server, expired).access.whoAmI())) !== "OK",
+  );
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+test("every service and route of the server is tried", () => {
+  expect(services.map(({ typeName }) => typeName)).toEqual(expect.arrayContaining(served));
+  const app = createHttpApp({ corsOrigins: [] } as never);
+  const patterns = [
+    ...app.routes.map(({ method, path }) => `${method} ${path}`),
+    ...routes.map(({ method, template }) => `${method} ${template}`),
+  ];
+  expect(new Set(patterns)).toEqual(new Set(Object.keys(routeNeeds)));
+});
+
+for (const method of services.flatMap(({ methods }) => methods))
+  test(`${method.parent.typeName}/${method.name}`, async () => {
+    // A build without the cluster has fewer.
+    if (!served.includes(method.parent.typeName)) return;
+    const [need = ""] =
+      Object.entries(methodNeeds).find(([, names]) => names.test(`${method.parent.name}/${method.name}`)) ??
+      [];
+    expect(need).not.toBe("");
+    const tries = server.ways.map(async ([way, transport]) => {
+      // gRPC-Web has no streamed requests, whatever the scopes.
+      const isImpossible = way.startsWith("gRPC-Web") && /^(Append|Load)Stream$/.test(method.name);
+      for (const [token, expected] of cases.get(need) ?? []) {
+        const told = await firstAnswer(transport, method, token);
+        const wanted = isImpossible && !expected.startsWith("TOKEN") ? "STREAMING_OVER_GRPC_WEB" : expected;
+        expect([way, pastTheGuard.test(told) ? "allowed" : told]).toEqual([way, wanted]);
+      }
+    });
+    await Promise.all(tries);
+  });
+
+/** The one request that all methods get makes no sense to some. */
+const pastTheGuard =
+  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
+
+async function firstAnswer(transport: Transport, method: DescMethod, token: string): Promise<string> {
+  const isAppend = method.name.startsWith("Append");
+  const request = {
+    contextId: "c",
+    sequence: 1n,
+    firstSize: 1n,
+    options: { contextId: "c" },
+    ...(isAppend && { key: "k", entries: [{ key: "k" }] }),
+  };
+  const stream = answers(transport, method, token, [request]);
+  const first = stream.next();
+  const told = await outcome(first);
+  await stream.return(undefined);
+  if (told !== "OK" || method.name !== "AppendStream") return told;
+  const { result } = (await first).value as AppendStreamResponse;
+  return result.case === "error" ? (result.value.code === 7 ? "SCOPE_MISSING" : result.value.message) : "OK";
+}
+
+test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
+  "%s needs %s",
+  async (request, need) => {
+    const [method = "", path] = request.split(" ");
+    // Requests of pages take another path through the listener.
+    for (const origin of [null, "https://page.example"])
+      for (const [token, expected] of cases.get(need) ?? []) {
+        // The front page is not served to other pages.
+        if (path === "/" && origin !== null) continue;
+        const headers = { ...bearer(token), ...(origin && { origin }) };
+        const answer = await fetch(`${server.url}${path}`, { method, headers });
+        await answer.body?.cancel();
+        expect(answer.ok ? 200 : answer.status).toBe({ allowed: 200, SCOPE_MISSING: 403 }[expected] ?? 401);
+        expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);
+        expect(answer.headers.get("access-control-allow-origin")).toBe(origin);
+        if (answer.ok && method === "GET")
+          expect(answer.headers.get("cache-control")).toMatch(/private|no-store/);
+      }
+  },
+);

@@ -1,0 +1,192 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { anonymous, stranger } from "../../src/access/caller.ts";
+import { Gate } from "../../src/access/gate.ts";
+import { listReadable } from "../../src/access/readable-list.ts";
+import { appendRecord } from "../../src/access/records.ts";
+import { RefusalTrail } from "../../src/access/refusal-trail.ts";
+import { Register } from "../../src/access/register.ts";
+import { accessContextId } from "../../src/access/reserved-contexts.ts";
+import { covers, onContext, parseScopes } from "../../src/access/scopes.ts";
+import { resolveConfig } from "../../src/config.ts";
+import { refused } from "../../src/core/reasons.ts";
+import type { GetRequest } from "../../src/ledger/ledger-api.ts";
+import { policyOf, warningsOf } from "../../src/server/access.ts";
+import { ledgerWorld } from "../support/ledger-world.ts";
+import { openPass } from "../support/open-pass.ts";
+
+const input = {
+  key: "issued",
+  payload: new Uint8Array(),
+  metadata: [],
+  receivedLamport: 0n,
+  idempotencyKey: "",
+};
+const terms = { minCopies: 0 };
+const issued = (id: string, scope = "read:*") => ({
+  id,
+  name: id,
+  scopes: [scope],
+  sha256: "",
+  ticketKey: "",
+  expires: undefined,
+});
+
+function following(inherited = 0) {
+  const { ledger, clock } = ledgerWorld();
+  const state = { source: ledger, isDown: false, isReady: true };
+  const register = new Register({
+    ledger: {
+      get: (request: GetRequest) => (state.isDown ? new Promise(() => {}) : state.source.get(request)),
+    },
+    clock,
+    notices: { raise: () => void (state.isReady = false), clear: () => void (state.isReady = true) },
+    inherited: async () => inherited,
+    draining: new AbortController().signal,
+  });
+  const read = async (): Promise<void> => {
+    await clock.advance(10);
+    await register.refresh();
+  };
+  return {
+    ledger,
+    clock,
+    state,
+    register,
+    read,
+    refusal: (id: string) => register.tokens.get(id)?.refusal()?.facts.reason,
+  };
+}
+
+test.each([
+  [{}, "nobody"],
+  [{ http: "0.0.0.0:1" }, "everybody"],
+  [{ grpc: "0.0.0.0:1" }, "proxied"],
+  [{ allowHost: ["a.example"] }, "everybody"],
+  [{ http: "0.0.0.0:1", allowHost: ["a.example"], insecure: true }, "off"],
+  [{ http: "0.0.0.0:1", insecure: true, auth: "remote" }, "everybody"],
+] as const)("who needs a token for HTTP with %j: %s", (flags, policy) => {
+  const { config } = resolveConfig("server", { flags, env: {} });
+  expect(policyOf(config, config.http)).toBe(policy);
+  expect(warningsOf(config)).toHaveLength("http" in flags || "grpc" in flags ? 1 : 0);
+});
+
+test("the loopback listener of a server on a network is not open to a proxy", async () => {
+  const gate = new Gate({ ledger: ledgerWorld().ledger, policy: "proxied" });
+  const callerWith = async (header: string) =>
+    (
+      await gate.admit(
+        { connection: {}, header: (name) => (name === header ? "x" : undefined) },
+        { first: "public" },
+      )
+    ).caller;
+  expect([await callerWith("accept"), await callerWith("x-forwarded-for")]).toEqual([anonymous, stranger]);
+});
+
+test("pages hold exactly what may be read, for one question a scope at most", async () => {
+  const name = (minLength: number) => fc.string({ unit: fc.constantFrom("a", "b"), minLength, maxLength: 3 });
+  const patterns = fc.array(fc.tuple(name(1), fc.constantFrom("", "*")), { minLength: 1 });
+  await fc.assert(
+    fc.asyncProperty(
+      fc.uniqueArray(name(1)),
+      patterns,
+      name(0),
+      fc.integer({ min: 1, max: 3 }),
+      async (ids, allowed, prefix, limit) => {
+        const scopes = parseScopes(allowed.map((parts) => `read:${parts.join("")}`));
+        const pass = { caller: { ...anonymous, scopes }, demand() {} };
+        const listed: string[] = [];
+        for (let more = true; more;) {
+          let questions = 0;
+          const page = await listReadable(
+            pass,
+            { prefix, limit, startAfter: listed.at(-1) ?? "" },
+            async (range) => {
+              questions += 1;
+              const all = ids.toSorted().filter((id) => id.startsWith(range.prefix) && id > range.startAfter);
+              return {
+                contexts: all.slice(0, range.limit).map((contextId) => ({ contextId })),
+                more: all.length > range.limit,
+              };
+            },
+          );
+          expect(questions <= scopes.length && page.contexts.length <= limit).toBe(true);
+          listed.push(...page.contexts.map(({ contextId }) => contextId));
+          ({ more } = page);
+        }
+        expect(listed).toEqual(
+          ids.toSorted().filter((id) => id.startsWith(prefix) && covers(scopes, onContext("read", id))),
+        );
+      },
+    ),
+    { numRuns: 1000 },
+  );
+});
+
+test("a context with a reserved id that exists stays writable", async () => {
+  const { ledger } = ledgerWorld();
+  await ledger.append("converge-ledger/old", input, terms);
+  expect((await openPass(ledger).ledger.append("converge-ledger/old", input, terms)).sequence).toBe(2);
+});
+
+test("entries that a store has inherited, that are voided, or that have no author grant nothing", async () => {
+  const { ledger, register, read } = following(2);
+  await appendRecord(ledger, "issued", issued("inherited"), "server");
+  await appendRecord(ledger, "voided", { through: 99 }, "server");
+  await appendRecord(ledger, "issued", issued("voided"), "x");
+  await ledger.append(
+    accessContextId,
+    { ...input, payload: Buffer.from(JSON.stringify(issued("appended"))) },
+    terms,
+  );
+  await appendRecord(ledger, "issued", issued("genuine"), "x");
+  await read();
+  expect([register.firstId, ...register.tokens.keys()]).toEqual([undefined, "voided", "genuine"]);
+  await appendRecord(ledger, "voided", { through: 3 }, "server");
+  await read();
+  expect([...register.tokens.keys()]).toEqual(["genuine"]);
+});
+
+test("a node that cannot read the tokens stops trusting them, except those of operators", async () => {
+  const { ledger, clock, state, read, refusal } = following();
+  await appendRecord(ledger, "issued", issued("reader"), "x");
+  await appendRecord(ledger, "issued", issued("operator", "operate"), "x");
+  await read();
+  state.isDown = true;
+  await clock.advance(9000);
+  expect(refusal("reader")).toBeUndefined();
+  await clock.advance(3000);
+  expect([refusal("reader"), refusal("operator"), state.isReady]).toEqual([
+    "ACCESS_UNKNOWN",
+    undefined,
+    false,
+  ]);
+  state.isDown = false;
+  await clock.advance(6000);
+  await read();
+  expect([refusal("reader"), state.isReady]).toEqual([undefined, true]);
+});
+
+test("a revocation outlasts a history that lacks it", async () => {
+  const { ledger, state, register, read, refusal } = following();
+  await appendRecord(ledger, "issued", issued("a"), "x");
+  await appendRecord(ledger, "revoked", { id: "a", at: undefined }, "x");
+  await read();
+  state.source = ledgerWorld().ledger;
+  for (const id of ["b", "a"]) await appendRecord(state.source, "issued", issued(id), "x");
+  await read();
+  expect([refusal("a"), register.tokens.has("b")]).toEqual(["TOKEN_REVOKED", true]);
+});
+
+test("refusals of a caller become one entry a minute", async () => {
+  const { clock } = ledgerWorld();
+  const records: unknown[] = [];
+  const trail = new RefusalTrail(
+    { append: async (_, { payload }) => records.push(JSON.parse(Buffer.from(payload).toString())) as never },
+    clock,
+  );
+  for (let i = 0; i < 100; i += 1)
+    for (const id of ["", "a"]) trail.note({ ...anonymous, id }, refused("TOKEN_REVOKED", ""));
+  await clock.advance(180_000);
+  expect([records, clock.pending]).toMatchObject([[{ count: 1 }, { count: 99 }], 0]);
+});

@@ -1,0 +1,33 @@
+import { expect } from "bun:test";
+import type { ServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { bearer, clientOf, idOf, outcome, printedTokens } from "./guarded-server.ts";
+
+/** Expects of servers of one ledger one first token, and that tokens, authors, tickets and revocations hold on each. */
+export async function expectSharedTokens(servers: readonly ServerProcess[]): Promise<void> {
+  await until("the first token", () => servers.flatMap(printedTokens).length > 0);
+  const [first] = servers.flatMap(printedTokens);
+  for (const issuer of servers) {
+    const { access } = clientOf(issuer, first);
+    const { token } = await access.issue("agent", ["read:team/*", "append:team/*"]);
+    const contextId = `team/${idOf(token)}`;
+    const { ticket } = await clientOf(issuer, token).access.ticket(contextId);
+    for (const server of servers) {
+      await clientOf(server, token).append(contextId, "k", "one");
+      await clientOf(server, token).appendBatch(contextId, [{ key: "k", payload: "two" }]);
+    }
+    const stored = await (
+      await fetch(`${issuer.url}/v1/contexts/${contextId}/entries`, { headers: bearer(token) })
+    ).text();
+    expect(stored.match(/"converge-ledger\/by":"agent /g)).toHaveLength(2 * servers.length);
+    const watches = await Promise.all(
+      servers.map(({ url }) => fetch(`${url}/v1/contexts/${contextId}/watch?ticket=${ticket}`)),
+    );
+    expect(watches.map(({ status }) => status)).toEqual(servers.map(() => 200));
+    await access.revoke(idOf(token));
+    await Promise.all(watches.map((watch) => watch.text()));
+    for (const server of servers)
+      expect(await outcome(clientOf(server, token).append(contextId, "k", "late"))).toBe("TOKEN_REVOKED");
+  }
+  expect(servers.flatMap(printedTokens)).toHaveLength(1);
+}

@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { clientOf, outcome, startGuarded } from "../access/guarded-server.ts";
+import { expectSharedTokens } from "../access/several-servers.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+
+test("tokens hold on every node, also on one without a replica of the access context", async () => {
+  const gossip = ["--gossip", "127.0.0.1:0", "--replicas", "2"];
+  await using held = new AsyncDisposableStack();
+  const first = held.use(await startGuarded(...gossip));
+  const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";
+  const flags = [...gossip, "--join", seed, "--auth", "always"];
+  const others = await Promise.all([1, 2].map(async () => held.use(await startServerProcess({ flags }))));
+  for (const node of others)
+    await until(
+      "all have joined",
+      async () => (await clientOf(node, first.adminToken).membership.members()).members.length === 3,
+    );
+  await expectSharedTokens([first, ...others]);
+
+  const { cluster } = clientOf(first, await first.issue("read:other/*"));
+  expect(await Array.fromAsync(cluster.contexts())).toEqual([]);
+  expect(await outcome(Array.fromAsync(cluster.forks()))).toBe("SCOPE_MISSING");
+});
