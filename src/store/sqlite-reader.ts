@@ -82,7 +82,7 @@ export class SqliteReader {
 
   pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): PendingErasure[] {
     return this.#reading("read which erasures are pending", () =>
-      this.#sql.pending.values(after.log, after.sequence, limit).map(toPending),
+      this.#prepared(ofErasure.pending).values(after.log, after.sequence, limit).map(toPending),
     );
   }
 
@@ -92,7 +92,7 @@ export class SqliteReader {
       let next: unknown[] | undefined = [-1];
       // One seek passes over all logs that have nothing erased.
       for (const log of logs.toSorted((a, b) => a - b)) {
-        if (Number(next[0]) < log) [next] = this.#sql.erasedFrom.values(log);
+        if (Number(next[0]) < log) [next] = this.#prepared(ofErasure.erasedFrom).values(log);
         if (next === undefined) break;
         if (Number(next[0]) === log) rows.push(next);
       }
@@ -116,7 +116,7 @@ export class SqliteReader {
 
   totals(): Totals {
     return this.#reading("read the totals", () => {
-      const [contexts, entries, bytes] = this.#sql.totals.values()[0] ?? [];
+      const [contexts, entries, bytes] = this.#prepared(ofErasure.totals).values()[0] ?? [];
       return { contexts: Number(contexts), entries: Number(entries), bytes: Number(bytes) };
     });
   }
@@ -140,11 +140,7 @@ export class SqliteReader {
 
   /** Reads tables of other parts of the server. Each text is prepared when it is needed first: there are few. */
   query(action: string, sql: string, ...parameters: readonly SQLQueryBindings[]): unknown[][] {
-    return this.#reading(action, () => {
-      let statement = this.#queries.get(sql);
-      if (statement === undefined) this.#queries.set(sql, (statement = this.#db.prepare(sql)));
-      return statement.values(...parameters);
-    });
+    return this.#reading(action, () => this.#prepared(sql).values(...parameters));
   }
 
   inheritedAccess(): number {
@@ -159,6 +155,12 @@ export class SqliteReader {
     this.#pages.finalize();
     for (const statement of [...Object.values(this.#sql), ...this.#queries.values()]) statement.finalize();
     this.#db.close();
+  }
+
+  #prepared(sql: string): Statement<unknown, SQLQueryBindings[]> {
+    let statement = this.#queries.get(sql);
+    if (statement === undefined) this.#queries.set(sql, (statement = this.#db.prepare(sql)));
+    return statement;
   }
 
   #inSnapshot<T>(action: string, work: () => T): T {
@@ -221,6 +223,15 @@ export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   return end;
 }
 
+/** Prepared when they are needed: the commands for keys read files that do not have these tables yet. */
+const ofErasure = {
+  pending: `SELECT id, p.log, sequence FROM pending_erasure p CROSS JOIN context USING (log)
+       WHERE (p.log, sequence) > (?, ?) AND sequence <= latest ORDER BY p.log, sequence LIMIT ?`,
+  erasedFrom: "SELECT log, bytes, hidden_at FROM erased WHERE rowid >= ? ORDER BY log LIMIT 1",
+  totals:
+    "SELECT contexts, entries, max(0, bytes - erased_bytes) FROM totals CROSS JOIN erasure_state USING (one)",
+};
+
 type Statements = ReturnType<typeof prepareAll>;
 
 function prepareAll(db: Database) {
@@ -237,11 +248,6 @@ function prepareAll(db: Database) {
       `SELECT ${entryColumns} FROM entry INDEXED BY entry_by_id
        WHERE log = ? AND id = ? AND sequence <= ? AND key = x'' ORDER BY sequence LIMIT 1`,
     ),
-    pending: prepare(
-      `SELECT id, p.log, sequence FROM pending_erasure p CROSS JOIN context USING (log)
-       WHERE (p.log, sequence) > (?, ?) AND sequence <= latest ORDER BY p.log, sequence LIMIT ?`,
-    ),
-    erasedFrom: prepare("SELECT log, bytes, hidden_at FROM erased WHERE rowid >= ? ORDER BY log LIMIT 1"),
     byId: prepare(
       `SELECT ${entryColumns} FROM entry
        WHERE log = ? AND id = ? AND sequence <= ? ORDER BY sequence LIMIT 1`,
@@ -250,9 +256,6 @@ function prepareAll(db: Database) {
     listAfter: prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? AND id < ? ORDER BY id LIMIT ?`),
     unlogged: prepare(
       `SELECT id, ${headColumns} FROM context WHERE logged = 0 AND id > x'' ORDER BY id LIMIT ?`,
-    ),
-    totals: prepare(
-      "SELECT contexts, entries, max(0, bytes - erased_bytes) FROM totals CROSS JOIN erasure_state USING (one)",
     ),
   };
 }

@@ -84,6 +84,9 @@ async function useEverything(): Promise<void> {
       cluster.replicas("", 9),
     ]);
     reader.inheritedAccess();
+    reader.totals();
+    reader.erased([1]);
+    reader.pendingErasures({ log: 0, sequence: 0 }, 1);
     reader.close();
   }
   using offline = openOfflineStore(directory.path);

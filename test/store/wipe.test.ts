@@ -126,7 +126,7 @@ describe("a wipe", () => {
         try {
           Array.from(open.wipe());
         } catch (error) {
-          expect(String(error)).toContain("some pages are damaged");
+          expect(String(error)).toMatch(/some pages are damaged|malformed/);
           refused += 1;
         }
         expect(ledger.lost(open.db)).toEqual(lost);
