@@ -1,6 +1,7 @@
 /**
- * What a server, or whoever stands between, did that it cannot have done honestly, but for `new-generation`.
+ * What a server, or whoever stands between, did that it cannot have done honestly, but for `new-generation` and `entry-erased`.
  * - `entry-changed`: an entry does not have the hash it came with, or is not the one that was sent.
+ * - `entry-erased`: an append was answered as the retry of an erased entry, which nobody can compare with what was sent.
  * - `out-of-order`: an entry was left out, repeated, or came in another order.
  * - `root-differs`: the root that came with an entry is not that of the entries up to it.
  * - `proof-invalid`: an inclusion or consistency proof does not prove what it came for, or is missing.
@@ -11,7 +12,7 @@
  * - `checkpoint-older`: a checkpoint does not cover what was shown already.
  * - `checkpoint-invalid`: a checkpoint is malformed, of another log, or not signed with a trusted key.
  */
-export type VerificationFault = "entry-changed" | "out-of-order" | "root-differs" | "proof-invalid" | "history-replaced" | "fork" | "new-generation" | "checkpoint-older" | "checkpoint-invalid";
+export type VerificationFault = "entry-changed" | "entry-erased" | "out-of-order" | "root-differs" | "proof-invalid" | "history-replaced" | "fork" | "new-generation" | "checkpoint-older" | "checkpoint-invalid";
 /** Something that was received cannot be true. Nothing of it was given to the caller. */
 export declare class VerificationError extends Error {
     readonly fault: VerificationFault;

@@ -33,7 +33,7 @@ export interface VerifiedWatchOptions extends Omit<WatchOptions, "after" | "resu
 }
 /** Every method throws {@link VerificationError} for what cannot be true, and ConnectError for calls that fail. */
 export interface VerifiedClient {
-    /** Adds one entry, and verifies that what the server proves is what was sent. A retry of an erased entry returns that, as erased. */
+    /** Adds one entry, and verifies that what the server proves is what was sent. */
     append(contextId: string, entry: NewEntry, options?: CallOptions): Promise<Entry>;
     /**
      * Reads entries in order, and returns where it ended once a signed checkpoint has confirmed them all. Entries come

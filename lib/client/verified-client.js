@@ -11,7 +11,7 @@ import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js"
 import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
 import { VerificationError } from "./verification-error.js";
-import { leafOf, receivedFrontier, VerifiedHistory } from "./verified-history.js";
+import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
 import { defined } from "../core/defined.js";
 import { clientMetadata } from "../core/entry.js";
 import { hashBytes } from "../core/hasher.js";
@@ -32,10 +32,11 @@ export function createVerifiedClient(client, options) {
             const { entry: added, proof } = await client.append(contextId, sent, how);
             if (added === undefined)
                 throw new VerificationError("proof-invalid", "the answer has no entry");
-            // Only a key of the caller's own can be that of an entry from before.
-            if (added.erased === undefined || !entry.idempotencyKey)
-                checkSent(added, sent);
-            await erasuresOf(contextId, signal).check(added);
+            if (added.erased !== undefined) {
+                const what = `the server says that this is a retry of entry ${added.sequence}, which was erased; nothing was appended`;
+                throw new VerificationError("entry-erased", what, added.sequence);
+            }
+            checkSent(added, sent);
             checkInclusion(contextId, added, proof, hasher);
             return added;
         },
@@ -133,7 +134,7 @@ function checkSent(added, { key = "", payload = new Uint8Array(0), metadata = {}
     throw new VerificationError("entry-changed", "the entry that was added is not the one that was sent", added.sequence);
 }
 function checkInclusion(contextId, entry, proof, hasher) {
-    const leaf = leafOf(contextId, entry, hasher);
+    const leaf = verifiedHash(contextId, entry, hasher);
     const size = Number(entry.sequence);
     const isProven = proof !== undefined &&
         proof.leafIndex === entry.sequence - 1n &&

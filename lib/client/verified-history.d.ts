@@ -22,8 +22,6 @@ export declare class VerifiedHistory {
     /** Throws VerificationError unless `frontier` is the one that was verified here. */
     match(frontier: Frontier): void;
 }
-/** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
-export declare function leafOf(contextId: string, entry: Entry, hasher: Hasher): Hash;
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export declare function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): Hash;
 /** Returns a frontier as the server sends it. Throws VerificationError if it is none. */

@@ -64,7 +64,7 @@ export class VerifiedHistory {
     }
 }
 /** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
-export function leafOf(contextId, entry, hasher) {
+function leafOf(contextId, entry, hasher) {
     const isErased = entry.erased !== undefined && entry.contentHash.length === hashBytes;
     return isErased ? entry.contentHash : verifiedHash(contextId, entry, hasher);
 }

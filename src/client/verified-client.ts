@@ -13,7 +13,7 @@ import type { CallOptions, LedgerClient } from "./ledger-client.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
 import { VerificationError } from "./verification-error.ts";
-import { leafOf, receivedFrontier, VerifiedHistory } from "./verified-history.ts";
+import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
 import { defined } from "../core/defined.ts";
 import { clientMetadata } from "../core/entry.ts";
@@ -46,7 +46,7 @@ export interface VerifiedWatchOptions
 
 /** Every method throws {@link VerificationError} for what cannot be true, and ConnectError for calls that fail. */
 export interface VerifiedClient {
-  /** Adds one entry, and verifies that what the server proves is what was sent. A retry of an erased entry returns that, as erased. */
+  /** Adds one entry, and verifies that what the server proves is what was sent. */
   append(contextId: string, entry: NewEntry, options?: CallOptions): Promise<Entry>;
   /**
    * Reads entries in order, and returns where it ended once a signed checkpoint has confirmed them all. Entries come
@@ -78,9 +78,11 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
       const sent = entryMessage(entry);
       const { entry: added, proof } = await client.append(contextId, sent, how);
       if (added === undefined) throw new VerificationError("proof-invalid", "the answer has no entry");
-      // Only a key of the caller's own can be that of an entry from before.
-      if (added.erased === undefined || !entry.idempotencyKey) checkSent(added, sent);
-      await erasuresOf(contextId, signal).check(added);
+      if (added.erased !== undefined) {
+        const what = `the server says that this is a retry of entry ${added.sequence}, which was erased; nothing was appended`;
+        throw new VerificationError("entry-erased", what, added.sequence);
+      }
+      checkSent(added, sent);
       checkInclusion(contextId, added, proof, hasher);
       return added;
     },
@@ -206,7 +208,7 @@ function checkInclusion(
   proof: InclusionProof | undefined,
   hasher: Hasher,
 ): void {
-  const leaf = leafOf(contextId, entry, hasher);
+  const leaf = verifiedHash(contextId, entry, hasher);
   const size = Number(entry.sequence);
   const isProven =
     proof !== undefined &&

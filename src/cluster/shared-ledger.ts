@@ -3,7 +3,7 @@ import { commonAfterForks } from "./replication/fork-records.ts";
 import { Replicas } from "./replication/replicas.ts";
 import { committedHead, visibleHead } from "./replication/shared-context.ts";
 import { ClusterReader } from "./store/tables.ts";
-import { entryBytes, movedMetadata } from "../core/entry.ts";
+import { type Entry, entryBytes, movedMetadata } from "../core/entry.ts";
 import { type Erasure, erasureRecord, recordedErasure } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
@@ -54,9 +54,7 @@ export class SharedLedger extends Ledger {
       const whole = decodeStored(stored);
       const erasure = recordedErasure(whole);
       const entry =
-        erasure === undefined
-          ? whole
-          : { ...whole, ...erasureRecord(await this.#standing(contextId, stored, erasure)) };
+        erasure === undefined ? whole : { ...whole, ...(await this.#standing(contextId, stored, erasure)) };
       const { id, key, payload } = entry;
       const metadata = movedMetadata(entry, stored.contentHash);
       const bytes = entryBytes({ ...entry, metadata });
@@ -65,14 +63,16 @@ export class SharedLedger extends Ledger {
     await this.inside.appender.append(contextId, inputs);
   }
 
-  /** Returns a superseded erasure as far as it is of entries that both histories have. Behind them are other entries now. */
-  async #standing(contextId: string, record: StoredEntry, erasure: Erasure): Promise<Erasure> {
+  /** Returns what changes in a superseded record, so that it names only entries that both histories have. Behind them are other entries now. */
+  async #standing(contextId: string, record: StoredEntry, erasure: Erasure): Promise<Partial<Entry>> {
     const { contexts } = this.inside;
     const state = await contexts.load(contextId);
     const to = (await contexts.sharing?.commonWith(state, record.sequence, record.contentHash)) ?? erasure.to;
-    if (to >= erasure.to || to < erasure.from) return erasure;
+    if (to >= erasure.to) return {};
+    // Its entries are dropped. It still tells of that, and is no record any more.
+    if (to < erasure.from) return { metadata: [] };
     const lastAtNs = await timeOfEntry(this.inside, contextId, state.local?.log ?? 0, to);
-    return { ...erasure, to, lastAtNs, isWhole: false };
+    return erasureRecord({ ...erasure, to, lastAtNs, isWhole: false });
   }
 
   /** Does not put contexts in memory. */

@@ -5,7 +5,8 @@
  * @module
  */
 
-import { erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
+import { type Erasure, erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
+import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgePage, readRawPage } from "../damage/verification-page.ts";
 import type { ContextState } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
@@ -15,13 +16,15 @@ import { inLanes } from "../system/in-lanes.ts";
 
 export type EraserParts = Pick<
   LedgerInside,
-  "store" | "contexts" | "clock" | "hasher" | "damage" | "watches"
+  "store" | "contexts" | "clock" | "hasher" | "damage" | "watches" | "loader"
 >;
 
 /** Records that share a wipe. */
 const pendingPage = 1024;
 /** Records that are carried out at the same time, so that small ones share their commits. */
 const lanes = 8;
+/** Earlier records that are looked at. */
+const earlierMax = 16;
 
 /** Methods reject with LedgerError or StoreError. */
 export class Eraser {
@@ -80,8 +83,13 @@ export class Eraser {
     if (!stands()) return false;
     const erasure = await this.#recordAt(contextId, log, sequence);
     if (erasure === undefined) return stands();
+    await this.#parts.loader.abandonOvertaken(contextId);
     let damaged: number | undefined;
-    for (let after = erasure.from - 1; after < erasure.to; await this.#parts.clock.yield()) {
+    for (
+      let after = await this.#begun(contextId, log, erasure);
+      after < erasure.to;
+      await this.#parts.clock.yield()
+    ) {
       const page = await this.#page(state, log, after, erasure);
       if (!stands()) return false;
       after = page.through;
@@ -129,9 +137,25 @@ export class Eraser {
     const [verdict] = judgePage(contextId, page, sequence - 1, this.#parts.hasher);
     if (row === undefined || verdict?.problem !== undefined) throw entryDamaged(sequence);
     const erasure = erasureIn(row);
-    if (erasure === undefined || erasure.lastAtNs === 0n) return erasure;
-    const lastAtNs = await timeOfEntry(this.#parts, contextId, log, erasure.to);
-    return lastAtNs === 0n || lastAtNs === erasure.lastAtNs ? erasure : undefined;
+    return erasure && (await applies(this.#parts, contextId, log, erasure)) ? erasure : undefined;
+  }
+
+  /** Returns up to where a recent record erases the same entries, so that a context that is erased often is not read each time. */
+  async #begun(contextId: string, log: number, { from, to, sequence }: RecordedErasure): Promise<number> {
+    if (to - from < earlierMax) return from - 1;
+    let left = earlierMax;
+    for await (const earlier of erasuresOf(this.#parts.store, {
+      log,
+      after: from,
+      through: sequence - 1,
+      newestFirst: true,
+    })) {
+      const isBeginning = earlier.from <= from && from <= earlier.to;
+      if (isBeginning && (await this.#recordAt(contextId, log, earlier.sequence).catch(() => {})))
+        return Math.min(earlier.to, to - 1);
+      if ((left -= 1) === 0) break;
+    }
+    return from - 1;
   }
 
   #write(step: ErasureStep): Promise<void> {
@@ -153,6 +177,16 @@ interface ErasedPage {
   readonly through: number;
   readonly tombstones: ErasureStep["tombstones"][number][];
   readonly left: { readonly sequence: number; readonly detail: string }[];
+}
+
+/** Tells if a log has the entries that an erasure is meant for. Rejects with StoreError. */
+export async function applies(
+  parts: Pick<LedgerInside, "store" | "hasher">,
+  contextId: string,
+  log: number,
+  { to, lastAtNs }: Erasure,
+): Promise<boolean> {
+  return lastAtNs === 0n || [0n, lastAtNs].includes(await timeOfEntry(parts, contextId, log, to));
 }
 
 /** Returns when an entry was appended; 0 if it is damaged. Rejects with StoreError. */

@@ -5,6 +5,7 @@ import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
+import { applies } from "./eraser.ts";
 
 /** Who erases by age. */
 const by = "retention";
@@ -22,6 +23,7 @@ export async function expired(
   let from = 1;
   for await (const earlier of erasuresOf(store, { log, after: 0, through: latest, newestFirst: true })) {
     if (earlier.by !== by && !earlier.isWhole) continue;
+    if (!(await applies({ store, hasher }, contextId, log, earlier))) continue;
     from = earlier.to + 1;
     break;
   }

@@ -75,15 +75,17 @@ export class LocalErasures implements Erasures {
     using _ = state.pin();
     await waits.until(state, BigInt(sequence), signal);
     if (state.head === undefined) return await store.wipe().catch(told);
-    // A load may put another log in its place meanwhile.
-    for (
-      let log = 0;
-      state.head !== undefined && state.head.log !== log;
-      await contexts.refresh(state).catch(told)
-    ) {
-      log = state.head.log;
+    // A load may put another log in its place meanwhile, or a fork interrupt the work.
+    for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
+      const { cuts } = state;
+      const log: number = state.head.log;
       await this.#eraser.carryOut(log).catch(told);
+      await contexts.refresh(state).catch(told);
+      const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(told);
+      const isLeft = left?.log === log && left.sequence <= sequence;
+      if (!isLeft && state.cuts === cuts && state.head?.log === log) return;
     }
+    throw refused("ERASURE_UNFINISHED", "the history of the context has changed meanwhile");
   }
 
   /** Carries out what came from other nodes, by loads, or before a crash. */

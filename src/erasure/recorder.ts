@@ -7,7 +7,7 @@ import { readRawPage } from "../damage/verification-page.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { Head, StoredEntry } from "../ledger/store-port.ts";
 import { contextNotFound } from "../proofs/checkpoints.ts";
-import { timeOfEntry } from "./eraser.ts";
+import { applies, timeOfEntry } from "./eraser.ts";
 import type { EraseInput, Recorded } from "./erasures.ts";
 
 type RecorderParts = Pick<LedgerInside, "store" | "contexts" | "appender" | "clock" | "hasher">;
@@ -31,7 +31,7 @@ export class Recorder {
     const from = within(head, input.from ?? 1n, "from_sequence");
     const to = within(head, input.to ?? BigInt(head.latest), "to_sequence");
     const isWhole = input.from === undefined && input.to === undefined;
-    const earlier = isWhole ? await this.#hiddenBy(head) : await this.#erasedBy(head, from, to);
+    const earlier = isWhole ? await this.#hiddenBy(contextId, head) : await this.#erasedBy(head, from, to);
     if (earlier !== undefined)
       return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
     const lastAtNs = await timeOfEntry(this.#parts, contextId, head.log, to);
@@ -99,10 +99,11 @@ export class Recorder {
   }
 
   /** Returns the record that has erased a whole context, if nothing came after it. */
-  async #hiddenBy({ log, latest }: Head): Promise<number | undefined> {
+  async #hiddenBy(contextId: string, { log, latest }: Head): Promise<number | undefined> {
     const [row] = (await readRawPage(this.#parts.store, { log, after: latest - 1, through: latest })).rows;
     const erasure = row && erasureIn(row);
-    return erasure?.isWhole === true && erasure.to === latest - 1 ? latest : undefined;
+    if (erasure?.isWhole !== true || erasure.from > 1 || erasure.to < latest - 1) return undefined;
+    return (await applies(this.#parts, contextId, log, erasure)) ? latest : undefined;
   }
 
   /** Returns the newest record that has erased something of a range, if all of it is erased. */

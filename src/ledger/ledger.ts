@@ -89,6 +89,7 @@ export interface LedgerInside {
   readonly contexts: ContextTable;
   readonly committer: Committer;
   readonly appender: Appender;
+  readonly loader: Loader;
   readonly damage: DamageList;
   readonly verification: Verification;
   readonly proofs: Proofs;
@@ -170,7 +171,7 @@ export class Ledger implements LedgerApi {
     this.#proofs = createProofs({ ...shared, others, signer, verification });
     this.inside = {
       ...{ ...shared, appender: this.#appender, damage, verification },
-      ...{ proofs: this.#proofs, watches: this.#watches },
+      ...{ proofs: this.#proofs, watches: this.#watches, loader: this.#loader },
       advanced: (state, rows) => this.#advanced(state, rows),
     };
     this.erasures = new LocalErasures({ ...this.inside, others, waits: this.#waits });

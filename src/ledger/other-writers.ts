@@ -9,6 +9,7 @@ import type { LedgerError } from "../core/errors.ts";
 import type { DamageList } from "../damage/damage-list.ts";
 import type { Verification } from "../damage/verification.ts";
 import type { Trees } from "../proofs/trees.ts";
+import type { Loader } from "../snapshots/loader.ts";
 import type { ContextTable } from "./context-state.ts";
 import type { SequenceWaits } from "./sequence-waits.ts";
 import type { StoreNews } from "./store-port.ts";
@@ -19,6 +20,7 @@ interface Followers {
   readonly watches: WatchRegistry;
   readonly waits: SequenceWaits;
   readonly trees: Trees;
+  readonly loader: Loader;
   readonly verification: Verification;
   readonly damage: DamageList;
 }
@@ -28,6 +30,7 @@ export function followOthers({
   watches,
   waits,
   trees,
+  loader,
   damage,
   verification,
 }: Followers): StoreNews {
@@ -44,6 +47,8 @@ export function followOthers({
       await Promise.all(awaited.map((state) => contexts.refresh(state)));
     },
     erased(contextId) {
+      // If the store is away, the load ends by itself.
+      loader.abandonOvertaken(contextId).catch(() => {});
       // Watchers share the newest entries in memory.
       for (const state of contextId === undefined ? [...watches.contexts()] : [contexts.peek(contextId)])
         if (state !== undefined) watches.advanced(state, []);

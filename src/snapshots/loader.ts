@@ -72,6 +72,7 @@ export class Loader {
   readonly #parts: LoaderParts;
   /** Loads whose snapshots are held in memory. */
   readonly #holders = new Set<Load>();
+  readonly #running = new Map<Load, string>();
 
   constructor(parts: LoaderParts) {
     this.#parts = parts;
@@ -84,14 +85,21 @@ export class Loader {
       using _ = state.pin();
       state.catchUp();
       const load = new Load(this.#parts, state, input, () => this.#hold(load));
+      this.#running.set(load, state.id);
       try {
         return await load.run(chunks);
       } finally {
         this.#holders.delete(load);
+        this.#running.delete(load);
       }
     } catch (error) {
       throw error instanceof StoreError ? fromStoreError(error) : error;
     }
+  }
+
+  /** Deletes what loads have staged whose context, this one or any, has grown: they cannot succeed, and may have what is erased. */
+  async abandonOvertaken(contextId: string | undefined): Promise<void> {
+    for (const [load, id] of this.#running) if (id === (contextId ?? id)) await load.abandonIfOvertaken();
   }
 
   #hold(load: Load): void {
@@ -114,6 +122,8 @@ class Load {
   /** What the context's head is to be, but for its log. */
   #to: Omit<Head, "log">;
   #differsAt: number | undefined;
+  #isPublishing = false;
+  #overtaken: LedgerError | undefined;
   #allErase: Promise<void> | undefined;
 
   constructor(parts: LoaderParts, state: ContextState, input: LoadInput, hold: () => void) {
@@ -145,6 +155,13 @@ class Load {
     } finally {
       this.#staging?.discardUnlessPublished().catch(reportError);
     }
+  }
+
+  async abandonIfOvertaken(): Promise<void> {
+    const { id, head } = await this.#parts.contexts.refresh(this.#state);
+    if (this.#isPublishing || (head?.latest ?? 0) <= (this.#base?.latest ?? 0)) return;
+    this.#overtaken = headMoved(id);
+    await this.#staging?.abandon(this.#overtaken);
   }
 
   /** Takes every batch, giving others a turn after each, and returns what the reader returns in the end. */
@@ -243,6 +260,7 @@ class Load {
 
   /** Opens a fresh log that begins with the entries the context has. */
   async #beginStaging(): Promise<Staging> {
+    if (this.#overtaken !== undefined) throw this.#overtaken;
     const staging = new Staging(this.#parts);
     this.#staging = staging;
     const through = this.#base?.latest ?? 0;
@@ -273,6 +291,7 @@ class Load {
       throw alreadyExists(contextId, this.#state.planned.latest);
     if (this.#differsAt !== undefined) throw differs(contextId, this.#differsAt);
     if (this.#staging === undefined) return 0;
+    this.#isPublishing = true;
     await this.#staging.flush();
     const to = { ...this.#to, log: this.#staging.log };
     const { committer } = this.#parts;

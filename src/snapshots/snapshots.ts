@@ -1,4 +1,4 @@
-import { entryOf, isTombstone, recordedErasure } from "../core/erasure.ts";
+import { entryOf, isTombstone } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
@@ -104,11 +104,8 @@ export class Snapshots {
       yield page;
       after += page.length;
       await this.#parts.clock.yield();
-      for (const row of page) {
-        const entry = isTombstone(row) || erasures.first !== undefined ? entryOf(row) : undefined;
-        if (entry?.erased !== undefined) erasures.erased(row.sequence, entry.erased);
-        else if (entry !== undefined) erasures.recorded(recordedErasure(entry));
-      }
+      for (const row of page)
+        if (isTombstone(row) || erasures.first !== undefined) erasures.add(entryOf(row));
       if (after < through || erasures.first === undefined) continue;
       through = (await this.#parts.contexts.refresh(state)).head?.latest ?? 0;
       if (after >= through)

@@ -33,6 +33,7 @@ export class Staging {
   #writing: Promise<void> = Promise.resolve();
   #begun = false;
   #published = false;
+  #abandoned: Error | undefined;
 
   /** Continues `log` after its newest row, if one is given; else begins a log of its own. */
   constructor(parts: { store: Store; committer: Committer; clock: Clock }, log?: number) {
@@ -70,9 +71,16 @@ export class Staging {
     await this.#discard(this.log);
   }
 
+  /** Deletes the rows now; whoever adds more gets `error`. */
+  async abandon(error: Error): Promise<void> {
+    this.#abandoned = error;
+    await this.discardUnlessPublished();
+  }
+
   /** Hands the collected rows to the committer once those before are on disk. */
   async #write(): Promise<void> {
     await this.#writing;
+    if (this.#abandoned !== undefined) throw this.#abandoned;
     if (this.#rows.length === 0) return;
     const rows = this.#rows;
     const bytes = this.#rowBytes;

@@ -82,8 +82,9 @@ function prepareAll(db: Database) {
     pend: prepare("INSERT OR IGNORE INTO pending_erasure (log, sequence) VALUES (?, ?)"),
     done: prepare("DELETE FROM pending_erasure WHERE log = ? AND sequence = ?"),
     deletePending: prepare("DELETE FROM pending_erasure WHERE log = ? AND sequence > ?"),
+    // A loaded entry may have no key either, but it begins with its id.
     deleteRow: prepare(
-      "DELETE FROM entry WHERE log = ? AND sequence = ? AND content_hash = ? AND key <> x''",
+      "DELETE FROM entry WHERE log = ? AND sequence = ? AND content_hash = ? AND (key <> x'' OR substr(wire, 1, 1) = x'0a')",
     ),
     insertTombstone: prepare(
       "INSERT INTO entry (log, sequence, id, key, content_hash, wire) VALUES (?, ?, ?, x'', ?, ?)",

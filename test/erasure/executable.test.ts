@@ -107,7 +107,7 @@ test("lines that were read can be appended elsewhere", async () => {
   expect(await answer.json()).toMatchObject({ appended: 2 });
 });
 
-test("the verifying client reads, watches and retries across it", async () => {
+test("the verifying client reads and watches across it, and takes no retry of it for proven", async () => {
   const ledger = await verified();
   expect((await Array.fromAsync(ledger.read("c"))).map(({ erased }) => erased?.recordSequence)).toEqual([
     undefined,
@@ -116,7 +116,7 @@ test("the verifying client reads, watches and retries across it", async () => {
     undefined,
   ]);
   for await (const item of ledger.watch("c")) if (item.kind === "entry" && item.entry.sequence === 4n) break;
-  expect((await ledger.append("c", secret)).erased?.by).toBe("anonymous");
+  await expect(ledger.append("c", secret)).rejects.toMatchObject({ fault: "entry-erased" });
 });
 
 test.each([

@@ -6,6 +6,7 @@ import { erasureIn, erasureKey, erasureRecord, tombstone } from "../../src/core/
 import { parseRetention, retentionOf } from "../../src/core/retention.ts";
 import { judgeRows } from "../../src/damage/verification-rows.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
+import { OpenErasures } from "../../src/snapshots/format/open-erasures.ts";
 import { SnapshotWriter } from "../../src/snapshots/format/snapshot-writer.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import { loadSnapshot, pieces, snapshotOf, snapshotOfEntries } from "../support/ledger-snapshot.ts";
@@ -133,6 +134,47 @@ describe("an erasure", () => {
     await restarted.erasures.finishPending();
     expect(await shape(restarted, "c")).toBe("- - p3 R");
     expect(await store.pendingErasures({ log: 0, sequence: 0 }, 10)).toEqual([]);
+  });
+
+  test("that a fork interrupts is answered only when it is done", async () => {
+    const { ledger, store } = await worldOf(1000);
+    const state = await ledger["inside"].contexts.load("c");
+    const write = store.erase.bind(store);
+    store.erase = (steps) => {
+      store.erase = write;
+      state.cuts += 1;
+      return write(steps);
+    };
+    expect((await erase(ledger, "c")).pending).toEqual([]);
+    expect(await shape(ledger, "c")).not.toContain("p");
+  });
+
+  test("does not read again what the one before has erased", async () => {
+    const { ledger, store } = await worldOf(1000);
+    await erase(ledger, "c");
+    await appendMany(ledger, "c", 1);
+    store.reads.length = 0;
+    await erase(ledger, "c");
+    expect(store.reads.filter(({ after, key }) => after < 999 && key === undefined)).toEqual([]);
+    expect([await listed(ledger), (await shape(ledger, "c")).slice(-7)]).toEqual([[], "- R - R"]);
+  });
+
+  test("is not taken for done because of a record that was meant for other entries", async () => {
+    const { ledger, clock } = await worldOf(2);
+    const record = erasureRecord({ ...unrecorded, from: 1, to: 1, isWhole: true, lastAtNs: 7n });
+    const entries = (await entriesOf(ledger, "c")).map((entry, i) =>
+      i === 1 ? { ...entry, ...record } : entry,
+    );
+    for (const contextId of ["d", "e"])
+      await loadSnapshot(ledger, contextId, snapshotOfEntries({ contextId }, entries).bytes);
+    await ledger.erasures.finishPending();
+    expect(await shape(ledger, "d")).toBe("p1 R");
+    await erase(ledger, "d");
+    clock.wallNs += 5_000_000_000n;
+    const rule = { pattern: "e", age: "1s", ageMs: 1000 };
+    await ledger.erasures.expire(rule, [rule], ledger.erasures, never);
+    await ledger.erasures.finishPending();
+    expect([await shape(ledger, "d"), await shape(ledger, "e")]).toEqual(["- R R", "- R R"]);
   });
 
   test("whose record is damaged erases nothing", async () => {
@@ -318,6 +360,37 @@ describe("a snapshot", () => {
     },
   );
 
+  test("that is being loaded keeps no copy of what is erased meanwhile", async () => {
+    const source = (await worldOf(1)).ledger;
+    const { ledger, store } = ledgerWorld();
+    await loadSnapshot(ledger, "c", await snapshotOf(source, "c"));
+    await appendMany(source, "c", 4100);
+    const snapshot = await snapshotOf(source, "c");
+    const rows = async (): Promise<number> =>
+      Number((await store.query("count", "SELECT count(*) FROM entry"))[0]?.[0]);
+    async function* paused(): AsyncGenerator<Uint8Array> {
+      yield snapshot.subarray(0, -1);
+      await until("rows are staged", async () => (await rows()) > 1);
+      await erase(ledger, "c", 1);
+      expect(await rows()).toBe(2);
+      yield snapshot.subarray(-1);
+    }
+    const rules = { contextId: "c", failIfExists: false, expectedRoot: "", allowUnverified: false };
+    expect(await factsOf(ledger.load(rules, paused()))).toMatchObject({ reason: "HEAD_MOVED" });
+  });
+
+  test.each(["appendedAtNs", "lamport"])(
+    "cannot move the %s of a context by an erased entry",
+    async (field) => {
+      const { ledger } = await worldOf(1);
+      await erase(ledger, "c", 1);
+      const open = new OpenErasures(hasher);
+      for (const entry of await entriesOf(ledger, "c"))
+        open.add(entry.erased ? { ...entry, [field]: 2n ** 62n } : entry);
+      expect(open.first).toBe(1);
+    },
+  );
+
   test("that an erasure overtakes has its record", async () => {
     const { ledger, store } = await worldOf(2);
     const read = store.read.bind(store);
@@ -330,7 +403,7 @@ describe("a snapshot", () => {
     expect(await shape(ledger, "d")).toBe("p1 - R");
   });
 
-  test.todo("may bring entries without a key, which are erased like others", async () => {
+  test("may bring entries without a key, which are erased like others", async () => {
     const { ledger } = await worldOf(1);
     const entries = (await entriesOf(ledger, "c")).map((entry) => ({ ...entry, key: "" }));
     await loadSnapshot(ledger, "d", snapshotOfEntries({ contextId: "d" }, entries).bytes);

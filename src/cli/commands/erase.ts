@@ -25,7 +25,7 @@ Examples:
 
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
-The exit code is 1 if a node has not finished: it does so by itself, and the same command tells when it has.`;
+The exit code is 1 if a node has not finished: it does so by itself.`;
 
 /** `erase CTX[@SEQ]`: destroys the contents of entries. */
 export function eraseCommand(io: CliIo): Command {
@@ -47,7 +47,12 @@ export function eraseCommand(io: CliIo): Command {
     await printAnswer(session, answer, () => answerText(contextId, answer));
     for (const { node, why } of answer.pending)
       await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
-    if (answer.pending.length > 0) throw new Ended(1);
+    if (answer.pending.length === 0) return;
+    const range = `--from ${answer.fromSequence} --to ${answer.toSequence}`;
+    await io.stderr.write(
+      `it finishes by itself; to see whether it has, erase the context again with ${range}\n`,
+    );
+    throw new Ended(1);
   });
 }
 

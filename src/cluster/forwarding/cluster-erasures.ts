@@ -84,6 +84,8 @@ export class ClusterErasures implements Erasures {
   readonly #parts: ClusterParts;
   readonly #local: SharedLedger;
   readonly #forwarder: Forwarder;
+  /** Nodes that know erasure. Their data directories cannot go back to an older version. */
+  readonly #upgraded = new Set<string>();
   readonly #finishing = new Map<string, Promise<true>>();
 
   constructor(parts: ClusterParts, local: SharedLedger) {
@@ -154,12 +156,18 @@ export class ClusterErasures implements Erasures {
 
   async #olderNodes(): Promise<readonly string[]> {
     const { view } = this.#parts;
-    const answers = othersAlive(view, view.roster()).map((nodeId) =>
-      this.#ask(nodeId, { contextId: "", sequence: 0 }, wayMs).then(
-        () => [],
-        (error: unknown) => (hasReason(error, "FORWARD_UNKNOWN") ? [view.nameOf(nodeId)] : []),
-      ),
-    );
+    const unknown = othersAlive(view, view.roster()).filter((nodeId) => !this.#upgraded.has(nodeId));
+    const answers = unknown.map(async (nodeId) => {
+      try {
+        await this.#ask(nodeId, { contextId: "", sequence: 0 }, wayMs);
+        this.#upgraded.add(nodeId);
+        return [];
+      } catch (cause) {
+        if (hasReason(cause, "FORWARD_UNKNOWN")) return [view.nameOf(nodeId)];
+        const text = `nothing was erased: ${view.nameOf(nodeId)} does not answer, and may be of a version that cannot erase`;
+        throw refused("ERASURE_UNFINISHED", text, {}, { cause });
+      }
+    });
     return (await Promise.all(answers)).flat();
   }
 

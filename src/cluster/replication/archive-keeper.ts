@@ -150,7 +150,7 @@ export class ArchiveKeeper {
       if (next?.log !== archive.log) return false;
       let isSettled = true;
       for (let after = first - 1; after < last;) {
-        const rows = await nextPiece(replicas, archive, after);
+        const rows = await replicas.afterErasures(archive, await nextPiece(replicas, archive, after));
         if (rows.length === 0) return false;
         const offer = { contextId, forkedAfter: first - 1, epoch, rows };
         const settled =

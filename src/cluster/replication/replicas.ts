@@ -9,6 +9,8 @@ import { assert } from "../../core/assert.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import type { Frontier } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
+import { tombstone } from "../../core/erasure.ts";
+import { erasuresOf } from "../../damage/erasure-records.ts";
 import { judgeRows } from "../../damage/verification-rows.ts";
 import { moveHead, type Planned } from "../../ledger/commit-unit.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
@@ -215,6 +217,35 @@ export class Replicas {
   /** Reads entries of an archive. */
   async archived(archive: Archive, after: number, bytesMax: number): Promise<StoredEntry[]> {
     return await this.#read(archive.log, { after, through: archive.last, bytesMax });
+  }
+
+  /** Returns rows of an archive as they are after its erasures, which may have been superseded before they were carried out. */
+  async afterErasures(
+    { contextId, log, last }: Archive,
+    rows: readonly StoredEntry[],
+  ): Promise<readonly StoredEntry[]> {
+    const { store, hasher } = this.#ledger;
+    return await asked(async () => {
+      let left = rows;
+      for await (const erasure of erasuresOf(store, {
+        log,
+        after: rows[0]?.sequence ?? last,
+        through: last,
+      })) {
+        const { sequence, from, to } = erasure;
+        if (
+          this.damagedIn(
+            contextId,
+            await this.#read(log, { after: sequence - 1, through: sequence, bytesMax: 1 }),
+          ).length > 0
+        )
+          continue;
+        left = left.map((row) =>
+          row.sequence < from || row.sequence > to ? row : (tombstone(row, erasure, hasher) ?? row),
+        );
+      }
+      return left;
+    });
   }
 
   /** Returns the edge of the tree over the first `size` entries of this node's copy. Throws DATA_LOSS. */

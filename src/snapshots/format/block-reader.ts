@@ -1,6 +1,6 @@
 import { ByteWriter } from "../../core/byte-writer.ts";
 import { recordHeader } from "../../core/entry.ts";
-import { entryOf, erasureIn, erasureKey, hasChecksum, isTombstone, storedId } from "../../core/erasure.ts";
+import { entryOf, erasureKey, hasChecksum, isTombstone, storedId } from "../../core/erasure.ts";
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
@@ -102,7 +102,7 @@ export class BlockReader {
       erased.recordSequence > limits.sequenceMax ||
       erased.retryHash.length > hashBytes;
     if (isTooLarge) throw this.#damaged("is erased, and has a field that is out of range");
-    this.#erasures.erased(sequence, erased);
+    this.#erasures.add(entry);
     this.#seedLeaves.addErased(entry);
     tally.add(row.contentHash, this.#seedLeaves.take(), lamport);
     return { ...row, sequence, id: storedId(entry), key, appendedAtNs, lamport, bytes: 0, hashed: nothing };
@@ -147,7 +147,7 @@ export class BlockReader {
       const contentHash = contentHashes.slice(hashBytes * i, hashBytes * (i + 1));
       const loaded = this.#loaded(entry, contentHash, hashed[i] ?? nothing);
       if (loaded.lamport > lamport) lamport = loaded.lamport;
-      if (loaded.key === erasureKey) this.#erasures.recorded(erasureIn(loaded));
+      if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
       entries.push(loaded);
     }
     tally.add(contentHashes, this.#seedLeaves.take(), lamport);

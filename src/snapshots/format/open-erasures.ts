@@ -1,5 +1,5 @@
-import type { ErasedMark } from "../../core/entry.ts";
-import type { Erasure } from "../../core/erasure.ts";
+import type { Entry, ErasedMark } from "../../core/entry.ts";
+import { type Erasure, recordedErasure } from "../../core/erasure.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
@@ -10,7 +10,7 @@ import { damagedSnapshot } from "./snapshot-error.ts";
 export class OpenErasures {
   readonly #hasher: Hasher;
   /** By a hash of when, by whom and why. */
-  readonly #open = new Map<string, { readonly first: number; last: number }>();
+  readonly #open = new Map<string, { readonly first: number; last: number; atNs: bigint; lamport: bigint }>();
   #last = { text: "", name: "" };
 
   constructor(hasher: Hasher) {
@@ -22,25 +22,31 @@ export class OpenErasures {
     return this.#open.values().next().value?.first;
   }
 
-  /** Throws INVALID_ARGUMENT if too many are open. */
-  erased(sequence: number, mark: ErasedMark): void {
-    const name = this.#nameOf(mark);
-    const known = this.#open.get(name);
-    if (known !== undefined) known.last = sequence;
-    else if (this.#open.size < limits.snapshotOpenErasuresMax)
-      this.#open.set(name, { first: sequence, last: sequence });
-    else
+  /** Takes the erased entries and the records; others do no harm. Throws INVALID_ARGUMENT if too many are open. */
+  add(entry: Entry | undefined): void {
+    if (entry?.erased !== undefined) this.#erased(entry, this.#nameOf(entry.erased));
+    else if (entry !== undefined) this.#recorded(entry);
+  }
+
+  #erased({ sequence, appendedAtNs, lamport }: Entry, name: string): void {
+    const open = this.#open.get(name) ?? { first: sequence, last: 0, atNs: 0n, lamport: 0n };
+    open.last = sequence;
+    if (appendedAtNs > open.atNs) open.atNs = appendedAtNs;
+    if (lamport > open.lamport) open.lamport = lamport;
+    if (this.#open.set(name, open).size > limits.snapshotOpenErasuresMax)
       throw damagedSnapshot(
         `more than ${limits.snapshotOpenErasuresMax} erasures have no record up to entry ${sequence}`,
       );
   }
 
-  recorded(erasure: Erasure | undefined): void {
-    if (erasure === undefined) return;
-    const name = this.#nameOf(erasure);
-    const known = this.#open.get(name);
-    if (known !== undefined && erasure.from <= known.first && known.last <= erasure.to)
-      this.#open.delete(name);
+  #recorded(entry: Entry): void {
+    const erasure = recordedErasure(entry);
+    const name = erasure === undefined ? "" : this.#nameOf(erasure);
+    const open = this.#open.get(name);
+    if (erasure === undefined || open === undefined || open.first < erasure.from || open.last > erasure.to)
+      return;
+    // No hash covers the times of an erased entry, and they must not move the clocks of a context.
+    if (open.atNs < entry.appendedAtNs && open.lamport < entry.lamport) this.#open.delete(name);
   }
 
   #nameOf({ erasedAtNs, by, reason }: Erasure | ErasedMark): string {

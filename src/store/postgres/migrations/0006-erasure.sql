@@ -92,7 +92,8 @@ BEGIN
     _freed := NULL;
     FOREACH t IN ARRAY _tombstones[_taken + 1 : _taken + _step.tombstones] LOOP
       UPDATE ledger.entry SET key = '', id = t.id, wire = t.wire
-      WHERE log = _log AND sequence = t.sequence AND content_hash = t.content_hash AND key <> '';
+      WHERE log = _log AND sequence = t.sequence AND content_hash = t.content_hash
+        AND (key <> '' OR substr(wire, 1, 1) = decode('0a', 'hex')); -- A loaded entry may have no key either, but it begins with its id.
       IF FOUND THEN _freed := coalesce(_freed, 0) + t.freed_bytes; END IF;
     END LOOP;
     _taken := _taken + _step.tombstones;

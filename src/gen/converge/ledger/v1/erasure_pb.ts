@@ -97,7 +97,7 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
   duplicate: boolean;
 
   /**
-   * Nodes that may still have the contents. They erase as soon as they can; repeat the call to see if they have.
+   * Nodes that may still have the contents. They erase as soon as they can; a call with these two sequences tells if they have.
    *
    * @generated from field: repeated converge.ledger.v1.PendingNode pending = 5;
    */
