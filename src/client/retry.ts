@@ -59,7 +59,10 @@ export async function withRetries<T>(
       // One that takes as long would be cut off, and nobody would know any more why it fails.
       const nowMs = performance.now();
       const isLast = isEnough(policy, attempt, firstMs) || nowMs + delayMs + (nowMs - beganMs) >= giveUpMs;
-      if (!failure.transient || isLast) throw error;
+      // After a large write the wait may be hours.
+      const isTooLong =
+        failure.reason === "RATE_LIMITED" && failure.retryAfterMs > (policy.retryMs ?? Infinity);
+      if (!failure.transient || isLast || isTooLong) throw error;
       policy.onRetry(failure, delayMs);
       await pause(delayMs, signal);
     }

@@ -20,7 +20,7 @@ function post({ url }: ServerProcess, contextId: string, headers = {}, body = "p
 test("one server tells every protocol, commands wait, erasure frees bytes, and the file is read again", async () => {
   using directory = temporaryDirectory();
   const at = (name: string): string => `${directory.path}/${name}`;
-  writeFileSync(at("limits"), "slow entries/s=0.001\nsmall* bytes=10kB");
+  writeFileSync(at("limits"), "slow entries/s=0.001\nsmall* bytes=10kB\nfew* entries=1");
   await using server = await startServerProcess({
     flags: ["--limits-file", at("limits"), "--limit", "fast* entries/s=2000"],
   });
@@ -34,6 +34,9 @@ test("one server tells every protocol, commands wait, erasure frees bytes, and t
   });
   for (const { status, headers } of [await post(server, "slow"), await connect])
     expect([status, Number(headers.get("retry-after")) > 500]).toEqual([429, true]);
+  expect(
+    await createLedgerClient({ url: server.url }).append("slow", "k", "p").catch(readFailure),
+  ).toMatchObject({ reason: "RATE_LIMITED" });
   const grpc = createClient(LedgerService, createGrpcTransport({ baseUrl: `http://${server.grpc}` }));
   const batch = { contextId: "slow", entries: [{ key: "k" }] };
   expect(await grpc.appendBatch(batch).catch(readFailure)).toMatchObject({
@@ -63,6 +66,9 @@ test("one server tells every protocol, commands wait, erasure frees bytes, and t
   );
   expect(await run("erase", "small@1", "--yes")).toMatchObject({ code: 0 });
   await until("there is room", async () => (await large()) === 201);
+  expect([(await post(server, "few1")).status, (await post(server, "few2")).status]).toEqual([201, 429]);
+  await run("erase", "few1", "--yes");
+  await until("there is room for entries", async () => (await post(server, "few2")).ok);
   writeFileSync(at("limits"), "# none");
   await until("the limit is gone", async () => (await post(server, "slow")).ok);
 });
