@@ -9,6 +9,8 @@ export interface AccessCalls {
     /** Makes a token. If an answer is lost, the retry leaves a second token in the list, whose secret is known to no one. */
     issue(name: string, scopes: readonly string[], options?: AccessCallOptions & {
         readonly expiresInSeconds?: number;
+        /** Such as "entries/s=100 bytes=10GiB". */
+        readonly limits?: string;
     }): Promise<IssueTokenResponse>;
     /** Lists the tokens whose scopes the caller has too, page by page. */
     tokens(options?: AccessCallOptions): AsyncGenerator<TokenInfo, void>;

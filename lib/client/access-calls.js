@@ -1,7 +1,7 @@
 /** Returns the calls of AccessService. */
 export function accessCalls(service, call) {
     return {
-        issue: (name, scopes, { signal, expiresInSeconds = 0 } = {}) => call(signal, (how) => service.issueToken({ name, scopes: [...scopes], expiresInSeconds }, how)),
+        issue: (name, scopes, { signal, expiresInSeconds = 0, limits = "" } = {}) => call(signal, (how) => service.issueToken({ name, scopes: [...scopes], expiresInSeconds, limits }, how)),
         async *tokens({ signal } = {}) {
             let startAfter = "";
             while (true) {

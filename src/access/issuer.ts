@@ -3,6 +3,7 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
 import { appendRecord, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
@@ -20,7 +21,7 @@ export interface IssuerParts {
   readonly olderServers: () => Promise<readonly string[]>;
 }
 
-interface Grant {
+interface Grant extends LimitFields {
   readonly name: string;
   readonly scopes: Scopes;
   readonly expiresAtMs: number | undefined;
@@ -40,6 +41,7 @@ export class Issuer {
     name: string,
     texts: readonly string[],
     seconds: number,
+    quota = "",
   ): Promise<{ text: string; token: Token }> {
     const { register } = this.#parts;
     checkName(name);
@@ -58,7 +60,11 @@ export class Issuer {
     const made = newToken();
     return {
       text: made.text,
-      token: await this.#record(made, { name, scopes, expiresAtMs }, authorOf(pass)),
+      token: await this.#record(
+        made,
+        { name, scopes, expiresAtMs, ...limitFields(quota, pass.caller) },
+        authorOf(pass),
+      ),
     };
   }
 
@@ -117,7 +123,7 @@ export class Issuer {
 
   async #record(
     { id, secret }: TokenText,
-    { name, scopes, expiresAtMs }: Grant,
+    { name, scopes, expiresAtMs, ...limited }: Grant,
     author: string,
   ): Promise<Token> {
     const { register, ledger, olderServers } = this.#parts;
@@ -127,7 +133,7 @@ export class Issuer {
     // Its clients can write the access context, so its upgrade voids what is in there.
     if (value !== "")
       throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
-    const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs) };
+    const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs), ...limited };
     await appendRecord(
       ledger,
       "issued",

@@ -8,12 +8,14 @@ import { randomUUID } from "node:crypto";
 import { authorMetadataName, type Entry } from "../core/entry.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Tenant } from "./caller.ts";
+import { type LimitFields, readLimitFields } from "./makers.ts";
 import { accessContextId } from "./reserved-contexts.ts";
 import { parseScopes, type Scopes } from "./scopes.ts";
 
 /** Times are in ISO 8601. */
 interface Records {
-  readonly issued: {
+  readonly issued: LimitFields & {
     id: string;
     name: string;
     scopes: string[];
@@ -45,7 +47,7 @@ export async function appendRecord<Key extends keyof Records>(
   await ledger.append(accessContextId, input, { minCopies: 0, author });
 }
 
-export interface Issued {
+export interface Issued extends Tenant {
   readonly id: string;
   readonly name: string;
   readonly scopes: Scopes;
@@ -67,14 +69,14 @@ export interface Revoked {
 /** Returns undefined unless a server has written it: clients cannot append an author. */
 export function readIssued(entry: Entry): Issued | undefined {
   const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1];
-  const { id, name, scopes, sha256, ticketKey, expires } = fieldsOf(entry);
+  const { id, name, scopes, sha256, ticketKey, expires, ...rest } = fieldsOf(entry);
   const expiresAtMs = expires === undefined ? Infinity : timeOf(expires);
   if (by === undefined || !isText(id) || !isText(name) || !isText(sha256) || !isText(ticketKey))
     return undefined;
   if (!Array.isArray(scopes) || !scopes.every(isText) || Number.isNaN(expiresAtMs)) return undefined;
   try {
     const given = { id, name, scopes: parseScopes(scopes), sha256, ticketKey, expiresAtMs };
-    return { ...given, by, atMs: msOf(entry), sequence: entry.sequence };
+    return { ...given, ...readLimitFields(rest), by, atMs: msOf(entry), sequence: entry.sequence };
   } catch {
     return undefined;
   }

@@ -10,6 +10,8 @@ export class Token implements Caller {
   readonly name: string;
   readonly author: string;
   readonly scopes: Scopes;
+  readonly quota: Caller["quota"];
+  readonly maker: Caller["maker"];
   readonly issued: Issued;
   #revoked: Revoked | undefined;
   readonly #doubt: () => LedgerError | undefined;
@@ -20,6 +22,8 @@ export class Token implements Caller {
     this.name = issued.name;
     this.author = `${issued.name} (${issued.id})`;
     this.scopes = issued.scopes;
+    this.quota = issued.quota;
+    this.maker = issued.maker;
     this.issued = issued;
     this.#doubt = doubt;
   }

@@ -61,7 +61,9 @@ function findToken(
     hint: `no token was sent: set ${tokenVariable}, or name a file with --token-file${why && ` (${why})`}`,
   });
   const path = join(data, "admin.token");
-  if (config.clientCert !== undefined || !existsSync(path)) return none();
+  if (config.clientCert !== undefined)
+    return { ...none(), hint: `the certificate came from ${config.clientCert}, and no token was sent` };
+  if (!existsSync(path)) return none();
   if (!isThisMachine(config.url))
     return none(`${path} is used only for an IP address of this machine, or localhost`);
   const proxy = config.url.startsWith("http:") ? proxyVariable({ url: config.url, env }) : undefined;

@@ -19,7 +19,11 @@ export interface AccessCalls {
   issue(
     name: string,
     scopes: readonly string[],
-    options?: AccessCallOptions & { readonly expiresInSeconds?: number },
+    options?: AccessCallOptions & {
+      readonly expiresInSeconds?: number;
+      /** Such as "entries/s=100 bytes=10GiB". */
+      readonly limits?: string;
+    },
   ): Promise<IssueTokenResponse>;
   /** Lists the tokens whose scopes the caller has too, page by page. */
   tokens(options?: AccessCallOptions): AsyncGenerator<TokenInfo, void>;
@@ -35,8 +39,8 @@ export interface AccessCalls {
 /** Returns the calls of AccessService. */
 export function accessCalls(service: Client<typeof AccessService>, call: SendCall): AccessCalls {
   return {
-    issue: (name, scopes, { signal, expiresInSeconds = 0 } = {}) =>
-      call(signal, (how) => service.issueToken({ name, scopes: [...scopes], expiresInSeconds }, how)),
+    issue: (name, scopes, { signal, expiresInSeconds = 0, limits = "" } = {}) =>
+      call(signal, (how) => service.issueToken({ name, scopes: [...scopes], expiresInSeconds, limits }, how)),
     async *tokens({ signal } = {}) {
       let startAfter = "";
       while (true) {

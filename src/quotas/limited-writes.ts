@@ -1,7 +1,7 @@
 import type { Caller } from "../access/caller.ts";
 import type { Writes } from "../access/guarded-ledger.ts";
 import { mayBeKnown } from "../core/entry-id.ts";
-import { entryBytes } from "../core/entry.ts";
+import { authorMetadataName, entryBytes } from "../core/entry.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { AppendInput } from "../core/validate.ts";
 import { saltBytes } from "../ledger/context-state.ts";
@@ -33,7 +33,7 @@ export function limitedWrites(quotas: Quotas, caller: Caller, ledger: Writes): W
 }
 
 function sized(contextId: string, inputs: readonly AppendInput[], { author, salt }: AppendTerms): Appending {
-  const authorBytes = author === undefined ? 0 : "converge-ledger/by".length + utf8Length(author);
+  const authorBytes = author === undefined ? 0 : authorMetadataName.length + utf8Length(author);
   const sizes = inputs.map(
     ({ key, payload, metadata, idempotencyKey }) =>
       entryBytes({ key, payload, metadata: [...metadata] }) +

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { serverAuthor } from "../access/records.ts";
 import { usagePrefix } from "../access/reserved-contexts.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Quota } from "../core/quota.ts";
@@ -92,7 +93,8 @@ export class TokenTotal implements Total {
   async #append(claim: Claim): Promise<number> {
     const payload = encodeUtf8(JSON.stringify(claim));
     const input = { key, payload, metadata: [], receivedLamport: 0n, idempotencyKey: crypto.randomUUID() };
-    return (await this.#ledger.append(this.#contextId, input, { minCopies: 0 })).sequence;
+    return (await this.#ledger.append(this.#contextId, input, { minCopies: 0, author: serverAuthor }))
+      .sequence;
   }
 
   /** Reads new claims. The one at `ownSequence` is this server's. */

@@ -2,6 +2,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { anonymous } from "../access/caller.ts";
 import { bearerOf } from "../access/gate.ts";
 import type { Issuer } from "../access/issuer.ts";
+import { limitsText } from "../access/makers.ts";
 import { scopeText } from "../access/scopes.ts";
 import { ticketText } from "../access/ticket-text.ts";
 import { parseToken } from "../access/token-text.ts";
@@ -20,8 +21,8 @@ const states = { valid: TokenState.VALID, expired: TokenState.EXPIRED, revoked: 
 /** converge.ledger.v1.AccessService; errors are LedgerErrors. */
 export function accessService(issuer: Issuer): Served {
   return served(AccessService, {
-    async issueToken({ name, scopes, expiresInSeconds }, context) {
-      const { text, token } = await issuer.issue(passOf(context), name, scopes, expiresInSeconds);
+    async issueToken({ name, scopes, expiresInSeconds, limits: quota }, context) {
+      const { text, token } = await issuer.issue(passOf(context), name, scopes, expiresInSeconds, quota);
       return { token: text, info: infoOf(token) };
     },
 
@@ -37,8 +38,16 @@ export function accessService(issuer: Issuer): Served {
     },
 
     whoAmI(_, context) {
-      const { id, name, author, scopes, expiresAtMs } = passOf(context).caller;
-      return { id, name, author, scopes: scopes.map(scopeText), expiresAtNs: nsOf(expiresAtMs) };
+      const { caller } = passOf(context);
+      const { id, name, author, scopes, expiresAtMs } = caller;
+      return {
+        id,
+        name,
+        author,
+        scopes: scopes.map(scopeText),
+        expiresAtNs: nsOf(expiresAtMs),
+        limits: limitsText(caller),
+      };
     },
 
     issueTicket({ contextId }, context) {
@@ -72,6 +81,7 @@ function infoOf({
     expiresAtNs: nsOf(issued.expiresAtMs),
     revokedAtNs: nsOf(revokedAtMs),
     sequence: BigInt(issued.sequence),
+    limits: limitsText(issued),
   };
 }
 

@@ -90,6 +90,18 @@ describe.skipIf(!canSign)("client certificates (needs openssl)", () => {
     expect(await append(clients(name), contextId)).toBe(expected);
   });
 
+  test("a token counts in the place of any certificate", async () => {
+    await until("there is a first token", () => server.stdout().includes("cvl_"));
+    const authorization = `Bearer ${/cvl_\w+/.exec(server.stdout())?.[0]}`;
+    for (const name of [undefined, "planner", "foreign"])
+      expect(await append(clients(name), "b", { authorization })).toBe("ok");
+  });
+
+  test("the subject is the author", async () => {
+    const answer = await clients("planner")[0]?.append({ contextId: "a", key: "k" });
+    expect(answer?.entry?.metadata).toEqual({ "converge-ledger/by": "cert:O=Example,OU=x,CN=planner" });
+  });
+
   test("commands show one", async () => {
     const flags = [
       "--url",

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { anonymous, type Caller } from "../../src/access/caller.ts";
+import { limitFields, limitsText, readLimitFields } from "../../src/access/makers.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule } from "../../src/core/quota.ts";
 import { limitedWrites } from "../../src/quotas/limited-writes.ts";
@@ -113,7 +114,10 @@ test("writes keep their order through several totals", async () => {
 
 test("bytes are counted as they are stored", async () => {
   const { as, quotas, ledger } = server(["a bytes=1MB"]);
-  await as().appendBatch("a", [input({ metadata: [["ä", "ö"]] }), input({ idempotencyKey: "k" })], terms);
+  await as().appendBatch("a", [input({ metadata: [["ä", "ö"]] }), input({ idempotencyKey: "k" })], {
+    ...terms,
+    author: "pläner",
+  });
   expect(quotas.accounts.prefixes.get("a")?.total.used.bytes).toBe((await ledger.describe("a")).head.bytes);
 });
 
@@ -161,4 +165,14 @@ test("a load counts what it adds, and is refused as a whole", async () => {
     { value: 30 },
   ]);
   expect([await load("c/1"), await load("c/2")]).toMatchObject(["ok", { retryAfterMs: 15_000 }]);
+});
+
+test("a token can be replaced any number of times, and keeps its limits", () => {
+  const descend = (name: (i: number) => string): Caller =>
+    many(100).reduce(
+      (maker, _, i) => ({ ...token(`${i}`), name: name(i), ...readLimitFields(limitFields("", maker)) }),
+      token("first", "entries=5"),
+    );
+  expect(limitsText(descend(() => "same"))).toBe("entries=5");
+  expect(() => descend(String)).toThrow("at most 32");
 });

@@ -93,7 +93,51 @@ async function expectSharedTotal(servers: readonly [ServerProcess, ServerProcess
     }
     expect(outcomes).toEqual(outcomes.map((_, i) => (i < 12 ? round === 1 : "QUOTA_EXCEEDED")));
   }
+  const issued = await one?.access.issue("t", ["append:*"], { limits: "entries=9" });
+  const calls = Array.from({ length: 10 }).flatMap(() =>
+    servers.map((server) => post(server, "other", { authorization: `Bearer ${issued?.token}` })),
+  );
+  expect((await Promise.all(calls)).filter(({ ok }) => ok)).toHaveLength(9);
 }
+
+test("the total of a token holds for its cookie, for the tokens that it makes, and after kill -9", async () => {
+  const flags = ["--auth", "always"];
+  await using first = await startServerProcess({ flags });
+  await until("there is a first token", () => first.stdout().includes("cvl_"));
+  const token = async (own: string, ...args: string[]): Promise<string> => {
+    const env = { CONVERGE_LEDGER_DATA: first.data, CONVERGE_LEDGER_TOKEN: own };
+    return (await runExecutable(["token", ...args, "--url", first.url], { env })).stdout.trim();
+  };
+  const maker = await token("", "new", "maker", "--allow", "all", "--limit", "entries=3");
+  const child = await token(
+    maker,
+    "new",
+    "child",
+    "--allow",
+    "append:*",
+    "--limit",
+    "entries=1k",
+    "--limit",
+    "bytes=1MB",
+  );
+  expect(await token(child, "whoami")).toEndWith("\tentries=3 bytes=1000000");
+  const headers = { authorization: `Bearer ${child}` };
+  const session = await fetch(`${first.url}/v1/session`, { method: "POST", headers });
+  const browser = {
+    cookie: session.headers.get("set-cookie")?.split(";")[0],
+    origin: first.url,
+    "sec-fetch-site": "same-origin",
+  };
+  expect([(await post(first, "a", headers)).status, (await post(first, "a", browser)).status]).toEqual([
+    201, 201,
+  ]);
+  expect((await post(first, `converge-ledger%2Fusage%2F${maker.split("_")[1]}`, headers)).status).toBe(400);
+  await first.kill();
+  await using second = await startServerProcess({ flags, data: first.data });
+  expect([(await post(second, "a", headers)).status, (await post(second, "a", headers)).status]).toEqual([
+    201, 429,
+  ]);
+});
 
 test("nodes of a cluster share totals", async () => {
   const flags = [...limit, "--gossip", "127.0.0.1:0", "--replicas", "1"];

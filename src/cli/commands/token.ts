@@ -1,6 +1,7 @@
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { allScopes, parseScopes, scopeText } from "../../access/scopes.ts";
 import { asError } from "../../core/errors.ts";
+import { parseQuota, quotaText } from "../../core/quota.ts";
 import type { TokenInfo } from "../../gen/converge/ledger/v1/access_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
@@ -12,6 +13,7 @@ import { escapeText, row, textOrDash, timeText, valueName } from "../text.ts";
 interface TokenOptions extends SessionOptions {
   readonly allow?: readonly string[];
   readonly expires?: number;
+  readonly limit?: readonly string[];
   readonly in?: number;
 }
 
@@ -28,7 +30,8 @@ Examples:
 Scopes: read:ID, append:ID, load:ID, erase:ID, where ID is a context or a prefix with * at its end; operate; grant. "all" stands
 for all of them. "new" prints the token, and it cannot be shown again.
 
-Text columns, separated by tabs: id, name, state, end, issuer, scopes. Of whoami: id, name, end, scopes.`;
+Text columns, separated by tabs: id, name, state, end, issuer, scopes. Of whoami: id, name, end, scopes.
+Limits follow if there are any.`;
 
 /** `token new|ls|revoke|whoami`. */
 export function tokenCommand(io: CliIo): Command {
@@ -41,6 +44,11 @@ export function tokenCommand(io: CliIo): Command {
       "--expires <TIME>",
       "new: end after this time, such as 90m, 12h or 30d; without it when your own token ends",
       seconds,
+    )
+    .option(
+      "--limit <NAME=N>",
+      "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M or bytes=10GiB; repeatable",
+      collect,
     )
     .option("--in <TIME>", "revoke: after this time instead of now", seconds);
   addServerOptions(command).addHelpText("after", examples);
@@ -57,6 +65,7 @@ function workOf(
   for (const [flag, owner] of [
     ["allow", "new"],
     ["expires", "new"],
+    ["limit", "new"],
     ["in", "revoke"],
   ] as const)
     if (options[flag] !== undefined && action !== owner)
@@ -72,8 +81,9 @@ function workOf(
   }
   if (name === undefined) throw new UsageError("missing NAME: say who or what the token is for");
   const scopes = scopesOf(options.allow ?? []);
+  const limits = limitsOf(options.limit ?? []);
   return async (session) => {
-    const how = { signal: session.signal, expiresInSeconds: options.expires ?? 0 };
+    const how = { limits, signal: session.signal, expiresInSeconds: options.expires ?? 0 };
     await printAnswer(session, await session.client.access.issue(name, scopes, how), ({ token }) =>
       row([escapeText(token)]),
     );
@@ -92,6 +102,16 @@ function scopesOf(allowed: readonly string[]): string[] {
   }
 }
 
+function limitsOf(given: readonly string[]): string {
+  if (given.some((text) => text.trim() === ""))
+    throw new UsageError("--limit is empty: give one such as entries/s=100");
+  try {
+    return quotaText(parseQuota(given.join(" ")));
+  } catch (error) {
+    throw new UsageError(`--limit: ${asError(error).message}`);
+  }
+}
+
 async function list(session: Session): Promise<void> {
   const tokens = await Array.fromAsync(session.client.access.tokens({ signal: session.signal }));
   for (const info of tokens.sort((a, b) => Number(a.sequence - b.sequence)))
@@ -105,15 +125,27 @@ async function revoke(session: Session, id: string, inSeconds: number): Promise<
 
 async function whoAmI(session: Session): Promise<void> {
   const caller = await session.client.access.whoAmI({ signal: session.signal });
-  await printAnswer(session, caller, ({ id, name, expiresAtNs, scopes }) =>
-    row([id, name, endText(expiresAtNs), scopes.join(" ")].map(textOrDash)),
+  await printAnswer(session, caller, ({ id, name, expiresAtNs, scopes, limits }) =>
+    row(
+      [id, name, endText(expiresAtNs), scopes.join(" "), ...(limits === "" ? [] : [limits])].map(textOrDash),
+    ),
   );
 }
 
 function tokenLine({ schemas }: Session, info: TokenInfo): string {
   const state = valueName(schemas.TokenState[info.state]);
   const end = endText(info.expiresAtNs, info.revokedAtNs);
-  return row([info.id, info.name, state, end, info.issuedBy, info.scopes.join(" ")].map(escapeText));
+  return row(
+    [
+      info.id,
+      info.name,
+      state,
+      end,
+      info.issuedBy,
+      info.scopes.join(" "),
+      ...(info.limits === "" ? [] : [info.limits]),
+    ].map(escapeText),
+  );
 }
 
 /** Returns the earliest of the times that are set, to the second. */

@@ -54,6 +54,12 @@ export type TokenInfo = Message<"converge.ledger.v1.TokenInfo"> & {
      * @generated from field: uint64 sequence = 9;
      */
     sequence: bigint;
+    /**
+     * The lowest limits that it and the tokens that made it were given. Settings of the server may add more.
+     *
+     * @generated from field: string limits = 10;
+     */
+    limits: string;
 };
 /**
  * Describes the message converge.ledger.v1.TokenInfo.
@@ -82,6 +88,12 @@ export type IssueTokenRequest = Message<"converge.ledger.v1.IssueTokenRequest"> 
      * @generated from field: uint32 expires_in_seconds = 3;
      */
     expiresInSeconds: number;
+    /**
+     * Such as "entries/s=100 bytes/s=1MiB entries=1M bytes=10GiB". The limits of the caller count for the token too.
+     *
+     * @generated from field: string limits = 4;
+     */
+    limits: string;
 };
 /**
  * Describes the message converge.ledger.v1.IssueTokenRequest.
@@ -221,6 +233,12 @@ export type WhoAmIResponse = Message<"converge.ledger.v1.WhoAmIResponse"> & {
      * @generated from field: string author = 5;
      */
     author: string;
+    /**
+     * As in TokenInfo.
+     *
+     * @generated from field: string limits = 6;
+     */
+    limits: string;
 };
 /**
  * Describes the message converge.ledger.v1.WhoAmIResponse.
