@@ -57,12 +57,14 @@ test("reaches every copy, one that was away and a new one too, and stays when a 
   expect(filesWith(c.data, "second-")).not.toEqual([]);
 
   const all = [a, b, await start("c", a), await start("d", a)];
-  for (const { data, client } of all) {
+  for (const { data } of all) {
     await until(
       "it has the copy, and has erased by itself",
       () =>
         filesWith(data, "kept-").length > 0 && filesWith(data, "first-", "second-", "trace-").length === 0,
     );
+  }
+  for (const { client } of all) {
     expect(await client.append("c", entry("second"))).toMatchObject({
       duplicate: true,
       entry: { sequence: 2n, key: "" },

@@ -232,7 +232,7 @@ export const mutants: readonly Mutant[] = [
     rule: "The home re-appends what it lacks by id",
     edits: [
       {
-        find: "for (const { wire } of page) ids.delete(decodeEntry(wire).id);",
+        find: "ids.delete(same && sameBytes(same.contentHash, contentHash) ? (entryOf(same)?.id ?? id) : id);",
         replace: "void page;",
       },
       {
