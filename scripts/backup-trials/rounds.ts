@@ -4,6 +4,7 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { fails, succeeds, unpacked } from "../../test/backup/backup-world.ts";
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
 import { spawnExecutable, startServerProcess } from "../../test/support/server-process.ts";
+import { until } from "../../test/support/until.ts";
 
 interface Acknowledged {
   readonly contextId: string;
@@ -17,6 +18,8 @@ interface Acknowledged {
 interface Trial {
   readonly rounds: number;
   readonly writers: number;
+  /** More than one are a cluster. */
+  readonly nodes: number;
   readonly say: (line: string) => void;
 }
 
@@ -24,13 +27,15 @@ interface Trial {
 export async function backupRounds({
   rounds,
   writers,
+  nodes,
   say,
 }: Trial): Promise<{ compared: number; erased: number; killed: number }> {
   using folder = temporaryDirectory();
-  await using server = await startServerProcess();
-  await using load = startLoad(server.url, writers);
+  await using servers = new AsyncDisposableStack();
+  const urls = await startNodes(servers, nodes);
+  await using load = startLoad(urls.at(-1) ?? "", writers);
   const [place, data] = [`${folder.path}/backup`, `${folder.path}/restored`];
-  const backup = ["backup", place, "--url", server.url];
+  const backup = ["backup", place, "--url", urls[0] ?? ""];
   const restore = ["restore", place, "--data", data];
   const verify = ["backup", "verify", place, "--offline"];
   const sums = { compared: 0, erased: 0, killed: 0 };
@@ -57,6 +62,16 @@ export async function backupRounds({
     say(`round ${round}: ${expected.length} acknowledged before it, ${String(added)} new`);
   }
   return sums;
+}
+
+async function startNodes(servers: AsyncDisposableStack, nodes: number): Promise<string[]> {
+  const gossip = nodes === 1 ? [] : ["--gossip", "127.0.0.1:0"];
+  const first = servers.use(await startServerProcess({ flags: gossip }));
+  const flags = [...gossip, "--join", /gossip +(\S+) /.exec(first.stdout())?.[1] ?? ""];
+  const urls = [first.url];
+  while (urls.length < nodes) urls.push(servers.use(await startServerProcess({ flags })).url);
+  for (const url of urls) await until("it is ready", async () => (await fetch(`${url}/readyz`)).ok);
+  return urls;
 }
 
 function startLoad(

@@ -27,7 +27,7 @@ export type BackupServer = Client<typeof BackupService>;
 
 /** Is told how many entries are done; `total` is 0 if it is not known. What it throws ends the work. */
 export type Progress = (
-  phase: "copying" | "erasing" | "restoring" | "verifying",
+  phase: "comparing" | "copying" | "erasing" | "restoring" | "verifying",
   done: number,
   total: number,
 ) => Promise<void>;

@@ -60,8 +60,8 @@ export class LogFetcher {
     this.#parts = parts;
   }
 
-  /** Yields the number of entries of each call. */
-  async *fetch(all: readonly WantedLog[]): AsyncGenerator<number, void> {
+  /** Yields for each call how many entries it brought, and how many the logs that it answered have now. */
+  async *fetch(all: readonly WantedLog[]): AsyncGenerator<{ added: number; covered: number }, void> {
     const { server, nodeId } = this.#parts;
     for (let at = 0; at < all.length; at += limits.backupLogsPerCall) {
       let jobs = all.slice(at, at + limits.backupLogsPerCall).map((wanted) => this.#jobOf(wanted));
@@ -76,7 +76,7 @@ export class LogFetcher {
         let entries = 0;
         for (const [index, job] of answered.entries()) entries += await this.#take(job, pages[index]);
         jobs = [...answered.filter((job) => job.log.size < endOf(job)), ...jobs];
-        yield entries;
+        yield { added: entries, covered: answered.reduce((sum, { log }) => sum + Number(log.size), 0) };
       }
     }
   }

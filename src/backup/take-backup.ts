@@ -166,8 +166,15 @@ class Update {
     );
     const fetcher = new LogFetcher({ ...this.#parts, logs, nodeId: source.nodeId });
     const tell = (): Promise<void> => progress("copying", this.added, Math.max(total, this.added));
-    for await (const count of fetcher.fetch(contexts)) {
-      this.added += count;
+    const { same = [], grown = [] } = Object.groupBy(contexts, (log) =>
+      log.size === logs.get(log.contextId)?.size ? "same" : "grown",
+    );
+    const unchanged = same.reduce((sum, log) => sum + Number(log.size), 0);
+    let compared = 0;
+    for await (const { covered } of fetcher.fetch(same))
+      await progress("comparing", (compared += covered), unchanged);
+    for await (const { added } of fetcher.fetch(grown)) {
+      this.added += added;
       await tell();
     }
     const pieces = await withoutErased([...kept, ...(await writer.flush())], fetcher.erasures, this.#parts);

@@ -1,6 +1,7 @@
 import { createClient, type Transport } from "@connectrpc/connect";
 import type { BackupServer } from "../backup/backup-tools.ts";
 import { defaultBackoff } from "../client/backoff.ts";
+import { readFailure } from "../client/failure.ts";
 import { withRetries } from "../client/retry.ts";
 import { ledgerTransport } from "../client/transport.ts";
 import { BackupService } from "../gen/converge/ledger/v1/backup_pb.ts";
@@ -19,7 +20,14 @@ export function backupServer({ url, credentials, timeoutMs }: Target, signal: Ab
       const attemptsMax = method.name === BackupService.method.readBackupLogs.name ? Infinity : 3;
       return withRetries({ ...policy, attemptsMax }, signal, (limit) =>
         plain.unary(method, signal, limit.timeoutMs, headers, input),
-      );
+      ).catch((cause: unknown) => {
+        const { code, httpStatus } = readFailure(cause);
+        if (code !== "UNIMPLEMENTED" || httpStatus !== undefined) throw cause;
+        throw new Error(
+          "the server is of a version without backups; update it, or name an updated node with --url",
+          { cause },
+        );
+      });
     },
   };
   return createClient(BackupService, transport);

@@ -164,5 +164,5 @@ test.skipIf(lacksS3)("S3 gets no key unasked, and loses erased entries (needs rc
 });
 
 test("backups under load, some of them killed, have all that was acknowledged", async () => {
-  expect((await backupRounds({ rounds: 2, writers: 2, say() {} })).compared).toBeGreaterThan(0);
+  expect((await backupRounds({ rounds: 2, writers: 2, nodes: 1, say() {} })).compared).toBeGreaterThan(0);
 });

@@ -39,6 +39,10 @@ export interface BackupParts {
 
 const nodeLog: LogName = { kind: "node" };
 const rangesPerTurn = 16;
+/** Between two turns; an append takes several turns of the event loop. */
+const restMs = 1;
+/** A busy cluster answers with fewer logs, and not later than the caller waits. */
+const callMs = 1000;
 const pageEntries = 2048;
 /** What the clocks of two nodes may differ by. */
 const aheadMsMax = 3_600_000n;
@@ -82,19 +86,18 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
     async readBackupLogs({ nodeId, ranges }, { signal }) {
       requireNode(nodeId);
       const pages = [];
-      for (
-        let bytes = 0;
-        pages.length < ranges.length && bytes < limits.backupPageBytes;
-        await clock.yield()
-      ) {
+      const endMs = clock.monotonicMs() + callMs;
+      for (let bytes = 0; ;) {
         const next = ranges.slice(pages.length, pages.length + rangesPerTurn);
         for (const page of await Promise.all(next.map((range) => pageOf(parts, range, signal))).catch(told)) {
           if (bytes >= limits.backupPageBytes) break;
           pages.push(page);
           bytes += runBytes(page.run);
         }
+        await new Promise<void>((rested) => clock.after(restMs, rested));
+        const isEnough = bytes >= limits.backupPageBytes || clock.monotonicMs() >= endMs;
+        if (isEnough || pages.length === ranges.length) return { pages };
       }
-      return { pages };
     },
 
     async signBackup({ nodeId, manifestSha256: hash }) {

@@ -445,7 +445,7 @@ export const BackupService: GenService<{
     output: typeof ListBackupLogsResponseSchema;
   },
   /**
-   * Reads a page of each of several logs. Once the response is large the remaining ranges are left out.
+   * Reads a page of each of several logs. Once the response is large or late, the remaining ranges are left out.
    *
    * @generated from rpc converge.ledger.v1.BackupService.ReadBackupLogs
    */
