@@ -7,7 +7,7 @@ import { decodeStored } from "../ledger/data-loss.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { GetResult } from "../ledger/reader.ts";
 import { type Issued, readIssued, readRevoked, readVoided, type Revoked } from "./records.ts";
-import { accessContextId } from "./reserved-contexts.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 
 export interface News {
   readonly issued: readonly Issued[];

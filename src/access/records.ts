@@ -10,7 +10,7 @@ import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Tenant } from "./caller.ts";
 import { type LimitFields, readLimitFields } from "./makers.ts";
-import { accessContextId } from "./reserved-contexts.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 import { parseScopes, type Scopes } from "./scopes.ts";
 
 /** Times are in ISO 8601. */

@@ -6,7 +6,7 @@ import { refused } from "../core/reasons.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { type News, RecordReader } from "./record-reader.ts";
 import { serverAuthor } from "./records.ts";
-import { accessContextId } from "./reserved-contexts.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 import { Token } from "./token.ts";
 
 export interface RegisterParts {

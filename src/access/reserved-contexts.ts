@@ -1,14 +1,7 @@
 import { LedgerError, quote } from "../core/errors.ts";
+import { isOwnContext, reservedPrefix } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-
-const reservedPrefix = "converge-ledger/";
-export const accessContextId = `${reservedPrefix}access`;
-/** With the id of a token: the context that counts towards its totals. */
-export const usagePrefix = `${reservedPrefix}usage/`;
-
-/** Contexts that only the server writes, whatever scopes a caller has. */
-const ownContexts: ReadonlySet<string> = new Set([accessContextId, `${reservedPrefix}backups`]);
 
 /** Keeps clients from making contexts with reserved ids. Those that clients made before the ids were reserved stay writable. */
 export class ReservedContexts {
@@ -23,8 +16,7 @@ export class ReservedContexts {
   /** Runs a client's change of a context. Throws or rejects with INVALID_ARGUMENT if its id is reserved. */
   unlessReserved<T>(contextId: string, change: () => Promise<T>): Promise<T> {
     if (!contextId.startsWith(reservedPrefix)) return change();
-    if (ownContexts.has(contextId) || contextId.startsWith(usagePrefix))
-      throw reserved(contextId, "only the server changes it");
+    if (isOwnContext(contextId)) throw reserved(contextId, "only the server changes it");
     const asked =
       this.#asked.get(contextId) ??
       this.#ledger.describe(contextId).catch((error: unknown) => {

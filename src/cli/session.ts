@@ -12,6 +12,8 @@ import { addScope, type Flags, loadSettings } from "./options.ts";
 /** What every command that talks to a server can be told. */
 export interface SessionOptions extends Flags {
   readonly json?: boolean;
+  /** Set by commands whose call takes as long as there is data: it has an hour unless `--timeout-ms` is given. */
+  readonly takesLong?: boolean;
 }
 
 /** One command's connection to its server and to its terminal. */
@@ -61,7 +63,11 @@ export interface Target extends Pick<Session, "url" | "credentials"> {
 export async function loadTarget(io: CliIo, options: SessionOptions): Promise<Target> {
   const settings = await loadSettings(io, "client", options);
   const { loadCredentials } = await import("./credentials.ts");
-  return { ...settings.config, credentials: await loadCredentials(io, settings) };
+  const isDefault = settings.settings.some(
+    ({ field, from }) => field.name === "timeoutMs" && from === "default",
+  );
+  const timeoutMs = options.takesLong && isDefault ? 3_600_000 : settings.config.timeoutMs;
+  return { ...settings.config, timeoutMs, credentials: await loadCredentials(io, settings) };
 }
 
 /** Runs a command's work with a session, and returns what it does. Throws {@link UnreachableError} if no server answers. */

@@ -117,7 +117,7 @@ const server = {
   auth: setting(
     oneOf("remote", "always", "off"),
     "remote",
-    "where calls need a token: remote is on addresses other than loopback, and everywhere with --allow-host",
+    "where calls need a token: remote is on addresses other than loopback; behind a proxy give always",
   ),
   insecure: setting(
     bool,
@@ -212,11 +212,7 @@ const server = {
   /** Origins as browsers send them; `*` stands for all. */
   corsOrigin: setting(origins, [], "let web pages of this origin call the API; * for all"),
   /** In lower case; IPv6 addresses in brackets. */
-  allowHost: setting(
-    hostNames,
-    [],
-    "host name that the server answers to, in addition to loopback names; calls then need a token",
-  ),
+  allowHost: setting(hostNames, [], "host name that the server answers to, in addition to loopback names"),
   watchHeartbeatMs: setting(
     wholeNumber("ms", limits.heartbeatMsMin, limits.heartbeatMsMax),
     15_000,

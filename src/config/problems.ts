@@ -78,11 +78,16 @@ function alone(setting: Setting, missing: string): ConfigProblem {
   return settingProblem(setting, `${setting.field.flag} needs ${missing}`, remedy);
 }
 
-/** Returns the settings with `auth` off if `insecure` is set and `auth` is not. */
+/** Unless `auth` is given, turns it off for what ran without tokens in released versions: `insecure`, and a proxy before loopback. */
 export function withImpliedAuth(settings: readonly Setting[]): readonly Setting[] {
-  const insecure = settings.find(({ field }) => field.name === "insecure");
-  if (insecure?.value !== true) return settings;
-  const implied = { value: "off", text: "off", from: insecure.from, source: insecure.source };
+  const named = (name: string): Setting | undefined => settings.find(({ field }) => field.name === name);
+  const isLocal =
+    ["grpc", "http"].every((name) => isLoopbackHost(parseHostPort(named(name)?.text ?? "")?.host ?? "")) &&
+    ["tlsClientCa", "oidcIssuer"].every((name) => named(name)?.value === undefined);
+  const cause =
+    named("insecure")?.value === true ? named("insecure") : isLocal ? named("allowHost") : undefined;
+  if (!cause?.text) return settings;
+  const implied = { value: "off", text: "off", from: cause.from, source: cause.source };
   return settings.map((setting) =>
     setting.field.name === "auth" && setting.from === "default" ? { ...setting, ...implied } : setting,
   );

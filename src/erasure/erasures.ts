@@ -6,6 +6,7 @@
 
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { isOwnContext } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
 import { checkContextId, checkIdempotencyKey, checkText } from "../core/validate.ts";
 
@@ -41,16 +42,11 @@ export interface Erasures {
   leads(contextId: string): Promise<boolean>;
 }
 
-/** Tells if a context is one in which the ledger keeps its own history. */
-export function isNeverErased(contextId: string): boolean {
-  return contextId.startsWith("converge-ledger/");
-}
-
 /** Throws INVALID_ARGUMENT for what is wrong whatever the context has. */
 export function checkErase({ contextId, from, to, reason, idempotencyKey }: EraseInput): void {
   checkContextId(contextId);
   checkIdempotencyKey(idempotencyKey);
-  if (isNeverErased(contextId)) {
+  if (isOwnContext(contextId)) {
     const facts = { field: "context_id", value: contextId, remedy: "name another context" };
     throw refused(
       "CONTEXT_ID_RESERVED",

@@ -1,4 +1,5 @@
 import { limits } from "../core/limits.ts";
+import { isOwnContext } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
 import { retentionOf, type RetentionRule } from "../core/retention.ts";
 import { listContexts } from "../ledger/context-lists.ts";
@@ -8,14 +9,7 @@ import { fromStoreError } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store, StoredContext } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { Eraser } from "./eraser.ts";
-import {
-  checkErase,
-  type EraseInput,
-  type EraseResult,
-  type Erasures,
-  isNeverErased,
-  type Recorded,
-} from "./erasures.ts";
+import { checkErase, type EraseInput, type EraseResult, type Erasures, type Recorded } from "./erasures.ts";
 import { expired } from "./expired.ts";
 import { Recorder } from "./recorder.ts";
 
@@ -108,7 +102,7 @@ export class LocalErasures implements Erasures {
     let allErase: Promise<void> | undefined;
     const expireOne = async (context: StoredContext): Promise<void> => {
       const { contextId } = context;
-      if (isNeverErased(contextId) || retentionOf(rules, contextId) !== rule) return;
+      if (isOwnContext(contextId) || retentionOf(rules, contextId) !== rule) return;
       const erasure = await expired(this.#parts, context, rule);
       if (erasure === undefined || signal.aborted || !(await leader.leads(contextId))) return;
       await (allErase ??= this.requireAllErase());

@@ -7,7 +7,7 @@
  */
 
 import { serverAuthor } from "../access/records.ts";
-import { usagePrefix } from "../access/reserved-contexts.ts";
+import { usagePrefix } from "../core/own-contexts.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Quota } from "../core/quota.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";

@@ -51,6 +51,10 @@ export function createAccess(parts: AccessParts): Access {
     metrics: () => accessLines(trail.byReason),
     async start(print) {
       if (needsTokens) for (const warning of warningsOf(config)) log.warn(warning);
+      if (config.auth === "off" && !config.insecure && config.allowHost.length > 0)
+        log.warn(
+          "anyone who reaches the proxy of --allow-host may do everything; give --auth always to require tokens",
+        );
       const late = Promise.withResolvers<void>();
       const cancel = clock.after(startMs, late.resolve);
       await Promise.race([prepare(print), late.promise]);

@@ -87,12 +87,17 @@ export function supervisedParts(parts: SupervisedParts): Group {
       notices,
     }),
   );
-  const scrub = child("scrub", keeperStopMs, async () => ({ stop: ledger.startScrub() }));
-  const erasure = child("erasure", keeperStopMs, async () => {
+  const scrub = child("scrub", keeperStopMs, async () => {
     const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
     const local = ledger.erasures;
-    const stop = startUpkeep({ local, erasures: extension?.erasures ?? local, rules, clock, notices });
-    return { stop: async () => stop() };
+    const stopErasing = startUpkeep({ local, erasures: extension?.erasures ?? local, rules, clock, notices });
+    const stopScrub = ledger.startScrub();
+    return {
+      stop() {
+        stopErasing();
+        return stopScrub();
+      },
+    };
   });
   const servers: ChildSpec = {
     name: "servers",
@@ -104,7 +109,7 @@ export function supervisedParts(parts: SupervisedParts): Group {
   };
   const extended = (added: readonly ExtensionPart[] = []): ChildSpec[] =>
     added.map(({ name, stopTimeoutMs, start }) => child(name, stopTimeoutMs, start));
-  const children = [storage, watch, keeper, scrub, erasure, ...extended(extension?.early), servers];
+  const children = [storage, watch, keeper, scrub, ...extended(extension?.early), servers];
   children.push(...extended(extension?.late));
   return { name: "ledger", children };
 }

@@ -6,7 +6,7 @@ import { listReadable } from "../../src/access/readable-list.ts";
 import { appendRecord } from "../../src/access/records.ts";
 import { RefusalTrail } from "../../src/access/refusal-trail.ts";
 import { Register } from "../../src/access/register.ts";
-import { accessContextId } from "../../src/access/reserved-contexts.ts";
+import { accessContextId } from "../../src/core/own-contexts.ts";
 import { covers, onContext, parseScopes } from "../../src/access/scopes.ts";
 import { resolveConfig } from "../../src/config.ts";
 import { refused } from "../../src/core/reasons.ts";
@@ -62,7 +62,9 @@ test.each([
   [{}, "nobody"],
   [{ http: "0.0.0.0:1" }, "everybody"],
   [{ grpc: "0.0.0.0:1" }, "proxied"],
-  [{ allowHost: ["a.example"] }, "everybody"],
+  [{ allowHost: ["a.example"] }, "off"],
+  [{ allowHost: ["a.example"], auth: "remote" }, "everybody"],
+  [{ allowHost: ["a.example"], grpc: "0.0.0.0:1" }, "everybody"],
   [{ http: "0.0.0.0:1", allowHost: ["a.example"], insecure: true }, "off"],
   [{ http: "0.0.0.0:1", insecure: true, auth: "remote" }, "everybody"],
 ] as const)("who needs a token for HTTP with %j: %s", (flags, policy) => {

@@ -233,7 +233,10 @@ test("a server on loopback is open; tokens and revocations outlast restarts; --a
     ).toMatchObject({ contexts: [] });
   expect(existsSync(`${data}/admin.token`)).toBe(false);
   await open.kill();
-  await using first = await startServerProcess({ data, flags: ["--allow-host", "ledger.example"] });
+  await using first = await startServerProcess({
+    data,
+    flags: ["--allow-host", "ledger.example", "--auth", "remote"],
+  });
   await until("the first token", () => printedTokens(first).length > 0);
   const [lost = ""] = printedTokens(first);
   await clientOf(first, lost).access.revoke(idOf(lost));

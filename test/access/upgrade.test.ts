@@ -1,6 +1,6 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
-import { accessContextId } from "../../src/access/reserved-contexts.ts";
+import { accessContextId } from "../../src/core/own-contexts.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 
 test("the upgrade of a file notes how much clients had written to the access context", () => {

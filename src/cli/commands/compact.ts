@@ -7,14 +7,15 @@ import { sizeText } from "../text.ts";
 const examples = `
 Examples:
   converge-ledger compact
-  converge-ledger compact --timeout-ms 600000
 
 The space of erased entries is used again without this. The server writes its storage again, which needs free space on its disk,
 and appends wait meanwhile. In a cluster, run it for each node.`;
 
 /** `compact`: makes the storage of one server smaller. */
 export function compactCommand(io: CliIo): Command {
-  const command = new Command("compact").description("give the space of erased entries back to the disk");
+  const command = new Command("compact")
+    .setOptionValue("takesLong", true)
+    .description("give the space of erased entries back to the disk");
   return serverCommand(io, command, examples, async (session) => {
     const answer = await session.client.compact({ signal: session.signal });
     await printAnswer(

@@ -30,6 +30,7 @@ The exit code is 1 if a node has not finished: it does so by itself.`;
 /** `erase CTX[@SEQ]`: destroys the contents of entries. */
 export function eraseCommand(io: CliIo): Command {
   const command = new Command("erase")
+    .setOptionValue("takesLong", true)
     .description("destroy the contents of entries, and keep every proof valid")
     .argument("<CTX[@SEQ]>", "one entry, or a whole context, which is then taken off lists")
     .option("--from <N>", "only entries from this sequence on", sequence)

@@ -37,7 +37,7 @@ INSERT INTO ledger.erasure_state VALUES (1, 0, 0);
 CREATE FUNCTION ledger.note_erasure_row() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
 BEGIN
   IF TG_OP = 'DELETE' THEN DELETE FROM ledger.pending_erasure WHERE log = OLD.log AND sequence = OLD.sequence;
-  ELSIF NEW.key = '' THEN PERFORM ledger.require_step(6);
+  ELSIF NEW.key = '' THEN PERFORM ledger.require_step(6) WHERE substr(NEW.wire, 1, 1) <> decode('0a', 'hex');
   ELSE INSERT INTO ledger.pending_erasure VALUES (NEW.log, NEW.sequence) ON CONFLICT DO NOTHING;
   END IF;
   RETURN NULL;

@@ -1,0 +1,14 @@
+/** Clients cannot begin contexts whose ids begin like this. */
+export const reservedPrefix = "converge-ledger/";
+export const accessContextId = `${reservedPrefix}access`;
+/** With the id of a token: the context that counts towards its totals. */
+export const usagePrefix = `${reservedPrefix}usage/`;
+
+/** Tells if only the server writes a context, whatever scopes a caller has. Nothing of it is ever erased. */
+export function isOwnContext(contextId: string): boolean {
+  return (
+    contextId === accessContextId ||
+    contextId === `${reservedPrefix}backups` ||
+    contextId.startsWith(usagePrefix)
+  );
+}
