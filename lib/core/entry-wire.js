@@ -7,6 +7,7 @@
  * @module
  */
 import { assert } from "./assert.js";
+import { lastResult } from "./last-result.js";
 import { utf8Length, writeUtf8 } from "./utf8.js";
 import { WireReader } from "./wire-reader.js";
 /** Bytes that {@link writeContentHashField} takes: tag, length, 32 bytes. */
@@ -31,8 +32,8 @@ export function encodeEntry(entry) {
     const keyBytes = utf8Length(entry.key);
     let size = bytesFieldSize(idBytes) + bytesFieldSize(keyBytes) + bytesFieldSize(entry.payload.length);
     size += 1 + varintSize(entry.sequence) + 1 + varint64Size(entry.appendedAtNs);
-    for (const [name, value] of entry.metadata)
-        size += 1 + lengthPrefixed(pairSize(name, value));
+    const pairs = entry.metadata.length === 0 ? empty : encodedPairs(entry.metadata);
+    size += pairs.length;
     if (entry.lamport !== 0n)
         size += 1 + varint64Size(entry.lamport);
     const bytes = new Uint8Array(size);
@@ -43,18 +44,29 @@ export function encodeEntry(entry) {
     at = writeVarint(bytes, at + 1, entry.sequence);
     bytes[at] = entryTag.appendedAtNs;
     at = writeVarint64(bytes, at + 1, entry.appendedAtNs);
-    for (const [name, value] of entry.metadata) {
-        bytes[at] = entryTag.metadata;
-        at = writeVarint(bytes, at + 1, pairSize(name, value));
-        at = writeAlways(bytes, at, entryTag.metadataName, name);
-        at = writeAlways(bytes, at, entryTag.metadataValue, value);
-    }
+    if (pairs.length > 0)
+        bytes.set(pairs, at);
+    at += pairs.length;
     if (entry.lamport !== 0n) {
         bytes[at] = entryTag.lamport;
         at = writeVarint64(bytes, at + 1, entry.lamport);
     }
     return at === size ? bytes : bytes.subarray(0, at);
 }
+const encodedPairs = lastResult((metadata) => {
+    let size = 0;
+    for (const [name, value] of metadata)
+        size += 1 + lengthPrefixed(pairSize(name, value));
+    const bytes = new Uint8Array(size);
+    let at = 0;
+    for (const [name, value] of metadata) {
+        bytes[at] = entryTag.metadata;
+        at = writeVarint(bytes, at + 1, pairSize(name, value));
+        at = writeAlways(bytes, at, entryTag.metadataName, name);
+        at = writeAlways(bytes, at, entryTag.metadataValue, value);
+    }
+    return bytes;
+});
 const markTag = {
     erasedAtNs: 0x08,
     by: 0x12,
@@ -226,9 +238,12 @@ export function varintSize(value) {
         size += 1;
     return size;
 }
+/** Splits a bigint into two numbers: arithmetic on bigints allocates, and costs many times as much. */
+const halves = new DataView(new ArrayBuffer(8));
 /** Returns how many bytes the varint of a value below 2^64 takes. */
 export function varint64Size(value) {
-    return varintHalvesSize(Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+    halves.setBigUint64(0, value);
+    return varintHalvesSize(halves.getUint32(0), halves.getUint32(4));
 }
 /** Returns how many bytes the varint of `high` · 2^32 + `low` takes. */
 export function varintHalvesSize(high, low) {
@@ -249,8 +264,8 @@ export function writeVarint(target, offset, value) {
 }
 /** Writes the varint of a value below 2^64 and returns the offset after it. */
 export function writeVarint64(target, offset, value) {
-    // Two 32-bit halves: arithmetic on bigints costs several times that on numbers.
-    return writeVarintHalves(target, offset, Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+    halves.setBigUint64(0, value);
+    return writeVarintHalves(target, offset, halves.getUint32(0), halves.getUint32(4));
 }
 /** Writes the varint of `high` · 2^32 + `low` and returns the offset after it. */
 export function writeVarintHalves(target, offset, high, low) {

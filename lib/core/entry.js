@@ -5,6 +5,7 @@
  */
 import { ByteWriter } from "./byte-writer.js";
 import { hex } from "./hex.js";
+import { lastResult } from "./last-result.js";
 import { encodeUtf8, utf8Length } from "./utf8.js";
 export const recordHeader = encodeUtf8("converge-ledger/entry/v1\n");
 /** Returns the pairs in the order a record needs. Compares code points, which is the order of UTF-8 bytes. */
@@ -16,10 +17,17 @@ export function writeRecord(writer, contextId, entry, payloadHash) {
     writer.raw(recordHeader).text(contextId).text(entry.id).text(entry.key);
     writer.u64(entry.sequence).u64(entry.appendedAtNs).u64(entry.lamport);
     writer.u32(entry.metadata.length);
-    for (const [name, value] of entry.metadata)
-        writer.text(name).text(value);
+    if (entry.metadata.length > 0)
+        writer.raw(recordedPairs(entry.metadata));
     writer.u64(entry.payload.length).raw(payloadHash);
 }
+const pairsWriter = new ByteWriter(1024);
+const recordedPairs = lastResult((metadata) => {
+    pairsWriter.reset();
+    for (const [name, value] of metadata)
+        pairsWriter.text(name).text(value);
+    return pairsWriter.view();
+});
 /** Returns the size of the record of an entry. */
 export function recordBytes(contextId, { id, key, metadata }) {
     const numbers = 3 * 8 + 4 + 8 + 32;

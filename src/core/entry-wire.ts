@@ -8,7 +8,8 @@
  */
 
 import { assert } from "./assert.ts";
-import type { Entry, ErasedMark } from "./entry.ts";
+import type { Entry, ErasedMark, Metadata } from "./entry.ts";
+import { lastResult } from "./last-result.ts";
 import { utf8Length, writeUtf8 } from "./utf8.ts";
 import { WireReader } from "./wire-reader.ts";
 
@@ -36,7 +37,8 @@ export function encodeEntry(entry: Entry): Uint8Array {
   const keyBytes = utf8Length(entry.key);
   let size = bytesFieldSize(idBytes) + bytesFieldSize(keyBytes) + bytesFieldSize(entry.payload.length);
   size += 1 + varintSize(entry.sequence) + 1 + varint64Size(entry.appendedAtNs);
-  for (const [name, value] of entry.metadata) size += 1 + lengthPrefixed(pairSize(name, value));
+  const pairs = entry.metadata.length === 0 ? empty : encodedPairs(entry.metadata);
+  size += pairs.length;
   if (entry.lamport !== 0n) size += 1 + varint64Size(entry.lamport);
 
   const bytes = new Uint8Array(size);
@@ -47,18 +49,28 @@ export function encodeEntry(entry: Entry): Uint8Array {
   at = writeVarint(bytes, at + 1, entry.sequence);
   bytes[at] = entryTag.appendedAtNs;
   at = writeVarint64(bytes, at + 1, entry.appendedAtNs);
-  for (const [name, value] of entry.metadata) {
-    bytes[at] = entryTag.metadata;
-    at = writeVarint(bytes, at + 1, pairSize(name, value));
-    at = writeAlways(bytes, at, entryTag.metadataName, name);
-    at = writeAlways(bytes, at, entryTag.metadataValue, value);
-  }
+  if (pairs.length > 0) bytes.set(pairs, at);
+  at += pairs.length;
   if (entry.lamport !== 0n) {
     bytes[at] = entryTag.lamport;
     at = writeVarint64(bytes, at + 1, entry.lamport);
   }
   return at === size ? bytes : bytes.subarray(0, at);
 }
+
+const encodedPairs = lastResult((metadata: Metadata): Uint8Array => {
+  let size = 0;
+  for (const [name, value] of metadata) size += 1 + lengthPrefixed(pairSize(name, value));
+  const bytes = new Uint8Array(size);
+  let at = 0;
+  for (const [name, value] of metadata) {
+    bytes[at] = entryTag.metadata;
+    at = writeVarint(bytes, at + 1, pairSize(name, value));
+    at = writeAlways(bytes, at, entryTag.metadataName, name);
+    at = writeAlways(bytes, at, entryTag.metadataValue, value);
+  }
+  return bytes;
+});
 
 const markTag = {
   erasedAtNs: 0x08,
@@ -241,9 +253,13 @@ export function varintSize(value: number): number {
   return size;
 }
 
+/** Splits a bigint into two numbers: arithmetic on bigints allocates, and costs many times as much. */
+const halves = new DataView(new ArrayBuffer(8));
+
 /** Returns how many bytes the varint of a value below 2^64 takes. */
 export function varint64Size(value: bigint): number {
-  return varintHalvesSize(Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+  halves.setBigUint64(0, value);
+  return varintHalvesSize(halves.getUint32(0), halves.getUint32(4));
 }
 
 /** Returns how many bytes the varint of `high` · 2^32 + `low` takes. */
@@ -267,8 +283,8 @@ export function writeVarint(target: Uint8Array, offset: number, value: number): 
 
 /** Writes the varint of a value below 2^64 and returns the offset after it. */
 export function writeVarint64(target: Uint8Array, offset: number, value: bigint): number {
-  // Two 32-bit halves: arithmetic on bigints costs several times that on numbers.
-  return writeVarintHalves(target, offset, Number(value >> 32n), Number(BigInt.asUintN(32, value)));
+  halves.setBigUint64(0, value);
+  return writeVarintHalves(target, offset, halves.getUint32(0), halves.getUint32(4));
 }
 
 /** Writes the varint of `high` · 2^32 + `low` and returns the offset after it. */

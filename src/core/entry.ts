@@ -7,6 +7,7 @@
 import { ByteWriter } from "./byte-writer.ts";
 import type { Hash, Hasher } from "./hasher.ts";
 import { hex } from "./hex.ts";
+import { lastResult } from "./last-result.ts";
 import { encodeUtf8, utf8Length } from "./utf8.ts";
 
 /** Name and value pairs in ascending order of the UTF-8 bytes of their names, each name once. */
@@ -54,9 +55,16 @@ export function writeRecord(writer: ByteWriter, contextId: string, entry: Entry,
   writer.raw(recordHeader).text(contextId).text(entry.id).text(entry.key);
   writer.u64(entry.sequence).u64(entry.appendedAtNs).u64(entry.lamport);
   writer.u32(entry.metadata.length);
-  for (const [name, value] of entry.metadata) writer.text(name).text(value);
+  if (entry.metadata.length > 0) writer.raw(recordedPairs(entry.metadata));
   writer.u64(entry.payload.length).raw(payloadHash);
 }
+
+const pairsWriter = new ByteWriter(1024);
+const recordedPairs = lastResult((metadata: Metadata): Uint8Array => {
+  pairsWriter.reset();
+  for (const [name, value] of metadata) pairsWriter.text(name).text(value);
+  return pairsWriter.view();
+});
 
 /** Returns the size of the record of an entry. */
 export function recordBytes(contextId: string, { id, key, metadata }: Omit<Entry, "payload">): number {

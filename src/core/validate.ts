@@ -8,6 +8,7 @@ import { refused } from "./reasons.ts";
 import type { Metadata } from "./entry.ts";
 import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.ts";
 import { LedgerError, quote } from "./errors.ts";
+import { lastResult } from "./last-result.ts";
 import { limits } from "./limits.ts";
 import { utf8Length } from "./utf8.ts";
 
@@ -72,11 +73,17 @@ export function checkAppend(input: AppendInput): CheckedInput {
 export function withAuthor(input: CheckedInput, author: string | undefined): CheckedInput {
   if (author === undefined) return input;
   const { key, payload, receivedLamport, idempotencyKey } = input;
-  const pair = [authorMetadataName, author] as const;
-  const metadata = input.metadata.length === 0 ? [pair] : sortMetadata([...input.metadata, pair]);
-  const bytes = input.bytes + authorMetadataName.length + utf8Length(author);
-  return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
+  const added = authorMetadata(author);
+  const metadata =
+    input.metadata.length === 0 ? added.metadata : sortMetadata([...input.metadata, ...added.metadata]);
+  return { key, payload, metadata, receivedLamport, idempotencyKey, bytes: input.bytes + added.bytes };
 }
+
+/** Entries that share their metadata share its encodings. */
+const authorMetadata = lastResult((author: string): typeof noneChecked => ({
+  metadata: [[authorMetadataName, author]],
+  bytes: authorMetadataName.length + utf8Length(author),
+}));
 
 /** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */
 export function checkBatch(inputs: readonly CheckedInput[]): void {

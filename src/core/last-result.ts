@@ -1,0 +1,8 @@
+/** Returns a function that computes again only if its argument is another than the last time. Neither may be changed. */
+export function lastResult<Given, Result>(compute: (given: Given) => Result): (given: Given) => Result {
+  let last: { readonly given: Given; readonly result: Result } | undefined;
+  return (given) => {
+    if (last === undefined || last.given !== given) last = { given, result: compute(given) };
+    return last.result;
+  };
+}
