@@ -9,6 +9,7 @@ import type { Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "../damage/read-head-record.ts";
 import { verifyStore } from "../damage/verify-data.ts";
+import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import { type File, PieceSchema } from "../gen/converge/backup/v1/files_pb.ts";
 import { type Head, nodeLogId, type Store, type WholeStore } from "../ledger/store-port.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
@@ -46,6 +47,8 @@ export async function fillStore(filling: Filling): Promise<number> {
   });
   for (let at = 0; at < signed.length; at += contextsPerPage)
     await store.commit({ rows: [], heads: [], signed: signed.slice(at, at + contextsPerPage) });
+  // A restore that is continued from a newer backup has entries that were erased since.
+  await carryOutOffline(store, hasher);
   await verify(filling, (what, problem) =>
     isResumed
       ? new Error(
@@ -67,14 +70,14 @@ async function headsIn(store: Store): Promise<Map<string, Head | undefined>> {
   return nodeHead === undefined ? heads : heads.set(nodeLogId, nodeHead);
 }
 
-/** Returns generations for contexts that the log of logs names and a cluster has lost with a node. */
+/** Returns generations for the contexts that the manifest calls lost. Any other that is missing is damage. */
 async function copyPieces(
   { backup, store, hasher, progress }: Filling,
   heads: Map<string, Head | undefined>,
 ): Promise<Map<string, number>> {
   const { place, manifest, logs } = backup;
   const { entries: total } = summaryOf(backup);
-  const lost = new Map<string, number>();
+  const lost = new Map(manifest.lostContexts.map((contextId) => [contextId, 0]));
   const copier = new LogCopier(store, hasher, (contextId, sequence, problem) =>
     damaged(place, `entry ${sequence} of ${logText(contextId)}`, problem),
   );
@@ -91,7 +94,7 @@ async function copyPieces(
       if (contextId !== nodeLogId) done += run.entries.length;
       else
         for (const leaf of run.entries.flatMap((wire) => readHeadRecord(wire) ?? []))
-          if (!logs.has(leaf.contextId)) lost.set(leaf.contextId, leaf.generation + 1);
+          if (lost.has(leaf.contextId)) lost.set(leaf.contextId, leaf.generation + 1);
     }
     await progress("restoring", done, total);
   }

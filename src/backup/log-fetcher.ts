@@ -18,6 +18,7 @@ import { type SavedLog, SavedLogSchema } from "../gen/converge/backup/v1/files_p
 import type { BackupLog, BackupPage, BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
 import type { BackupServer } from "./backup-tools.ts";
 import type { FileWriter } from "./file-writer.ts";
+import type { LoggedHeads } from "./logged-heads.ts";
 import type { Erasures } from "./piece-eraser.ts";
 import { rowsOf } from "./runs.ts";
 import { rootOf } from "./saved-backup.ts";
@@ -29,6 +30,7 @@ interface FetcherParts {
   readonly nodeId: string;
   /** What the backup has; moved along. */
   readonly logs: Map<string, SavedLog>;
+  readonly heads: LoggedHeads;
   readonly writer: FileWriter;
   readonly hasher: Hasher;
 }
@@ -90,7 +92,7 @@ export class LogFetcher {
   }
 
   async #take(job: Job, page: BackupPage | undefined): Promise<number> {
-    const { hasher, writer } = this.#parts;
+    const { hasher, heads, writer } = this.#parts;
     const { log } = job;
     const isStuck = page?.run?.entries.length === 0 && log.size < endOf(job);
     if (page?.run?.contextId !== log.contextId || page.run.after !== log.size || isStuck)
@@ -98,11 +100,7 @@ export class LogFetcher {
     const { run, root, generation } = page;
     if (run.entries.length > 0) {
       this.#judge(job, run);
-      const grown = hasher.extend(
-        { size: Number(log.size), subtrees: log.frontier },
-        run.contentHashes,
-        "rfc6962",
-      );
+      const grown = heads.extend({ size: Number(log.size), subtrees: log.frontier }, run);
       log.size = BigInt(grown.size);
       log.frontier = grown.subtrees;
       await writer.add(run);

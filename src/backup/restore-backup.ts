@@ -11,11 +11,12 @@ import { join } from "node:path";
 import { type Access, openTarget } from "../copy/places.ts";
 import { quote } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 import { withoutPassword } from "../core/postgres-url.ts";
 import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
-import { nodeLogId } from "../ledger/store-port.ts";
+import { nodeLogId, type Store } from "../ledger/store-port.ts";
 import {
   formatKeyText,
   type NodeKeySet,
@@ -61,6 +62,7 @@ export interface RestoreResult extends BackupSummary {
   readonly verifierKey: string;
   readonly keyFile: string;
   readonly isNewKey: boolean;
+  readonly hasTokens: boolean;
   readonly logName: string;
   /** Undefined if a server has it without being told. */
   readonly nodeName: string | undefined;
@@ -134,8 +136,16 @@ export async function restoreBackup(
   const [verifierKey = ""] = publicKeysOf(keys).map((key) => formatVerifierKey(origin, key, hasher));
   return {
     ...{ ...summaryOf(backup), generation, verifierKey, keyFile, isNewKey: known === undefined, logName },
+    hasTokens: await hasTokens(store),
     nodeName: nodeName === derivedNodeName(ledgerId) ? undefined : nodeName,
   };
+}
+
+async function hasTokens(store: Store): Promise<boolean> {
+  const head = await store.head(accessContextId);
+  if (head === undefined) return false;
+  const range = { log: head.log, after: 0, through: head.latest, entriesMax: 1, bytesMax: 1 };
+  return (await store.read({ ...range, key: "issued" })).length > 0;
 }
 
 async function openTrusted(

@@ -95,6 +95,8 @@ export interface BackupSummary {
   /** Of its files. */
   readonly bytes: number;
   readonly hasKey: boolean;
+  /** The log of logs names them, and the ledger did not have them any more. */
+  readonly lostContexts: readonly string[];
 }
 
 export function summaryOf({ manifest, logs }: SavedBackup): BackupSummary {
@@ -105,6 +107,7 @@ export function summaryOf({ manifest, logs }: SavedBackup): BackupSummary {
     entries: contexts.reduce((sum, { size }) => sum + Number(size), 0),
     bytes: filesOf(manifest).reduce((sum, { bytes }) => sum + bytes, 0),
     hasKey: manifest.key !== undefined,
+    lostContexts: manifest.lostContexts,
   };
 }
 

@@ -20,6 +20,7 @@ import type { BackupServer, Progress } from "./backup-tools.ts";
 import { numberOf, ofKind } from "./file-names.ts";
 import { FileWriter } from "./file-writer.ts";
 import { LogFetcher, otherHistory, type WantedLog } from "./log-fetcher.ts";
+import { LoggedHeads } from "./logged-heads.ts";
 import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest, sha256Hex } from "./manifest.ts";
 import { withoutErased } from "./piece-eraser.ts";
 import { lockPlace } from "./place-lock.ts";
@@ -112,6 +113,7 @@ interface UpdateParts extends BackupRequest {
 class Update {
   readonly logs: Map<string, SavedLog>;
   added = 0;
+  #lostContexts: string[] = [];
   readonly #parts: UpdateParts;
 
   constructor(parts: UpdateParts) {
@@ -164,12 +166,15 @@ class Update {
       (sum, log) => sum + Number(log.size - (logs.get(log.contextId)?.size ?? 0n)),
       0,
     );
-    const fetcher = new LogFetcher({ ...this.#parts, logs, nodeId: source.nodeId });
+    const heads = new LoggedHeads({ ...this.#parts, logs });
+    const fetcher = new LogFetcher({ ...this.#parts, logs, heads, nodeId: source.nodeId });
     const tell = (): Promise<void> => progress("copying", this.added, Math.max(total, this.added));
     const { same = [], grown = [] } = Object.groupBy(contexts, (log) =>
       log.size === logs.get(log.contextId)?.size ? "same" : "grown",
     );
     const unchanged = same.reduce((sum, log) => sum + Number(log.size), 0);
+    for await (const _ of fetcher.fetch([nodeLog])) await progress("comparing", 0, unchanged);
+    const nodePieces = await writer.flush();
     let compared = 0;
     for await (const { covered } of fetcher.fetch(same))
       await progress("comparing", (compared += covered), unchanged);
@@ -177,16 +182,21 @@ class Update {
       this.added += added;
       await tell();
     }
+    const lost = new Set([...(before?.manifest.lostContexts ?? []), ...(await heads.check())]);
+    this.#lostContexts = [...lost].filter((contextId) => !logs.has(contextId));
     const pieces = await withoutErased([...kept, ...(await writer.flush())], fetcher.erasures, this.#parts);
-    for await (const _ of fetcher.fetch([nodeLog])) await tell();
-    return [...pieces, ...(await writer.flush())];
+    return [...pieces, ...nodePieces];
   }
 
   /** Writes the index, and returns the manifest as the server has signed it. */
   async manifest(pieces: File[], key: File | undefined): Promise<Uint8Array> {
     const { source, before, writer } = this.#parts;
     const indexes = await writer.indexes([...this.logs.values()], before?.manifest.indexes ?? []);
-    const json = toJsonString(ManifestSchema, create(ManifestSchema, { source, indexes, pieces, key }));
+    const lostContexts = this.#lostContexts;
+    const json = toJsonString(
+      ManifestSchema,
+      create(ManifestSchema, { source, indexes, pieces, key, lostContexts }),
+    );
     return formatManifest(json, await this.#seal(sha256Hex(json)));
   }
 

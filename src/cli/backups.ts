@@ -66,6 +66,12 @@ export function summaryCells(
   ];
 }
 
+export function lostLines({ lostContexts }: BackupSummary): string[] {
+  return lostContexts.map(
+    (id) => `lost before this backup, and only named in its log of logs: context ${id}`,
+  );
+}
+
 export function tell(io: CliIo, ...lines: readonly string[]): Promise<void> {
   return io.stderr.write(lines.map((line) => `${escapeText(line)}\n`).join(""));
 }

@@ -10,6 +10,7 @@ import type { Hash, Hasher } from "../core/hasher.ts";
 import { isPostgresUrl } from "../core/postgres-url.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { bareVerification } from "../damage/verification.ts";
+import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import {
   nodeLogId,
   type SignedHead,
@@ -64,8 +65,10 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
   const copy = new Copy(source.store, target.store, hasher, request.progress);
   const ledgerId = await copy.check();
   await target.begin(ledgerId, publicKeys);
+  await target.inheritAccess(await source.store.inheritedAccess());
   const sums = await copy.copyLogs();
   await copy.copySigned(source);
+  await carryOutOffline(target.store, hasher);
   await copy.verify(sums.entries);
   await source.requireUnused();
   const areNewer = kept.length < publicKeys.length && kept.every((key) => isAmong(key, publicKeys));

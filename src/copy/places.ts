@@ -21,7 +21,7 @@ import { replaceFile, syncDirectory } from "../system/replace-file.ts";
 export type Access = Omit<PostgresAddress, "url"> & Pick<SqliteStoreOptions, "workerUrl">;
 
 export interface Source extends AsyncDisposable {
-  readonly store: WholeStore;
+  readonly store: WholeStore & Pick<Store, "inheritedAccess">;
   /** The public keys that a database knows its servers by; none for a directory. */
   readonly publicKeys: readonly Uint8Array[];
   /** What `keygen --restored` has asked for, and no server has begun. */
@@ -34,6 +34,8 @@ export interface Target extends AsyncDisposable {
   readonly store: Store;
   /** Gives it the identity of the source. No server starts on it until `finish`. */
   begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
+  /** Notes how many entries of the access context grant nothing, unless it knows of more. */
+  inheritAccess(latest: number): Promise<void>;
   finish(): Promise<void>;
   /** Tells if something was begun and not finished. */
   isUnfinished(): Promise<boolean>;
@@ -42,6 +44,9 @@ export interface Target extends AsyncDisposable {
 /** The second column changes when a process opens the ledger, and when one that stood still goes on. */
 const sourceSql = `SELECT keys,
   concat_ws(' ', next_log, (SELECT sum(commits) FROM ledger.gate), (SELECT count(*) FROM ledger.server)) FROM ledger.ledger`;
+
+const inheritSql = `WITH earlier AS (DELETE FROM ledger.inherited_access WHERE latest < $1::bigint)
+  INSERT INTO ledger.inherited_access VALUES ($1::bigint) ON CONFLICT DO NOTHING`;
 
 export async function openSource(place: string, access: Access): Promise<Source> {
   if (isPostgresUrl(place)) {
@@ -79,6 +84,9 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       async begin(ledgerId, publicKeys) {
         if (!(await postgres.beginCopy(ledgerId, publicKeys))) throw inUse(place);
       },
+      async inheritAccess(latest) {
+        if (latest > (await store.inheritedAccess())) await postgres.execute(inheritSql, latest);
+      },
       isUnfinished: async () =>
         theRow(await postgres.execute<[boolean]>("SELECT is_copying FROM ledger.ledger"))[0],
       async finish() {
@@ -93,9 +101,11 @@ export async function openTarget(place: string, access: Access): Promise<Target>
     async begin(ledgerId) {
       if ((await store.query("read the roster", "SELECT 1 FROM roster")).length > 1) throw ofCluster(place);
       replaceFile(paths.unfinishedCopy, "");
-      using db = new Database(paths.ledger);
-      db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL");
-      db.run("UPDATE node SET id = ?", [ledgerId]);
+      writeTo(paths.ledger, "UPDATE node SET id = ?", ledgerId);
+    },
+    async inheritAccess(latest) {
+      if (latest > (await store.inheritedAccess()))
+        writeTo(paths.ledger, "REPLACE INTO inherited_access (rowid, latest) VALUES (1, ?)", latest);
     },
     isUnfinished: async () => existsSync(paths.unfinishedCopy),
     async finish() {
@@ -103,6 +113,12 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       syncDirectory(paths.directory);
     },
   };
+}
+
+function writeTo(file: string, sql: string, value: Uint8Array | number): void {
+  using db = new Database(file);
+  db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL");
+  db.run(sql, [value]);
 }
 
 /** A server that was killed counts for 5 seconds. */

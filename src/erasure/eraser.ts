@@ -11,13 +11,19 @@ import { judgePage, readRawPage } from "../damage/verification-page.ts";
 import type { ContextState } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
-import type { ErasureStep, PendingErasure } from "../ledger/store-port.ts";
+import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
 
-export type EraserParts = Pick<
-  LedgerInside,
-  "store" | "contexts" | "clock" | "hasher" | "damage" | "watches" | "loader"
->;
+type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
+
+export interface EraserParts extends Pick<LedgerInside, "store" | "hasher"> {
+  readonly contexts: { load(contextId: string): Promise<ErasedContext> };
+  readonly clock: Pick<LedgerInside["clock"], "yield">;
+  readonly damage: Pick<LedgerInside["damage"], "load" | "verified">;
+  /** Is given what `contexts` has returned. */
+  readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
+  readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
+}
 
 /** Records that share a wipe. */
 const pendingPage = 1024;
@@ -110,7 +116,7 @@ export class Eraser {
 
   /** Returns the tombstones of one page, and the damaged entries that cannot have one yet. */
   async #page(
-    { id, shared }: ContextState,
+    { id, shared }: ErasedContext,
     log: number,
     after: number,
     erasure: RecordedErasure,

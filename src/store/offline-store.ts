@@ -6,11 +6,13 @@
 
 import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../core/hasher.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type {
   Head,
   ReadRange,
   SignedHead,
+  Store,
   StoredContext,
   StoredEntry,
   WholeStore,
@@ -21,7 +23,7 @@ import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
 import { queryOnce, toStoreError } from "./sqlite-failure.ts";
 
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
-export interface OfflineStore extends WholeStore, Disposable {
+export interface OfflineStore extends WholeStore, Pick<Store, "inheritedAccess">, Disposable {
   /** Returns at most 100 things that SQLite finds wrong with the file: pages, trees and indexes. Reads all of it. */
   faults(): readonly string[];
   /** Tells whether it is one node of a cluster of several. */
@@ -45,6 +47,7 @@ const faultsMax = 100;
 /** The migration that added subtrees, signed heads and the node's id. */
 const integritySchema = 2;
 const rosterSchema = 3;
+const tokensSchema = 6;
 
 function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
   const sql = prepareAll(db);
@@ -79,6 +82,13 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       ),
     signedHead: (contextId) => reading("read a signed head", () => integrity?.reader.signedHead(contextId)),
     nodeId: () => reading("read the node's id", () => integrity?.reader.nodeId() ?? new Uint8Array(0)),
+    inheritedAccess: () =>
+      reading("read the inherited access context", () => {
+        if (schema >= tokensSchema)
+          return Number(queryOnce(db, "SELECT latest FROM inherited_access")[0]?.[0] ?? 0);
+        const [row] = sql.head.values(encodeUtf8(accessContextId));
+        return row === undefined ? 0 : toHead(row, 0).latest;
+      }),
     faults: () =>
       attempt("check the file", () =>
         queryOnce(db, `PRAGMA integrity_check(${faultsMax})`)

@@ -88,6 +88,14 @@ test("a restored ledger has the same key and a new generation, and nobody sees a
   expect(existsSync(at("none"))).toBe(false);
 });
 
+test("restore says what to do about admin.token", async () => {
+  await using server = await startServerProcess({ data: at("guarded"), flags: ["--auth", "always"] });
+  await until("the token is written", () => existsSync(at("guarded/admin.token")));
+  await succeeds(["backup", at("tokens"), "--url", server.url, "--token-file", at("guarded/admin.token")]);
+  const { stderr } = await runExecutable(["restore", at("tokens"), "--data", at("with-tokens")]);
+  expect(stderr).toContain("admin.token is not restored");
+});
+
 test("a cluster with more nodes than replicas is saved whole from any node, or not at all", async () => {
   const start = (name: string, ...more: string[]) =>
     startServerProcess({

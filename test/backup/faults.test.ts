@@ -17,7 +17,7 @@ import { ledgerTransport } from "../../src/client/transport.ts";
 import { BackupService } from "../../src/gen/converge/ledger/v1/backup_pb.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
-import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs } from "../support/until.ts";
 import { contentsOf, unpacked } from "./backup-world.ts";
 
@@ -167,6 +167,43 @@ test("many contexts share files and calls; a restore that was cut off does not s
   await restore(quiet);
   await using restored = await startServerProcess(request);
   expect(await contentsOf(restored.url)).toMatchObject(await contentsOf(running.url));
+});
+
+test("a restore that continues from a newer backup erases what was erased since", async () => {
+  await client.append("resumed", "k", "erased-meanwhile");
+  await take("many");
+  const request = { data: at("resumed"), store: undefined, keyFile: undefined, trusted: [] };
+  const restore = (progress: Progress) =>
+    backupAt(at("many"), access, hasher).restore({ ...request, progress });
+  const isKept = () => readFileSync(at("resumed/ledger.db")).includes("erased-meanwhile");
+  await failure(
+    restore(async (phase) => {
+      if (phase === "verifying") throw new Error("cut off");
+    }),
+  );
+  expect(isKept()).toBe(true);
+  await client.erase("resumed", "all");
+  await take("many");
+  expect(await restore(quiet)).toMatchObject({ hasTokens: false });
+  expect(isKept()).toBe(false);
+});
+
+test("a context that a cluster has lost is named by every backup", async () => {
+  const begun = structuredClone(await server.beginBackup({}));
+  begun.source?.memberIds.push("0".repeat(32));
+  const none = await server.listBackupLogs({ startAfter: "~" });
+  for (let run = 0; run < 2; run += 1) {
+    const { lostContexts } = await take("lost", {
+      beginBackup: async () => begun,
+      listBackupLogs: async () => none,
+    });
+    expect(lostContexts).toEqual(["first"]);
+  }
+  for (const args of [
+    ["backup", "verify", "--offline"],
+    ["restore", "--data", at("without")],
+  ])
+    expect((await runExecutable([...args, at("lost")])).stderr).toMatch(/lost before .* context first/);
 });
 
 test("a clock that is behind does not give two restores one generation", async () => {

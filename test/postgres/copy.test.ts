@@ -1,8 +1,11 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { cpSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { copyLedger } from "../../src/copy/copy-ledger.ts";
+import { accessContextId } from "../../src/core/own-contexts.ts";
+import { migrate, migrations } from "../../src/store/migrations.ts";
+import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
@@ -97,6 +100,47 @@ describePostgres("copy", (database) => {
       expect((await run("checkpoint", "--node", "--url", server.url)).stdout).toBe(nodeCheckpoint);
     },
   );
+
+  test("what clients wrote to the access context of a released file grants nothing in its copies", async () => {
+    const at = (name: string): string => `${folder.path}/${name}`;
+    {
+      const store = await openSqliteStore({ directory: at("planted"), workerUrl });
+      const world = ledgerWorld({ store: new FaultyStore(store) });
+      await append(world.ledger, accessContextId);
+      await store.close();
+      mkdirSync(at("released"));
+      using db = new Database(at("released/ledger.db"));
+      migrate(db, "released", migrations.slice(0, 5));
+      db.run("ATTACH ? AS planted", [at("planted/ledger.db")]);
+      for (const table of ["context", "entry"]) db.run(`INSERT INTO ${table} SELECT * FROM planted.${table}`);
+    }
+    let from = "released";
+    for (const to of ["upgraded", await database().newDatabase(), "last"]) {
+      expect(await copy(from, to)).toMatchObject({ code: 0 });
+      from = to;
+    }
+    using db = new Database(at("last/ledger.db"));
+    expect(db.query("SELECT latest FROM inherited_access").values()).toEqual([[1]]);
+  });
+
+  test("a repeated copy erases what was erased since", async () => {
+    const [from, to, url] = [
+      `${folder.path}/erasing`,
+      `${folder.path}/erased`,
+      await database().newDatabase(),
+    ];
+    for (const isKept of [true, false]) {
+      await using server = await serve(from);
+      const client = createLedgerClient(server);
+      await (isKept ? client.append("a", "k", "doomed") : client.erase("a", "all"));
+      await stop(server);
+      for (const target of [to, url]) expect(await copy(from, target)).toMatchObject({ code: 0 });
+      expect(readFileSync(`${to}/ledger.db`).includes("doomed")).toBe(isKept);
+      expect(await database().sql("SELECT 1 FROM ledger.entry WHERE wire LIKE '%doomed%'", url)).toHaveLength(
+        Number(isKept),
+      );
+    }
+  });
 
   test("leaves another ledger alone, and takes a mistyped address for no directory", async () => {
     const url = await database().newDatabase();

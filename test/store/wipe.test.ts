@@ -179,6 +179,25 @@ test("the step of erasure finds the records of a released file", async () => {
   expect(await pendingOf(store)).toEqual(["c2@3"]);
 });
 
+test("compact() leaves a damaged file as it is, and a wipe does not recommend it", async () => {
+  using directory = temporaryDirectory();
+  const path = join(directory.path, "ledger.db");
+  {
+    await using store = await openStore(directory.path);
+    await append(store, "c", 200, { wireBytes: 100 });
+  }
+  const bytes = readFileSync(path);
+  const tableLeaf = 13;
+  let page = bytes.length - 4096;
+  while (bytes[page] !== tableLeaf || bytes.readUInt16BE(page + 3) < 10) page -= 4096;
+  bytes.writeUInt16BE(1, page + 3);
+  writeFileSync(path, bytes);
+  await using store = await openStore(directory.path);
+  expect(await store.compact().catch(String)).toMatch(/it is damaged .*restore a backup/);
+  expect(await store.wipe().catch(String)).toMatch(/erased bytes; restore a backup/);
+  expect(readFileSync(path).includes(bytes.subarray(page, page + 4096))).toBe(true);
+});
+
 test("the id of a tombstone is not misplaced", async () => {
   using directory = temporaryDirectory();
   const store = await openStore(directory.path);

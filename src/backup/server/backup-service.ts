@@ -5,6 +5,7 @@
  */
 
 import { resolve } from "node:path";
+import { logText } from "../../copy/log-copier.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
@@ -89,7 +90,8 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
       const endMs = clock.monotonicMs() + callMs;
       for (let bytes = 0; ;) {
         const next = ranges.slice(pages.length, pages.length + rangesPerTurn);
-        for (const page of await Promise.all(next.map((range) => pageOf(parts, range, signal))).catch(told)) {
+        const reads = next.map((range) => pageOf(parts, range, signal).catch(namingDamage(range)));
+        for (const page of await Promise.all(reads)) {
           if (bytes >= limits.backupPageBytes) break;
           pages.push(page);
           bytes += runBytes(page.run);
@@ -136,6 +138,19 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
 
 function told(error: unknown): never {
   throw fromStoreError(error);
+}
+
+/** A call reads many logs, and a backup cannot read around damage as other clients can. */
+function namingDamage({ contextId }: BackupRange): (error: unknown) => never {
+  return (error) => {
+    const cause = fromStoreError(error);
+    const { code, message, facts } = cause;
+    if (code !== "DATA_LOSS") throw cause;
+    const what = facts.remedy === undefined ? message : message.replace(`; ${facts.remedy}`, "");
+    const remedy =
+      'the backup was not changed: repair the damage (docs/operations.md, "Damage"), and back up again';
+    throw new LedgerError(code, `${logText(contextId)}: ${what}`, { ...facts, remedy }, { cause });
+  };
 }
 
 /** A disk that takes no writes is a reason for a backup: then the state that was signed last will do. */

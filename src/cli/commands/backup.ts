@@ -1,6 +1,14 @@
 import { Command } from "commander";
 import type { BackupServer, VerifyResult } from "../../backup/backup-tools.ts";
-import { addTrustOption, checkPlace, summaryCells, tell, trustedKeys, withProgress } from "../backups.ts";
+import {
+  addTrustOption,
+  checkPlace,
+  lostLines,
+  summaryCells,
+  tell,
+  trustedKeys,
+  withProgress,
+} from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { describeFailure } from "../failure-report.ts";
@@ -69,6 +77,7 @@ async function take(io: CliIo, tools: Tools, place: string, options: BackupOptio
   await io.stdout.write(row([...summaryCells(place, "saved", result), `${result.added} new`, written]));
   await tell(
     io,
+    ...lostLines(result),
     result.hasKey
       ? "the backup holds the private signing key: protect it like the data directory, or use --without-key"
       : `the backup holds no signing key: keep a copy of the server's ${result.serverKeyFile}, or include it with --key-file`,
@@ -93,7 +102,7 @@ async function verify(io: CliIo, tools: Tools, place: string, options: BackupOpt
   await io.stdout.write(row(summaryCells(place, "verified", result)));
   const hint =
     trusted.length > 0 ? "" : " (as the backup says; --key checks it against a key that you trust)";
-  await tell(io, `signed by ${result.verifierKey}${hint}`);
+  await tell(io, ...lostLines(result), `signed by ${result.verifierKey}${hint}`);
   if (!offline)
     await tell(io, recorded ? "the server has recorded it" : `no server has recorded it: ${notRecorded}`);
 }

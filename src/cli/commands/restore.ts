@@ -2,7 +2,15 @@ import { Command } from "commander";
 import type { RestoreResult } from "../../backup/backup-tools.ts";
 import type { ServerConfig } from "../../config.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
-import { addTrustOption, checkPlace, summaryCells, tell, trustedKeys, withProgress } from "../backups.ts";
+import {
+  addTrustOption,
+  checkPlace,
+  lostLines,
+  summaryCells,
+  tell,
+  trustedKeys,
+  withProgress,
+} from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
@@ -19,6 +27,9 @@ and until then no server starts on the target.
 
 The ledger signs in a new generation, so that it contradicts nothing that was signed before. Its key is that of --key-file,
 else that in the backup, else a new one. To restore one context from a snapshot, use "converge-ledger load".`;
+
+const tokensLine =
+  'the tokens in the backup stay valid, and admin.token is not restored or issued again: copy the old one into the data directory. If it is lost, serve on loopback with --auth off, and run "converge-ledger token new admin --allow all" (docs/security.md)';
 
 interface RestoreOptions extends Flags {
   readonly json?: boolean;
@@ -46,12 +57,14 @@ export function restoreCommand(io: CliIo, tools: Tools): Command {
     await io.stdout.write(row(summaryCells(withoutPassword(store ?? data), "restored", result)));
     await tell(
       io,
+      ...lostLines(result),
       result.isNewKey
         ? `the backup holds no signing key, so a new one is in ${result.keyFile}: verifiers must be told to trust it. To keep the former key, restore again with --key-file`
         : "the signing key is the same as before",
       `it signs in generation ${result.generation}; earlier evidence stays valid with the earlier verifier keys`,
       `key for verifiers: ${result.verifierKey}`,
       `repeat the erasures and token revocations that were made after ${result.takenAt}`,
+      ...(result.hasTokens ? [tokensLine] : []),
       `start it with: ${serveLine(config, result)}`,
     );
   });

@@ -4,13 +4,37 @@
  * @module
  */
 
-import type { Database } from "bun:sqlite";
+import { type Database, SQLiteError } from "bun:sqlite";
 import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
 import { StoreError } from "../../ledger/store-port.ts";
 import { queryOnce } from "../sqlite-failure.ts";
 
 const mebibyte = 1024 * 1024;
+
+export const damagedFileRemedy =
+  "restore a backup into a new directory, or start a node whose contexts have other replicas with an empty one";
+
+/** A rebuild keeps only the rows that SQLite finds, and so destroys what could be recovered of a damaged file. Throws StoreError. */
+export function requireIntact(db: Database): void {
+  const fault = firstFault(db);
+  if (fault === "ok") return;
+  throw new StoreError(
+    "io",
+    `Cannot compact the ledger file: it is damaged (${fault}), and compacting could destroy entries; ${damagedFileRemedy}`,
+  );
+}
+
+function firstFault(db: Database): string {
+  // The file counts, not the pages in memory.
+  db.run("PRAGMA shrink_memory");
+  try {
+    return String(queryOnce(db, "PRAGMA integrity_check(1)")[0]?.[0]).replace(/^\*.*\n/, "");
+  } catch (error) {
+    if (error instanceof SQLiteError && error.code?.startsWith("SQLITE_CORRUPT")) return error.message;
+    throw error;
+  }
+}
 
 /** One transaction, whose result is in the write-ahead log. Throws StoreError without room, and what SQLite throws. */
 export function rebuildFile(db: Database): void {

@@ -13,7 +13,7 @@ import { fileBytes } from "../data-directory.ts";
 import { queryOnce } from "../sqlite-failure.ts";
 import type { WriteAheadLog } from "../write-ahead-log.ts";
 import { type Descriptors, PageFile } from "./page-file.ts";
-import { rebuildFile } from "./rebuild-file.ts";
+import { damagedFileRemedy, rebuildFile, requireIntact } from "./rebuild-file.ts";
 import { clearRemnants } from "./remnants.ts";
 import type { Steps } from "./step-queue.ts";
 import { certainPagesMax, hasTreeKind, zeroUnused } from "./unused-bytes.ts";
@@ -62,15 +62,18 @@ export class Wiper {
     yield* this.#drain("TRUNCATE");
     fsyncSync(descriptors.wal);
     if (!this.#isDamaged && passedOver.size === 0) return;
-    const why =
-      file.count() < certainPagesMax ? "are damaged" : "cannot be told from payloads in a file of this size";
+    const [why, remedy] =
+      file.count() < certainPagesMax
+        ? ["are damaged", damagedFileRemedy]
+        : ["cannot be told from payloads in a file of this size", '"compact" rebuilds them'];
     throw new StoreError(
       "io",
-      `Cannot wipe all of the ledger file: some pages ${why}, and may still hold erased bytes; "compact" rebuilds them`,
+      `Cannot wipe all of the ledger file: some pages ${why}, and may still hold erased bytes; ${remedy}`,
     );
   }
 
   *compact(): Steps<Compacted> {
+    requireIntact(this.#db);
     yield* this.#discardLeftovers();
     yield* this.#drain("TRUNCATE");
     const bytesBefore = fileBytes(this.#db.filename) ?? 0;
