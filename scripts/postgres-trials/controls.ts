@@ -40,7 +40,7 @@ export const withoutFence: Control = {
 export const withoutLookUp: Control = {
   without: "the look-up of ids",
   shows: "doubled",
-  rewrites: [["by_ids", "x.id = asked.id", "false"]],
+  rewrites: [["by_ids_or_erased", "x.id = asked.id", "false"]],
 };
 
 export const withoutFlush: Control = {

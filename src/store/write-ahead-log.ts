@@ -6,6 +6,7 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
+import { statfsSync } from "node:fs";
 import { limits } from "../core/limits.ts";
 import { fileBytes } from "./data-directory.ts";
 import { queryOnce } from "./sqlite-failure.ts";
@@ -62,6 +63,15 @@ export class WriteAheadLog {
     const left = Math.max(0, Number(frames) - Number(copied)) * this.#pageBytes;
     if (left === 0 && this.#state === undefined) this.drain("TRUNCATE");
     return left;
+  }
+
+  /**
+   * Call before rows are deleted. Pages that become free are zeroed through the WAL, which on a disk that is nearly full would take
+   * the room that the ledger file needs for a checkpoint. Throws what SQLite throws.
+   */
+  beforeDeletion(): void {
+    const { bavail, bsize } = statfsSync(this.#db.filename);
+    if (bavail * bsize < this.pendingBytes() + 2 * limits.commitBytesMax) this.checkpoint();
   }
 
   /** True if the file is longer than commits alone make it, or if little of it was in use last. */

@@ -69,7 +69,7 @@ function open(
 }
 
 function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open" }>): void {
-  const { writer, upkeep } = parts;
+  const { writer, wal, upkeep } = parts;
   switch (request.kind) {
     case "commit":
       answering(request.call, () => {
@@ -81,6 +81,7 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       break;
     case "discard":
       answering(request.call, () => {
+        wal.beforeDeletion();
         const more = writer.discard(request.log, request.after);
         reply({ kind: "discarded", call: request.call, more });
         upkeep.committed();
@@ -88,6 +89,7 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       break;
     case "erase":
       answering(request.call, () => {
+        wal.beforeDeletion();
         writer.erase(request.steps);
         reply({ kind: "done", call: request.call });
         upkeep.committed();

@@ -64,10 +64,10 @@ function comparable(given: ReturnType<typeof appendInput>): object {
 
 describe("a message that is read by hand is what protobuf-es reads:", () => {
   test("Append", () => {
-    const message = fc.record({ contextId: text, proof: fc.boolean(), entry });
+    const message = fc.record({ contextId: text, proof: fc.boolean(), salt: fc.boolean(), entry });
     fc.assert(
-      fc.property(message, damage, ({ contextId, proof, entry: given }, places) => {
-        const init = { contextId, proof, ...given };
+      fc.property(message, damage, ({ entry: given, ...terms }, places) => {
+        const init = { ...terms, ...given };
         const whole = toBinary(AppendRequestSchema, create(AppendRequestSchema, init));
         const wire = damaged(whole, places);
         const read = readAppend(wire);
@@ -76,13 +76,15 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
         const {
           contextId: id,
           proof: asked,
+          salt,
           ...rest
         } = read ?? {
           contextId: undefined,
           proof: undefined,
+          salt: undefined,
           ...appendInput(create(AppendRequestSchema)),
         };
-        expect([id, asked]).toEqual([expected?.contextId, expected?.proof]);
+        expect([id, asked, salt]).toEqual([expected?.contextId, expected?.proof, expected?.salt]);
         expect(comparable(rest)).toEqual(comparable(appendInput(expected ?? create(AppendRequestSchema))));
         // What nothing was done to is always read.
         expect(places.length > 0 || read !== undefined).toBe(true);
