@@ -16,6 +16,8 @@ export interface AccessCalls {
     tokens(options?: AccessCallOptions): AsyncGenerator<TokenInfo, void>;
     revoke(id: string, options?: AccessCallOptions & {
         readonly inSeconds?: number;
+        /** Also the tokens that it issued, and so on. */
+        readonly descendants?: boolean;
     }): Promise<RevokeTokenResponse>;
     whoAmI(options?: AccessCallOptions): Promise<WhoAmIResponse>;
     /** Makes a ticket with which an EventSource watches one context for an hour. */

@@ -14,7 +14,7 @@ export function accessCalls(service, call) {
                 startAfter = last.id;
             }
         },
-        revoke: (id, { signal, inSeconds = 0 } = {}) => call(signal, (how) => service.revokeToken({ id, inSeconds }, how)),
+        revoke: (id, { signal, inSeconds = 0, descendants = false } = {}) => call(signal, (how) => service.revokeToken({ id, inSeconds, descendants }, how)),
         whoAmI: ({ signal } = {}) => call(signal, (how) => service.whoAmI({}, how)),
         ticket: (contextId, { signal } = {}) => call(signal, (how) => service.issueTicket({ contextId }, how)),
     };

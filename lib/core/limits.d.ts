@@ -16,6 +16,8 @@ export declare const limits: {
     readonly tokenNameBytesMax: 64;
     /** Valid at one time. */
     readonly tokensMax: 100000;
+    /** Valid tokens that descend from one caller which lacks a scope. */
+    readonly descendantsMax: 1000;
     /** Expired and revoked tokens that are listed, and refused as such; at most twice as many. */
     readonly endedTokensKept: 10000;
     /** Tokens and tickets whose check is remembered, or under way. */

@@ -24,12 +24,15 @@ export interface IssuerParts {
 interface Grant extends LimitFields {
   readonly name: string;
   readonly scopes: Scopes;
+  readonly family?: string | undefined;
   readonly expiresAtMs: number | undefined;
 }
 
 /** Issues, lists and revokes tokens for callers who have `grant`. Every failure is a LedgerError. */
 export class Issuer {
   readonly #parts: IssuerParts;
+  /** The families of the tokens that are being recorded, by id. */
+  readonly #underWay = new Map<string, string | undefined>();
 
   constructor(parts: IssuerParts) {
     this.#parts = parts;
@@ -51,21 +54,37 @@ export class Issuer {
     await register.refresh();
     for (const scope of scopes) pass.demand(scope);
     const expiresAtMs = expiryWithin(seconds, pass.caller.expiresAtMs);
-    const limit = limits.tokensMax;
-    if (
-      register.tokens.size >= limit &&
-      [...register.tokens.values()].filter(({ state }) => state === "valid").length >= limit
-    )
-      throw refused("TOKENS_TOO_MANY", `${limit} tokens are valid already`, { limit });
+    const { caller } = pass;
+    const family = allScopes.every((scope) => covers(caller.scopes, scope))
+      ? undefined
+      : (register.tokens.get(caller.id)?.issued.family ?? caller.id);
+    if (family !== undefined) this.#checkRoom(family);
+    const grant = { name, scopes, expiresAtMs, family, ...limitFields(quota, caller) };
     const made = newToken();
-    return {
-      text: made.text,
-      token: await this.#record(
-        made,
-        { name, scopes, expiresAtMs, ...limitFields(quota, pass.caller) },
-        authorOf(pass),
-      ),
-    };
+    this.#underWay.set(made.id, family);
+    try {
+      return { text: made.text, token: await this.#record(made, grant, authorOf(pass)) };
+    } finally {
+      this.#underWay.delete(made.id);
+    }
+  }
+
+  #checkRoom(family: string): void {
+    const { tokens } = this.#parts.register;
+    const { descendantsMax, tokensMax } = limits;
+    let count = 0;
+    for (const token of tokens.values())
+      if (token.issued.family === family && token.state === "valid") count += 1;
+    for (const [id, each] of this.#underWay) if (each === family && !tokens.has(id)) count += 1;
+    if (count >= descendantsMax)
+      throw refused("TOKENS_TOO_MANY", `${count} valid tokens descend from ${quote(family)} already`, {
+        limit: descendantsMax,
+      });
+    if (
+      tokens.size >= tokensMax &&
+      [...tokens.values()].filter(({ state }) => state === "valid").length >= tokensMax
+    )
+      throw refused("TOKENS_TOO_MANY", `${tokensMax} tokens are valid already`, { limit: tokensMax });
   }
 
   /**
@@ -92,7 +111,7 @@ export class Issuer {
       .sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  async revoke(pass: Pass, id: string, seconds: number): Promise<Token> {
+  async revoke(pass: Pass, id: string, seconds: number, descendants: boolean): Promise<Token> {
     const { register, ledger } = this.#parts;
     await register.refresh();
     const token = register.tokens.get(id);
@@ -110,14 +129,16 @@ export class Issuer {
         remedy: "revoke it with a token that has them all",
       });
     const atMs = Date.now() + seconds * 1000;
-    if (token.state === "revoked" || atMs >= (token.revokedAtMs ?? Infinity)) return token;
+    const revoked = { id, atMs, isAtOnce: seconds === 0, descendants };
+    if (!token.isChangedBy(revoked)) return token;
     await appendRecord(
       ledger,
       "revoked",
-      { id, at: timeText(seconds === 0 ? undefined : atMs) },
+      { id, at: timeText(seconds === 0 ? undefined : atMs), ...(descendants && { descendants }) },
       authorOf(pass),
     );
-    token.revoke({ id, atMs, isAtOnce: seconds === 0 });
+    token.revoke(revoked);
+    if (descendants) await register.refresh();
     return token;
   }
 

@@ -22,9 +22,10 @@ interface Records {
     sha256: string;
     ticketKey: string;
     expires: string | undefined;
+    family?: string | undefined;
   };
   /** Without `at` it holds at once, whatever the clock of a node says. */
-  readonly revoked: { id: string; at: string | undefined };
+  readonly revoked: { id: string; at: string | undefined; descendants?: true };
   /** `reason` and `scope` are those of the last of `count` refusals. */
   readonly refused: { id: string; name: string; count: number; reason: string; scope: string | undefined };
   /** Entries up to this sequence are from the time when clients could write the context. */
@@ -57,6 +58,8 @@ export interface Issued extends Tenant {
   readonly expiresAtMs: number;
   readonly atMs: number;
   readonly by: string;
+  /** The id of the earliest of its makers that lacks a scope. */
+  readonly family: string | undefined;
   readonly sequence: number;
 }
 
@@ -64,18 +67,27 @@ export interface Revoked {
   readonly id: string;
   readonly atMs: number;
   readonly isAtOnce: boolean;
+  readonly descendants?: boolean;
 }
 
 /** Returns undefined unless a server has written it: clients cannot append an author. */
 export function readIssued(entry: Entry): Issued | undefined {
   const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1];
-  const { id, name, scopes, sha256, ticketKey, expires, ...rest } = fieldsOf(entry);
+  const { id, name, scopes, sha256, ticketKey, expires, family, ...rest } = fieldsOf(entry);
   const expiresAtMs = expires === undefined ? Infinity : timeOf(expires);
   if (by === undefined || !isText(id) || !isText(name) || !isText(sha256) || !isText(ticketKey))
     return undefined;
   if (!Array.isArray(scopes) || !scopes.every(isText) || Number.isNaN(expiresAtMs)) return undefined;
   try {
-    const given = { id, name, scopes: parseScopes(scopes), sha256, ticketKey, expiresAtMs };
+    const given = {
+      id,
+      name,
+      scopes: parseScopes(scopes),
+      sha256,
+      ticketKey,
+      expiresAtMs,
+      family: isText(family) ? family : undefined,
+    };
     return { ...given, ...readLimitFields(rest), by, atMs: msOf(entry), sequence: entry.sequence };
   } catch {
     return undefined;
@@ -83,9 +95,10 @@ export function readIssued(entry: Entry): Issued | undefined {
 }
 
 export function readRevoked(entry: Entry): Revoked | undefined {
-  const { id, at } = fieldsOf(entry);
+  const { id, at, descendants } = fieldsOf(entry);
   const isAtOnce = Number.isNaN(timeOf(at));
-  return isText(id) ? { id, isAtOnce, atMs: isAtOnce ? msOf(entry) : timeOf(at) } : undefined;
+  const atMs = isAtOnce ? msOf(entry) : timeOf(at);
+  return isText(id) ? { id, isAtOnce, atMs, descendants: descendants === true } : undefined;
 }
 
 /** No entry voids those that follow it. */

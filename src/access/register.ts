@@ -101,7 +101,18 @@ export class Register {
       if (record.by === serverAuthor) this.firstId ??= record.id;
     }
     for (const record of revoked) this.#tokens.get(record.id)?.revoke(record);
+    const reached = revoked.some(({ descendants }) => descendants === true) ? this.#tokens.values() : issued;
+    for (const { id } of reached) this.#inherit(id);
     if (this.#tokens.size > this.#sizeAfterPruning + limits.endedTokensKept) this.#prune();
+  }
+
+  /** Gives a token the revocations that its makers hand down, also if it was issued after them. Call it for makers first. */
+  #inherit(id: string): void {
+    const token = this.#tokens.get(id);
+    for (let maker = token?.maker; maker !== undefined; maker = maker.maker) {
+      const revoked = this.#tokens.get(maker.id)?.handedDown;
+      if (revoked !== undefined) token?.revoke(revoked);
+    }
   }
 
   readonly #currentDoubt = (): LedgerError | undefined => this.#doubt;
@@ -119,7 +130,10 @@ export class Register {
 
   /** Forgets the tokens that ended longest ago; they are unknown from then on. */
   #prune(): void {
-    const ended = [...this.#tokens.values()].filter(({ state }) => state !== "valid");
+    const all = [...this.#tokens.values()];
+    // These are needed to revoke their descendants.
+    const families = new Set(all.filter(({ state }) => state === "valid").map(({ issued }) => issued.family));
+    const ended = all.filter(({ id, state }) => state !== "valid" && !families.has(id));
     ended.sort((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0));
     for (const { id } of ended.slice(limits.endedTokensKept)) this.#tokens.delete(id);
     this.#sizeAfterPruning = this.#tokens.size;

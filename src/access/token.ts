@@ -13,6 +13,8 @@ export class Token implements Caller {
   readonly quota: Caller["quota"];
   readonly maker: Caller["maker"];
   readonly issued: Issued;
+  /** The revocation that holds for its descendants too. */
+  handedDown: Revoked | undefined;
   #revoked: Revoked | undefined;
   readonly #doubt: () => LedgerError | undefined;
 
@@ -45,8 +47,13 @@ export class Token implements Caller {
 
   /** The earliest revocation counts. */
   revoke(revoked: Revoked): void {
-    if (this.#isRevoked) return;
-    if (revoked.isAtOnce || revoked.atMs < (this.#revoked?.atMs ?? Infinity)) this.#revoked = revoked;
+    if (revoked.descendants === true && isSooner(revoked, this.handedDown)) this.handedDown = revoked;
+    if (isSooner(revoked, this.#revoked)) this.#revoked = revoked;
+  }
+
+  /** Tells if a revocation would end anything sooner. */
+  isChangedBy(revoked: Revoked): boolean {
+    return isSooner(revoked, revoked.descendants === true ? this.handedDown : this.#revoked);
   }
 
   refusal(): LedgerError | undefined {
@@ -58,6 +65,14 @@ export class Token implements Caller {
   }
 
   get #isRevoked(): boolean {
-    return this.#revoked !== undefined && (this.#revoked.isAtOnce || Date.now() >= this.#revoked.atMs);
+    return holds(this.#revoked);
   }
+}
+
+function holds(revoked: Revoked | undefined): boolean {
+  return revoked !== undefined && (revoked.isAtOnce || Date.now() >= revoked.atMs);
+}
+
+function isSooner(revoked: Revoked, known: Revoked | undefined): boolean {
+  return !holds(known) && (revoked.isAtOnce || revoked.atMs < (known?.atMs ?? Infinity));
 }

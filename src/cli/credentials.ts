@@ -12,6 +12,7 @@ import { type ClientConfig, ConfigError, isLoopbackHost, type Resolved, tokenVar
 import { bearerText } from "../core/bearer-text.ts";
 import { asError, quote } from "../core/errors.ts";
 import { asWritten } from "../core/text-file.ts";
+import { adminPort } from "../system/admin-port.ts";
 import { fileStamp, whyUnreadable } from "../system/file-access.ts";
 import { keyFileText } from "../system/replace-file.ts";
 import type { CliIo } from "./cli-io.ts";
@@ -69,7 +70,13 @@ function findToken(
   const proxy = config.url.startsWith("http:") ? proxyVariable({ url: config.url, env }) : undefined;
   if (proxy !== undefined) return none(`${path} is not sent through ${proxy}: add the host to no_proxy`);
   try {
-    return tokenOfFile("the data directory", path);
+    const { token, hint } = tokenOfFile("the data directory", path);
+    const { port, protocol } = new URL(config.url);
+    const isOwn = (): boolean => adminPort(data) === Number(port || (protocol === "https:" ? 443 : 80));
+    if (isOwn()) return { token, hint };
+    const other = none(`${path} is used only for the port of the server that runs on that directory`);
+    // That server may be starting.
+    return { ...other, token: () => (isOwn() ? token() : "") };
   } catch (error) {
     // The server may need no token.
     return none(asError(error).message);

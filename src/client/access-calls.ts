@@ -29,7 +29,11 @@ export interface AccessCalls {
   tokens(options?: AccessCallOptions): AsyncGenerator<TokenInfo, void>;
   revoke(
     id: string,
-    options?: AccessCallOptions & { readonly inSeconds?: number },
+    options?: AccessCallOptions & {
+      readonly inSeconds?: number;
+      /** Also the tokens that it issued, and so on. */
+      readonly descendants?: boolean;
+    },
   ): Promise<RevokeTokenResponse>;
   whoAmI(options?: AccessCallOptions): Promise<WhoAmIResponse>;
   /** Makes a ticket with which an EventSource watches one context for an hour. */
@@ -52,8 +56,8 @@ export function accessCalls(service: Client<typeof AccessService>, call: SendCal
         startAfter = last.id;
       }
     },
-    revoke: (id, { signal, inSeconds = 0 } = {}) =>
-      call(signal, (how) => service.revokeToken({ id, inSeconds }, how)),
+    revoke: (id, { signal, inSeconds = 0, descendants = false } = {}) =>
+      call(signal, (how) => service.revokeToken({ id, inSeconds, descendants }, how)),
     whoAmI: ({ signal } = {}) => call(signal, (how) => service.whoAmI({}, how)),
     ticket: (contextId, { signal } = {}) => call(signal, (how) => service.issueTicket({ contextId }, how)),
   };

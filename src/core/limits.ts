@@ -20,6 +20,8 @@ export const limits = {
   tokenNameBytesMax: 64,
   /** Valid at one time. */
   tokensMax: 100_000,
+  /** Valid tokens that descend from one caller which lacks a scope. */
+  descendantsMax: 1000,
   /** Expired and revoked tokens that are listed, and refused as such; at most twice as many. */
   endedTokensKept: 10_000,
   /** Tokens and tickets whose check is remembered, or under way. */

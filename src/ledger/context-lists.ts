@@ -1,22 +1,25 @@
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { checkText } from "../core/validate.ts";
+import type { ContextInfo } from "./ledger-api.ts";
 import { checkListLimit } from "./request-checks.ts";
 import type { Sharing } from "./sharing.ts";
 import { fromStoreError } from "./store-failure.ts";
 import type { ListRange, Store, StoredContext } from "./store-port.ts";
+
+type Listed = StoredContext & Pick<ContextInfo, "hiddenAt">;
 
 /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. Rejects with LedgerError. */
 export async function listContexts(
   { store, clock }: { readonly store: Store; readonly clock: Pick<Clock, "yield"> },
   sharing: Sharing | undefined,
   range: ListRange,
-): Promise<{ readonly contexts: readonly StoredContext[]; readonly more: boolean }> {
+): Promise<{ readonly contexts: readonly Listed[]; readonly more: boolean }> {
   checkText("prefix", range.prefix);
   checkText("start_after", range.startAfter);
   checkListLimit(range.limit);
   const limit = range.limit === 0 ? limits.listContextsDefault : range.limit;
-  const contexts: StoredContext[] = [];
+  const contexts: Listed[] = [];
   try {
     for (let { startAfter } = range, size = limit + 1; ; size = limits.listContextsMax) {
       const stored = await store.list({ prefix: range.prefix, startAfter, limit: size });
@@ -37,7 +40,7 @@ export async function afterErasures(
   store: Store,
   contexts: readonly StoredContext[],
   withErased: boolean,
-): Promise<readonly StoredContext[]> {
+): Promise<readonly Listed[]> {
   const erased = await store
     .erased(contexts.map(({ head }) => head.log))
     .catch((error: unknown) => Promise.reject(fromStoreError(error)));
@@ -45,6 +48,10 @@ export async function afterErasures(
   return contexts.flatMap(({ contextId, head }) => {
     const { bytes = 0, hiddenAt = 0 } = erased.get(head.log) ?? {};
     if (hiddenAt >= head.latest && !withErased) return [];
-    return { contextId, head: { ...head, bytes: Math.max(0, head.bytes - bytes) } };
+    return {
+      contextId,
+      head: { ...head, bytes: Math.max(0, head.bytes - bytes) },
+      ...(hiddenAt > 0 && { hiddenAt }),
+    };
   });
 }

@@ -64,6 +64,8 @@ export interface Watching {
 export interface ContextInfo {
   readonly contextId: string;
   readonly head: Omit<Head, "log">;
+  /** The sequence of the last record that erased it as a whole. */
+  readonly hiddenAt?: number;
 }
 
 export interface ContextPage {

@@ -100,9 +100,9 @@ export class PrefixTotal implements Total {
         limit: isPrefix ? limits.listContextsMax : 1,
       });
       pages += 1;
-      for (const { contextId, head } of contexts)
+      for (const { contextId, head, hiddenAt = 0 } of contexts)
         if (isPrefix ? !contextId.startsWith(reservedMetadataPrefix) : contextId === prefix)
-          sum = plus(sum, { entries: head.latest, bytes: head.bytes });
+          sum = plus(sum, { entries: head.latest - hiddenAt, bytes: head.bytes });
       const last = contexts.at(-1);
       if (!isPrefix || !more || last === undefined) break;
       startAfter = last.contextId;

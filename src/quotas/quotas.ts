@@ -30,6 +30,9 @@ export interface Appending {
   readonly sizes: readonly number[];
 }
 
+/** A load that has been sent is not refused for a wait as short as appends beside it cause. */
+const loadGraceMs = 1000;
+
 export class Quotas {
   readonly accounts: Accounts;
   /** By the name of the limit. */
@@ -87,6 +90,8 @@ export class Quotas {
     let spending: Promise<void> | undefined;
     const admit = (cost: Amount): Promise<void> =>
       new Promise((resolve, reject) => {
+        // Loads that began together have all passed the first check.
+        this.#checkRates(accounts, loadGraceMs);
         write.cost = cost;
         const run = (): Promise<void> => {
           resolve();
@@ -164,13 +169,13 @@ export class Quotas {
     for (const account of accounts) account.charge(amount, nowMs);
   }
 
-  /** Throws the refusal with the longest wait. */
-  #checkRates(accounts: readonly Account[]): void {
+  /** Throws the refusal with the longest wait, if that is above `graceMs`. */
+  #checkRates(accounts: readonly Account[], graceMs = 0): void {
     const nowMs = this.#parts.clock.monotonicMs();
     let longest: LedgerError | undefined;
     for (const account of accounts) {
       const refusal = account.tooSoon(nowMs);
-      if ((refusal?.facts.retryAfterMs ?? 0) > (longest?.facts.retryAfterMs ?? 0)) longest = refusal;
+      if ((refusal?.facts.retryAfterMs ?? 0) > (longest?.facts.retryAfterMs ?? graceMs)) longest = refusal;
     }
     this.#refuse(longest);
   }

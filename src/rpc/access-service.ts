@@ -33,8 +33,8 @@ export function accessService(issuer: Issuer): Served {
       return { tokens, more: tokens.length < all.length };
     },
 
-    async revokeToken({ id, inSeconds }, context) {
-      return { info: infoOf(await issuer.revoke(passOf(context), id, inSeconds)) };
+    async revokeToken({ id, inSeconds, descendants }, context) {
+      return { info: infoOf(await issuer.revoke(passOf(context), id, inSeconds, descendants)) };
     },
 
     whoAmI(_, context) {

@@ -101,7 +101,7 @@ export function statusMessage(error: unknown): Status {
   return create(StatusSchema, { code, message, details: packed });
 }
 
-export function contextInfoMessage({ contextId, head }: ContextInfo): ContextInfoMessage {
+export function contextInfoMessage({ contextId, head, hiddenAt }: ContextInfo): ContextInfoMessage {
   return create(ContextInfoSchema, {
     contextId,
     latestSequence: BigInt(head.latest),
@@ -110,6 +110,7 @@ export function contextInfoMessage({ contextId, head }: ContextInfo): ContextInf
     createdAtNs: head.createdAtNs,
     lastAppendedAtNs: head.appendedAtNs,
     lamport: head.lamport,
+    ...(hiddenAt !== undefined && { wholeErasureSequence: BigInt(hiddenAt) }),
   });
 }
 

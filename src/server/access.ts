@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { anonymous, type CallerSources } from "../access/caller.ts";
 import { Gate, type GateParts, type Policy } from "../access/gate.ts";
 import { Issuer } from "../access/issuer.ts";
@@ -7,12 +9,13 @@ import { Register, type RegisterParts } from "../access/register.ts";
 import { tokenCallers } from "../access/token-callers.ts";
 import { newToken } from "../access/token-text.ts";
 import type { HostPort, ServerConfig } from "../config.ts";
-import { asError } from "../core/errors.ts";
+import { asError, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import type { Log } from "../core/log.ts";
 import { accessService } from "../rpc/access-service.ts";
 import { accessLines } from "../rpc/metrics.ts";
 import type { Served } from "../rpc/router.ts";
+import { noteAdminPort } from "../system/admin-port.ts";
 import { keepFirstToken } from "./first-token.ts";
 
 interface AccessParts extends Pick<GateParts, "ledger" | "writesOf">, Omit<RegisterParts, "ledger"> {
@@ -27,6 +30,8 @@ export interface Access {
   readonly service: Served;
   /** Returns lines of `/metrics`. */
   metrics(): string;
+  /** Tells commands on this machine which port `admin.token` is for. */
+  listensOn(httpPort: number): void;
   /** Makes the first token if one is needed, and has it printed. Waits briefly for that: a cluster may not take entries yet. */
   start(print: ((text: string) => void) | undefined): Promise<void>;
 }
@@ -49,6 +54,17 @@ export function createAccess(parts: AccessParts): Access {
     gates: { grpc: gate(config.grpc), http: gate(config.http) },
     service: accessService(issuer),
     metrics: () => accessLines(trail.byReason),
+    listensOn(httpPort) {
+      const hasToken = existsSync(join(config.data, "admin.token"));
+      try {
+        if (needsTokens || hasToken) noteAdminPort(config.data, httpPort, draining);
+      } catch (error) {
+        if (hasToken)
+          log.warn("admin.port cannot be saved; commands need --token-file", {
+            error: systemErrorText(error),
+          });
+      }
+    },
     async start(print) {
       if (needsTokens) for (const warning of warningsOf(config)) log.warn(warning);
       if (config.auth === "off" && !config.insecure && config.allowHost.length > 0)

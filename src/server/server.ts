@@ -224,6 +224,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     },
   });
   await tree.start();
+  access.listensOn(listening.http.port);
   renewals.start();
   backups.verified.follow(draining.signal);
   // The listeners have their ports now. The next heartbeat tells them otherwise.

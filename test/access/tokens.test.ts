@@ -139,6 +139,31 @@ test("grant gives no more than its own scopes and lifetime, and leaves wider tok
   expect(await outcome(access.revoke(idOf(child.token)))).toBe("OK");
 });
 
+test("a narrow token has at most 1,000 valid descendants, which can be revoked with it", async () => {
+  await using own = await startGuarded();
+  const issue = (token: string) => clientOf(own, token).access.issue("t", ["grant"]);
+  const { token: first } = await issue(own.adminToken);
+  const { token: second } = await issue(first);
+  const revoke = (...flags: string[]) =>
+    runExecutable(["token", "revoke", first, "--url", own.url, ...flags], {
+      env: { CONVERGE_LEDGER_DATA: own.data },
+    });
+  await revoke("--descendants", "--in", "1h");
+  const late = await issue(second);
+  expect(late.info?.revokedAtNs).toBeGreaterThan(0n);
+  const outcomes = [];
+  for (let round = 0; round < 10; round += 1)
+    outcomes.push(...(await Promise.all(Array.from({ length: 100 }, () => outcome(issue(late.token))))));
+  expect(outcomes.filter((one) => one !== "OK")).toEqual(["TOKENS_TOO_MANY", "TOKENS_TOO_MANY"]);
+  await issue((await issue(own.adminToken)).token);
+  await revoke();
+  expect(await outcome(issue(second))).toBe("TOKENS_TOO_MANY");
+  await revoke("--descendants");
+  expect(await outcome(issue(late.token))).toBe("TOKEN_REVOKED");
+  const all = await Array.fromAsync(own.admin.access.tokens());
+  expect(all.filter(({ revokedAtNs }) => revokedAtNs === 0n)).toHaveLength(3);
+}, 60_000);
+
 test.each(["converge-ledger/access", "converge-ledger/new"])("no scope changes %s", async (contextId) => {
   for (const method of [
     "context.v1.ContextService/Append",
@@ -232,6 +257,7 @@ test("a server on loopback is open; tokens and revocations outlast restarts; --a
       await (await fetch(`${open.url}/v1/contexts`, { headers: { authorization } })).json(),
     ).toMatchObject({ contexts: [] });
   expect(existsSync(`${data}/admin.token`)).toBe(false);
+  expect(existsSync(`${data}/admin.port`)).toBe(false);
   await open.kill();
   await using first = await startServerProcess({
     data,
@@ -249,4 +275,12 @@ test("a server on loopback is open; tokens and revocations outlast restarts; --a
     await Promise.all(["", lost, token].map((text) => outcome(clientOf(again, text).access.whoAmI()))),
   ).toEqual(["TOKEN_MISSING", "TOKEN_REVOKED", "OK"]);
   expect(printedTokens(again)).toEqual([]);
+  await Bun.write(`${data}/admin.token`, token);
+  const env = { CONVERGE_LEDGER_DATA: data };
+  expect((await runExecutable(["token", "whoami", "--url", again.url], { env })).stdout).toContain(
+    idOf(token),
+  );
+  again.signal("SIGTERM");
+  await again.exited;
+  expect(existsSync(`${data}/admin.port`)).toBe(false);
 });

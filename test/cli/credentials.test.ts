@@ -14,6 +14,7 @@ function file(name: string, content: string | Buffer): string {
   return `${directory.path}/${name}`;
 }
 file("admin.token", "admin\n");
+file("admin.port", "8080\n");
 const tokenFile = file("own", Buffer.from("\u{FEFF}own\r\n\r\n", "utf16le"));
 const data = { CONVERGE_LEDGER_DATA: directory.path };
 
@@ -21,8 +22,9 @@ test.each<[string, Record<string, string>, Record<string, string>]>([
   ["own", { tokenFile }, { CONVERGE_LEDGER_TOKEN: "variable" }],
   ["variable", {}, { CONVERGE_LEDGER_TOKEN: "variable", CONVERGE_LEDGER_TOKEN_FILE: tokenFile }],
   ["admin", {}, {}],
-  ["admin", { url: "https://[::1]:1" }, {}],
-  ["", { url: "https://ledger.invalid" }, {}],
+  ["admin", { url: "https://[::1]:8080" }, {}],
+  ["", { url: "http://127.0.0.1:8081" }, {}],
+  ["", { url: "https://ledger.invalid:8080" }, {}],
   ["", {}, { http_proxy: "http://proxy.invalid" }],
 ])("the token is %p with %j and %j", async (token, flags, env) => {
   const { credentials } = await loadTarget(memoryIo({ env: { ...data, ...env } }), flags);
@@ -56,6 +58,7 @@ test("commands send the token, and a refusal says which", async () => {
       return Response.json({ code: "unauthenticated", message: "unknown" }, { status: 401 });
     },
   });
+  file("admin.port", server.url.port);
   const io = memoryIo({ env: { ...data, CONVERGE_LEDGER_URL: server.url.href } });
   for (const args of [["ls"], ["status"], ["load", "c", tokenFile]])
     expect(await runCli(args, io, clientTools)).toBe(1);

@@ -19,7 +19,7 @@ const none: readonly string[] = [];
 const connect = ["@bufbuild/protobuf", "@bufbuild/protobuf/", "@connectrpc/connect", "@connectrpc/connect/"];
 
 /** Files of this machine, as every part uses them. */
-const files = ["system/file-access.ts", "system/replace-file.ts"];
+const files = ["system/admin-port.ts", "system/file-access.ts", "system/replace-file.ts"];
 
 const rules: Readonly<Record<string, Rule>> = {
   core: { mayUse: none, packages: none },

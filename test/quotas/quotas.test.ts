@@ -142,7 +142,12 @@ test("a server claims ahead, and gives back what it has not used", async () => {
 });
 
 test("a load counts what it adds, and is refused as a whole", async () => {
-  const { batch, ledger, as } = server(["a/* entries=25", "b entries=9", "c/* entries/s=1"]);
+  const { batch, ledger, as } = server([
+    "a/* entries=25",
+    "b entries=9",
+    "c/* entries/s=1",
+    "d/* entries/s=1",
+  ]);
   await batch("source", many(10));
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for await (const part of ledger.snapshot("source")) if (part.kind === "chunk") yield part.bytes;
@@ -165,6 +170,8 @@ test("a load counts what it adds, and is refused as a whole", async () => {
     { value: 30 },
   ]);
   expect([await load("c/1"), await load("c/2")]).toMatchObject(["ok", { retryAfterMs: 15_000 }]);
+  const together = await Promise.all(["d/1", "d/2", "d/3"].map(load));
+  expect(together.filter((one) => one === "ok")).toHaveLength(1);
 });
 
 test("a token can be replaced any number of times, and keeps its limits", () => {

@@ -98,6 +98,10 @@ async function expectSharedTotal(servers: readonly [ServerProcess, ServerProcess
     servers.map((server) => post(server, "other", { authorization: `Bearer ${issued?.token}` })),
   );
   expect((await Promise.all(calls)).filter(({ ok }) => ok)).toHaveLength(9);
+  // Of the three entries that are freed, one goes to the same context.
+  await runExecutable(["erase", "t0", "--yes", "--url", servers[0].url]);
+  await until("there is room", async () => (await post(servers[0], "t0")).ok);
+  for (const server of servers) await until("room is left", async () => (await post(server, "t1")).ok);
 }
 
 test("the total of a token holds for its cookie, for the tokens that it makes, and after kill -9", async () => {

@@ -15,6 +15,7 @@ interface TokenOptions extends SessionOptions {
   readonly expires?: number;
   readonly limit?: readonly string[];
   readonly in?: number;
+  readonly descendants?: boolean;
 }
 
 const actions = ["new", "ls", "revoke", "whoami"] as const;
@@ -50,7 +51,8 @@ export function tokenCommand(io: CliIo): Command {
       "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M or bytes=10GiB; repeatable",
       collect,
     )
-    .option("--in <TIME>", "revoke: after this time instead of now", seconds);
+    .option("--in <TIME>", "revoke: after this time instead of now", seconds)
+    .option("--descendants", "revoke: also the tokens that it issued, and so on");
   addServerOptions(command).addHelpText("after", examples);
   return command.action(async (action: Action, name: string | undefined, options: TokenOptions) => {
     await withSession(io, options, workOf(action, name, options));
@@ -67,6 +69,7 @@ function workOf(
     ["expires", "new"],
     ["limit", "new"],
     ["in", "revoke"],
+    ["descendants", "revoke"],
   ] as const)
     if (options[flag] !== undefined && action !== owner)
       throw new UsageError(`--${flag} is for "token ${owner}"`);
@@ -77,7 +80,7 @@ function workOf(
   if (action === "revoke") {
     if (name === undefined) throw new UsageError('missing id: "token ls" shows it');
     // Of a whole token only the id is sent.
-    return (session) => revoke(session, /^cvl_([^_]*)_/.exec(name)?.[1] ?? name, options.in ?? 0);
+    return (session) => revoke(session, /^cvl_([^_]*)_/.exec(name)?.[1] ?? name, options);
   }
   if (name === undefined) throw new UsageError("missing NAME: say who or what the token is for");
   const scopes = scopesOf(options.allow ?? []);
@@ -118,8 +121,9 @@ async function list(session: Session): Promise<void> {
     await printAnswer(session, info, () => tokenLine(session, info));
 }
 
-async function revoke(session: Session, id: string, inSeconds: number): Promise<void> {
-  const { info } = await session.client.access.revoke(id, { signal: session.signal, inSeconds });
+async function revoke(session: Session, id: string, options: TokenOptions): Promise<void> {
+  const { in: inSeconds = 0, descendants = false } = options;
+  const { info } = await session.client.access.revoke(id, { signal: session.signal, inSeconds, descendants });
   if (info !== undefined) await printAnswer(session, info, () => tokenLine(session, info));
 }
 

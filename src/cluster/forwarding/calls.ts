@@ -251,7 +251,8 @@ function contextInfo(message: ContextInfoMessage | undefined): ContextInfo {
   const { contextId = "", latestSequence = 0n, bytes = 0n, lamport = 0n } = message ?? {};
   const { createdAtNs = 0n, lastAppendedAtNs: appendedAtNs = 0n } = message ?? {};
   const head = { latest: Number(latestSequence), bytes: Number(bytes), createdAtNs, appendedAtNs, lamport };
-  return { contextId, head };
+  const hiddenAt = Number(message?.wholeErasureSequence ?? 0n);
+  return { contextId, head, ...(hiddenAt > 0 && { hiddenAt }) };
 }
 
 /** One step of a load on another node. */

@@ -174,6 +174,12 @@ export type RevokeTokenRequest = Message<"converge.ledger.v1.RevokeTokenRequest"
      * @generated from field: uint32 in_seconds = 2;
      */
     inSeconds: number;
+    /**
+     * Also the tokens that it issued, those that they issued, and so on.
+     *
+     * @generated from field: bool descendants = 3;
+     */
+    descendants: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.RevokeTokenRequest.

@@ -489,6 +489,12 @@ export type ContextInfo = Message<"converge.ledger.v1.ContextInfo"> & {
      * @generated from field: uint64 lamport = 7;
      */
     lamport: bigint;
+    /**
+     * The sequence of the last record that erased the context as a whole, if there is one.
+     *
+     * @generated from field: optional uint64 whole_erasure_sequence = 8;
+     */
+    wholeErasureSequence?: bigint | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ContextInfo.
