@@ -21,11 +21,14 @@ import { refused } from "../core/reasons.ts";
 import type { Groups } from "../groups/groups-port.ts";
 import { listStored } from "../ledger/census.ts";
 import type { ServerInside } from "../server/extension.ts";
+import { repeatedly } from "../server/repeatedly.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
 import type { Socket } from "node:net";
 
 /** For another node to let this process in: it may have to look whether an earlier one runs still, and to write. */
 const claimMs = 2000;
+/** Copies that are given away within so long share one wipe. */
+const wipeMs = 5000;
 
 /** What runs while the part does. */
 export interface Running {
@@ -179,9 +182,13 @@ export class ClusterNode {
     const handlers = this.#handlers(replication, groups, relays);
     this.#running = { view, network, relays, replication, soleCopies, groups };
     network.setHandlers(handlers);
+    const stopWiping = repeatedly(clock, wipeMs, () => {
+      ledger.replicas.wipeRemains().catch(reportError);
+    });
     return {
       crashed: new Promise<Error>(() => {}),
       stop: async () => {
+        stopWiping();
         await admission?.end();
         this.#halt(restarting());
       },

@@ -1,7 +1,9 @@
 /** With `--write-copies 1` the record of an erasure may be superseded, and other entries take the sequences that it names. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { ReplicatedWorld } from "../cluster/support/replicated-world.ts";
+import { SharedCopy } from "../cluster/support/shared-copy.ts";
+import { sharedWorld } from "../cluster/support/shared-world.ts";
 import { input } from "../support/ledger-world.ts";
 import { until } from "../support/until.ts";
 import { damageOf, erase, request, shape } from "./erasing.ts";
@@ -31,3 +33,16 @@ test.each([
     }
   },
 );
+
+test("a node wipes its file once after it has given a copy away", async () => {
+  const copy = await SharedCopy.of(sharedWorld());
+  const { replicas } = copy.world.ledger;
+  const wipe = spyOn(copy.world.store, "wipe");
+  await copy.append(["1"]);
+  await replicas.wipeRemains();
+  expect(wipe).not.toHaveBeenCalled();
+  await replicas.drop(copy.state);
+  await until("it has wiped", () => replicas.wipeRemains().then(() => wipe.mock.calls.length > 0));
+  await replicas.wipeRemains();
+  expect(wipe).toHaveBeenCalledTimes(1);
+});

@@ -47,6 +47,7 @@ export class Replicas {
   #observer: ReplicasObserver = { stored: () => {}, replacing: () => {} };
   /** Whether a fork of any context is recorded; undefined until somebody asks. Without one, asking costs no look at the store. */
   #hasForks: boolean | undefined;
+  #hasRemains = false;
 
   constructor(ledger: LedgerInside, kept: ClusterReader) {
     this.#ledger = ledger;
@@ -318,6 +319,14 @@ export class Replicas {
     for (const { log } of archives) this.#discard(log).catch(reportError);
   }
 
+  /** Wipes what deleted copies have left in the file: this node hears of no erasure in them. Never rejects. */
+  async wipeRemains(): Promise<void> {
+    if (!this.#hasRemains) return;
+    this.#hasRemains = false;
+    // An erasure that asks this node wipes again, and tells why that fails.
+    await this.#ledger.store.wipe().catch(() => {});
+  }
+
   /** Writes what repairs a context; what anti-entropy has of it is worked out again. */
   async #amend(state: ContextState, extras: CommitExtras): Promise<void> {
     const shared = sharedOf(state);
@@ -367,6 +376,7 @@ export class Replicas {
     const { store, clock } = this.#ledger;
     try {
       while (await store.discard(log, 0)) await clock.yield();
+      this.#hasRemains = true;
     } catch {
       // The next start finds what is left.
     }
