@@ -34,6 +34,7 @@ import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { swim, swim10k } from "./rows/swim.ts";
 import { swimLoopback, swimSoak } from "./rows/swim-loopback.ts";
+import { upkeep } from "./rows/upkeep.ts";
 import { watch } from "./rows/watch.ts";
 import type { Bench, Row } from "./run/bench.ts";
 import { buildLoad } from "./run/build-load.ts";
@@ -56,6 +57,7 @@ const rows: readonly Row[] = [
   appendWithTrees,
   appendWithProof,
   appendWithToken,
+  upkeep,
   proofs,
   hashing,
   snapshot,

@@ -39,7 +39,7 @@ export async function withoutErased(
     const before = erased;
     for (const run of runs.toReversed()) erased += erase(run, erasures.get(run.contextId), hasher);
     kept.push(erased === before ? file : await writer.piece(runs));
-    if (runs.length > 0) await progress("erasing", erased, 0);
+    if (erased > before) await progress("erasing", erased, 0);
   }
   return kept.reverse();
 }

@@ -64,6 +64,8 @@ function findToken(
   const path = join(data, "admin.token");
   if (config.clientCert !== undefined)
     return { ...none(), hint: `the certificate came from ${config.clientCert}, and no token was sent` };
+  // A script whose secret is missing must not become the admin.
+  if (env[tokenVariable] === "") return none(`${tokenVariable} is empty`);
   if (!existsSync(path)) return none();
   if (!isThisMachine(config.url))
     return none(`${path} is used only for an IP address of this machine, or localhost`);

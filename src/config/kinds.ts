@@ -119,8 +119,11 @@ export const peerAddresses: Kind<readonly string[]> = list("HOST[:PORT]", peerAd
 
 export const retentionRules: Kind<readonly string[]> = list(
   "PATTERN=AGE",
-  "a context or a prefix with *, =, and an age in s, m, h or d, or forever",
-  (value) => (parseRetention(value) === undefined ? { remedy: "write it like 'traces/*=30d'" } : { value }),
+  "a context or a prefix with *, =, and an age in s, min, h or d, or forever",
+  (value) =>
+    parseRetention(value) === undefined
+      ? { remedy: "write it like 'traces/*=30d': a prefix ends with *, and an age with s, min, h or d" }
+      : { value },
 );
 
 export const quotaRules: Kind<readonly string[]> = list("RULE", "a target and its limits", (value) => {

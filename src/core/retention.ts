@@ -8,13 +8,20 @@ export interface RetentionRule {
   readonly ageMs: number;
 }
 
-const unitMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+/** Without `m`: whoever means months by it would lose entries after minutes. */
+const unitMs: Readonly<Record<string, number>> = { s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Reads `PATTERN=AGE`, such as `traces/*=30d`; returns undefined for anything else. */
+/** Reads `PATTERN=AGE`, such as `traces/*=30d`; returns undefined for anything else, and for a prefix whose `*` was forgotten. */
 export function parseRetention(text: string): RetentionRule | undefined {
   const [, pattern, age, count, unit = ""] =
-    /^([^*\p{Cc}]*\*?)=(forever|([1-9]\d{0,5})([smhd]))$/u.exec(text) ?? [];
-  if (pattern === undefined || pattern === "" || age === undefined || !pattern.isWellFormed())
+    /^([^*\p{Cc}]*\*?)=(forever|([1-9]\d{0,5})(s|min|h|d))$/u.exec(text) ?? [];
+  if (
+    pattern === undefined ||
+    pattern === "" ||
+    pattern.endsWith("/") ||
+    age === undefined ||
+    !pattern.isWellFormed()
+  )
     return undefined;
   return { pattern, age, ageMs: count === undefined ? Infinity : Number(count) * (unitMs[unit] ?? 0) };
 }

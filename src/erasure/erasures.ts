@@ -4,7 +4,7 @@
  * @module
  */
 
-import { quote } from "../core/errors.ts";
+import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
@@ -73,4 +73,14 @@ export function checkErase({ contextId, from, to, reason, idempotencyKey }: Eras
     const facts = { field: "to_sequence", value: to, limit: from, remedy: "name the older entry first" };
     throw refused("ERASURE_RANGE_INVALID", `to_sequence ${to} is less than from_sequence ${from}`, facts);
   }
+}
+
+/** Returns NOT_FOUND for a context without entries. */
+export function nothingToErase(contextId: string): LedgerError {
+  const remedy = "name one context by its exact id, and a range with from and to";
+  return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries`, {
+    field: "context_id",
+    value: contextId,
+    remedy,
+  });
 }

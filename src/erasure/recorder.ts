@@ -6,9 +6,8 @@ import { refused } from "../core/reasons.ts";
 import { readRawPage } from "../damage/verification-page.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { Head, StoredEntry } from "../ledger/store-port.ts";
-import { contextNotFound } from "../proofs/checkpoints.ts";
 import { applies, timeOfEntry } from "./eraser.ts";
-import type { EraseInput, Recorded } from "./erasures.ts";
+import { type EraseInput, nothingToErase, type Recorded } from "./erasures.ts";
 
 type RecorderParts = Pick<LedgerInside, "store" | "contexts" | "appender" | "clock" | "hasher">;
 
@@ -25,7 +24,7 @@ export class Recorder {
   async record(input: EraseInput): Promise<Recorded> {
     const { contextId, by, reason, idempotencyKey } = input;
     const { head } = await this.#parts.contexts.load(contextId);
-    if (head === undefined) throw contextNotFound(contextId);
+    if (head === undefined) throw nothingToErase(contextId);
     const retried = await this.#retried(input);
     if (retried !== undefined) return retried;
     const from = within(head, input.from ?? 1n, "from_sequence");

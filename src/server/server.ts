@@ -67,7 +67,7 @@ export interface Server {
   readonly httpPort: number;
   /** True if calls on that port need no token. */
   readonly isOpen: boolean;
-  /** Where else it can be reached: a label, and the place. */
+  /** What else people are told at the start, such as where it can be reached: a label, and a text. */
   readonly places: readonly (readonly [label: string, place: string])[];
   /** The key that verifies what this node signs for all of its contexts together, as text for verifiers. */
   logKey(): Promise<string>;
@@ -245,7 +245,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     grpcPort: listening.grpc.port,
     httpPort: listening.http.port,
     isOpen: policyOf(config, config.http) !== "everybody",
-    places: extension?.places() ?? [],
+    places: [...(extension?.places() ?? []), ...config.retain.map((rule) => ["retain", rule] as const)],
     logKey: async () => (await ledger.integrity.verifierKeys({ kind: "node" })).keys[0] ?? "",
     crashed: tree.crashed,
     misfit: extension?.misfit ?? new Promise(() => {}),

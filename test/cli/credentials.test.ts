@@ -22,6 +22,7 @@ test.each<[string, Record<string, string>, Record<string, string>]>([
   ["own", { tokenFile }, { CONVERGE_LEDGER_TOKEN: "variable" }],
   ["variable", {}, { CONVERGE_LEDGER_TOKEN: "variable", CONVERGE_LEDGER_TOKEN_FILE: tokenFile }],
   ["admin", {}, {}],
+  ["", {}, { CONVERGE_LEDGER_TOKEN: "" }],
   ["admin", { url: "https://[::1]:8080" }, {}],
   ["", { url: "http://127.0.0.1:8081" }, {}],
   ["", { url: "https://ledger.invalid:8080" }, {}],

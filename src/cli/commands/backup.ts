@@ -56,6 +56,8 @@ export function backupCommand(io: CliIo, tools: Tools): Command {
     const [place, ...more] = words.slice(verifies ? 1 : 0);
     if (place === undefined || more.length > 0)
       throw new UsageError('use "backup PLACE" or "backup verify PLACE"');
+    if (!verifies && /^(?:ls|list|status|check|restore|help)$/.test(place))
+      throw new UsageError(`there is no "backup ${place}"; for a directory of that name write ./${place}`);
     checkPlace(place);
     await (verifies ? verify : take)(io, tools, place, options);
   });

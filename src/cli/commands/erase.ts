@@ -42,8 +42,8 @@ export function eraseCommand(io: CliIo): Command {
     const { client, signal } = session;
     const [contextId, entries] = chosen(name, options);
     if (contextId !== name) await refuseAmbiguous(session, name);
-    if (io.stdin.isTerminal && !options.yes)
-      await confirm(io, `${rangeText(entries)} of ${escapeText(contextId)}`);
+    if (io.stdin.isTerminal && io.stderr.isTerminal && !options.yes)
+      await confirm(io, `${rangeText(entries)} of ${escapeText(contextId)} at ${session.url}`);
     const answer = await client.erase(contextId, entries, { reason: options.reason ?? "", signal });
     await printAnswer(session, answer, () => answerText(contextId, answer));
     for (const { node, why } of answer.pending)

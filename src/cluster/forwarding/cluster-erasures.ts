@@ -12,6 +12,7 @@ import {
   type EraseInput,
   type EraseResult,
   type Erasures,
+  nothingToErase,
   type Recorded,
 } from "../../erasure/erasures.ts";
 import { EraseResponseSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
@@ -139,7 +140,12 @@ export class ClusterErasures implements Erasures {
         const { routing } = this.#parts;
         const unwritten = (error: unknown): Promise<never> => Promise.reject(beforeAppend(contextId, error));
         // To lead a context that does not exist would begin it.
-        if (await routing.readable(contextId).catch(unwritten)) await this.#local.describe(contextId);
+        if (await routing.readable(contextId).catch(unwritten))
+          await this.#local
+            .describe(contextId)
+            .catch((error: unknown) =>
+              Promise.reject(hasReason(error, "CONTEXT_NOT_FOUND") ? nothingToErase(contextId) : error),
+            );
         await routing.lead(contextId).catch(unwritten);
         return await this.#local.erasures.record(input);
       },
