@@ -164,7 +164,7 @@ test("what is unclear erases nothing", async () => {
 });
 
 test("--retain erases by age", async () => {
-  expect(server.stdout()).toMatch(/^ *retain +traces\/\*=1s$/m);
+  expect(server.stdout()).toMatch(/ retain +traces\/\*=1s$/m);
   await until(
     "it is off the list",
     async () => (await Array.fromAsync(client.list({ prefix: "traces/" }))).length === 0,

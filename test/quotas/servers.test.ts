@@ -109,7 +109,7 @@ test("the total of a token holds for its cookie, for the tokens that it makes, a
   await using first = await startServerProcess({ flags });
   await until("there is a first token", () => first.stdout().includes("cvl_"));
   const token = async (own: string, ...args: string[]): Promise<string> => {
-    const env = { CONVERGE_LEDGER_DATA: first.data, CONVERGE_LEDGER_TOKEN: own };
+    const env = { CONVERGE_LEDGER_DATA: first.data, ...(own && { CONVERGE_LEDGER_TOKEN: own }) };
     return (await runExecutable(["token", ...args, "--url", first.url], { env })).stdout.trim();
   };
   const maker = await token("", "new", "maker", "--allow", "all", "--limit", "entries=3");
