@@ -16,6 +16,8 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
+import { appendContexts } from "./rows/append-contexts.ts";
+import { disk } from "./rows/disk.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
 import { appendWithToken } from "./rows/append-with-token.ts";
@@ -56,6 +58,8 @@ const rows: readonly Row[] = [
   ready,
   appendWithTrees,
   appendWithProof,
+  appendContexts,
+  disk,
   appendWithToken,
   upkeep,
   proofs,

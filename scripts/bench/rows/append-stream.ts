@@ -9,8 +9,11 @@ import { appendBatchBody, appendStreamMessage, paths } from "../run/requests.ts"
 
 interface Variant {
   readonly what: string;
+  readonly bar: { readonly atLeast: number; readonly aim: number };
   readonly entriesPerSecond: (bench: Bench, ledger: Ledger) => Promise<number>;
 }
+
+const barOfBatches = { atLeast: 0.9, aim: 1.5 };
 
 const variants: readonly Variant[] = [
   streamVariant("grpc", 1),
@@ -29,7 +32,7 @@ export const appendStream: Row = {
     await using ledger = await startLedger(bench);
     await using redis = await startRedis(bench);
     const lines: Line[] = [];
-    for (const { what, entriesPerSecond } of variants) {
+    for (const { what, bar, entriesPerSecond } of variants) {
       const compared = await alternate(
         bench.rounds,
         async () => await entriesPerSecond(bench, ledger),
@@ -39,7 +42,7 @@ export const appendStream: Row = {
         what,
         ours: { value: compared.ours, unit: "/s" },
         against: { name: "Redis XADD", value: compared.theirs, unit: "/s" },
-        bar: { score: { value: compared.ratio, unit: "x" }, better: "more", atLeast: 0.4, aim: 0.8 },
+        bar: { score: { value: compared.ratio, unit: "x" }, better: "more", ...bar },
       });
     }
     return lines;
@@ -50,6 +53,7 @@ export const appendStream: Row = {
 function streamVariant(protocol: Protocol, entries: 1 | 16): Variant {
   return {
     what: `AppendStream, ${protocolName(protocol)}, ${entries === 1 ? "1 entry" : "16 entries"} a message`,
+    bar: entries === 1 ? { atLeast: 0.6, aim: 1 } : barOfBatches,
     entriesPerSecond: async (bench, ledger) => {
       const result = await pipeLoad(bench, {
         protocol,
@@ -69,6 +73,7 @@ function batchVariant(protocol: Protocol): Variant {
   const entries = 100;
   return {
     what: `AppendBatch of ${entries}, ${protocolName(protocol)}, 8 in flight`,
+    bar: barOfBatches,
     entriesPerSecond: async (bench, ledger) => {
       const result = await unaryLoad(bench, {
         protocol,

@@ -15,14 +15,14 @@ export const appendConnect = appendRow({
   name: "append-connect",
   protocol: "connect",
   what: "durable unary Append, Connect h2, 8x16 in flight",
-  bar: { atLeast: 1.3, aim: 2 },
+  bar: { atLeast: 1.7, aim: 2.5 },
 });
 
 export const appendGrpc = appendRow({
   name: "append-grpc",
   protocol: "grpc",
   what: "durable unary Append, gRPC, 8x16 in flight",
-  bar: { atLeast: 0.9, aim: 1.4 },
+  bar: { atLeast: 1.3, aim: 2 },
 });
 
 interface AppendRow {

@@ -38,7 +38,7 @@ export const sequential: Row = {
         what: "one sequential client, p50 latency, Connect h2",
         ours: { value: compared.ours, unit: "µs" },
         against: { name: "fdatasync + round trip", value: compared.theirs, unit: "µs" },
-        bar: { score: { value: compared.ratio, unit: "x" }, better: "less", atLeast: 1.5, aim: 1.2 },
+        bar: { score: { value: compared.ratio, unit: "x" }, better: "less", atLeast: 1.25, aim: 1.1 },
         note: `last floor: ${Math.round(last?.sync ?? 0)} + ${Math.round(last?.trip ?? 0)} µs`,
       },
     ];

@@ -56,7 +56,7 @@ function snapshotRow(name: string, count: number): Row {
       const lines: Line[] = [];
       for (const [what, marks] of Object.entries({
         snapshot: { atLeast: 500, aim: 250 },
-        load: { atLeast: 1200, aim: 800 },
+        load: { atLeast: 600, aim: 400 },
       })) {
         const ours = { value: median(counted[what as "snapshot" | "load"]), unit: "ms" } as const;
         const rate = `${Math.round(count / (ours.value / 1000))} entries/s`;

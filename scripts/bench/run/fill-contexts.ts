@@ -22,8 +22,9 @@ export async function fillContexts({ directory, contexts, entriesEach }: Context
   await store.close();
 }
 
+/** All are of one length. */
 export function filledContextId(index: number): string {
-  return `context-${index}`;
+  return `context-${String(index).padStart(7, "0")}`;
 }
 
 export async function fillStore(store: Store, contexts: number, entriesEach: number): Promise<void> {

@@ -20,6 +20,8 @@ export interface LoadResult {
 }
 
 export interface UnaryLoad {
+  /** True if each call sends any of the bodies, which must be of one length. */
+  readonly isMixed?: boolean;
   readonly token?: string | undefined;
   readonly protocol: Protocol;
   readonly port: number;
@@ -42,7 +44,8 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
   return await finished(bench, [
     "unary",
     ...(await heads(bench, load.protocol, "unary", load.port, load.path, load.token)),
-    ...(await fileOptions(bench, "body", framed)),
+    ...(await fileOptions(bench, "body", load.isMixed ? [Buffer.concat(framed)] : framed)),
+    `choices=${load.isMixed ? framed.length : 1}`,
     `connections=${load.connections}`,
     `streams=${load.streams}`,
     `skip=${load.protocol === "grpc" ? 5 : 0}`,
