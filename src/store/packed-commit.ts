@@ -39,15 +39,17 @@ const rowHeadBytes = 26;
 const headHeadBytes = 75;
 const noId = 65_535;
 
-/** Packs `commit` into `spare` if it is large enough, else into a new buffer of at least `bufferBytesMin`. */
+/** Packs `commit` into `spare` if that has a fitting size, else into a new buffer of at least `bufferBytesMin`. */
 export function packCommit(
   { rows, heads }: Pick<Commit, "rows" | "heads">,
   spare: ArrayBuffer | undefined,
   bufferBytesMin: number,
 ): ArrayBuffer {
   const size = packedBytesMax(rows, heads);
-  const buffer =
-    spare !== undefined && spare.byteLength >= size ? spare : new ArrayBuffer(Math.max(size, bufferBytesMin));
+  const wanted = Math.max(size, bufferBytesMin);
+  // Each thread counts a buffer that it receives as new memory: with a large one, small commits would keep both collecting garbage.
+  const fits = spare !== undefined && spare.byteLength >= size && spare.byteLength <= 8 * wanted;
+  const buffer = fits ? spare : new ArrayBuffer(wanted);
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
   view.setUint32(0, rows.length, true);

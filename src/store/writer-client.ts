@@ -19,7 +19,7 @@ import type { Descriptors } from "./wipe/page-file.ts";
 import type { WriterReply, WriterRequest } from "./writer-messages.ts";
 
 /** A packed commit of up to this many bytes leaves its buffer behind for the next one. */
-const spareBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
+const spareBytes = { min: 8 * 1024, max: 4 * 1024 * 1024 };
 
 interface Call {
   readonly resolve: (value: WriterReply) => void;

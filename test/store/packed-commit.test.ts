@@ -66,7 +66,8 @@ describe("packCommit() and unpackCommit()", () => {
     const spare = new ArrayBuffer(100);
     const empty = { rows: [], heads: [] };
     const large = { log: 1, sequence: 1, key: "k", findableId: undefined, contentHash: new Uint8Array(32) };
-    expect(packCommit(empty, spare, 0)).toBe(spare);
+    expect(packCommit(empty, spare, 32)).toBe(spare);
+    expect(packCommit(empty, new ArrayBuffer(2 ** 20), 32).byteLength).toBe(32);
     expect(packCommit({ rows: [{ ...large, wire: new Uint8Array(100) }], heads: [] }, spare, 0)).not.toBe(
       spare,
     );
