@@ -5,13 +5,8 @@ import { type LedgerError, quote } from "../core/errors.ts";
 import type { CheckedInput } from "../core/validate.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { Unit } from "./commit-unit.ts";
-import {
-  type ContextState,
-  type Origin,
-  planEntries,
-  type PlannedEntry,
-  type Reservation,
-} from "./context-state.ts";
+import type { ContextState, PlannedEntry, Reservation } from "./context-state.ts";
+import { type Origin, planEntries } from "./plan-entries.ts";
 import { decodeStored, entryDamaged } from "./data-loss.ts";
 import type { Head, NewRow, StoredEntry } from "./store-port.ts";
 

@@ -10,7 +10,8 @@ import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
 import { type Appended, AppendUnit, type Slot, storedSlot, withCopies } from "./append-unit.ts";
 import type { Committer } from "./committer.ts";
-import type { ContextState, ContextTable, Origin, Reservation } from "./context-state.ts";
+import type { ContextState, ContextTable, Reservation } from "./context-state.ts";
+import type { Origin } from "./plan-entries.ts";
 import { fromStoreError, overloaded } from "./store-failure.ts";
 import type { Store, StoredEntry } from "./store-port.ts";
 

@@ -25,13 +25,8 @@ import { LocalErasures } from "../erasure/local-erasures.ts";
 import type { Appended } from "./append-unit.ts";
 import { Appender } from "./appender.ts";
 import { Committer } from "./committer.ts";
-import {
-  type ContextState,
-  ContextTable,
-  type HeadObserver,
-  IdSource,
-  type Origin,
-} from "./context-state.ts";
+import { type ContextState, ContextTable, type HeadObserver } from "./context-state.ts";
+import { IdSource, type Origin } from "./plan-entries.ts";
 import { afterErasures, listContexts } from "./context-lists.ts";
 import { DatesAhead } from "./dates-ahead.ts";
 import type {

@@ -4,7 +4,7 @@ import { mayBeKnown } from "../core/entry-id.ts";
 import { authorMetadataName, entryBytes } from "../core/entry.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { AppendInput } from "../core/validate.ts";
-import { saltBytes } from "../ledger/context-state.ts";
+import { saltBytes } from "../ledger/plan-entries.ts";
 import type { AppendTerms } from "../ledger/ledger-api.ts";
 import type { Appending, Quotas } from "./quotas.ts";
 

@@ -1,7 +1,8 @@
 import { payload } from "./requests.ts";
 import { checkAppend } from "../../../src/core/validate.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import { ContextState, IdSource, type Origin, planEntries } from "../../../src/ledger/context-state.ts";
+import { ContextState } from "../../../src/ledger/context-state.ts";
+import { IdSource, type Origin, planEntries } from "../../../src/ledger/plan-entries.ts";
 import type { HeadChange, NewRow, Store } from "../../../src/ledger/store-port.ts";
 import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
 import { createSystemClock, systemRandom } from "../../../src/system/system-clock.ts";
