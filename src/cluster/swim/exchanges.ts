@@ -6,14 +6,7 @@ import type { NodeContext } from "./node-context.ts";
 import type { Rumours } from "./rumours.ts";
 import type { StreamOutcome, Streams } from "./streams.ts";
 import { pushPullInterval } from "./timing.ts";
-import {
-  delegateWithin,
-  isFlexible,
-  narrow,
-  ownVersions,
-  type VersionAgreement,
-  type VersionRange,
-} from "./versions.ts";
+import { isFlexible, movedInto, narrow, type VersionAgreement, type VersionRange } from "./versions.ts";
 import { encodePushPull, nodeStatePrefix } from "./wire/message-codec.ts";
 import { type Alive, type NodeState, nodeStates, type PushPull } from "./wire/messages.ts";
 
@@ -227,10 +220,8 @@ export class Exchanges {
 
   #prefixOf(slot: number, range: VersionRange): Uint8Array {
     const { prefix, name, endpoint, meta, versions } = this.#node.table.profileOf(slot);
-    if (!isFlexible(versions)) return prefix;
-    const wanted = delegateWithin(range, versions[5] ?? 0);
-    if (wanted === versions[5]) return prefix;
-    return nodeStatePrefix({ name, ...endpoint, meta, versions: ownVersions(wanted) });
+    const moved = movedInto(range, versions);
+    return moved === versions ? prefix : nodeStatePrefix({ name, ...endpoint, meta, versions: moved });
   }
 
   #forgetLeft(): void {

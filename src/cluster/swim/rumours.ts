@@ -8,7 +8,7 @@ import type { Effect } from "./machine.ts";
 import { notDead, noMember, sameParts, stateCodes } from "./member-table.ts";
 import type { NodeContext } from "./node-context.ts";
 import { suspicionTimeout } from "./timing.ts";
-import { areVersions, defaultDelegate, ownVersions, type VersionAgreement } from "./versions.ts";
+import { areVersions, defaultDelegate, movedInto, ownVersions, type VersionAgreement } from "./versions.ts";
 import { encodeMessage } from "./wire/message-codec.ts";
 import type { Alive, Dead, Suspect } from "./wire/messages.ts";
 
@@ -202,7 +202,7 @@ export class Rumours {
     }
     const { incarnation } = message;
     const isSame =
-      !isElsewhere && sameBytes(message.meta, self.meta) && sameBytes(message.versions, self.versions);
+      !isElsewhere && sameBytes(message.meta, self.meta) && this.#versions.mayBeOwn(message.versions);
     if (incarnation < self.incarnation || (incarnation === self.incarnation && isSame)) return;
     if (this.#isPlausible(incarnation)) this.#accused("alive", incarnation, self.name);
   }
@@ -275,6 +275,7 @@ export class Rumours {
     const { table, nowMs } = this.#node;
     const { meta, versions, incarnation } = message;
     const before = table.stateOf(slot);
+    const rangeBefore = this.#versions.range();
     const profile = table.names.profile(slot, { endpoint, meta, versions });
     const isChanged = isNew || !sameParts(table.profileOf(slot), profile);
     this.#suspicions.delete(slot);
@@ -283,11 +284,27 @@ export class Rumours {
     if (!isNew) this.#move(slot, message, endpoint);
     table.setProfile(slot, profile);
     table.setState(slot, stateCodes.alive, incarnation, nowMs);
-    this.#passOn(slot, { ...message, ...endpoint });
+    const range = this.#versions.range();
+    this.#passOn(slot, { ...message, ...endpoint, versions: movedInto(range, versions) });
     if (before === stateCodes.dead || before === stateCodes.left) this.#changed(slot, "joined");
     else if (isChanged) this.#changed(slot, "updated");
     else if (before === stateCodes.suspect) this.#changed(slot, "recovered");
-    if (isNew || isChanged) this.#versions.adapt(versions, () => this.announce());
+    if (range.delegateMin > rangeBefore.delegateMin || range.delegateMax < rangeBefore.delegateMax)
+      this.#versionsNarrowed();
+  }
+
+  /** Replaces every rumour that may still be queued with a version that a new member does not understand. */
+  #versionsNarrowed(): void {
+    const { table } = this.#node;
+    const range = this.#versions.range();
+    for (const slot of table.slots()) {
+      const { name: node, endpoint, meta, versions: known } = table.profileOf(slot);
+      const versions = movedInto(range, known);
+      if (versions === known || table.stateOf(slot) !== stateCodes.alive) continue;
+      const incarnation = table.incarnationOf(slot);
+      this.#passOn(slot, { kind: "alive", node, incarnation, ...endpoint, meta, versions });
+    }
+    if (this.#versions.adapt()) this.announce();
   }
 
   /** Tells whoever may still be where a member was that it is said to be somewhere else, so that it can contradict. */

@@ -82,6 +82,16 @@ export function delegateWithin(range: VersionRange, current: number): number {
   return Math.max(range.delegateMin, Math.min(range.delegateMax, current));
 }
 
+/**
+ * Returns the versions that a member will have once it knows of `range`: the same object if it will not move. Only these are
+ * passed on, because memberlist refuses every exchange of states while it lists a member outside its range.
+ */
+export function movedInto(range: VersionRange, versions: Uint8Array): Uint8Array {
+  if (!isFlexible(versions)) return versions;
+  const wanted = delegateWithin(range, versions[5] ?? 0);
+  return wanted === versions[5] ? versions : ownVersions(wanted);
+}
+
 /** Of members at the same time, so that what a newcomer costs does not grow with those there are. */
 const differentVersionsMax = 64;
 
@@ -116,15 +126,18 @@ export class VersionAgreement {
     return this.#members().reduce(narrow, anyVersions);
   }
 
-  /** Moves to a version that a new member understands, and calls `announce` if that is another than before. */
-  adapt(versions: Uint8Array, announce: () => void): void {
-    if (isFlexible(versions)) return;
+  /** Moves to a version that all members understand. Returns whether that is another than before. */
+  adapt(): boolean {
     const { self } = this.#node;
-    const current = self.versions[5] ?? 0;
-    const wanted = delegateWithin(this.range(), current);
-    if (wanted === current) return;
-    self.versions = ownVersions(wanted);
-    announce();
+    const wanted = movedInto(this.range(), self.versions);
+    if (wanted === self.versions) return false;
+    self.versions = wanted;
+    return true;
+  }
+
+  /** Tells if others may say these versions of this node: they may know of a member that will make it move. */
+  mayBeOwn(versions: Uint8Array): boolean {
+    return isFlexible(versions) && movedInto(this.range(), versions) === versions;
   }
 
   /** Returns all versions that there are. They are few: ledger nodes, however many, are no narrower than this one. */

@@ -122,6 +122,31 @@ describe("a member that speaks another version of the application", () => {
     ]);
   });
 
+  test.each([
+    ["before", [aliveOf("c"), aliveOf("b", { versions: plain })]],
+    ["after", [aliveOf("b", { versions: plain }), aliveOf("c")]],
+  ])("hears no rumour with another version of a ledger node that came %s it", (_, messages) => {
+    const node = new SoloNode();
+    for (const message of messages) node.hears("x", message);
+    const said = node.sent(node.pass(400), "alive").map((one) => `${one.node} ${one.versions[5]}`);
+    expect(new Set(said)).toEqual(new Set(["me 0", "b 0", "c 0"]));
+  });
+
+  test("may be known to others first: this node contradicts only a version that does not fit", () => {
+    const node = new SoloNode();
+    const { meta } = node.member(selfName) ?? { meta: new Uint8Array() };
+    const moved = aliveOf(selfName, {
+      meta,
+      incarnation: ownIncarnation,
+      versions: ledgerVersions.with(5, 0),
+    });
+    node.hears("x", moved);
+    expect(node.swim.incarnation).toBe(ownIncarnation);
+    node.hears("x", aliveOf("s", { versions: serf }));
+    node.hears("x", moved);
+    expect(node.swim.incarnation).toBe(ownIncarnation + 1);
+  });
+
   test("is answered to as if all ledger nodes had moved already", () => {
     const node = new SoloNode({ members: ["c", aliveOf("d", { versions: versionsOf("1.5.2.0.3.0") })] });
     const states = node.states(

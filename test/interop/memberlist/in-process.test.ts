@@ -127,6 +127,8 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and ours in one clust
     ours.remember("gone");
     await ours.join(go.address);
     await until("Go knows ours", async () => (await go.member("ours")).state === "alive");
+    // Go logs after it has answered, and its log comes through another pipe than its answers.
+    await until("Go has refused the version of the first exchange", () => complaints(go).length > 0);
     const before = complaints(go);
     await ours.join(go.address);
     await go.join(ours.address);
