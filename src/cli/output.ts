@@ -1,9 +1,9 @@
 import { constants, type Stats } from "node:fs";
-import { type FileHandle, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
+import { type FileHandle, open, readlink, rename, rm, stat } from "node:fs/promises";
 import { isatty } from "node:tty";
 import { asError } from "../core/errors.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
-import { inheritRights } from "../system/replace-file.ts";
+import { inheritRights, linkTarget } from "../system/replace-file.ts";
 import { OutputError, UsageError } from "./errors.ts";
 import type { OutputOptions } from "./options.ts";
 import type { Session } from "./session.ts";
@@ -68,7 +68,7 @@ export async function openOutput(path: string, options: OpenOutput): Promise<Out
   const { replace } = options;
   const existing = await statOf(path);
   if (existing === undefined || existing.isFile()) {
-    const file = existing === undefined ? path : await realpath(path);
+    const file = existing === undefined ? path : linkTarget(path);
     return await newFile(file, async () => refuseUnlessFile(path, await statOf(path), replace));
   }
   if (existing.isFIFO() || existing.isCharacterDevice()) return await openPipe(path, options);

@@ -6,18 +6,39 @@ import {
   fchownSync,
   fstatSync,
   fsyncSync,
+  lstatSync,
   openSync,
   readdirSync,
+  readlinkSync,
+  realpathSync,
   renameSync,
   rmSync,
   type Stats,
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { decodeTextFile } from "../core/text-file.ts";
 
 const newSuffix = ".new";
+/** As in Linux. */
+const linksMax = 40;
+
+/**
+ * Returns the file that a path leads to, so that it can be replaced and a link to it stays a link. Bun's `realpath` will not do:
+ * it opens the file and then asks for its name, which fails with ENOENT if another process replaces the file in between.
+ */
+export function linkTarget(path: string): string {
+  let target = path;
+  for (let links = 0; lstatSync(target).isSymbolicLink(); links += 1) {
+    if (links === linksMax) throw new Error(`it leads through more than ${linksMax} links`);
+    const next = readlinkSync(target);
+    // Not `join`, which would cancel ".." against a directory that is itself a link.
+    const named = isAbsolute(next) ? next : `${dirname(target)}${sep}${next}`;
+    target = join(realpathSync.native(dirname(named)), basename(named));
+  }
+  return target;
+}
 
 /**
  * Writes a small file of text that its owner alone can read, or as many as could read the one that it replaces, so that after

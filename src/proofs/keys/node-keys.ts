@@ -8,7 +8,7 @@
 
 import { refused } from "../../core/reasons.ts";
 import { generateKeyPairSync } from "node:crypto";
-import { closeSync, constants, fstatSync, openSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { asError, type ErrorFacts, LedgerError, systemErrorText } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -16,7 +16,7 @@ import type { Clock } from "../../core/ports.ts";
 import { formatKeyText, KeyTextError, type NodeKeySet, parseKeyText, signingKey } from "./ed25519.ts";
 import { withLockFile } from "./node-keys-lock.ts";
 import { readingFailure } from "../../system/file-access.ts";
-import { keyFileText, removeLeftovers, replaceFile } from "../../system/replace-file.ts";
+import { keyFileText, linkTarget, removeLeftovers, replaceFile } from "../../system/replace-file.ts";
 
 /** Name of the key file in a data directory. */
 export const nodeKeyFile = "node.key";
@@ -179,8 +179,7 @@ async function change(
   next: () => NodeKeySet | undefined,
 ): Promise<void> {
   try {
-    // A link to a file elsewhere stays a link.
-    const target = identityOf(path) === undefined ? path : realpathSync(path);
+    const target = identityOf(path) === undefined ? path : linkTarget(path);
     await withLockFile(`${target}.lock`, clock, (isHeld) => {
       // They hold private keys.
       removeLeftovers(target);

@@ -1,5 +1,6 @@
-import { afterAll, beforeEach, describe, expect, test } from "bun:test";
+import { afterAll, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { createPrivateKey, generateKeyPairSync } from "node:crypto";
+import * as fs from "node:fs";
 import {
   chmodSync,
   mkdirSync,
@@ -268,6 +269,25 @@ describe("rotate() and retire()", () => {
     await keys.rotate();
     expect(realpathSync(path)).toBe(realpathSync(elsewhere));
     expect((await open()).current().active).toHaveLength(2);
+  });
+
+  test("links are followed one after the other, also out of a directory that is a link", async () => {
+    await open();
+    const file = join(directory, "a/key.pem");
+    mkdirSync(join(directory, "a/b"), { recursive: true });
+    renameSync(path, file);
+    symlinkSync("a/b", join(directory, "short"));
+    symlinkSync("../key.pem", join(directory, "a/b/link"));
+    symlinkSync("short/../b/link", path);
+    expect((await (await open()).rotate()).active).toHaveLength(2);
+    expect(realpathSync(path)).toBe(realpathSync(file));
+  });
+
+  test("do not depend on realpath, which fails for a file that another process is replacing", async () => {
+    const keys = await open();
+    using realpath = spyOn(fs, "realpathSync");
+    await keys.rotate();
+    expect(realpath).not.toHaveBeenCalledWith(path);
   });
 
   test("lose nothing in one process that does them at once", async () => {
