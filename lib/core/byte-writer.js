@@ -4,6 +4,8 @@ export class ByteWriter {
     #bytes;
     #view;
     #length = 0;
+    /** What `view` returned last: records that follow each other often have one length. */
+    #written;
     /** `capacity` is the expected size in bytes. */
     constructor(capacity = 512) {
         this.#bytes = new Uint8Array(capacity);
@@ -15,7 +17,9 @@ export class ByteWriter {
     }
     /** Returns what was written, as a view that the next write or reset may change. */
     view() {
-        return this.#bytes.subarray(0, this.#length);
+        if (this.#written?.length !== this.#length)
+            this.#written = this.#bytes.subarray(0, this.#length);
+        return this.#written;
     }
     /** Returns a copy of what was written. */
     copy() {
@@ -44,7 +48,7 @@ export class ByteWriter {
             this.#view.setBigUint64(this.#length, value);
         else {
             this.#view.setUint32(this.#length, Math.floor(value / 2 ** 32));
-            this.#view.setUint32(this.#length + 4, value % 2 ** 32);
+            this.#view.setUint32(this.#length + 4, value | 0);
         }
         this.#length += 8;
         return this;
@@ -57,10 +61,11 @@ export class ByteWriter {
     }
     /** Writes well-formed text as its u32 byte length and its UTF-8 bytes. */
     text(value) {
-        const length = utf8Length(value);
-        this.u32(length);
-        this.#grow(length);
-        this.#length = writeUtf8(this.#bytes, this.#length, value);
+        const start = this.#length + 4;
+        if (start + 3 * value.length > this.#bytes.length)
+            this.#grow(4 + utf8Length(value));
+        this.#length = writeUtf8(this.#bytes, start, value);
+        this.#view.setUint32(start - 4, this.#length - start);
         return this;
     }
     #grow(more) {
@@ -70,6 +75,7 @@ export class ByteWriter {
         const bytes = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
         bytes.set(this.#bytes.subarray(0, this.#length));
         this.#bytes = bytes;
+        this.#written = undefined;
         this.#view = new DataView(bytes.buffer);
     }
 }

@@ -233,48 +233,42 @@ function writeAlways(target, offset, fieldTag, text) {
 }
 /** Returns how many bytes the varint of a safe integer takes. */
 export function varintSize(value) {
-    let size = 1;
-    for (let rest = value; rest >= 128; rest = Math.floor(rest / 128))
-        size += 1;
-    return size;
+    return value < 128 ? 1 : varintHalvesSize(highHalf(value), value | 0);
+}
+function highHalf(value) {
+    return value <= 0x7fff_ffff ? 0 : Math.floor(value / 2 ** 32);
 }
 /** Splits a bigint into two numbers: arithmetic on bigints allocates, and costs many times as much. */
 const halves = new DataView(new ArrayBuffer(8));
 /** Returns how many bytes the varint of a value below 2^64 takes. */
 export function varint64Size(value) {
     halves.setBigUint64(0, value);
-    return varintHalvesSize(halves.getUint32(0), halves.getUint32(4));
+    return varintHalvesSize(halves.getInt32(0), halves.getInt32(4));
 }
 /** Returns how many bytes the varint of `high` · 2^32 + `low` takes. */
 export function varintHalvesSize(high, low) {
     const bits = high === 0 ? 32 - Math.clz32(low) : 64 - Math.clz32(high);
-    return Math.max(1, Math.ceil(bits / 7));
+    return bits === 0 ? 1 : ((bits + 6) / 7) | 0;
 }
 /** Writes the varint of a safe integer and returns the offset after it. */
 export function writeVarint(target, offset, value) {
     assert(value >= 0 && value <= Number.MAX_SAFE_INTEGER, "a varint is a safe integer");
-    let at = offset;
-    let rest = value;
-    while (rest >= 128) {
-        target[at++] = (rest % 128) | 128;
-        rest = Math.floor(rest / 128);
-    }
-    target[at++] = rest;
-    return at;
+    return writeVarintHalves(target, offset, highHalf(value), value | 0);
 }
 /** Writes the varint of a value below 2^64 and returns the offset after it. */
 export function writeVarint64(target, offset, value) {
     halves.setBigUint64(0, value);
-    return writeVarintHalves(target, offset, halves.getUint32(0), halves.getUint32(4));
+    return writeVarintHalves(target, offset, halves.getInt32(0), halves.getInt32(4));
 }
 /** Writes the varint of `high` · 2^32 + `low` and returns the offset after it. */
 export function writeVarintHalves(target, offset, high, low) {
-    let highRest = high;
-    let lowRest = low;
+    // Signed, because the engine has no quick form for numbers from 2^31 on.
+    let highRest = high | 0;
+    let lowRest = low | 0;
     let at = offset;
-    while (highRest > 0 || lowRest >= 128) {
+    while (highRest !== 0 || lowRest >>> 7 !== 0) {
         target[at++] = (lowRest & 127) | 128;
-        lowRest = ((lowRest >>> 7) | (highRest << 25)) >>> 0;
+        lowRest = (lowRest >>> 7) | (highRest << 25);
         highRest >>>= 7;
     }
     target[at++] = lowRest;

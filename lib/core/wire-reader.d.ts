@@ -15,8 +15,8 @@ export declare class WireReader {
     bytes(): Uint8Array;
     /** Reads so many bytes as a view. */
     take(length: number): Uint8Array;
-    /** Reads text with its length in front. */
-    text(): string;
+    /** Reads text with its length in front; more quickly if it is `likely`. */
+    text(likely?: string): string;
     /** Returns a reader of a message with its length in front. */
     message(): WireReader;
     /** Passes over the value of a field of this wire type; returns what has its length in front. */

@@ -5,6 +5,8 @@ export class ByteWriter {
   #bytes: Uint8Array;
   #view: DataView;
   #length = 0;
+  /** What `view` returned last: records that follow each other often have one length. */
+  #written: Uint8Array | undefined;
 
   /** `capacity` is the expected size in bytes. */
   constructor(capacity = 512) {
@@ -19,7 +21,8 @@ export class ByteWriter {
 
   /** Returns what was written, as a view that the next write or reset may change. */
   view(): Uint8Array {
-    return this.#bytes.subarray(0, this.#length);
+    if (this.#written?.length !== this.#length) this.#written = this.#bytes.subarray(0, this.#length);
+    return this.#written;
   }
 
   /** Returns a copy of what was written. */
@@ -52,7 +55,7 @@ export class ByteWriter {
     if (typeof value === "bigint") this.#view.setBigUint64(this.#length, value);
     else {
       this.#view.setUint32(this.#length, Math.floor(value / 2 ** 32));
-      this.#view.setUint32(this.#length + 4, value % 2 ** 32);
+      this.#view.setUint32(this.#length + 4, value | 0);
     }
     this.#length += 8;
     return this;
@@ -67,10 +70,10 @@ export class ByteWriter {
 
   /** Writes well-formed text as its u32 byte length and its UTF-8 bytes. */
   text(value: string): this {
-    const length = utf8Length(value);
-    this.u32(length);
-    this.#grow(length);
-    this.#length = writeUtf8(this.#bytes, this.#length, value);
+    const start = this.#length + 4;
+    if (start + 3 * value.length > this.#bytes.length) this.#grow(4 + utf8Length(value));
+    this.#length = writeUtf8(this.#bytes, start, value);
+    this.#view.setUint32(start - 4, this.#length - start);
     return this;
   }
 
@@ -80,6 +83,7 @@ export class ByteWriter {
     const bytes = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
     bytes.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = bytes;
+    this.#written = undefined;
     this.#view = new DataView(bytes.buffer);
   }
 }

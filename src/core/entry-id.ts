@@ -17,16 +17,16 @@ const copyHeader = encodeUtf8("converge-ledger/copy/v1\n");
  * [RFC 9562, section 5.7](https://www.rfc-editor.org/rfc/rfc9562#section-5.7)
  */
 export function uuidV7(unixMs: number, random: Uint8Array, offset: number): string {
-  const id = new Uint8Array(16);
-  let rest = unixMs;
-  for (let i = 5; i >= 0; i -= 1) {
-    id[i] = rest % 256;
-    rest = Math.floor(rest / 256);
+  const high = Math.floor(unixMs / 2 ** 24);
+  const low = unixMs - high * 2 ** 24;
+  for (let i = 0; i < 3; i += 1) {
+    idBytes[2 - i] = high >> (8 * i);
+    idBytes[5 - i] = low >> (8 * i);
   }
-  for (let i = 0; i < 10; i += 1) id[6 + i] = random[offset + i] ?? 0;
-  id[6] = ((id[6] ?? 0) & 0x0f) | 0x70;
-  id[8] = ((id[8] ?? 0) & 0x3f) | 0x80;
-  return hex(id);
+  for (let i = 0; i < 10; i += 1) idBytes[6 + i] = random[offset + i] ?? 0;
+  idBytes[6] = ((idBytes[6] ?? 0) & 0x0f) | 0x70;
+  idBytes[8] = ((idBytes[8] ?? 0) & 0x3f) | 0x80;
+  return hex(idBytes);
 }
 
 /**
@@ -50,10 +50,7 @@ export function mayBeKnown(idempotencyKey: string): boolean {
 
 /** Returns the id that an idempotency key gives an entry of a context. */
 export function idempotentId(contextId: string, idempotencyKey: string, hasher: Hasher): string {
-  const writer = new ByteWriter(idempotencyHeader.length + 2048);
-  return hex(
-    hasher.sha256(writer.raw(idempotencyHeader).text(contextId).text(idempotencyKey).view()).subarray(0, 16),
-  );
+  return hashedId(scratch.reset().raw(idempotencyHeader).text(contextId).text(idempotencyKey), hasher);
 }
 
 /** Returns the id of an entry loaded under another context id than its own. */
@@ -64,7 +61,15 @@ export function copiedId(
   hasher: Hasher,
 ): string {
   scratch.reset().raw(copyHeader).text(targetContextId).text(sourceContextId).text(sourceId);
-  return hex(hasher.sha256(scratch.view()).subarray(0, 16));
+  return hashedId(scratch, hasher);
+}
+
+function hashedId(written: ByteWriter, hasher: Hasher): string {
+  const hash = hasher.sha256(written.view());
+  // A view of a fresh array costs more than the hash.
+  for (let i = 0; i < idBytes.length; i += 1) idBytes[i] = hash[i] ?? 0;
+  return hex(idBytes);
 }
 
 const scratch = new ByteWriter(4096);
+const idBytes = new Uint8Array(16);

@@ -29,7 +29,7 @@ export interface CheckedInput extends Omit<AppendInput, "metadata"> {
   readonly metadata: Metadata;
   /** Payload, key, metadata names and values. */
   readonly bytes: number;
-  /** Of an entry that has one already. */
+  /** Of an entry that has one already, or that gets it from its idempotency key. */
   readonly id?: string;
 }
 
@@ -85,6 +85,15 @@ const authorMetadata = lastResult((author: string): typeof noneChecked => ({
   bytes: authorMetadataName.length + utf8Length(author),
 }));
 
+/** Checks each input, and all as one batch. */
+export function checkInputs(inputs: readonly AppendInput[]): CheckedInput[] {
+  if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
+  const checked: CheckedInput[] = [];
+  for (const input of inputs) checked.push(checkAppend(input));
+  checkBatch(checked);
+  return checked;
+}
+
 /** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */
 export function checkBatch(inputs: readonly CheckedInput[]): void {
   if (inputs.length === 0) {
@@ -124,6 +133,20 @@ export function checkText(field: string, text: string): number {
 }
 
 function checkName(field: "context_id" | "key", text: string, bytesMax: number): number {
+  return text.length <= bytesMax && isPrintableAscii(text)
+    ? text.length
+    : checkAnyName(field, text, bytesMax);
+}
+
+function isPrintableAscii(text: string): boolean {
+  for (let i = 0; i < text.length; i += 1) {
+    const unit = text.charCodeAt(i);
+    if (unit < 0x20 || unit > 0x7e) return false;
+  }
+  return text.length > 0;
+}
+
+function checkAnyName(field: "context_id" | "key", text: string, bytesMax: number): number {
   if (text === "") {
     throw new LedgerError("INVALID_ARGUMENT", `${field} is missing`, {
       reason: `${field.toUpperCase()}_MISSING`,

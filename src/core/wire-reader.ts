@@ -24,8 +24,17 @@ export class WireReader {
 
   /** Reads a varint of at most 53 bits, such as the number and wire type of the next field. */
   uint(): number {
-    let value = 0;
-    for (let scale = 1; scale <= 2 ** 49; scale *= 128) {
+    const first = this.#next();
+    if (first < 0x80) return first;
+    const second = this.#next();
+    const value = (first & 0x7f) | ((second & 0x7f) << 7);
+    return second < 0x80 ? value : this.#longUint(value);
+  }
+
+  /** Reads on after two bytes. Apart, so that tags and lengths stay small integers for the engine. */
+  #longUint(low: number): number {
+    let value = low;
+    for (let scale = 2 ** 14; scale <= 2 ** 49; scale *= 128) {
       const byte = this.#next();
       value += (byte & 0x7f) * scale;
       if (byte >= 0x80) continue;
@@ -64,10 +73,11 @@ export class WireReader {
     return this.#bytes.subarray(start, this.#at);
   }
 
-  /** Reads text with its length in front. */
-  text(): string {
+  /** Reads text with its length in front; more quickly if it is `likely`. */
+  text(likely = ""): string {
     const length = this.uint();
     const start = this.#skip(length);
+    if (length === likely.length && this.#hasAscii(start, likely)) return likely;
     if (length > asciiMax) return decodeUtf8(this.#bytes.subarray(start, this.#at));
     const units = new Array<number>(length);
     for (let i = 0; i < length; i += 1) {
@@ -92,6 +102,14 @@ export class WireReader {
     else if (wireType === 1) this.#skip(8);
     else if (wireType === 5) this.#skip(4);
     return undefined;
+  }
+
+  #hasAscii(start: number, text: string): boolean {
+    for (let i = 0; i < text.length; i += 1) {
+      const unit = text.charCodeAt(i);
+      if (unit >= 0x80 || unit !== this.#bytes[start + i]) return false;
+    }
+    return true;
   }
 
   /** Moves over bytes that must be there and returns where they begin. */

@@ -28,8 +28,7 @@ export interface Appended extends Receipt, StoredEntry {}
 
 /** How one input of a unit with idempotency keys is answered. */
 export type Slot =
-  /** `id` is set if the input has an idempotency key. */
-  | { readonly kind: "new"; readonly input: CheckedInput; readonly id?: string }
+  | { readonly kind: "new"; readonly input: CheckedInput }
   /** An entry that is on disk. */
   | { readonly kind: "stored"; readonly appended: Appended }
   /** An entry that is queued before this one. */
@@ -38,6 +37,7 @@ export type Slot =
   | { readonly kind: "repeated"; readonly index: number };
 
 const noSlots: readonly Slot[] = [];
+const nothingPlanned: readonly PlannedEntry[] = [];
 
 /** Inputs that become consecutive entries of one context, or answers to retries. */
 export class AppendUnit implements Unit {
@@ -51,8 +51,8 @@ export class AppendUnit implements Unit {
   readonly #origin: Origin;
   readonly #resolve: (appended: Appended[]) => void;
   readonly #reject: (error: Error) => void;
-  readonly #reservations = new Map<string, Reservation>();
-  #planned: readonly PlannedEntry[] = [];
+  #reservations: Map<string, Reservation> | undefined;
+  #planned = nothingPlanned;
   #after: Head | undefined;
 
   constructor(parts: {
@@ -77,45 +77,37 @@ export class AppendUnit implements Unit {
   }
 
   plan(): void {
-    for (const slot of this.#slots ?? []) if (slot.kind === "pending") checkPending(slot);
+    if (this.#slots !== undefined)
+      for (const slot of this.#slots) if (slot.kind === "pending") checkPending(slot);
     this.#planned = planEntries(this.state, this.#inputs, this.#origin);
     this.#after = this.#planned.length === 0 ? undefined : this.state.planned;
-    for (const entry of this.#planned) if (entry.idempotent) this.#reserve(entry);
+    for (const entry of this.#planned) if (entry.findableId !== undefined) this.#reserve(entry);
   }
 
   newIds(): readonly string[] {
-    return [...this.#reservations.keys()];
+    return [...(this.#reservations?.keys() ?? [])];
   }
 
   found(stored: ReadonlyMap<string, StoredEntry>): void {
     if (this.#slots === undefined) return;
     this.#given = this.#given.map((slot) => {
       if (slot.kind !== "new" && slot.kind !== "pending") return slot;
-      const id = slot.kind === "new" ? slot.id : slot.reservation.entry.id;
+      const id = slot.input.id;
       const entry = id === undefined ? undefined : stored.get(id);
       return entry === undefined ? slot : storedSlot(this.state, entry, slot.input, this.#origin);
     });
     this.#slots = markRepeated(this.#given);
     this.#inputs = newInputs(this.#slots);
-    for (const [id, reservation] of this.#reservations) {
+    for (const [id, reservation] of this.#reservations ?? []) {
       if (!stored.has(id)) continue;
       reservation.failed = true;
-      this.#reservations.delete(id);
+      this.#reservations?.delete(id);
       this.state.pendingIds.delete(id);
     }
   }
 
   rows(): readonly NewRow[] {
-    const log = this.#after?.log;
-    if (log === undefined) return [];
-    return this.#planned.map(({ sequence, key, contentHash, wire, id, idempotent }) => ({
-      log,
-      sequence,
-      key,
-      contentHash,
-      wire,
-      findableId: idempotent ? id : undefined,
-    }));
+    return this.#planned;
   }
 
   headAfter(): Head | undefined {
@@ -125,7 +117,7 @@ export class AppendUnit implements Unit {
   /** Retries wait for the entry they are answered with. */
   answeredAt(): number {
     let through = this.#after?.latest ?? 0;
-    for (const slot of this.#slots ?? []) {
+    for (const slot of this.#slots ?? noSlots) {
       if (slot.kind === "stored") through = Math.max(through, slot.appended.sequence);
       else if (slot.kind === "pending") through = Math.max(through, slot.reservation.entry.sequence);
     }
@@ -135,12 +127,16 @@ export class AppendUnit implements Unit {
   committed(): void {
     this.#release();
     if (this.#slots === undefined) {
-      this.#resolve(this.#planned.map((entry) => this.#appended(entry, false)));
-      return;
-    }
+      const appended: Appended[] = [];
+      for (const entry of this.#planned) appended.push(this.#appended(entry, false));
+      this.#resolve(appended);
+    } else this.#answer(this.#slots);
+  }
+
+  #answer(slots: readonly Slot[]): void {
     let next = 0;
     this.#resolve(
-      this.#slots.map((slot) => {
+      slots.map((slot) => {
         switch (slot.kind) {
           case "stored":
             return withCopies(slot.appended, this.state, this.#origin);
@@ -168,12 +164,13 @@ export class AppendUnit implements Unit {
   }
 
   failed(error: LedgerError): void {
-    for (const reservation of this.#reservations.values()) reservation.failed = true;
+    for (const reservation of this.#reservations?.values() ?? []) reservation.failed = true;
     this.#release();
     this.#reject(error);
   }
 
   #reserve(entry: PlannedEntry): void {
+    this.#reservations ??= new Map();
     const reservation = this.#reservations.get(entry.id);
     if (reservation !== undefined) {
       reservation.entry = entry;
@@ -185,6 +182,7 @@ export class AppendUnit implements Unit {
   }
 
   #release(): void {
+    if (this.#reservations === undefined) return;
     for (const id of this.#reservations.keys()) this.state.pendingIds.delete(id);
   }
 }
@@ -226,11 +224,12 @@ function checkPending(slot: Extract<Slot, { kind: "pending" }>): void {
       value: slot.input.idempotencyKey,
     });
   }
-  checkSameContent(slot.reservation.entry, slot.input);
+  checkSameContent(decodeStored(slot.reservation.entry), slot.input);
 }
 
 /** Lets slots that repeat an idempotency key of the same unit answer with the first one's entry. */
-function markRepeated(slots: readonly Slot[]): Slot[] {
+function markRepeated(slots: readonly Slot[]): readonly Slot[] {
+  if (slots.length === 1) return slots;
   const first = new Map<string, { readonly index: number; readonly input: CheckedInput }>();
   let index = 0;
   return slots.map((slot) => {

@@ -57,10 +57,11 @@ export class Appender {
       }
       this.#waitingEntries += inputs.length;
       this.#waitingBytes += bytesOf(inputs);
+      const one = { inputs: inputs.map((input) => this.#identified(contextId, input)), resolve, reject };
       if (waiting === undefined) {
-        this.#waiting.set(contextId, [{ inputs, resolve, reject }]);
+        this.#waiting.set(contextId, [one]);
         this.#admit(contextId).catch(reportError);
-      } else waiting.push({ inputs, resolve, reject });
+      } else waiting.push(one);
     });
   }
 
@@ -118,9 +119,8 @@ export class Appender {
     // Ids that are pending now, and committed by the time they are looked at, are found by the
     // reservation; ids committed before are found in the store.
     const pending = new Map<string, Reservation>();
-    for (const input of group.flatMap(({ inputs }) => inputs)) {
-      if (!hasKnownId(input)) continue;
-      const id = this.#idOf(state, input);
+    for (const { id } of group.flatMap(({ inputs }) => inputs)) {
+      if (id === undefined) continue;
       const reservation = state.pendingIds.get(id);
       if (reservation !== undefined) pending.set(id, reservation);
       ids.add(id);
@@ -140,13 +140,13 @@ export class Appender {
       try {
         const slots = waiting.inputs.some(hasKnownId)
           ? waiting.inputs.map((input): Slot => {
-              if (!hasKnownId(input)) return { kind: "new", input };
-              const id = this.#idOf(state, input);
+              const { id } = input;
+              if (id === undefined) return { kind: "new", input };
               const reservation = state.pendingIds.get(id) ?? pending.get(id);
               if (reservation?.failed === false) return { kind: "pending", input, reservation };
               const found = stored.get(id);
               return found === undefined
-                ? { kind: "new", input, id }
+                ? { kind: "new", input }
                 : storedSlot(state, found, input, this.#origin);
             })
           : undefined;
@@ -173,8 +173,12 @@ export class Appender {
     }
   }
 
-  #idOf(state: ContextState, input: CheckedInput): string {
-    return input.id ?? idempotentId(state.id, input.idempotencyKey, this.#origin.hasher);
+  /** Returns the input with the id that its idempotency key gives it. */
+  #identified(contextId: string, input: CheckedInput): CheckedInput {
+    const { key, payload, metadata, receivedLamport, idempotencyKey, bytes } = input;
+    if (idempotencyKey === "" || input.id !== undefined) return input;
+    const id = idempotentId(contextId, idempotencyKey, this.#origin.hasher);
+    return { key, payload, metadata, receivedLamport, idempotencyKey, bytes, id };
   }
 }
 

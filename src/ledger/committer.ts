@@ -358,8 +358,8 @@ function ownAmong(states: Iterable<ContextState>, ids?: readonly string[]): Read
 
 /** Answers a unit that is on this node's disk, once it is on enough others. */
 function answerUnit(unit: Unit): void {
-  const through = unit.answeredAt?.();
   const shared = unit.state?.shared;
+  const through = shared === undefined ? undefined : unit.answeredAt?.();
   if (through === undefined || shared === undefined) unit.committed();
   else shared.hold(unit, through);
 }

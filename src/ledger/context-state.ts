@@ -1,8 +1,6 @@
-import type { Metadata } from "../core/entry.ts";
-import type { Hash } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { SharedState, Sharing } from "./sharing.ts";
-import type { Head, SignedHead, Store, StoredEntry } from "./store-port.ts";
+import type { Head, NewRow, SignedHead, Store, StoredEntry } from "./store-port.ts";
 import type { ContextTree } from "../proofs/context-tree.ts";
 
 /** Learns how the heads that anybody may see move. */
@@ -14,18 +12,10 @@ export interface HeadObserver {
 }
 
 /** An entry that has its place in the context and is not yet on disk. */
-export interface PlannedEntry {
-  readonly sequence: number;
+export interface PlannedEntry extends NewRow {
   readonly id: string;
-  readonly key: string;
   readonly appendedAtNs: bigint;
   readonly lamport: bigint;
-  readonly contentHash: Hash;
-  readonly wire: Uint8Array;
-  readonly payload: Uint8Array;
-  readonly metadata: Metadata;
-  /** True if the entry must be found by its id later. */
-  readonly idempotent: boolean;
 }
 
 /** The promise of an entry for one idempotency key, from when it is queued until its commit ends. */

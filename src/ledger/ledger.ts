@@ -7,13 +7,11 @@
 import { assert } from "../core/assert.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
-import { limits } from "../core/limits.ts";
 import type { Clock, Inflate, Random, Zstd } from "../core/ports.ts";
 import {
   type AppendInput,
-  batchTooLong,
   checkAppend,
-  checkBatch,
+  checkInputs,
   checkContextId,
   checkKeyFilter,
   withAuthor,
@@ -204,18 +202,20 @@ export class Ledger implements LedgerApi {
   }
 
   /** Adds entries to one context, all or none; resolves when they are on disk. */
-  async appendBatch(
+  appendBatch(
     contextId: string,
     inputs: readonly AppendInput[],
     { minCopies, salt, author }: AppendTerms,
   ): Promise<Appended[]> {
-    checkContextId(contextId);
-    if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
-    const checked = inputs.map(checkAppend);
-    checkBatch(checked);
-    checkCopies(minCopies, this.#others?.durability.copies);
-    const all = checked.map((input) => withAuthor(input, author));
-    return this.#appender.append(contextId, salt ? all.map((input) => this.#ids.salted(input)) : all);
+    try {
+      checkContextId(contextId);
+      let checked = checkInputs(inputs);
+      checkCopies(minCopies, this.#others?.durability.copies);
+      if (author !== undefined) checked = checked.map((input) => withAuthor(input, author));
+      return this.#appender.append(contextId, salt ? this.#ids.allSalted(checked) : checked);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** Takes every context that has grown into the log of logs, and signs it, unless that is for another process to do. */

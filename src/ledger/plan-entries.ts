@@ -5,7 +5,7 @@
  */
 
 import { refused } from "../core/reasons.ts";
-import { idempotentId, mayBeKnown, uuidV7 } from "../core/entry-id.ts";
+import { mayBeKnown, uuidV7 } from "../core/entry-id.ts";
 import { encodeEntry } from "../core/entry-wire.ts";
 import { contentHash, type Entry, saltMetadataName, sortMetadata } from "../core/entry.ts";
 import type { Hasher } from "../core/hasher.ts";
@@ -37,15 +37,11 @@ export function planEntries(
   origin: Origin,
 ): PlannedEntry[] {
   state.shared?.checkWritable();
+  if (inputs.length === 0) return [];
   const nowNs = origin.clock.nowNs();
   const before = state.planned;
-  let { latest, lamport, appendedAtNs, bytes } = before ?? {
-    latest: 0,
-    lamport: 0n,
-    appendedAtNs: 0n,
-    bytes: 0,
-  };
-  const entries: PlannedEntry[] = [];
+  let { latest, lamport, appendedAtNs, bytes } = before ?? noHead;
+  const entries: (PlannedEntry & { log: number })[] = [];
   for (const input of inputs) {
     latest += 1;
     if (latest > limits.sequenceMax)
@@ -57,15 +53,13 @@ export function planEntries(
         limit: limits.timeNsMax,
       });
     bytes += input.bytes;
-    const idempotent = input.idempotencyKey !== "" || input.id !== undefined;
-    const id = idempotent
-      ? (input.id ?? idempotentId(state.id, input.idempotencyKey, origin.hasher))
-      : origin.ids.next(Number(appendedAtNs / 1_000_000n));
+    const id = input.id ?? origin.ids.next(appendedAtNs);
     const { key, payload, metadata } = input;
     const entry: Entry = { id, key, payload, sequence: latest, appendedAtNs, metadata, lamport };
     const hash = contentHash(state.id, entry, origin.hasher);
     const wire = encodeEntry(entry);
     entries.push({
+      log: 0,
       sequence: latest,
       id,
       key,
@@ -73,14 +67,14 @@ export function planEntries(
       lamport,
       contentHash: hash,
       wire,
-      payload,
-      metadata,
-      idempotent,
+      findableId: input.id,
     });
   }
-  if (entries.length === 0) return entries;
+  // Only now, so that a refusal uses up no log number.
+  const log = before?.log ?? origin.newLog();
+  for (const entry of entries) entry.log = log;
   state.planned = {
-    log: before?.log ?? origin.newLog(),
+    log,
     latest,
     lamport,
     appendedAtNs,
@@ -90,6 +84,9 @@ export function planEntries(
   return entries;
 }
 
+const noHead = { latest: 0, lamport: 0n, appendedAtNs: 0n, bytes: 0 };
+
+const nsPerMs = 1_000_000n;
 const bytesPerId = 10;
 /** What salt adds to the size of an entry. */
 export const saltBytes = saltMetadataName.length + 2 * bytesPerId;
@@ -100,14 +97,20 @@ export class IdSource {
   readonly #random: Random;
   readonly #pool = new Uint8Array(bytesPerId * idsPerDraw);
   #used = this.#pool.length;
+  /** The millisecond of the last id. */
+  #ms = { unix: 0, fromNs: 0n, untilNs: nsPerMs };
 
   constructor(random: Random) {
     this.#random = random;
   }
 
-  /** Returns a fresh id that carries `unixMs`. */
-  next(unixMs: number): string {
-    return uuidV7(unixMs, this.#pool, this.#draw());
+  /** Returns a fresh id that carries the millisecond of `unixNs`. */
+  next(unixNs: bigint): string {
+    if (unixNs < this.#ms.fromNs || unixNs >= this.#ms.untilNs) {
+      const ms = unixNs / nsPerMs;
+      this.#ms = { unix: Number(ms), fromNs: ms * nsPerMs, untilNs: (ms + 1n) * nsPerMs };
+    }
+    return uuidV7(this.#ms.unix, this.#pool, this.#draw());
   }
 
   /** Returns an input whose hash nobody can compute from guesses, which is what a random id does for other entries. */
@@ -117,6 +120,12 @@ export class IdSource {
     const salt = hex(this.#pool.subarray(at, at + bytesPerId));
     const metadata = sortMetadata([...input.metadata, [saltMetadataName, salt]]);
     return { ...input, metadata, bytes: input.bytes + saltBytes };
+  }
+
+  allSalted(inputs: readonly CheckedInput[]): readonly CheckedInput[] {
+    for (const { idempotencyKey } of inputs)
+      if (mayBeKnown(idempotencyKey)) return inputs.map((input) => this.salted(input));
+    return inputs;
   }
 
   /** Returns where fresh bytes are in the pool. */

@@ -24,7 +24,7 @@ export function takesSalt({ proof, salt }: { readonly proof: boolean; readonly s
 
 /** Returns what is true of all entries of a batch: the least of their copies. */
 export function leastOf(entries: readonly Durability[]): Durability {
-  let [least] = entries;
+  let least = entries[0];
   for (const entry of entries) if (least === undefined || entry.copies < least.copies) least = entry;
   return least ?? { copies: 1, holders: 1 };
 }

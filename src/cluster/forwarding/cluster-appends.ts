@@ -1,14 +1,7 @@
 import { refused } from "../../core/reasons.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import {
-  type AppendInput,
-  batchTooLong,
-  type CheckedInput,
-  checkAppend,
-  checkBatch,
-  checkContextId,
-} from "../../core/validate.ts";
+import { type AppendInput, type CheckedInput, checkInputs, checkContextId } from "../../core/validate.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type { Durability } from "../../rpc/acknowledged.ts";
 import { ByteBudget } from "../../rpc/byte-budget.ts";
@@ -96,10 +89,8 @@ export class ClusterAppends {
     const { contextId, inputs, terms, call, local } = write;
     const { minCopies } = terms;
     checkContextId(contextId);
-    if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
     // Another node is only sent what it can refuse for nothing but its state.
-    const checked = inputs.map(checkAppend);
-    checkBatch(checked);
+    const checked = checkInputs(inputs);
     const given = write.given(checked);
     const account = this.#waiting.open();
     try {

@@ -107,7 +107,9 @@ export class AppendPipe {
   push(piece: Buffer): void {
     if (this.#inputOver) return;
     try {
-      for (const frame of this.#splitter.push(piece)) this.#begin(messageOf(frame));
+      const splitter = this.#splitter;
+      splitter.add(piece);
+      for (let frame = splitter.take(); frame !== undefined; frame = splitter.take()) this.#begin(frame);
       this.#account.set(this.#splitter.waiting);
     } catch (error) {
       this.#fail(toConnectError(error));
@@ -133,8 +135,8 @@ export class AppendPipe {
     this.#flush();
   }
 
-  #begin(message: Buffer): void {
-    const { contextId, entries, minCopies, proof, salt } = readBatch(message) ?? readAnyBatch(message);
+  #begin(frame: Buffer): void {
+    const { contextId, entries, minCopies, proof, salt } = requestOf(frame);
     const answer: Answer = { frame: undefined, entries: entries.length };
     this.#answers.push(answer);
     this.#entries += entries.length;
@@ -200,9 +202,10 @@ export class AppendPipe {
   }
 }
 
-/** Returns the message of a frame. Throws ConnectError, as the general path does, if it is compressed. */
-function messageOf(frame: Buffer): Buffer {
-  if (frame[0] === 0) return frame.subarray(frameHeaderBytes);
+/** Returns the request of a frame. Throws ConnectError, as the general path does, if it is compressed. */
+function requestOf(frame: Buffer): PlainBatch {
+  if (frame[0] === 0)
+    return readBatch(frame, frameHeaderBytes) ?? readAnyBatch(frame.subarray(frameHeaderBytes));
   throw new ConnectError("received compressed envelope, but do not know how to decompress", Code.Internal);
 }
 

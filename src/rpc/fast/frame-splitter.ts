@@ -11,6 +11,9 @@ export class FrameSplitter {
   readonly #messageBytesMax: number;
   readonly #tooLong: () => ConnectError;
   #pieces: Buffer[] = [];
+  /** Bytes of the first piece that were taken. */
+  #taken = 0;
+  /** Bytes of all pieces that were not. */
   #length = 0;
   /** How many bytes the next step needs; until they are there, pieces are only kept. */
   #needed = frameHeaderBytes;
@@ -23,25 +26,37 @@ export class FrameSplitter {
 
   /** Takes the next piece and yields the frames it completes, with their headers, as views. */
   *push(piece: Uint8Array): Generator<Buffer, void> {
-    this.#pieces.push(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
+    this.add(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
+    for (let frame = this.take(); frame !== undefined; frame = this.take()) yield frame;
+  }
+
+  /** Takes the next piece, once `take` has returned undefined. */
+  add(piece: Buffer): void {
+    this.#pieces.push(piece);
     this.#length += piece.length;
-    if (this.#length < this.#needed) return;
-    let bytes = joined(this.#pieces, this.#length);
+  }
+
+  /** Returns the next frame if it is complete. */
+  take(): Buffer | undefined {
+    if (this.#length < this.#needed) return this.#keepRest();
+    const bytes = joined(this.#pieces, this.#length);
+    if (this.#pieces.length > 1) this.#pieces = [bytes];
+    const start = this.#taken;
+    requireFrame(bytes[start]);
+    const length = bytes.readUInt32BE(start + 1);
+    if (length > this.#messageBytesMax) throw this.#tooLong();
+    this.#needed = frameHeaderBytes + length;
+    if (this.#length < this.#needed) return this.#keepRest();
+    this.#taken += this.#needed;
+    this.#length -= this.#needed;
     this.#needed = frameHeaderBytes;
-    while (bytes.length >= frameHeaderBytes) {
-      requireFrame(bytes);
-      const length = bytes.readUInt32BE(1);
-      if (length > this.#messageBytesMax) throw this.#tooLong();
-      const end = frameHeaderBytes + length;
-      if (bytes.length < end) {
-        this.#needed = end;
-        break;
-      }
-      yield bytes.subarray(0, end);
-      bytes = bytes.subarray(end);
-    }
-    this.#pieces = bytes.length === 0 ? [] : [bytes];
-    this.#length = bytes.length;
+    return bytes.subarray(start, this.#taken);
+  }
+
+  #keepRest(): undefined {
+    if (this.#length === 0) this.#pieces = [];
+    else if (this.#taken > 0) this.#pieces = this.#pieces.map((only) => only.subarray(this.#taken));
+    this.#taken = 0;
   }
 
   /** Bytes that wait for the end of their frame. */
@@ -52,14 +67,13 @@ export class FrameSplitter {
   /** Throws ConnectError if the stream has ended inside of a frame. */
   end(): void {
     if (this.#length === 0) return;
-    requireFrame(joined(this.#pieces, this.#length));
+    requireFrame(joined(this.#pieces, this.#length)[0]);
     throw new ConnectError("protocol error: incomplete envelope", Code.InvalidArgument);
   }
 }
 
-/** Throws INVALID_ARGUMENT if bytes are no beginning of a frame: most often they are the message itself. */
-function requireFrame(bytes: Buffer): void {
-  const [flags = 0] = bytes;
+/** Throws INVALID_ARGUMENT if a byte begins no frame: most often it begins the message itself. */
+function requireFrame(flags = 0): void {
   if ((flags & unusedFlags) === 0) return;
   const text = `the body begins with the byte ${flags}, which begins no frame`;
   const remedy =
@@ -69,6 +83,6 @@ function requireFrame(bytes: Buffer): void {
 
 /** The hot case is a piece that follows nothing; it is not copied. */
 export function joined(pieces: readonly Buffer[], length: number): Buffer {
-  const [first] = pieces;
+  const first = pieces[0];
   return pieces.length === 1 && first !== undefined ? first : Buffer.concat(pieces, length);
 }

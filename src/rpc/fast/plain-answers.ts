@@ -7,14 +7,13 @@
 
 import {
   contentHashFieldBytes,
-  varint64Size,
   varintSize,
   writeContentHashField,
   writeVarint,
   writeVarint64,
 } from "../../core/entry-wire.ts";
 import { type Hash, hashBytes } from "../../core/hasher.ts";
-import { utf8Length, writeUtf8 } from "../../core/utf8.ts";
+import { writeUtf8 } from "../../core/utf8.ts";
 import type { Receipt } from "../../ledger/append-unit.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -97,22 +96,36 @@ export function writeBatchAnswer(
   appended: readonly Acknowledged<Receipt>[],
   prefix: number,
 ): Uint8Array<ArrayBuffer> {
-  const tail = batchTailOf(appended);
-  const bytes = new Uint8Array(prefix + batchSize(appended, tail));
-  writeBatch(bytes, prefix, appended, tail);
-  return bytes;
+  const draft = draftFor(appended);
+  return draft.slice(0, writeBatch(draft, prefix, appended));
 }
 
 /** Returns a framed converge.ledger.v1.AppendStreamResponse. */
 export function writeStreamAnswer(appended: readonly Acknowledged<Receipt>[]): Uint8Array<ArrayBuffer> {
-  const tail = batchTailOf(appended);
-  const size = batchSize(appended, tail);
-  const message = 1 + varintSize(size) + size;
-  const bytes = new Uint8Array(frameHeaderBytes + message);
-  writeFrameHeader(bytes, 0, message);
-  bytes[frameHeaderBytes] = 0x0a;
-  writeBatch(bytes, writeVarint(bytes, frameHeaderBytes + 1, size), appended, tail);
-  return bytes;
+  const draft = draftFor(appended);
+  const end = closeField(draft, frameHeaderBytes, writeBatch(draft, frameHeaderBytes + 2, appended));
+  writeFrameHeader(draft, 0, end - frameHeaderBytes);
+  return draft.slice(0, end);
+}
+
+/** Receipts are written here and then copied, which is quicker than counting their bytes first. */
+const usualDraft = new Uint8Array(64 * 1024);
+/** More than a receipt takes beside its id and proof, and than an answer takes beside its receipts. */
+const fixedBytesMax = 96;
+
+function draftFor(appended: readonly Acknowledged<Receipt>[]): Uint8Array<ArrayBuffer> {
+  let bytes = fixedBytesMax;
+  for (const { id, inclusion } of appended)
+    bytes += fixedBytesMax + 3 * id.length + (inclusion === undefined ? 0 : proofFieldSize(inclusion));
+  return bytes <= usualDraft.length ? usualDraft : new Uint8Array(bytes);
+}
+
+/** Makes field 1 of the bytes from `offset` + 2 to `end`, moving them if their length needs more room. Returns their new end. */
+function closeField(target: Uint8Array, offset: number, end: number): number {
+  const length = end - offset - 2;
+  target[offset] = 0x0a;
+  if (length >= 128) target.copyWithin(offset + 1 + varintSize(length), offset + 2, end);
+  return writeVarint(target, offset + 1, length) + length;
 }
 
 /** Returns what follows the entry in the answer to an append, but for its proof. */
@@ -139,46 +152,17 @@ function durabilityField(tag: number, { copies, holders }: Durability): Uint8Arr
   return bytes;
 }
 
-function batchSize(appended: readonly Acknowledged<Receipt>[], tail: Uint8Array): number {
-  let size = tail.length;
-  for (const one of appended) {
-    const receipt = receiptSize(one);
-    size += 1 + varintSize(receipt) + receipt;
-  }
-  return size;
-}
-
-function writeBatch(
-  target: Uint8Array,
-  offset: number,
-  appended: readonly Acknowledged<Receipt>[],
-  tail: Uint8Array,
-): void {
+function writeBatch(target: Uint8Array, offset: number, appended: readonly Acknowledged<Receipt>[]): number {
   let at = offset;
-  for (const one of appended) {
-    target[at] = 0x0a;
-    at = writeReceipt(target, writeVarint(target, at + 1, receiptSize(one)), one);
-  }
+  for (const one of appended) at = closeField(target, at, writeReceipt(target, at + 2, one));
+  const tail = batchTailOf(appended);
   target.set(tail, at);
-}
-
-function receiptSize(acknowledged: Acknowledged<Receipt>): number {
-  const { id, sequence, appendedAtNs, lamport, duplicate, inclusion } = acknowledged;
-  const idBytes = utf8Length(id);
-  const numbers =
-    1 +
-    varintSize(sequence) +
-    1 +
-    varint64Size(appendedAtNs) +
-    (lamport === 0n ? 0 : 1 + varint64Size(lamport));
-  const proofBytes = inclusion === undefined ? 0 : proofFieldSize(inclusion);
-  return 1 + varintSize(idBytes) + idBytes + numbers + hashFieldBytes + (duplicate ? 2 : 0) + proofBytes;
+  return at + tail.length;
 }
 
 function writeReceipt(target: Uint8Array, offset: number, acknowledged: Acknowledged<Receipt>): number {
   const { id, sequence, appendedAtNs, lamport, contentHash, duplicate, inclusion } = acknowledged;
-  target[offset] = 0x0a;
-  let at = writeUtf8(target, writeVarint(target, offset + 1, utf8Length(id)), id);
+  let at = closeField(target, offset, writeUtf8(target, offset + 2, id));
   target[at] = 0x10;
   at = writeVarint(target, at + 1, sequence);
   target[at] = 0x18;

@@ -37,16 +37,29 @@ const empty = new Uint8Array(0);
 type EntryFields = Writable<Omit<AppendInput, "metadata">> & { metadata: [string, string][] };
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
-const emptyEntry = { key: "", payload: empty, receivedLamport: 0n, idempotencyKey: "" };
+/** Never added to. */
+const noPairs: [string, string][] = [];
+
+/** The names of the append before, which the next one often has too. */
+const last = { contextId: "", key: "" };
 
 /** Reads a converge.context.v1.AppendRequest without min_copies. */
 export function readAppend(bytes: Uint8Array): PlainAppend | undefined {
-  const append = { contextId: "", ...emptyEntry, metadata: [], proof: false, salt: false };
+  const append = {
+    key: "",
+    payload: empty,
+    metadata: noPairs,
+    receivedLamport: 0n,
+    idempotencyKey: "",
+    contextId: "",
+    proof: false,
+    salt: false,
+  };
   try {
     const reader = new WireReader(bytes);
     while (!reader.done) {
       const tag = reader.uint();
-      if (tag === 0x0a) append.contextId = reader.text();
+      if (tag === 0x0a) append.contextId = last.contextId = reader.text(last.contextId);
       else if (tag === 0x38) append.proof = reader.uint() !== 0;
       else if (tag === 0x48) append.salt = reader.uint() !== 0;
       // The fields of an entry follow context_id: their numbers are one higher than in NewEntry.
@@ -59,18 +72,18 @@ export function readAppend(bytes: Uint8Array): PlainAppend | undefined {
 }
 
 /** Reads a converge.ledger.v1.AppendBatchRequest or AppendStreamRequest, which have the same fields. */
-export function readBatch(bytes: Uint8Array): PlainBatch | undefined {
+export function readBatch(bytes: Uint8Array, start = 0): PlainBatch | undefined {
   let contextId = "";
   let minCopies = 0;
   let proof = false;
   let salt = false;
   const entries: AppendInput[] = [];
   try {
-    const reader = new WireReader(bytes);
+    const reader = new WireReader(bytes, start);
     while (!reader.done) {
       switch (reader.uint()) {
         case 0x0a:
-          contextId = reader.text();
+          contextId = last.contextId = reader.text(last.contextId);
           break;
         case 0x12:
           entries.push(readNewEntry(reader.message()));
@@ -96,7 +109,7 @@ export function readBatch(bytes: Uint8Array): PlainBatch | undefined {
 }
 
 function readNewEntry(reader: WireReader): AppendInput {
-  const entry = { ...emptyEntry, metadata: [] };
+  const entry = { key: "", payload: empty, metadata: noPairs, receivedLamport: 0n, idempotencyKey: "" };
   while (!reader.done) {
     if (!readEntryField(entry, reader.uint(), reader)) throw new RangeError("not a plain entry");
   }
@@ -107,12 +120,13 @@ function readNewEntry(reader: WireReader): AppendInput {
 function readEntryField(entry: EntryFields, tag: number, reader: WireReader): boolean {
   switch (tag) {
     case 0x0a:
-      entry.key = reader.text();
+      entry.key = last.key = reader.text(last.key);
       return true;
     case 0x12:
       entry.payload = reader.bytes();
       return true;
     case 0x1a:
+      if (entry.metadata === noPairs) entry.metadata = [];
       addPair(entry.metadata, reader.message());
       return true;
     case 0x20:
