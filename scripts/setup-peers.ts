@@ -37,6 +37,7 @@ const peers: readonly Peer[] = [
   { debianPackage: "prometheus", probe: ["promtool", "--version"] },
   { debianPackage: "protobuf-compiler-grpc", probe: ["sh", "-c", "command -v grpc_python_plugin"] },
   { debianPackage: "python3-grpcio", probe: ["/usr/bin/python3", "-c", "import grpc"] },
+  { debianPackage: "python3-hpack", probe: ["/usr/bin/python3", "-c", "import hpack"] },
   { debianPackage: "redis-server", probe: ["redis-server", "--version"] },
   { debianPackage: "serf", probe: ["serf", "version"] },
   { debianPackage: "strace", probe: ["strace", "--version"] },

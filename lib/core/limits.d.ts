@@ -92,6 +92,18 @@ export declare const limits: {
     /** Calls that one connection to the port for gRPC may cancel at once, and each second after that; then it is closed. */
     readonly grpcCancelledCallsMax: 10000;
     readonly grpcCancelledCallsPerSecondMax: 1000;
+    /** The same for pings and other frames without content, beyond a few for each that has some; and replies that it leaves unread. */
+    readonly grpcIdleFramesMax: 10000;
+    readonly grpcIdleFramesPerSecondMax: 1000;
+    /** The same for SETTINGS frames, each of which may touch every stream. */
+    readonly grpcSettingsMax: 1000;
+    readonly grpcSettingsPerSecondMax: 100;
+    /** Headers of a request to the port for gRPC, and their size as HTTP/2 counts it: name, value and 32 bytes each. */
+    readonly grpcHeadersMax: 128;
+    readonly grpcHeaderBytesMax: number;
+    /** Bytes that a client may send ahead of what the server has read, on one call and on one connection. */
+    readonly grpcStreamWindowBytes: number;
+    readonly grpcConnectionWindowBytes: number;
     /** Streams of one connection to the port for HTTP. The runtime has 256 calls on it, and the next one waits at its client. */
     readonly httpConnectionStreamsMax: 240;
     /** A connection to the port for HTTP without a request is closed after so long, the most that the runtime allows. */

@@ -12,7 +12,7 @@ export interface Credentials {
   header(name: string): string | undefined;
   /** Returns what a browser shows in place of the Authorization header: a ticket or a cookie. */
   fromBrowser?(): string | undefined;
-  /** The `ServerHttp2Stream` on the gRPC listener, the `Request` on the HTTP listener. */
+  /** The socket on the gRPC listener, the `Request` on the HTTP listener. */
   readonly connection: object;
 }
 

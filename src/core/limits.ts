@@ -103,6 +103,18 @@ export const limits = {
   /** Calls that one connection to the port for gRPC may cancel at once, and each second after that; then it is closed. */
   grpcCancelledCallsMax: 10_000,
   grpcCancelledCallsPerSecondMax: 1000,
+  /** The same for pings and other frames without content, beyond a few for each that has some; and replies that it leaves unread. */
+  grpcIdleFramesMax: 10_000,
+  grpcIdleFramesPerSecondMax: 1000,
+  /** The same for SETTINGS frames, each of which may touch every stream. */
+  grpcSettingsMax: 1000,
+  grpcSettingsPerSecondMax: 100,
+  /** Headers of a request to the port for gRPC, and their size as HTTP/2 counts it: name, value and 32 bytes each. */
+  grpcHeadersMax: 128,
+  grpcHeaderBytesMax: 64 * 1024,
+  /** Bytes that a client may send ahead of what the server has read, on one call and on one connection. */
+  grpcStreamWindowBytes: MiB,
+  grpcConnectionWindowBytes: 256 * MiB,
   /** Streams of one connection to the port for HTTP. The runtime has 256 calls on it, and the next one waits at its client. */
   httpConnectionStreamsMax: 240,
   /** A connection to the port for HTTP without a request is closed after so long, the most that the runtime allows. */

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { ServerHttp2Stream } from "node:http2";
 import type { Server, TlsOptions, TLSSocket } from "node:tls";
 import type { Tls } from "./listeners.ts";
 
@@ -14,7 +13,7 @@ export const requestSockets = new WeakMap<Request, TLSSocket>();
 /** Takes `Credentials.connection` of a listener with TLS. */
 export function socketOf(connection: object): TLSSocket | undefined {
   if (connection instanceof Request) return requestSockets.get(connection);
-  return (connection as ServerHttp2Stream).session?.socket as TLSSocket | undefined;
+  return connection as TLSSocket;
 }
 
 /** A client without a good certificate may still have a token, so the handshake lets it pass. */

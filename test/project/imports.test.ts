@@ -59,8 +59,20 @@ const rules: Readonly<Record<string, Rule>> = {
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
   quotas: { mayUse: ["core", "access", "ledger", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
+  http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
-    mayUse: ["core", "ledger", "proofs", "snapshots", "damage", "erasure", "gen", "json-lines", "access"],
+    mayUse: [
+      "http2",
+      "core",
+      "ledger",
+      "proofs",
+      "snapshots",
+      "damage",
+      "erasure",
+      "gen",
+      "json-lines",
+      "access",
+    ],
     packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:", "bun:ffi"],
   },
   // Nobody but server/ uses it.

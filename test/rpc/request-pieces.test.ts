@@ -1,6 +1,4 @@
 import { expect, spyOn, test } from "bun:test";
-import { EventEmitter } from "node:events";
-import type { ServerHttp2Stream } from "node:http2";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { AppendRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { framed } from "../../src/rpc/fast/plain-answers.ts";
@@ -8,6 +6,8 @@ import { answerBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
 import { createFastGrpc } from "../../src/rpc/grpc/fast-stream.ts";
 import { LargeAnswers } from "../../src/rpc/grpc/grpc-answer.ts";
 import { roomsOf } from "../../src/rpc/grpc/unsent.ts";
+import { MemoryClient } from "../http2/memory-client.ts";
+import { DATA, END, raw } from "../http2/raw-frames.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { get, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";
@@ -30,9 +30,10 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
     rooms: roomsOf(answerBudget()),
     large: new LargeAnswers(metrics, silentLog),
   });
-  const stream = Object.assign(new EventEmitter(), { destroyed: true });
+  const client = new MemoryClient();
   const headers = {
     ":method": "POST",
+    ":scheme": "http",
     ":path": "/converge.context.v1.ContextService/Append",
     "content-type": "application/grpc",
   };
@@ -41,12 +42,12 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
     framed(toBinary(AppendRequestSchema, create(AppendRequestSchema, { contextId: "c", key: "k", payload }))),
   );
 
+  takeFast(client.open(Object.entries(headers)), openPass(ledger), () => {});
+  const frames = [...[...body].map((byte) => raw(DATA, 0, 1, Buffer.of(byte))), raw(DATA, END, 1)];
   const concat = spyOn(Buffer, "concat");
   try {
-    expect(takeFast(stream as unknown as ServerHttp2Stream, headers, openPass(ledger), () => {})).toBe(true);
-    for (let at = 0; at < body.length; at += 1) stream.emit("data", body.subarray(at, at + 1));
-    stream.emit("end");
-    expect(concat.mock.calls.length).toBe(1);
+    for (const frame of frames) client.connection.receive(frame);
+    expect(concat.mock.calls.filter(([pieces]) => pieces.length > 1).length).toBe(1);
   } finally {
     concat.mockRestore();
   }

@@ -6,11 +6,12 @@
  * @module
  */
 
-import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { ConnectError } from "@connectrpc/connect";
 import { parseTimeout } from "@connectrpc/connect/protocol-grpc";
 import type { Metrics, Operation } from "../../core/metrics.ts";
 import type { WatchRequest } from "../../gen/converge/context/v1/context_pb.ts";
+import type { BodyReader } from "../../http2/request-body.ts";
+import type { Stream } from "../../http2/stream.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
@@ -21,6 +22,7 @@ import { AppendPipe } from "../fast/append-pipe.ts";
 import {
   appendStreamPath,
   type DirectCall,
+  type DirectMethod,
   directMethods,
   framedSink,
   onlyMessage,
@@ -30,15 +32,7 @@ import { joined } from "../fast/frame-splitter.ts";
 import { frameHeaderBytes, writeFrameHeader, writeGetAnswer } from "../fast/plain-answers.ts";
 import { plainBytesMax, uncountedBytesMax } from "../fast/plain-requests.ts";
 import { watchRequest } from "../messages.ts";
-import type { Received } from "./general-stream.ts";
-import {
-  answerCompressed,
-  answerError,
-  answerOk,
-  begin,
-  errorTrailers,
-  type LargeAnswers,
-} from "./grpc-answer.ts";
+import { answerCompressed, answerOk, endCall, grpcHeaders, type LargeAnswers } from "./grpc-answer.ts";
 import {
   framesOf,
   HeldAnswer,
@@ -50,7 +44,7 @@ import {
 import type { Pass } from "../../access/pass.ts";
 
 /** Hands a stream to the general path, with what has been read of its body. */
-type General = (received: Received) => void;
+type General = (received?: Buffer) => void;
 
 export interface FastGrpcParts {
   readonly metrics: Metrics;
@@ -60,50 +54,74 @@ export interface FastGrpcParts {
   readonly large: LargeAnswers;
 }
 
-/** Returns a function that takes over a stream if it can, and says so. */
-export function createFastGrpc(
-  parts: FastGrpcParts,
-): (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, pass: Pass, general: General) => boolean {
+/** Returns a function that serves a stream, or hands it to the general path. */
+export function createFastGrpc(parts: FastGrpcParts): (stream: Stream, pass: Pass, general: General) => void {
   const methods = directMethods({ ...parts, protocol: "grpc" });
-  return (stream, headers, pass, general) => {
-    const path = headers[":path"] ?? "";
+  return (stream, pass, general) => {
+    const { path } = stream.head;
     const method = methods.get(path);
-    if ((method === undefined && path !== appendStreamPath) || !isPlain(headers)) return false;
-    const timeout = parseTimeout((headers["grpc-timeout"] as string | undefined) ?? null, timerMsMax);
-    if (timeout.error !== undefined) return false;
-    const { timeoutMs } = timeout;
-    if (method === undefined) {
-      appendStreamOverGrpc(parts, pass, stream, timeoutMs);
-      return true;
-    }
-    const accepts = headers["grpc-accept-encoding"] as string | undefined;
-    receive(stream, parts.budget, general, (body) => {
-      const message = onlyMessage(body);
-      return message !== undefined && method(message, new GrpcCall(parts, pass, stream, timeoutMs, accepts));
-    });
-    return true;
+    if ((method === undefined && path !== appendStreamPath) || !isPlain(stream)) return general();
+    const { timeoutMs, error } = parseTimeout(stream.header("grpc-timeout") ?? null, timerMsMax);
+    if (error !== undefined) return general();
+    if (method === undefined) return appendStreamOverGrpc(parts, pass, stream, timeoutMs);
+    stream.body.read(new GrpcCall(parts, pass, stream, timeoutMs, method, general));
   };
 }
 
-class GrpcCall implements DirectCall {
+/** A call of one message: collects the body and offers it to its method. What that declines goes to the general path. */
+class GrpcCall implements BodyReader, DirectCall {
   readonly prefix = frameHeaderBytes;
-  readonly timeoutMs: number | undefined;
   readonly #parts: FastGrpcParts;
-  readonly #stream: ServerHttp2Stream;
-  readonly #accepts: string | undefined;
+  readonly #stream: Stream;
+  readonly #method: DirectMethod;
+  readonly #general: General;
+  #pieces: Buffer[] = [];
+  #length = 0;
+  #account: ByteAccount | undefined;
   #held: HeldAnswer | undefined;
 
   constructor(
     parts: FastGrpcParts,
     readonly pass: Pass,
-    stream: ServerHttp2Stream,
-    timeoutMs: number | undefined,
-    accepts: string | undefined,
+    stream: Stream,
+    readonly timeoutMs: number | undefined,
+    method: DirectMethod,
+    general: General,
   ) {
     this.#parts = parts;
     this.#stream = stream;
-    this.timeoutMs = timeoutMs;
-    this.#accepts = accepts;
+    this.#method = method;
+    this.#general = general;
+  }
+
+  data(piece: Buffer): void {
+    this.#pieces.push(piece);
+    this.#length += piece.length;
+    if (this.#length > plainBytesMax) {
+      this.#stream.body.pause(true);
+      this.#general(this.#takeBody());
+    } else if (this.#length > uncountedBytesMax) {
+      this.#account ??= countedAccount(this.#parts.budget, this.#stream);
+      try {
+        this.#account.set(this.#length);
+      } catch (error) {
+        this.#account.close();
+        this.refuse(toConnectError(error));
+      }
+    }
+  }
+
+  end(): void {
+    const body = this.#takeBody();
+    const message = onlyMessage(body);
+    if (message === undefined || !this.#method(message, this)) this.#general(body);
+  }
+
+  #takeBody(): Buffer {
+    const body = joined(this.#pieces, this.#length);
+    this.#pieces = [];
+    this.#account?.close();
+    return body;
   }
 
   repeats(bytes: number): void {
@@ -119,7 +137,8 @@ class GrpcCall implements DirectCall {
     const bytes = frame.length - frameHeaderBytes;
     this.#parts.large.message(operation, bytes);
     writeFrameHeader(frame, 0, bytes);
-    const compression = bytes >= compressBytesMin ? answerCompression(this.#accepts) : undefined;
+    const compression =
+      bytes >= compressBytesMin ? answerCompression(this.#stream.header("grpc-accept-encoding")) : undefined;
     if (compression === undefined) return answerOk(this.#stream, frame, unsent);
     answerCompressed(this.#stream, frame.subarray(frameHeaderBytes), unsent, compression).catch(reportError);
   }
@@ -133,7 +152,7 @@ class GrpcCall implements DirectCall {
   }
 
   refuse(error: ConnectError): void {
-    answerError(this.#stream, error);
+    endCall(this.#stream, error);
   }
 }
 
@@ -141,12 +160,10 @@ class GrpcCall implements DirectCall {
 async function watchOverGrpc(
   { metrics, large, rooms }: FastGrpcParts,
   pass: Pass,
-  stream: ServerHttp2Stream,
+  stream: Stream,
   request: WatchRequest,
   timeoutMs: number | undefined,
 ): Promise<void> {
-  // A watch has no good end of its own; this is what the client is told if the connection is closed.
-  let trailers: OutgoingHttpHeaders = errorTrailers(shuttingDown());
   /** What is to be sent once the watch has begun. */
   let early: Uint8Array[] | undefined = [];
   let release = (): void => {};
@@ -154,11 +171,8 @@ async function watchOverGrpc(
     release();
     release = () => {};
   };
-  const tell = (error: ConnectError | undefined): void => {
-    if (error !== undefined) trailers = errorTrailers(error);
-    if (early === undefined) writer.end();
-    else if (error !== undefined) answerError(stream, error);
-  };
+  // A watch has no good end of its own.
+  const tell = (error: ConnectError | undefined): void => endCall(stream, error ?? shuttingDown());
   const watch = new OpenWatch({ pass, metrics, protocol: "grpc", timeoutMs, tell });
   const writer = new PacedWriter(stream, rooms.watches, {
     drained() {
@@ -170,7 +184,7 @@ async function watchOverGrpc(
       watch.end(error);
     },
   });
-  stream.on("close", () => {
+  stream.onClose(() => {
     taken();
     watch.count("CANCELLED");
   });
@@ -197,7 +211,7 @@ async function watchOverGrpc(
   } catch (error) {
     return watch.end(error);
   }
-  if (!begin(stream, () => trailers)) return watch.count("CANCELLED");
+  if (!stream.respond(grpcHeaders)) return watch.count("CANCELLED");
   const first = early;
   early = undefined;
   for (const frame of first) writer.write(frame);
@@ -208,88 +222,38 @@ async function watchOverGrpc(
 function appendStreamOverGrpc(
   parts: FastGrpcParts,
   pass: Pass,
-  stream: ServerHttp2Stream,
+  stream: Stream,
   timeoutMs: number | undefined,
 ): void {
-  // What the client is told if the connection is closed in the middle.
-  let trailers: OutgoingHttpHeaders = errorTrailers(shuttingDown());
   const pipe: AppendPipe = new AppendPipe(
     { ...parts, pass, protocol: "grpc", timeoutMs },
     {
       write: (frames) => writer.write(frames),
-      pause(isPaused) {
-        if (isPaused) stream.pause();
-        else stream.resume();
-      },
-      finished(error) {
-        trailers = error === undefined ? { "grpc-status": "0" } : errorTrailers(error);
-        // A client may keep its half open although it has its answer; the stream would hold up the end of the connection.
-        stream.once("wantTrailers", () => setImmediate(() => stream.close()));
-        writer.end();
-      },
+      pause: (isPaused) => stream.body.pause(isPaused),
+      finished: (error) => endCall(stream, error),
     },
   );
   const cut = (error: ConnectError): void => pipe.end(error);
   const writer = new PacedWriter(stream, parts.rooms.appends, { drained: () => pipe.resume(), cut });
-  stream.on("close", () => pipe.gone());
-  if (!begin(stream, () => trailers)) return pipe.gone();
-  stream.on("data", (piece: Buffer) => pipe.push(piece));
-  stream.on("end", () => pipe.inputEnded());
+  stream.onClose(() => pipe.gone());
+  if (!stream.respond(grpcHeaders)) return pipe.gone();
+  // A client may keep its half open although it has its answer.
+  stream.closeAfterAnswer();
+  stream.body.read({ data: (piece) => pipe.push(piece), end: () => pipe.inputEnded() });
 }
 
-function isPlain(headers: IncomingHttpHeaders): boolean {
-  const type = headers["content-type"];
-  const encoding = headers["grpc-encoding"];
+function isPlain({ head }: Stream): boolean {
+  const type = head.header("content-type");
+  const encoding = head.header("grpc-encoding");
   return (
-    headers[":method"] === "POST" &&
+    head.method === "POST" &&
     (type === "application/grpc" || type === "application/grpc+proto") &&
     (encoding === undefined || encoding === "identity")
   );
 }
 
-/** Collects the body and offers it to `take`; what that declines goes to the general path. */
-function receive(
-  stream: ServerHttp2Stream,
-  budget: ByteBudget,
-  general: General,
-  take: (body: Buffer) => boolean,
-): void {
-  const pieces: Buffer[] = [];
-  let length = 0;
-  let account: ByteAccount | undefined;
-  const body = (): Buffer => joined(pieces, length);
-  const leave = (): void => {
-    stream.off("data", data).off("end", end);
-    account?.close();
-  };
-  const data = (piece: Buffer): void => {
-    pieces.push(piece);
-    length += piece.length;
-    if (length > plainBytesMax) {
-      leave();
-      stream.pause();
-      general({ bytes: body(), ended: false });
-    } else if (length > uncountedBytesMax) {
-      account ??= countedAccount(budget, stream);
-      try {
-        account.set(length);
-      } catch (error) {
-        leave();
-        stream.resume();
-        answerError(stream, toConnectError(error));
-      }
-    }
-  };
-  const end = (): void => {
-    const all = body();
-    account?.close();
-    if (!take(all)) general({ bytes: all, ended: true });
-  };
-  stream.on("data", data).on("end", end);
-}
-
-function countedAccount(budget: ByteBudget, stream: ServerHttp2Stream): ByteAccount {
+function countedAccount(budget: ByteBudget, stream: Stream): ByteAccount {
   const account = budget.open();
-  stream.once("close", () => account.close());
+  stream.onClose(() => account.close());
   return account;
 }

@@ -1,203 +1,195 @@
 import { refused } from "../../core/reasons.ts";
-import { constants, Http2ServerResponse, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { Code, ConnectError } from "@connectrpc/connect";
 import type { UniversalServerRequest, UniversalServerResponse } from "@connectrpc/connect/protocol";
-import { universalResponseToNodeResponse } from "@connectrpc/connect-node";
+import { errorCode } from "../../http2/frames.ts";
+import { headerBlock } from "../../http2/hpack.ts";
+import { pieceBytes } from "../../http2/sender.ts";
+import type { Stream } from "../../http2/stream.ts";
+import { shuttingDown } from "../shutdown.ts";
 import type { Log } from "../../core/log.ts";
-import type { Operation } from "../../core/metrics.ts";
 import { toConnectError, withoutEndlessDeadline } from "../connect-error.ts";
 import { formError, refusal, rpcPath } from "../http/refusals.ts";
 import type { MethodHandler } from "../router.ts";
-import { spellMessage, type LargeAnswers, MessageMeter, errorTrailers, respond } from "./grpc-answer.ts";
-import { HeldAnswer, pieceBytes, type Unsent } from "./unsent.ts";
+import {
+  spellMessage,
+  type LargeAnswers,
+  MessageMeter,
+  endCall,
+  errorTrailers,
+  grpcType,
+} from "./grpc-answer.ts";
+import { HeldAnswer, type Unsent } from "./unsent.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import type { Pass } from "../../access/pass.ts";
-
-/** Body bytes that were read before the general path got the stream. */
-export interface Received {
-  readonly bytes: Buffer;
-  /** True if that is the whole body. */
-  readonly ended: boolean;
-}
 
 /** Serves a stream by its universal handler. Never rejects. */
 export async function serveStream(parts: {
   handler: MethodHandler;
   pass: Pass;
-  stream: ServerHttp2Stream;
-  headers: IncomingHttpHeaders;
-  received: Received | undefined;
+  stream: Stream;
+  /** Bytes of the body that were read before the general path got the stream. */
+  received: Buffer | undefined;
   log: Log;
   large: LargeAnswers;
   /** Room for the answers of appends. */
   appends: Unsent;
 }): Promise<void> {
-  const { handler, stream, headers, received, log, large, appends } = parts;
+  const { handler, stream, received, log, large, appends } = parts;
   try {
-    const request = universalRequest(stream, headers, received);
     const { operation } = handler;
     const held = operation === "Append" ? new HeldAnswer(appends, stream) : undefined;
-    const body =
-      held === undefined ? request.body : repeated(request.body as AsyncIterable<Uint8Array>, held, stream);
-    const answer = await handler({ ...request, body }, parts.pass);
-    const { ":method": method = "", "content-type": type = "" } = headers;
-    const refused = answer.body === undefined ? formError(answer.status, method, type) : undefined;
-    if (refused !== undefined) return refuse(stream, headers, answer.status, refused);
-    await universalResponseToNodeResponse(
-      paced(answer, { stream, operation: isGrpc(headers) ? operation : undefined, large, held }),
-      new Http2ServerResponse(stream),
+    const body = bodyOf(stream, received);
+    const answer = await handler(
+      universalRequest(stream, held === undefined ? body : repeated(body, held)),
+      parts.pass,
     );
+    const type = stream.header("content-type") ?? "";
+    const refused =
+      answer.body === undefined ? formError(answer.status, stream.head.method, type) : undefined;
+    if (refused !== undefined) return refuse(stream, answer.status, refused);
+    const meter =
+      operation !== undefined && isGrpc(stream)
+        ? new MessageMeter(answer.header?.get("grpc-encoding") ?? null, (bytes) =>
+            large.message(operation, bytes),
+          )
+        : undefined;
+    await sendAnswer(stream, answer, meter, held);
   } catch (error) {
-    // The client has gone, or the connection broke: nobody is left to be told.
-    if (ConnectError.from(error).code !== Code.Aborted) log.debug("a call ended early", { error });
-    if (!stream.destroyed) stream.close();
+    log.debug("a call ended early", { error });
+    if (stream.isWritable) stream.reset(errorCode.internal);
   }
 }
 
 /** Passes on the body of a call whose answer repeats it, if the answer has room: that must be known before anything is done. */
-async function* repeated(
-  body: AsyncIterable<Uint8Array>,
-  held: HeldAnswer,
-  stream: ServerHttp2Stream,
-): AsyncGenerator<Uint8Array> {
+async function* repeated(body: AsyncIterable<Uint8Array>, held: HeldAnswer): AsyncGenerator<Uint8Array> {
   try {
     for await (const piece of body) {
       held.add(piece.length);
       yield piece;
     }
   } catch (error) {
-    // The client may wait for its answer until it has sent everything.
-    stream.resume();
     throw toConnectError(error);
   }
 }
 
-function universalRequest(
-  stream: ServerHttp2Stream,
-  headers: IncomingHttpHeaders,
-  received: Received | undefined,
-): UniversalServerRequest {
-  const abort = new AbortController();
-  stream.once("close", () => abort.abort(closeReason(stream)));
-  const header = new Headers();
-  for (const [name, value] of Object.entries(headers)) {
-    if (name.startsWith(":") || value === undefined) continue;
-    for (const one of Array.isArray(value) ? value : [value]) header.append(name, one);
+/** Yields the body no faster than it is asked for. Throws if the stream closes before its end: a part never looks like the whole. */
+async function* bodyOf(stream: Stream, received: Buffer | undefined): AsyncGenerator<Uint8Array> {
+  if (received !== undefined && received.length > 0) yield received;
+  let next = Promise.withResolvers<Buffer | undefined>();
+  let closed: ConnectError | undefined;
+  stream.onClose((resetCode) => {
+    closed = resetError(resetCode ?? errorCode.cancel);
+    next.resolve(undefined);
+  });
+  stream.body.read({
+    data(piece) {
+      stream.body.pause(true);
+      next.resolve(piece);
+    },
+    end: () => next.resolve(undefined),
+  });
+  while (closed === undefined) {
+    const piece = await next.promise;
+    if (piece === undefined) break;
+    yield piece;
+    next = Promise.withResolvers();
+    stream.body.pause(false);
   }
+  if (closed !== undefined) throw closed;
+}
+
+function universalRequest(stream: Stream, body: AsyncIterable<Uint8Array>): UniversalServerRequest {
+  const abort = new AbortController();
+  stream.onClose((resetCode) => abort.abort(resetCode === undefined ? undefined : resetError(resetCode)));
+  const { method, scheme, authority = "localhost", path, fields } = stream.head;
+  const header = new Headers();
+  for (const { name, value } of fields) header.append(name, value);
   return {
     httpVersion: "2.0",
-    method: headers[":method"] ?? "",
-    url: `${headers[":scheme"] ?? "http"}://${headers[":authority"] ?? "localhost"}${headers[":path"] ?? "/"}`,
+    method,
+    url: `${scheme}://${authority}${path}`,
     header: withoutEndlessDeadline(header),
-    body: received === undefined ? bodyOf(stream) : continued(received, stream),
+    body,
     signal: abort.signal,
   };
 }
 
-/** Returns why a stream ended: undefined if in good order, else what the peer's reset means for the call. */
-function closeReason({ rstCode }: ServerHttp2Stream): ConnectError | undefined {
-  if (rstCode === constants.NGHTTP2_NO_ERROR) return undefined;
-  const cancelled = rstCode === constants.NGHTTP2_CANCEL;
-  return new ConnectError(
-    cancelled ? "the client has cancelled the call" : `the stream was reset with code ${rstCode}`,
-    cancelled ? Code.Canceled : Code.Unavailable,
-  );
+/** Returns what a reset means for the call. */
+function resetError(code: number): ConnectError {
+  return code === errorCode.cancel || code === errorCode.none
+    ? new ConnectError("the client has cancelled the call", Code.Canceled)
+    : new ConnectError(`the stream was reset with code ${code}`, Code.Unavailable);
 }
 
-/**
- * Returns an answer that is sent no faster than its client takes it, whose gRPC status message, once there is one, is
- * spelled as clients expect, and whose large messages are taken note of.
- */
-function paced(
+/** Sends an answer no faster than its client takes it. If the client goes, what makes the body is ended. */
+async function sendAnswer(
+  stream: Stream,
   answer: UniversalServerResponse,
-  call: {
-    readonly stream: ServerHttp2Stream;
-    /** Undefined if the size of messages does not matter. */
-    readonly operation: Operation | undefined;
-    readonly large: LargeAnswers;
-    readonly held: HeldAnswer | undefined;
-  },
-): UniversalServerResponse {
-  const { stream, operation, large, held } = call;
-  const { body, header, trailer } = answer;
-  if (body === undefined) return answer;
-  const meter = new MessageMeter(header?.get("grpc-encoding") ?? null, (bytes) => {
-    if (operation !== undefined) large.message(operation, bytes);
-  });
-  const chunks = endingWith(stream, body);
-  return { ...answer, body: pieces() };
-
-  async function* pieces(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunks) {
-      if (operation !== undefined) meter.push(chunk);
-      // The next piece is asked for when the client has room for it.
-      for (let at = 0; at < chunk.length; at += pieceBytes) {
+  meter: MessageMeter | undefined,
+  held: HeldAnswer | undefined,
+): Promise<void> {
+  const { status, header, body, trailer } = answer;
+  let wake = (): void => {};
+  stream.onDrain = () => wake();
+  stream.onClose(() => wake());
+  if (body !== undefined)
+    for await (const chunk of body) {
+      // A handler may set headers until its first message.
+      respond(stream, status, header);
+      meter?.push(chunk);
+      for (let at = 0; at < chunk.length && stream.isWritable; at += pieceBytes) {
         held?.taken();
-        yield chunk.subarray(at, at + pieceBytes);
+        if (!stream.write(chunk.subarray(at, at + pieceBytes)))
+          await new Promise<void>((resolve) => (wake = resolve));
       }
+      if (!stream.isWritable) return;
     }
-    if (trailer !== undefined) spellMessage(trailer);
-  }
+  respond(stream, status, header);
+  if (trailer !== undefined) spellMessage(trailer);
+  const trailers = headerBlock(trailer ?? []);
+  stream.end(trailers.length > 0 ? trailers : undefined);
 }
 
-/**
- * Returns a body that ends with its stream. Whoever writes it waits until the client takes more, also for one that has gone, and
- * what makes the body would wait with it for ever.
- */
-function endingWith(stream: ServerHttp2Stream, body: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const chunks = body[Symbol.asyncIterator]();
-  const end = (): void => {
-    chunks.return?.().catch(() => {});
-  };
-  if (stream.destroyed) end();
-  else stream.once("close", end);
-  return { [Symbol.asyncIterator]: () => chunks };
+function respond(stream: Stream, status: number, header: Headers | undefined): void {
+  if (!stream.hasResponded)
+    stream.respond(headerBlock([...(header ?? []), ["date", new Date().toUTCString()]], status));
 }
 
-function isGrpc(headers: IncomingHttpHeaders): boolean {
-  return /^application\/grpc(?!-web)/i.test(headers["content-type"] ?? "");
+function isGrpc(stream: Stream): boolean {
+  return /^application\/grpc(?!-web)/i.test(stream.header("content-type") ?? "");
 }
 
-/** Iterates over a body; who stops early can still answer on the stream. */
-function bodyOf(stream: ServerHttp2Stream): AsyncIterable<Uint8Array> {
-  return { [Symbol.asyncIterator]: () => stream.iterator({ destroyOnReturn: false }) };
-}
-
-async function* continued({ bytes, ended }: Received, stream: ServerHttp2Stream): AsyncGenerator<Uint8Array> {
-  if (bytes.length > 0) yield bytes;
-  if (!ended) yield* bodyOf(stream);
+/** Tells a call that its connection ends in the middle of it. */
+export function cutCall(stream: Stream): void {
+  if (isGrpc(stream)) endCall(stream, shuttingDown());
+  else if (stream.hasResponded) stream.reset(errorCode.cancel);
+  else refuse(stream, 503, shuttingDown());
 }
 
 /** Refuses a call before anything is done: `status` is for those who speak plain HTTP. Never throws. */
-export function refuse(
-  stream: ServerHttp2Stream,
-  headers: IncomingHttpHeaders,
-  status: number,
-  error: unknown,
-): void {
-  // What is still on its way of the request is thrown away.
-  stream.resume();
-  const type = String(headers["content-type"] ?? "").toLowerCase();
-  if (type.startsWith("application/grpc") && !type.startsWith("application/grpc-web")) {
+export function refuse(stream: Stream, status: number, error: unknown): void {
+  if (isGrpc(stream)) {
     // Some clients read no words of an answer with another status. A web page, whose host is refused, cannot send "te".
-    const seen = status === 421 && headers.te === undefined ? status : 200;
-    const answer = { ":status": seen, "content-type": "application/grpc+proto" };
-    respond(stream, { ...answer, ...errorTrailers(toConnectError(error)) }, { endStream: true });
+    const seen = status === 421 && stream.header("te") === undefined ? status : 200;
+    if (
+      stream.respond(headerBlock([grpcType, ...Object.entries(errorTrailers(toConnectError(error)))], seen))
+    )
+      stream.end();
     return;
   }
-  const method = headers[":method"] ?? "";
-  const url = `http://localhost${headers[":path"] ?? "/"}`;
-  send(
-    stream,
-    refusal({ method, url, headers: new Headers({ "content-type": type }) } as Request, status, error),
-  ).catch(reportError);
+  const { method, path } = stream.head;
+  const url = `http://localhost${path.startsWith("/") ? path : "/"}`;
+  const headers = new Headers({ "content-type": stream.header("content-type")?.toLowerCase() ?? "" });
+  send(stream, refusal({ method, url, headers } as Request, status, error)).catch(reportError);
 }
 
 /** Never rejects. */
-async function send(stream: ServerHttp2Stream, response: Response): Promise<void> {
+async function send(stream: Stream, response: Response): Promise<void> {
   const body = Buffer.from(await response.arrayBuffer());
-  if (respond(stream, { ...Object.fromEntries(response.headers), ":status": response.status }))
-    stream.end(body);
+  if (stream.hasResponded) return;
+  respond(stream, response.status, response.headers);
+  if (stream.head.method !== "HEAD") stream.write(body);
+  stream.end();
 }
 
 /** There is nothing at this path on the port for gRPC. */

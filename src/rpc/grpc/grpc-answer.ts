@@ -1,91 +1,54 @@
-import type { OutgoingHttpHeaders, ServerHttp2Stream, ServerStreamResponseOptions } from "node:http2";
 import type { ConnectError } from "@connectrpc/connect";
 import type { Compression } from "@connectrpc/connect/protocol";
 import { setTrailerStatus } from "@connectrpc/connect/protocol-grpc";
 import { toConnectError } from "../connect-error.ts";
 import { framed, frameHeaderBytes } from "../fast/plain-answers.ts";
-import { shuttingDown } from "../shutdown.ts";
-import { isGone, PacedWriter, pieceBytes, type Unsent } from "./unsent.ts";
+import { headerBlock } from "../../http2/hpack.ts";
+import { pieceBytes } from "../../http2/sender.ts";
+import type { Stream } from "../../http2/stream.ts";
+import { PacedWriter, type Unsent } from "./unsent.ts";
 import type { Log } from "../../core/log.ts";
 import type { Metrics, Operation } from "../../core/metrics.ts";
 
-const headers: OutgoingHttpHeaders = { ":status": 200, "content-type": "application/grpc+proto" };
-const okTrailers: OutgoingHttpHeaders = { "grpc-status": "0" };
-const withTrailers = { waitForTrailers: true };
+export const grpcType = ["content-type", "application/grpc+proto"] as const;
+export const grpcHeaders = headerBlock([grpcType], 200);
+const okTrailers = headerBlock([["grpc-status", "0"]]);
 
 /** Sends the one message of a successful unary call, no faster than the client takes it. */
-export function answerOk(
-  stream: ServerHttp2Stream,
-  frame: Uint8Array,
-  unsent: Unsent,
-  answerHeaders = headers,
-): void {
+export function answerOk(stream: Stream, frame: Uint8Array, unsent: Unsent, headers = grpcHeaders): void {
+  if (!stream.respond(headers)) return;
   if (frame.length <= pieceBytes) {
-    if (begin(stream, okTrailers, answerHeaders)) stream.end(frame);
-    return;
+    stream.write(frame);
+    return endCall(stream);
   }
-  // What the client is told if the connection is closed in the middle.
-  let trailers: OutgoingHttpHeaders = errorTrailers(shuttingDown());
-  if (!begin(stream, () => trailers, answerHeaders)) return;
-  const end = (told: OutgoingHttpHeaders): void => {
-    trailers = told;
-    writer.end();
-  };
-  const writer = new PacedWriter(stream, unsent, {
-    drained: () => end(okTrailers),
-    cut: (error) => end(errorTrailers(error)),
-  });
-  writer.write(frame);
+  const end = (error?: ConnectError): void => endCall(stream, error);
+  new PacedWriter(stream, unsent, { drained: end, cut: end }).write(frame);
 }
 
 /** Sends the one message of a successful unary call compressed. Never rejects. */
 export async function answerCompressed(
-  stream: ServerHttp2Stream,
+  stream: Stream,
   message: Uint8Array<ArrayBuffer>,
   unsent: Unsent,
   compression: Compression,
 ): Promise<void> {
   try {
     const compressed = await compression.compress(message);
-    answerOk(stream, framed(compressed, 1), unsent, { ...headers, "grpc-encoding": compression.name });
+    answerOk(
+      stream,
+      framed(compressed, 1),
+      unsent,
+      headerBlock([grpcType, ["grpc-encoding", compression.name]], 200),
+    );
   } catch (error) {
-    answerError(stream, toConnectError(error));
+    endCall(stream, toConnectError(error));
   }
 }
 
-/** Ends a call that has sent nothing yet with an error. */
-export function answerError(stream: ServerHttp2Stream, error: ConnectError): void {
-  if (!begin(stream, errorTrailers(error))) return;
-  stream.end();
-}
-
-/** Sends the headers; the trailers follow when the stream is ended. Returns false if the client has gone. */
-export function begin(
-  stream: ServerHttp2Stream,
-  trailers: OutgoingHttpHeaders | (() => OutgoingHttpHeaders),
-  answerHeaders = headers,
-): boolean {
-  if (!respond(stream, answerHeaders, withTrailers)) return false;
-  stream.once("wantTrailers", () => {
-    if (!stream.destroyed) stream.sendTrailers(typeof trailers === "function" ? trailers() : trailers);
-  });
-  return true;
-}
-
-/** Sends the headers. Returns false if the client has gone. */
-export function respond(
-  stream: ServerHttp2Stream,
-  answerHeaders: OutgoingHttpHeaders,
-  options?: ServerStreamResponseOptions,
-): boolean {
-  if (isGone(stream)) return false;
-  try {
-    stream.respond(answerHeaders, options);
-    return true;
-  } catch {
-    // The connection has ended, and its streams have not been told yet.
-    return false;
-  }
+/** Ends a call after what it has sent, if anything, with a good end or an error. */
+export function endCall(stream: Stream, error?: ConnectError): void {
+  stream.respond(grpcHeaders);
+  stream.end(error === undefined ? okTrailers : headerBlock(Object.entries(errorTrailers(error))));
 }
 
 /** Returns the trailers that carry an error with its details. */

@@ -4,20 +4,20 @@
  * @module
  */
 
-import http2 from "node:http2";
 import { once } from "node:events";
-import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
+import { createServer as createSecureServer } from "node:tls";
 import { limits } from "../../core/limits.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import type { ByteBudget } from "../byte-budget.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import { createFastGrpc, type FastGrpcParts } from "./fast-stream.ts";
-import { pathUnknown, type Received, refuse, serveStream } from "./general-stream.ts";
+import { cutCall, pathUnknown, refuse, serveStream } from "./general-stream.ts";
 import type { MethodHandler } from "../router.ts";
 import { renewalOf, secureOptions } from "../secure-connections.ts";
 import { hostRefused } from "../http/refusals.ts";
-import { http2Options, OpenConnections } from "./open-connections.ts";
+import { OpenConnections } from "../../http2/open-connections.ts";
+import type { Stream } from "../../http2/stream.ts";
 import { LargeAnswers } from "./grpc-answer.ts";
 import { type Rooms, roomsOf } from "./unsent.ts";
 import type { Pass } from "../../access/pass.ts";
@@ -44,13 +44,17 @@ interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms"> {
 /** Opens the listener. Rejects with the system's error if it cannot. */
 export async function startGrpcListener(options: GrpcListenerOptions): Promise<Listener> {
   const { tls, log } = options;
-  const secure =
-    tls === undefined ? undefined : http2.createSecureServer({ ...http2Options, ...secureOptions(tls) });
-  const server = secure ?? http2.createServer(http2Options);
-  const connections = new OpenConnections(server);
-  server.on("sessionError", (error) => log.debug("a connection failed", { error }));
-  server.on("tlsClientError", (error) => log.debug("a TLS handshake failed", { error }));
-  server.on("stream", createDispatcher(options));
+  const secure = tls && createSecureServer({ ...secureOptions(tls), ALPNProtocols: ["h2"] });
+  const server = secure ?? createServer();
+  const connections = new OpenConnections(server, secure !== undefined, {
+    stream: createDispatcher(options),
+    cut: cutCall,
+    failed: (error) => log.debug("a connection failed", { error }),
+  });
+  secure?.on("tlsClientError", (error, socket) => {
+    log.debug("a TLS handshake failed", { error });
+    socket.destroy();
+  });
   await once(server.listen(options.port, options.host), "listening");
   const crashed = new Promise<Error>((resolve) => server.on("error", resolve));
   let stopped: Promise<void> | undefined;
@@ -62,55 +66,41 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   };
 }
 
-function createDispatcher(
-  options: GrpcListenerOptions,
-): (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, flags: number, rawHeaders: string[]) => void {
+function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => void {
   const { handlers, log } = options;
   const large = new LargeAnswers(options.metrics, log);
   const { rooms = roomsOf(options.answers) } = options;
-  const takeFast = createFastGrpc({ ...options, large, rooms });
-  const longStreams = new LongStreams<ServerHttp2Stream["session"]>(limits.grpcConnectionStreamsMax);
+  const serveFast = createFastGrpc({ ...options, large, rooms });
+  const longStreams = new LongStreams<object>(limits.grpcConnectionStreamsMax);
   /** Returns whether a stream has a place on its connection; if not, it has been refused. */
-  const hasPlace = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders): boolean => {
+  const hasPlace = (stream: Stream): boolean => {
     try {
-      stream.once("close", longStreams.begin(stream.session));
+      stream.onClose(longStreams.begin(stream.connection));
       return true;
     } catch (error) {
-      refuse(stream, headers, 429, error);
+      refuse(stream, 429, error);
       return false;
     }
   };
-  const answer = (
-    handler: MethodHandler,
-    stream: ServerHttp2Stream,
-    headers: IncomingHttpHeaders,
-    pass: Pass,
-  ): void => {
-    if (handler.isStream && !hasPlace(stream, headers)) return;
-    const serve = (received: Received | undefined): void => {
-      serveStream({ handler, pass, stream, headers, received, log, large, appends: rooms.appends }).catch(
-        reportError,
-      );
-    };
-    if (!takeFast(stream, headers, pass, serve)) serve(undefined);
+  const answer = (handler: MethodHandler, stream: Stream, pass: Pass): void => {
+    if (handler.isStream && !hasPlace(stream)) return;
+    serveFast(stream, pass, (received) => {
+      serveStream({ handler, pass, stream, received, log, large, appends: rooms.appends }).catch(reportError);
+    });
   };
-  return (stream, headers) => {
-    // Without a listener a reset by the client would end the process.
-    stream.on("error", (error) => log.debug("a stream failed", { error }));
+  return (stream) => {
     // Proxies may send the one in the place of the other.
-    const host = headers[":authority"] ?? headers.host;
-    if (!options.isHostAllowed(host))
-      return refuse(stream, headers, 421, hostRefused(":authority", host ?? ""));
-    const path = pathOf(headers[":path"] ?? "");
+    const host = stream.head.authority ?? stream.header("host");
+    if (!options.isHostAllowed(host)) return refuse(stream, 421, hostRefused(":authority", host ?? ""));
+    const path = pathOf(stream.head.path);
     const handler = handlers.get(path);
-    if (handler === undefined) return refuse(stream, headers, 404, pathUnknown(path));
-    const shown = { connection: stream, header: (name: string) => headers[name]?.toString() };
-    const admitted = options.gate.admit(shown, handler.right);
-    if (!(admitted instanceof Promise)) return answer(handler, stream, headers, admitted);
+    if (handler === undefined) return refuse(stream, 404, pathUnknown(path));
+    const admitted = options.gate.admit(stream, handler.right);
+    if (!(admitted instanceof Promise)) return answer(handler, stream, admitted);
     admitted
       .then(
-        (pass) => (stream.destroyed ? undefined : answer(handler, stream, headers, pass)),
-        (error: unknown) => refuse(stream, headers, codeToHttpStatus(toConnectError(error).code), error),
+        (pass) => (stream.isWritable ? answer(handler, stream, pass) : undefined),
+        (error: unknown) => refuse(stream, codeToHttpStatus(toConnectError(error).code), error),
       )
       .catch(reportError);
   };

@@ -1,5 +1,7 @@
-import { type ServerHttp2Stream, constants } from "node:http2";
 import { limits } from "../../core/limits.ts";
+import { errorCode } from "../../http2/frames.ts";
+import { pieceBytes } from "../../http2/sender.ts";
+import type { Stream } from "../../http2/stream.ts";
 import type { Span } from "../../ledger/tail.ts";
 import { type ByteAccount, ByteBudget, type SlowAnswer } from "../byte-budget.ts";
 import { writeWatchFrames } from "../fast/plain-answers.ts";
@@ -52,7 +54,7 @@ export function roomsOf(answers: ByteBudget): Rooms {
 /** What clients have not taken yet of one kind of answer, in a budget. */
 export class Unsent {
   readonly budget: ByteBudget;
-  readonly #accounts = new WeakMap<ServerHttp2Stream, ByteAccount>();
+  readonly #accounts = new WeakMap<Stream, ByteAccount>();
   readonly #pages = new Map<string, Page>();
 
   constructor(budget: ByteBudget) {
@@ -70,15 +72,15 @@ export class Unsent {
   }
 
   /** Returns the account of an answer that is held whole; it closes with its stream, or when that is {@link drop}ped. */
-  open(stream: ServerHttp2Stream): ByteAccount {
+  open(stream: Stream): ByteAccount {
     const account = this.budget.open();
-    stream.once("close", () => account.close());
+    stream.onClose(() => account.close());
     this.#accounts.set(stream, account);
     return account;
   }
 
   /** What a stream was to send is given up. */
-  drop(stream: ServerHttp2Stream): void {
+  drop(stream: Stream): void {
     this.#accounts.get(stream)?.close();
   }
 
@@ -121,12 +123,12 @@ export const uncountedAnswerBytes = 16 * 1024;
 /** The bytes of one answer in the budget of all, from when they are there until its client has taken them, or has gone. */
 export class HeldAnswer implements SlowAnswer {
   takenMs = 0;
-  readonly #stream: ServerHttp2Stream;
+  readonly #stream: Stream;
   readonly #unsent: Unsent;
   #account: ByteAccount | undefined;
   #bytes = 0;
 
-  constructor(unsent: Unsent, stream: ServerHttp2Stream) {
+  constructor(unsent: Unsent, stream: Stream) {
     this.#unsent = unsent;
     this.#stream = stream;
   }
@@ -136,7 +138,7 @@ export class HeldAnswer implements SlowAnswer {
    * longer. Throws CANCELLED if nobody waits for it any more.
    */
   add(bytes: number): void {
-    if (isGone(this.#stream)) throw new ConnectError("the call was cancelled", Code.Canceled);
+    if (!this.#stream.isWritable) throw new ConnectError("the call was cancelled", Code.Canceled);
     this.#bytes += bytes;
     if (this.#bytes <= uncountedAnswerBytes) return;
     this.#account ??= this.#unsent.open(this.#stream);
@@ -151,7 +153,7 @@ export class HeldAnswer implements SlowAnswer {
     if (this.#account === undefined) return;
     if (this.takenMs === 0) {
       this.#unsent.budget.enter(this);
-      this.#stream.once("close", () => this.#unsent.budget.leave(this));
+      this.#stream.onClose(() => this.#unsent.budget.leave(this));
     }
     this.takenMs = performance.now();
   }
@@ -160,12 +162,9 @@ export class HeldAnswer implements SlowAnswer {
   cut(): void {
     this.#unsent.budget.leave(this);
     this.#account?.close();
-    this.#stream.close(constants.NGHTTP2_CANCEL);
+    this.#stream.reset(errorCode.cancel);
   }
 }
-
-/** Bytes of one stream that wait in node:http2 for the client's windows and its connection. */
-export const pieceBytes = 64 * 1024;
 
 /** Who writes. */
 interface PacedOwner {
@@ -175,77 +174,48 @@ interface PacedOwner {
   cut(error: ConnectError): void;
 }
 
-/**
- * Writes to a stream no faster than its client takes it. What is longer than a piece is kept by reference and handed over
- * piece by piece, so that a slow client costs one piece beside the bytes themselves, which other streams may share.
- */
+/** Writes to a stream. While more than a piece waits for the client, it may be cut if others need the room. */
 export class PacedWriter implements SlowAnswer {
-  readonly #stream: ServerHttp2Stream;
+  readonly #stream: Stream;
   readonly #unsent: Unsent;
   readonly #owner: PacedOwner;
-  #waiting: Uint8Array[] = [];
-  #isWriting = false;
-  #isEnding = false;
-  takenMs = 0;
+  #waitsSinceMs: number | undefined;
 
-  constructor(stream: ServerHttp2Stream, unsent: Unsent, owner: PacedOwner) {
+  constructor(stream: Stream, unsent: Unsent, owner: PacedOwner) {
     this.#stream = stream;
     this.#unsent = unsent;
     this.#owner = owner;
-    stream.on("drain", () => {
-      if (!this.#isWriting && !this.#isOver) owner.drained();
-    });
-    stream.once("close", () => unsent.budget.leave(this));
+    stream.onDrain = () => {
+      this.#leave();
+      owner.drained();
+    };
+    stream.onClose(() => this.#leave());
   }
 
-  /** Takes bytes; false asks the caller to wait until it is told `drained`. */
+  get takenMs(): number {
+    return Math.max(this.#waitsSinceMs ?? 0, this.#stream.takenMs);
+  }
+
+  /** Takes bytes, which other streams may share; false asks the caller to wait until it is told `drained`. */
   write(bytes: Uint8Array): boolean {
-    if (this.#isOver) return false;
-    if (!this.#isWriting && bytes.length <= pieceBytes) return this.#stream.write(bytes);
-    this.#waiting.push(bytes);
-    if (!this.#isWriting) {
+    if (bytes.length > pieceBytes && this.#stream.isWritable) {
+      this.#waitsSinceMs ??= performance.now();
       this.#unsent.budget.enter(this);
-      this.#writeNext();
     }
-    return false;
-  }
-
-  /** Ends the stream after what was taken. */
-  end(): void {
-    if (!this.#isWriting) this.#stream.end();
-    this.#isEnding = true;
+    return this.#stream.write(bytes);
   }
 
   cut(error: ConnectError): void {
-    this.#waiting = [];
-    this.#unsent.budget.leave(this);
+    this.#leave();
+    // Trailers that wait already may say that all went well.
+    if (this.#stream.isWritable) this.#stream.dropUnsent();
+    else this.#stream.reset(errorCode.cancel);
     this.#unsent.drop(this.#stream);
     this.#owner.cut(error);
   }
 
-  /** True if nothing that is written gets to the client, because of either side. */
-  get #isOver(): boolean {
-    return this.#isEnding || this.#stream.writableEnded || isGone(this.#stream);
+  #leave(): void {
+    this.#waitsSinceMs = undefined;
+    this.#unsent.budget.leave(this);
   }
-
-  #writeNext(): void {
-    this.takenMs = performance.now();
-    const { writableEnded } = this.#stream;
-    const first = writableEnded || isGone(this.#stream) ? undefined : this.#waiting.shift();
-    this.#isWriting = first !== undefined;
-    if (first === undefined) {
-      this.#waiting = [];
-      this.#unsent.budget.leave(this);
-      if (this.#isEnding) this.#stream.end();
-      else if (!this.#isOver) this.#owner.drained();
-      return;
-    }
-    if (first.length > pieceBytes) this.#waiting.unshift(first.subarray(pieceBytes));
-    this.#stream.write(first.subarray(0, pieceBytes), () => this.#writeNext());
-  }
-}
-
-/** Returns whether nothing can be sent on a stream any more. */
-export function isGone(stream: ServerHttp2Stream): boolean {
-  return stream.destroyed || stream.closed || stream.aborted;
 }

@@ -1,67 +1,50 @@
-import { EventEmitter } from "node:events";
-import type { ServerHttp2Stream } from "node:http2";
-import { expect, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
+import { pieceBytes } from "../../../src/http2/sender.ts";
+import type { Stream } from "../../../src/http2/stream.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { ByteBudget } from "../../../src/rpc/byte-budget.ts";
-import { HeldAnswer, PacedWriter, pieceBytes, Unsent } from "../../../src/rpc/grpc/unsent.ts";
+import { HeldAnswer, PacedWriter, Unsent } from "../../../src/rpc/grpc/unsent.ts";
+import { MemoryClient, ok } from "../../http2/memory-client.ts";
+import { bodyOf, grant } from "../../http2/raw-frames.ts";
 
 const bytes = 4 * pieceBytes;
 
-/** A stream whose client takes a piece when it is told so. */
-class Stream extends EventEmitter {
-  closed = false;
-  take = (): void => {};
+let nowMs = 1;
+const clock = spyOn(performance, "now").mockImplementation(() => nowMs);
+afterAll(() => clock.mockRestore());
 
-  write(_: Uint8Array, taken?: () => void): boolean {
-    if (taken !== undefined) this.take = taken;
-    return true;
-  }
-
-  close(): void {
-    this.closed = true;
-  }
-
-  get asHttp2(): ServerHttp2Stream {
-    return this as unknown as ServerHttp2Stream;
-  }
-}
-
-test("a PacedWriter gives back the answer that its client has left waiting, when others need the room", () => {
+test("a PacedWriter gives back the answer that its client has left waiting, when others need the room", async () => {
   const unsent = new Unsent(new ByteBudget(bytes, "answers"));
   const told: string[] = [];
-  const send = (): PacedWriter => {
-    const stream = new Stream().asHttp2;
+  const send = (): MemoryClient => {
+    const client = new MemoryClient();
+    const stream = client.open();
     new HeldAnswer(unsent, stream).add(bytes);
     const cut = (error: Error): void => void told.push(error.message);
-    const writer = new PacedWriter(stream, unsent, { drained: () => {}, cut });
-    writer.write(new Uint8Array(bytes));
-    return writer;
+    stream.respond(ok);
+    new PacedWriter(stream, unsent, { drained: () => {}, cut }).write(new Uint8Array(bytes));
+    return client;
   };
   const first = send();
+  const takeLater = async (more: number): Promise<number> => {
+    nowMs += 2 * limits.answerStalledMs;
+    return bodyOf(await first.send(grant(0, more), grant(1, more))).length;
+  };
   expect(send).toThrow("retry later");
-  first.takenMs -= 2 * limits.answerStalledMs;
+  await takeLater(pieceBytes + 1);
+  expect(send).toThrow("retry later");
+  // A trickle does not count.
+  await takeLater(1);
   send();
   expect(told).toEqual([expect.stringMatching(/took nothing.*call again/)]);
-});
-
-test("a PacedWriter leaves nothing on its stream, however often it has waited", () => {
-  const stream = new Stream();
-  const unsent = new Unsent(new ByteBudget(bytes, "answers"));
-  const writer = new PacedWriter(stream.asHttp2, unsent, { drained: () => {}, cut: () => {} });
-  const listeners = (): number[] => stream.eventNames().map((name) => stream.listenerCount(name));
-  const before = listeners();
-  for (let page = 0; page < 3; page += 1) {
-    expect(writer.write(new Uint8Array(2 * pieceBytes))).toBe(false);
-    for (let piece = 0; piece < 2; piece += 1) stream.take();
-  }
-  expect(listeners()).toEqual(before);
+  expect(await takeLater(bytes)).toBe(0);
 });
 
 test("a HeldAnswer is cut like that once its client was sent a part of it", () => {
   const unsent = new Unsent(new ByteBudget(2 * bytes, "answers"));
   const send = (): { readonly stream: Stream; readonly answer: HeldAnswer } => {
-    const stream = new Stream();
-    const answer = new HeldAnswer(unsent, stream.asHttp2);
+    const stream = new MemoryClient().open();
+    const answer = new HeldAnswer(unsent, stream);
     answer.add(bytes);
     return { stream, answer };
   };
@@ -70,5 +53,5 @@ test("a HeldAnswer is cut like that once its client was sent a part of it", () =
   expect(send).toThrow("retry later");
   stalled.answer.takenMs -= 2 * limits.answerStalledMs;
   send();
-  expect([underWay.stream.closed, stalled.stream.closed]).toEqual([false, true]);
+  expect([underWay.stream.isWritable, stalled.stream.isWritable]).toEqual([true, false]);
 });

@@ -1,0 +1,105 @@
+/**
+ * Header fields, and which of them make a request.
+ * [RFC 9113, sections 8.2 and 8.3](https://www.rfc-editor.org/rfc/rfc9113#section-8.2)
+ *
+ * @module
+ */
+
+const pseudoNames = [":method", ":scheme", ":path", ":authority"] as const;
+const connectionNames = new Set([
+  "connection",
+  "keep-alive",
+  "proxy-connection",
+  "transfer-encoding",
+  "upgrade",
+]);
+
+/** A header field. It is checked once, however many requests refer to it. */
+export interface Field {
+  readonly name: string;
+  readonly value: string;
+  /** What it counts towards the size of a table or a list. */
+  readonly size: number;
+  readonly kind: (typeof pseudoNames)[number] | "regular" | "malformed";
+}
+
+/** Blanks around a value are dropped, not refused: gRPC libraries send metadata as it was given to them. */
+export function fieldOf(name: string, value: string): Field {
+  let start = 0;
+  let end = value.length;
+  while (start < end && isBlank(value[start])) start += 1;
+  while (start < end && isBlank(value[end - 1])) end -= 1;
+  return {
+    name,
+    value: value.slice(start, end),
+    size: name.length + value.length + 32,
+    kind: kindOf(name, value),
+  };
+}
+
+function isBlank(character: string | undefined): boolean {
+  return character === " " || character === "\t";
+}
+
+function kindOf(name: string, value: string): Field["kind"] {
+  if (name.startsWith(":"))
+    return /^[!-~\x80-\xff]+$/.test(value)
+      ? (pseudoNames.find((one) => one === name) ?? "malformed")
+      : "malformed";
+  if (!/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || /[\0\r\n]/.test(value)) return "malformed";
+  if (connectionNames.has(name) || (name === "te" && value.toLowerCase() !== "trailers")) return "malformed";
+  return "regular";
+}
+
+/** The headers of a request. */
+export class RequestHead {
+  readonly method: string = "";
+  readonly scheme: string = "";
+  readonly path: string = "";
+  readonly authority: string | undefined;
+  readonly contentLength: number | undefined;
+  readonly isWellFormed: boolean;
+  readonly #fields: readonly Field[];
+  readonly #firstRegular: number;
+
+  constructor(fields: readonly Field[]) {
+    let at = 0;
+    for (const { kind, value } of fields) {
+      if (kind === ":method" && this.method === "") this.method = value;
+      else if (kind === ":scheme" && this.scheme === "") this.scheme = value;
+      else if (kind === ":path" && this.path === "") this.path = value;
+      else if (kind === ":authority" && this.authority === undefined) this.authority = value;
+      else break;
+      at += 1;
+    }
+    this.#fields = fields;
+    this.#firstRegular = at;
+    while (at < fields.length && fields[at]?.kind === "regular") at += 1;
+    const length = this.header("content-length");
+    this.contentLength = length === undefined ? undefined : Number(length);
+    this.isWellFormed =
+      at === fields.length && this.#hasTarget() && (length === undefined || /^\d{1,15}$/.test(length));
+  }
+
+  /** All but the pseudo-headers. */
+  get fields(): readonly Field[] {
+    return this.#fields.slice(this.#firstRegular);
+  }
+
+  /** Takes a name in lower case. Several values are joined by commas. */
+  header(name: string): string | undefined {
+    let found: string | undefined;
+    for (let at = this.#firstRegular; at < this.#fields.length; at += 1) {
+      const field = this.#fields[at];
+      if (field !== undefined && field.name.length === name.length && field.name === name)
+        found = found === undefined ? field.value : `${found}, ${field.value}`;
+    }
+    return found;
+  }
+
+  #hasTarget(): boolean {
+    const { method, scheme, path } = this;
+    if (method === "CONNECT") return scheme === "" && path === "" && this.authority !== undefined;
+    return method !== "" && scheme !== "" && (path[0] === "/" || (path === "*" && method === "OPTIONS"));
+  }
+}

@@ -1,0 +1,190 @@
+import { FrameWriter } from "./frame-writer.ts";
+import { defaultWindowBytes, flag, frameType, payloadBytesMax } from "./frames.ts";
+
+/** What a connection needs of its socket. */
+export interface Wire {
+  /** False asks for no more until the connection is told `drained`. */
+  write(bytes: Buffer): boolean;
+  /** Closes after what was written. */
+  end(): void;
+}
+
+/** What one stream has still to send. Bodies are held by reference, so streams can share them. */
+export interface Outgoing {
+  readonly id: number;
+  headers: Uint8Array | undefined;
+  body: Uint8Array[];
+  bodyBytes: number;
+  trailers: Uint8Array | undefined;
+  isEnded: boolean;
+  /** The stream's window, less the initial window of the connection's settings. */
+  credit: number;
+  /** Bytes that were sent since `takenMs` was set. */
+  takenBytes: number;
+  takenMs: number;
+  /** Is told after the write that took the last of what waited; `isLast` if that ended the stream. */
+  readonly owner: { sent(isLast: boolean): void };
+}
+
+/** A stream sends this much before the next one has its turn, and asks its writer to wait when it holds as much. */
+export const pieceBytes = 64 * 1024;
+/** A connection sends about this much before the event loop has its turn. */
+const writeBytes = 512 * 1024;
+const emptyTable = Uint8Array.of(0x20);
+
+/** Shared by all connections: it is filled and emptied without any other code running in between. */
+const writer = new FrameWriter();
+
+/** Sends what the streams of a connection have, within the client's windows, in one write for all that is ready together. */
+export class Sender {
+  window = defaultWindowBytes;
+  initialWindow = defaultWindowBytes;
+  /** Frames of streams that were sent so far. */
+  dataFrames = 0;
+  /** The client has lowered the size of its header table, which the next header block must confirm. */
+  owesTableSize = false;
+  readonly #wire: Wire;
+  #control: Parameters<FrameWriter["frame"]>[] = [];
+  readonly #ready = new Set<Outgoing>();
+  /** Streams that wait for the window of the connection. */
+  readonly #starved = new Set<Outgoing>();
+  /** Bytes that were sent since this last waited for the event loop. */
+  #burstBytes = 0;
+  #isScheduled = false;
+  #isBlocked = false;
+  #isClosed = false;
+
+  constructor(wire: Wire) {
+    this.#wire = wire;
+  }
+
+  /** Control frames that wait because the client does not read. */
+  get unreadFrames(): number {
+    return this.#isBlocked ? this.#control.length : 0;
+  }
+
+  /** Sends a frame ahead of those of the streams. */
+  control(type: number, flags: number, id: number, payload: Uint8Array): void {
+    if (this.#isClosed) return;
+    this.#control.push([type, flags, id, payload]);
+    this.schedule();
+  }
+
+  /** A stream has something new to send, or a larger window. */
+  offer(stream: Outgoing): void {
+    this.#ready.add(stream);
+    this.schedule();
+  }
+
+  withdraw(stream: Outgoing): void {
+    if (this.#ready.size > 0) this.#ready.delete(stream);
+    if (this.#starved.size > 0) this.#starved.delete(stream);
+  }
+
+  drained(): void {
+    this.#isBlocked = false;
+    this.schedule();
+  }
+
+  schedule(): void {
+    if (this.#isScheduled || this.#isBlocked) return;
+    this.#isScheduled = true;
+    // The next tick comes after all promises that are settled together, such as the answers of one commit.
+    if (this.#burstBytes < writeBytes) return process.nextTick(this.#flush);
+    this.#burstBytes = 0;
+    setImmediate(this.#flush);
+  }
+
+  /** Sends nothing more. If the socket is still open, it gets the control frames that wait and is ended. */
+  close(isOpen: boolean): void {
+    this.#isClosed = true;
+    if (!isOpen) return;
+    this.#writeControl();
+    if (writer.length > 0) this.#wire.write(writer.take());
+    this.#wire.end();
+  }
+
+  readonly #flush = (): void => {
+    this.#isScheduled = false;
+    if (this.#isClosed) return;
+    this.#writeControl();
+    const emptied: Outgoing[] = [];
+    const ended: Outgoing[] = [];
+    while (writer.length < writeBytes) {
+      const queue = this.#starved.size > 0 && this.window > 0 ? this.#starved : this.#ready;
+      if (queue.size === 0) break;
+      for (const stream of queue) {
+        this.withdraw(stream);
+        if (this.#writeStream(stream)) (stream.isEnded ? ended : emptied).push(stream);
+        if (writer.length >= writeBytes || this.window <= 0) break;
+      }
+    }
+    this.#burstBytes += writer.length;
+    const isFull = writer.length >= writeBytes;
+    if (writer.length > 0) this.#isBlocked = !this.#wire.write(writer.take());
+    if (isFull) this.schedule();
+    for (const { owner } of ended) owner.sent(true);
+    for (const { owner } of emptied) owner.sent(false);
+  };
+
+  #writeControl(): void {
+    if (this.#control.length === 0) return;
+    for (const frame of this.#control) writer.frame(...frame);
+    this.#control = [];
+  }
+
+  /** Returns whether that was all that the stream has. If not, it is queued again, unless it waits for its own window. */
+  #writeStream(stream: Outgoing): boolean {
+    const { id, headers, trailers, isEnded } = stream;
+    const endsWithBody = isEnded && trailers === undefined;
+    const endsEmpty = endsWithBody && stream.bodyBytes === 0;
+    if (headers !== undefined) this.#writeHeaders(id, headers, endsEmpty);
+    else if (endsEmpty) writer.begin(frameType.data, flag.endStream, id, 0);
+    stream.headers = undefined;
+    const allowed = Math.min(stream.bodyBytes, pieceBytes, this.window, this.initialWindow + stream.credit);
+    for (let rest = allowed; rest > 0; rest -= payloadBytesMax)
+      this.#writeData(stream, Math.min(rest, payloadBytesMax), endsWithBody);
+    if (stream.bodyBytes > 0) {
+      if (this.initialWindow + stream.credit > 0) (this.window > 0 ? this.#ready : this.#starved).add(stream);
+      return false;
+    }
+    if (trailers !== undefined) this.#writeHeaders(id, trailers, true);
+    return true;
+  }
+
+  #writeHeaders(id: number, block: Uint8Array, endsStream: boolean): void {
+    writer.headers(id, this.owesTableSize ? Buffer.concat([emptyTable, block]) : block, endsStream);
+    this.owesTableSize = false;
+  }
+
+  #writeData(stream: Outgoing, length: number, endsWithBody: boolean): void {
+    this.dataFrames += 1;
+    this.window -= length;
+    stream.credit -= length;
+    stream.bodyBytes -= length;
+    stream.takenBytes += length;
+    if (stream.takenBytes >= pieceBytes) {
+      stream.takenBytes = 0;
+      stream.takenMs = performance.now();
+    }
+    writer.begin(
+      frameType.data,
+      endsWithBody && stream.bodyBytes === 0 ? flag.endStream : 0,
+      stream.id,
+      length,
+    );
+    let rest = length;
+    let whole = 0;
+    for (const part of stream.body) {
+      if (part.length > rest) {
+        writer.add(part.subarray(0, rest));
+        stream.body[whole] = part.subarray(rest);
+        break;
+      }
+      writer.add(part);
+      rest -= part.length;
+      whole += 1;
+    }
+    stream.body = stream.bodyBytes === 0 ? [] : stream.body.slice(whole);
+  }
+}
