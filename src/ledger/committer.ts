@@ -13,6 +13,7 @@ import { type Change, gather, isEmpty, type Planned, type Unit, type Write } fro
 import type { ContextState, HeadObserver } from "./context-state.ts";
 import { wasWritten } from "./lost-answer.ts";
 import { Rebaser } from "./rebaser.ts";
+import { RecentLeaves } from "./recent-leaves.ts";
 import { fromStoreError, headMoved, overloaded } from "./store-failure.ts";
 import { type Commit, type Head, type OtherWriters, type Store, StoreError } from "./store-port.ts";
 import { completedSubtrees, completesSubtrees } from "../proofs/completed-subtrees.ts";
@@ -52,6 +53,8 @@ export class Committer {
   /** Where others write too, what can be read need not be durable. Such a store resolves lost answers itself. */
   readonly #readsProve: boolean;
   readonly #rebaser: Rebaser;
+  /** Only for a database: a file is read at once, and a cluster repairs rows in place. */
+  readonly #leaves: RecentLeaves | undefined;
   #queue: Unit[] = [];
   #queuedEntries = 0;
   #queuedBytes = 0;
@@ -73,6 +76,7 @@ export class Committer {
     this.#hasher = parts.hasher;
     this.#observer = parts.observer;
     this.#readsProve = parts.others === undefined;
+    this.#leaves = parts.others === undefined ? undefined : new RecentLeaves(parts.store);
     this.#rebaser = new Rebaser({
       ...{ store: parts.store, others: parts.others, observer: parts.observer },
       // First, because other writers wait for them.
@@ -252,7 +256,8 @@ export class Committer {
   }
 
   async #withSubtrees(commit: Commit): Promise<Commit> {
-    const completed = await completedSubtrees(commit.rows, this.#store, this.#hasher);
+    const before = this.#leaves?.before(commit) ?? this.#store;
+    const completed = await completedSubtrees(commit.rows, before, this.#hasher);
     return { ...commit, subtrees: [...(commit.subtrees ?? []), ...completed] };
   }
 
@@ -271,6 +276,7 @@ export class Committer {
     this.#observer.dated?.(state.id, to.appendedAtNs);
     const follows =
       (before === undefined || before.log === to.log) && rows.length === to.latest - (before?.latest ?? 0);
+    if (follows) this.#leaves?.written(before, to, rows);
     const { shared } = state;
     if (shared !== undefined) return () => shared.stored(follows ? rows : undefined);
     state.conflicts = 0;

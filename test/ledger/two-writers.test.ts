@@ -4,9 +4,11 @@
  * @module
  */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
+import { packHashes } from "../../src/core/hasher.ts";
 import type { OtherWriters, StoreNews } from "../../src/ledger/store-port.ts";
+import { completedSubtrees } from "../../src/proofs/completed-subtrees.ts";
 import { parseHeadRecord } from "../../src/proofs/tlog/records.ts";
 import { wholeLog } from "../store/sample-rows.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
@@ -19,6 +21,7 @@ import {
   entriesOf,
   factsOf,
   get,
+  hasher,
   type LedgerWorld,
   ledgerWorld,
   payloadText,
@@ -253,4 +256,39 @@ test("in whatever order the store answers: each key once, each writer in order, 
     },
   );
   await fc.assert(property, { numRuns: 150, seed: 1 });
+});
+
+function entries(count: number): { payload: string }[] {
+  return Array.from({ length: count }, (_, index) => ({ payload: `p${index}` }));
+}
+
+test("a writer does not read its own leaves back after its first subtree", async () => {
+  const [a] = twoWriters();
+  const read = spyOn(a.store, "contentHashes");
+  for (let batch = 0; batch < 8; batch += 1) await appendBatch(a.ledger, "c", entries(100));
+  expect(a.store.commits.flatMap(({ subtrees = [] }) => subtrees)).toHaveLength(3);
+  expect(read).toHaveBeenCalledTimes(1);
+});
+
+test("subtrees are those of the stored rows, whoever wrote them and whichever commits failed", async () => {
+  const step = fc.tuple(
+    fc.constantFrom("a", "a", "a", "b", "lost", "unanswered"),
+    fc.constantFrom(1, 64, 128, 255, 300),
+  );
+  const property = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 12 }), async (steps) => {
+    const [a, b] = twoWriters();
+    await append(a.ledger, "c", { payload: "first" });
+    for (const [kind, count] of steps) {
+      const fails = kind === "lost" || kind === "unanswered";
+      if (fails) a.store.faults.push({ kind: "fails", failure: "unknown", written: kind === "unanswered" });
+      const appending = appendBatch((kind === "b" ? b : a).ledger, "c", entries(count));
+      await (fails ? factsOf(appending) : appending);
+    }
+    const log = (await a.store.head("c"))?.log ?? 0;
+    const stored = await a.store.read({ ...wholeLog, log, entriesMax: 9999 });
+    const rows = stored.map((row) => ({ ...row, log, key: "", findableId: undefined }));
+    const wanted = await completedSubtrees(rows, a.store, hasher);
+    expect(await a.store.subtreeRoots(log, 1, 0, 99)).toEqual(packHashes(wanted.map(({ root }) => root)));
+  });
+  await fc.assert(property, { seed: 20, numRuns: 20 });
 });

@@ -1,0 +1,36 @@
+import { expect, test } from "bun:test";
+import { packHashes } from "../../src/core/hasher.ts";
+import { RecentLeaves, recentLogsMax } from "../../src/ledger/recent-leaves.ts";
+import type { Head } from "../../src/ledger/store-port.ts";
+import { sampleAppend, sampleHead, sampleRows } from "../store/sample-rows.ts";
+import { createMemoryStore } from "../support/memory-store.ts";
+
+function write(leaves: RecentLeaves, log: number, after: number, last: number): void {
+  leaves.written(sampleHead(log, after), sampleHead(log, last), sampleRows(log, after + 1, last));
+}
+
+/** The store is empty, so whatever this returns is from memory. */
+function leavesUpTo(leaves: RecentLeaves, head: Head): Promise<Uint8Array> {
+  const commit = sampleAppend("c", head, head.log, head.latest + 1);
+  return leaves.before(commit).contentHashes(head.log, 257, head.latest - 256);
+}
+
+test("leaves are used only on top of the very head that they were written for", async () => {
+  const leaves = new RecentLeaves(createMemoryStore());
+  write(leaves, 1, 250, 260);
+  write(leaves, 1, 260, 300);
+  const head = sampleHead(1, 300);
+  expect(await leavesUpTo(leaves, head)).toEqual(
+    packHashes(sampleRows(1, 257, 300).map((row) => row.contentHash)),
+  );
+  expect(await leavesUpTo(leaves, { ...head, appendedAtNs: 1n })).toBeEmpty();
+  write(leaves, 1, 301, 310);
+  expect(await leavesUpTo(leaves, sampleHead(1, 310))).toBeEmpty();
+});
+
+test("the log that has not completed a subtree for the longest time gives way", async () => {
+  const leaves = new RecentLeaves(createMemoryStore());
+  for (let log = 0; log <= recentLogsMax; log += 1) write(leaves, log, 255, 257);
+  expect(await leavesUpTo(leaves, sampleHead(0, 257))).toBeEmpty();
+  expect(await leavesUpTo(leaves, sampleHead(1, 257))).toHaveLength(32);
+});
