@@ -6,9 +6,9 @@
 
 import { assert } from "../../core/assert.ts";
 import { encodeUtf8, utf8Length, writeUtf8 } from "../../core/utf8.ts";
-import type { Commit, NewRow } from "../../ledger/store-port.ts";
+import type { Commit, HeadChange, NewRow } from "../../ledger/store-port.ts";
 import { spansOf } from "../staged-rows.ts";
-import { type Parameter, records } from "./connection.ts";
+import { bytesField, type Parameter, records } from "./connection.ts";
 
 export const commitSql = "SELECT * FROM ledger.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
 
@@ -17,10 +17,7 @@ export function commitArguments(commit: Commit): Parameter[] {
   const { rows, heads, subtrees = [], signed = [], logged = [], damage = [] } = commit;
   assert((commit.removals ?? commit.also ?? commit.unneeded) === undefined, "no cluster runs on PostgreSQL");
   return [
-    records(inLockOrder(heads), ({ contextId, from, to }) => [
-      ...[encodeUtf8(contextId), from?.log, from?.latest, from?.appendedAtNs],
-      ...[to.log, to.latest, to.lamport, to.appendedAtNs, to.bytes, to.createdAtNs],
-    ]),
+    `{${inLockOrder(heads).map(headChange).join(",")}}`,
     ...packRows(rows),
     records(stagedSpans(commit), (fields) => fields),
     records(subtrees, ({ log, level, index, root }) => [log, level, index, root]),
@@ -37,6 +34,12 @@ export function inLockOrder<Item extends { readonly contextId: string }>(items: 
   return items.toSorted((a, b) => Number(a.contextId > b.contextId) - Number(a.contextId < b.contextId));
 }
 
+function headChange({ contextId, from, to }: HeadChange): string {
+  const was = from === undefined ? ",," : `${from.log},${from.latest},${from.appendedAtNs}`;
+  const is = `${to.log},${to.latest},${to.lamport},${to.appendedAtNs},${to.bytes},${to.createdAtNs}`;
+  return `"(${bytesField(encodeUtf8(contextId))},${was},${is})"`;
+}
+
 /** All bytes go in one value, which is sent as it is; in an array they would be sent as text. */
 function packRows(rows: readonly NewRow[]): [places: string, bytes: Uint8Array] {
   let length = 0;
@@ -44,7 +47,8 @@ function packRows(rows: readonly NewRow[]): [places: string, bytes: Uint8Array] 
     length += utf8Length(key) + contentHash.length + wire.length + utf8Length(findableId);
   const bytes = Buffer.allocUnsafe(length);
   let at = 0;
-  const places = rows.map(({ log, sequence, key, contentHash, wire, findableId }) => {
+  let places = "";
+  for (const { log, sequence, key, contentHash, wire, findableId } of rows) {
     const first = at + 1;
     const keyBytes = writeUtf8(bytes, at, key) - at;
     bytes.set(contentHash, at + keyBytes);
@@ -52,9 +56,9 @@ function packRows(rows: readonly NewRow[]): [places: string, bytes: Uint8Array] 
     at += keyBytes + contentHash.length + wire.length;
     const idBytes = findableId === undefined ? undefined : writeUtf8(bytes, at, findableId) - at;
     at += idBytes ?? 0;
-    return `"(${log},${sequence},${first},${keyBytes},${contentHash.length},${wire.length},${idBytes ?? ""})"`;
-  });
-  return [`{${places.join(",")}}`, bytes];
+    places += `,"(${log},${sequence},${first},${keyBytes},${contentHash.length},${wire.length},${idBytes ?? ""})"`;
+  }
+  return [`{${places.slice(1)}}`, bytes];
 }
 
 /** Returns `ledger.span` of each log whose new rows are not exactly those that its head moves over. */

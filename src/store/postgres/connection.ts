@@ -82,5 +82,10 @@ export function records<Item>(items: readonly Item[], fieldsOf: (item: Item) => 
 }
 
 function fieldText(field: Field): Exclude<Field, Uint8Array> {
-  return field instanceof Uint8Array ? `\\\\\\\\x${field.toHex()}` : field;
+  return field instanceof Uint8Array ? bytesField(field) : field;
+}
+
+/** Returns the text of bytes in a record in an array. */
+export function bytesField(bytes: Uint8Array): string {
+  return `\\\\\\\\x${bytes.toHex()}`;
 }
