@@ -5,6 +5,7 @@ import { insertRate, startDatabase, startLedgerOn } from "../../peers/postgres.t
 import type { Bench } from "../../run/bench.ts";
 import { type LoadResult, pipeLoad, unaryLoad } from "../../run/load.ts";
 import { appendStreamMessage } from "../../run/requests.ts";
+import { bareRowRate, rowsPerCommit } from "./bare-rows.ts";
 import { appends, rateOf } from "./loads.ts";
 
 const streams = 8;
@@ -36,16 +37,17 @@ export async function appendLines(bench: Bench): Promise<readonly Line[]> {
   for (const [what, load] of Object.entries(loads)) {
     const rate = async (at: Ledger): Promise<number> => rateOf(await load(bench, at));
     const peers = [
-      ["the embedded file", 0.7, () => rate(embedded)],
-      [`pgbench inserts, ${clients} clients`, 2, () => insertRate(bench, database, clients)],
+      ["the embedded file", { atLeast: 0.9, aim: 1 }, () => rate(embedded)],
+      [`pgbench inserts, ${clients} clients`, { atLeast: 2 }, () => insertRate(bench, database, clients)],
+      [`bare inserts of ${rowsPerCommit} rows`, undefined, () => bareRowRate(bench, database)],
     ] as const;
-    for (const [name, atLeast, peer] of peers) {
+    for (const [name, marks, peer] of peers) {
       const { ours, theirs, ratio } = await alternate(bench.rounds, () => rate(ledger), peer);
       lines.push({
         what: `PostgreSQL: ${what}`,
         ours: { value: ours, unit: "/s" },
         against: { name, value: theirs, unit: "/s" },
-        bar: { score: { value: ratio, unit: "x" }, better: "more", atLeast },
+        ...(marks && { bar: { score: { value: ratio, unit: "x" }, better: "more", ...marks } }),
       });
     }
   }
