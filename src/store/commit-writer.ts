@@ -13,15 +13,18 @@ import {
   type CommitExtras,
   type CommitOutcome,
   type ErasureStep,
-  type Head,
+  type NewRow,
   type Removal,
   StoreError,
 } from "../ledger/store-port.ts";
+import { EntryWriter } from "./entries/entry-writer.ts";
+import type { Block } from "./entries/frame.ts";
 import { ErasureWriter } from "./erasure-tables.ts";
 import { FactsWriter } from "./facts.ts";
-import type { PackedCommit, PackedHeadChange, PackedRow } from "./packed-commit.ts";
+import type { PackedCommit, PackedHeadChange } from "./packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, toStoreError } from "./sqlite-failure.ts";
 import { StagedRows, type StagingPlan } from "./staged-rows.ts";
+import { TotalsWriter } from "./totals.ts";
 import { preciseCode, requireRoomForStaging } from "./write-hindrance.ts";
 
 /**
@@ -30,14 +33,13 @@ import { preciseCode, requireRoomForStaging } from "./write-hindrance.ts";
  */
 const logsReserved = 2 ** 17;
 
-/** One discard deletes at most this many rows, and stops after the row that reaches this many bytes. */
-const discardRowsMax = 256;
-const discardBytesMax = 2 * 1024 * 1024;
+/** Replaces what is left of an entry that a head covers, and makes the erasure records from there on pending again. */
+export type Repair = (row: NewRow) => void;
 
 /** Writes tables of another part of the server, in the transaction of the commit that it came with. */
 export interface TablesWriter {
   /** Takes one of `Commit.also`, once rows, heads and all else of the commit are written. Throws what SQLite throws. */
-  write(what: object): void;
+  write(what: object, repair: Repair): void;
   /** Returns the logs that {@link Removal.archive} named and that are needed still, when the store is opened. */
   archives(): readonly number[];
   /** Releases the statements, so that the connection can be closed. */
@@ -49,6 +51,8 @@ export class CommitWriter {
   readonly nextLog: number;
   readonly #db: Database;
   readonly #sql: Statements;
+  readonly #entries: EntryWriter;
+  readonly #totals: TotalsWriter;
   readonly #facts: FactsWriter;
   readonly #erasures: ErasureWriter;
   readonly #tables: TablesWriter | undefined;
@@ -63,9 +67,11 @@ export class CommitWriter {
     this.#db = db;
     this.nextLog = Number(queryOnce(db, "SELECT next_log FROM totals")[0]?.[0]);
     this.#reserved = this.#reserve(this.nextLog + logsReserved) ? this.nextLog + logsReserved : this.nextLog;
+    this.#totals = new TotalsWriter(db);
+    this.#entries = new EntryWriter(db);
     this.#sql = prepareAll(db);
     this.#facts = new FactsWriter(db);
-    this.#erasures = new ErasureWriter(db);
+    this.#erasures = new ErasureWriter(db, this.#entries);
     this.#tables = createTables?.(db);
     try {
       this.#staged = new StagedRows(this.#tables?.archives());
@@ -81,10 +87,10 @@ export class CommitWriter {
    * Writes one commit; `nextLog` is the first log number not given out yet. Throws StoreError;
    * after `unknown` this writer must not be used again.
    */
-  commit({ rows, heads }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
+  commit({ blocks, heads }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
     const { removals = [], also = [] } = extras;
     try {
-      if (heads.length === 0 && rows.length > 0) requireRoomForStaging(this.#db.filename, rows);
+      if (heads.length === 0 && blocks.length > 0) requireRoomForStaging(this.#db.filename, blocks);
       this.#sql.begin.run();
       const moved =
         removals.find((removal) => !this.#remove(removal))?.contextId ??
@@ -93,16 +99,18 @@ export class CommitWriter {
         this.#rollback();
         return { kind: "head-moved", contextId: typeof moved === "string" ? moved : decodeUtf8(moved) };
       }
-      const plan = this.#staged.plan(rows, heads, (log) => this.#latestOf(log), extras);
-      this.#write(rows, plan);
+      const plan = this.#staged.plan(blocks, heads, (log) => this.#latestOf(log), extras);
+      this.#write(blocks, plan);
       this.#facts.write(extras, (log) => this.#lastOf(log, plan));
       for (const what of also) {
         assert(this.#tables !== undefined, "nothing is written for a part of the server that is not there");
-        this.#tables.write(what);
+        this.#tables.write(what, (row) => this.#repair(row));
       }
-      this.#count(heads, removals, nextLog);
+      if (nextLog > this.#reserved - logsReserved / 2) this.#reserved = nextLog + logsReserved;
+      const counted = this.#totals.count(heads, removals, this.#reserved);
       const syncMicros = this.#sync("commit");
       this.#staged.apply(plan);
+      this.#totals.apply(counted);
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();
@@ -162,6 +170,8 @@ export class CommitWriter {
 
   /** Releases the statements, so that the connection can be closed. */
   finalize(): void {
+    this.#entries.finalize();
+    this.#totals.finalize();
     this.#facts.finalize();
     this.#erasures.finalize();
     this.#tables?.finalize();
@@ -179,8 +189,8 @@ export class CommitWriter {
     const left = to?.latest ?? 0;
     if (archive === undefined) this.#facts.forgetSigned(contextId);
     else {
-      this.#sql.deleteRows.run(from.log, from.latest + 1);
-      this.#sql.moveRows.run(archive, from.log, left);
+      this.#entries.deleteAfter(from.log, from.latest);
+      this.#entries.move(from.log, left, archive);
     }
     this.#facts.forget(from.log, left);
     this.#erasures.cut(from.log, to);
@@ -201,46 +211,22 @@ export class CommitWriter {
     return this.#sql.moveLoggedHead.run(...values, to.latest, ...base).changes === 1;
   }
 
-  #write(rows: readonly PackedRow[], plan: StagingPlan): void {
-    const { insertRow } = this.#sql;
-    for (const row of rows) {
-      insertRow.run(row.log, row.sequence, row.id, row.key, row.contentHash, row.wire);
-      this.#erasures.written(row);
-    }
+  #write(blocks: readonly Block[], plan: StagingPlan): void {
+    this.#entries.write(blocks);
+    for (const block of blocks) this.#erasures.written(block);
     for (const log of plan.opened) this.#sql.openStaging.run(log);
     for (const log of plan.closed) if (!this.#orphans.has(log)) this.#sql.closeStaging.run(log);
   }
 
-  #count(heads: readonly PackedHeadChange[], removals: readonly Removal[], nextLog: number): void {
-    let contexts = 0;
-    let entries = 0;
-    let bytes = 0;
-    const count = (from: HeadSums | undefined, to: HeadSums | undefined): void => {
-      contexts += (to === undefined ? 0 : 1) - (from === undefined ? 0 : 1);
-      entries += (to?.latest ?? 0) - (from?.latest ?? 0);
-      bytes += (to?.bytes ?? 0) - (from?.bytes ?? 0);
-    };
-    for (const { from, to } of removals) count(from, to);
-    // The log of logs has the empty id.
-    for (const { id, from, to } of heads) if (id.length > 0) count(from, to);
-    if (nextLog > this.#reserved - logsReserved / 2) this.#reserved = nextLog + logsReserved;
-    this.#sql.count.run(contexts, entries, bytes, this.#reserved);
+  #repair(row: NewRow): void {
+    if (row.sequence > this.#latestOf(row.log)) return;
+    this.#entries.repair(row);
+    this.#erasures.pendAgain(row.log, row.sequence);
   }
 
   #deleteAfter(log: number, keep: number): boolean {
-    const rows = this.#sql.lastRows.values(log, keep, discardRowsMax + 1);
-    let cut = rows.length;
-    let bytes = 0;
-    for (const [index, [, size]] of rows.entries()) {
-      bytes += Number(size);
-      if (bytes < discardBytesMax && index + 1 < discardRowsMax) continue;
-      cut = index + 1;
-      break;
-    }
-    const more = cut < rows.length;
-    const first = Number(rows[cut - 1]?.[0] ?? keep + 1);
     this.#sql.begin.run();
-    this.#sql.deleteRows.run(log, first);
+    const more = this.#entries.discard(log, keep);
     this.#forget(log, keep);
     if (!more && this.#staged.lastOf(log) === 0) this.#sql.closeStaging.run(log);
     this.#sync("discard");
@@ -327,8 +313,6 @@ export class CommitWriter {
   }
 }
 
-type HeadSums = Pick<Head, "latest" | "bytes">;
-
 type Statements = ReturnType<typeof prepareAll>;
 
 function prepareAll(db: Database) {
@@ -339,10 +323,6 @@ function prepareAll(db: Database) {
     begin: prepare("BEGIN IMMEDIATE"),
     commit: prepare("COMMIT"),
     rollback: prepare("ROLLBACK"),
-    // Rows that this replaces are never covered by a head: StagedRows has checked what may be written.
-    insertRow: prepare(
-      "INSERT OR REPLACE INTO entry (log, sequence, id, key, content_hash, wire) VALUES (?, ?, ?, ?, ?, ?)",
-    ),
     insertHead: prepare(
       `INSERT INTO context (id, log, latest, lamport, appended_at_ns, bytes, created_at_ns)
        VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING`,
@@ -355,16 +335,8 @@ function prepareAll(db: Database) {
     deleteHead: prepare(`DELETE FROM context WHERE ${base}`),
     // Whatever leaf the log of logs has of it is one of the history that goes.
     cutHead: prepare(`UPDATE context SET ${headColumns}, logged = 0 WHERE ${base}`),
-    moveRows: prepare("UPDATE entry SET log = ? WHERE log = ? AND sequence > ?"),
-    count: prepare(
-      `UPDATE totals SET contexts = contexts + ?, entries = entries + ?, bytes = bytes + ?, next_log = ?`,
-    ),
     latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
     openStaging: prepare("INSERT OR IGNORE INTO staging (log) VALUES (?)"),
     closeStaging: prepare("DELETE FROM staging WHERE log = ?"),
-    lastRows: prepare(
-      "SELECT sequence, length(wire) FROM entry WHERE log = ? AND sequence > ? ORDER BY sequence DESC LIMIT ?",
-    ),
-    deleteRows: prepare("DELETE FROM entry WHERE log = ? AND sequence >= ?"),
   };
 }

@@ -9,44 +9,52 @@ import { erasedId, erasureKey } from "../core/erasure.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { ErasureStep, Head } from "../ledger/store-port.ts";
-import type { PackedRow } from "./packed-commit.ts";
+import { BlockReader } from "./entries/block-reader.ts";
+import type { EntryWriter } from "./entries/entry-writer.ts";
+import { type Block, FrameCursor, stretchEntries, stretchOf } from "./entries/frame.ts";
+import { unlessDamaged } from "./sqlite-failure.ts";
 
 const recordKey = encodeUtf8(erasureKey);
 const hasher = { sha256: (bytes: Uint8Array) => Bun.CryptoHasher.hash("sha256", bytes) };
 
-/** Returns what the column `id` holds once the entry with this id is a tombstone. */
+/** Returns what the entry with this id is found by once it is a tombstone. */
 export function tombstoneId(id: string): Uint8Array {
   return encodeUtf8(erasedId(id, hasher));
 }
 
-/** Makes the records of a log pending, from a sequence on. */
-export const pendAgainSql = `
-  INSERT OR IGNORE INTO pending_erasure (log, sequence) SELECT log, sequence FROM entry INDEXED BY entry_by_key
-  WHERE log = ? AND key = x'${recordKey.toHex()}' AND sequence >= ?`;
-
 /** Works within the caller's transaction. Throws what SQLite throws. */
 export class ErasureWriter {
   readonly #sql: ReturnType<typeof prepareAll>;
+  readonly #entries: EntryWriter;
+  readonly #blocks: BlockReader;
 
-  constructor(db: Database) {
+  constructor(db: Database, entries: EntryWriter) {
+    this.#entries = entries;
+    this.#blocks = new BlockReader(db);
     this.#sql = prepareAll(db);
   }
 
-  /** Takes each new row. */
-  written({ log, sequence, key }: PackedRow): void {
-    if (key.length === recordKey.length && sameBytes(key, recordKey)) this.#sql.pend.run(log, sequence);
+  /** Takes each new block. */
+  written(block: Block): void {
+    if (block.key !== null && !sameBytes(block.key, recordKey)) return;
+    for (const cursor = new FrameCursor(block); cursor.next();)
+      if (sameBytes(cursor.key(), recordKey)) this.#sql.pend.run(block.log, cursor.sequence);
+  }
+
+  /** Makes the records of a log pending, from sequence `first` on. Those of a damaged block follow when that is repaired. */
+  pendAgain(log: number, first: number): void {
+    this.#sql.pendRows.run(log, recordKey, first);
+    const records = { log, key: erasureKey, entriesMax: Infinity, bytesMax: Infinity, lengthsOnly: true };
+    for (const [before, last] of this.#sql.recordBlocks.values(log, recordKey, stretchOf(first))) {
+      const range = { ...records, after: Math.max(first - 1, Number(before)), through: Number(last) };
+      for (const { sequence } of unlessDamaged(() => this.#blocks.read(range)) ?? [])
+        this.#sql.pend.run(log, sequence);
+    }
   }
 
   /** `isOfContext` if a head names the log. */
   erase({ log, tombstones, done, hiddenAt = 0 }: ErasureStep, isOfContext: boolean): void {
-    let bytes = 0;
-    for (const { sequence, contentHash, wire, findableId, freedBytes } of tombstones) {
-      // Not an UPDATE: SQLite merges pages that deletions have emptied, but not pages whose rows have shrunk.
-      if (this.#sql.deleteRow.run(log, sequence, contentHash).changes === 0) continue;
-      const id = findableId === undefined ? null : encodeUtf8(findableId);
-      this.#sql.insertTombstone.run(log, sequence, id, contentHash, wire);
-      bytes += freedBytes;
-    }
+    const bytes = this.#entries.erase(log, tombstones);
     if (done !== undefined) this.#sql.done.run(log, done);
     if (bytes > 0 || (hiddenAt > 0 && isOfContext)) this.#sql.add.run(log, bytes, hiddenAt);
     if (bytes > 0 && isOfContext) this.#sql.count.run(bytes);
@@ -72,6 +80,7 @@ export class ErasureWriter {
   }
 
   finalize(): void {
+    this.#blocks.finalize();
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
 }
@@ -82,13 +91,12 @@ function prepareAll(db: Database) {
     pend: prepare("INSERT OR IGNORE INTO pending_erasure (log, sequence) VALUES (?, ?)"),
     done: prepare("DELETE FROM pending_erasure WHERE log = ? AND sequence = ?"),
     deletePending: prepare("DELETE FROM pending_erasure WHERE log = ? AND sequence > ?"),
-    // A loaded entry may have no key either, but it begins with its id.
-    deleteRow: prepare(
-      "DELETE FROM entry WHERE log = ? AND sequence = ? AND content_hash = ? AND (key <> x'' OR substr(wire, 1, 1) = x'0a')",
-    ),
-    insertTombstone: prepare(
-      "INSERT INTO entry (log, sequence, id, key, content_hash, wire) VALUES (?, ?, ?, x'', ?, ?)",
-    ),
+    pendRows: prepare(`INSERT OR IGNORE INTO pending_erasure (log, sequence)
+       SELECT log, sequence FROM entry INDEXED BY entry_by_key WHERE log = ? AND key = ? AND sequence >= ?`),
+    recordBlocks: prepare(`SELECT last - count, last FROM block_key CROSS JOIN block
+       WHERE block_key.log = ?1 AND block_key.key = ?2 AND stretch >= ?3 AND block.log = ?1
+         AND last >= stretch * ${stretchEntries} AND last < (stretch + 1) * ${stretchEntries}
+         AND (block.key IS NULL OR block.key = ?2)`),
     erased: prepare("SELECT bytes, hidden_at FROM erased WHERE log = ?"),
     add: prepare(
       `INSERT INTO erased (log, bytes, hidden_at) VALUES (?, ?, ?) ON CONFLICT (log)

@@ -13,9 +13,7 @@ import type { CommitExtras, RepeatedId, SignedHead, Store } from "../ledger/stor
 
 /** What each read of a fact is called when it fails. */
 export const factReads = {
-  contentHashes: "read content hashes",
   subtreeRoots: "read subtrees",
-  repeatedId: "look for repeated ids",
   signedHead: "read a signed head",
   damaged: "read which entries are damaged",
   nodeId: "read the ledger's id",
@@ -32,25 +30,12 @@ export class FactsReader implements Record<FactRead, unknown> {
     this.#sql = prepareAll(db);
   }
 
-  contentHashes(log: number, first: number, count: number): Uint8Array {
-    const span = [log, first, first + count] as const;
-    return (
-      packed(this.#sql.joinedHashes.values(...span), first) ??
-      packedUntilGap(this.#sql.hashes.values(...span), first)
-    );
-  }
-
   subtreeRoots(log: number, level: number, first: number, count: number): Uint8Array {
     const span = [log, level, first, first + count] as const;
     return (
       packed(this.#sql.joinedRoots.values(...span), first) ??
       packedUntilGap(this.#sql.roots.values(...span), first)
     );
-  }
-
-  repeatedId(log: number, after: string): RepeatedId {
-    const rows = this.#sql.idsFrom.values(log, encodeUtf8(after), idsLookedAtMax);
-    return repeatedAmong(rows.map(([id]) => id as Uint8Array));
   }
 
   signedHead(contextId: string): SignedHead | undefined {
@@ -76,8 +61,13 @@ export class FactsReader implements Record<FactRead, unknown> {
   }
 }
 
+/** Joining in SQLite halves the time of a value for each row. group_concat takes bytes as they are, and rows in the order of their index. */
+export function joined(column: string): string {
+  return `CAST(group_concat(${column}, '') AS BLOB)`;
+}
+
 /** Returns the joined hashes of a row `count, last position, hashes`; undefined if one is missing or has another length. */
-function packed([row]: unknown[][], first: number): Uint8Array | undefined {
+export function packed([row]: unknown[][], first: number): Uint8Array | undefined {
   const [count, last, joined] = row as [bigint, bigint | null, Uint8Array | null];
   if (joined === null) return new Uint8Array(0);
   const isWhole = Number(last) === first + Number(count) - 1 && joined.length === Number(count) * hashBytes;
@@ -85,7 +75,7 @@ function packed([row]: unknown[][], first: number): Uint8Array | undefined {
 }
 
 /** Packs the hashes of rows `position, hash` up to the first that is missing or has another length. */
-function packedUntilGap(rows: unknown[][], first: number): Uint8Array {
+export function packedUntilGap(rows: unknown[][], first: number): Uint8Array {
   const hashes = new Uint8Array(rows.length * hashBytes);
   let count = 0;
   for (const [position, hash] of rows as [bigint, Uint8Array][]) {
@@ -100,18 +90,10 @@ type Statements = ReturnType<typeof prepareAll>;
 
 function prepareAll(db: Database) {
   const prepare = (sql: string): Statement => db.prepare(sql);
-  // Joining in SQLite halves the time of a value for each row. group_concat takes bytes as they are, and rows in
-  // the order of the index they are found by.
-  const joined = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`;
-  const someEntries =
-    "FROM entry INDEXED BY entry_by_sequence WHERE log = ? AND sequence >= ? AND sequence < ?";
   const someSubtrees = "FROM subtree WHERE log = ? AND level = ? AND position >= ? AND position < ?";
   return {
-    joinedHashes: prepare(`SELECT count(*), max(sequence), ${joined("content_hash")} ${someEntries}`),
-    hashes: prepare(`SELECT sequence, content_hash ${someEntries} ORDER BY sequence`),
     joinedRoots: prepare(`SELECT count(*), max(position), ${joined("root")} ${someSubtrees}`),
     roots: prepare(`SELECT position, root ${someSubtrees} ORDER BY position`),
-    idsFrom: prepare("SELECT id FROM entry WHERE log = ? AND id >= ? ORDER BY id LIMIT ?"),
     signed: prepare("SELECT generation, size, root FROM signed WHERE context = ?"),
     damaged: prepare("SELECT log, sequence FROM damaged ORDER BY log, sequence LIMIT ?"),
     nodeId: prepare("SELECT id FROM node"),

@@ -23,7 +23,7 @@ export function openLoneReader(paths: DataPaths): LoneReader {
     constants.SQLITE_OPEN_READONLY | constants.SQLITE_OPEN_URI,
   );
   try {
-    requireNewest(schemaOf(db, paths), paths);
+    requireReadable(schemaOf(db, paths), paths);
     const nextLog = Number(queryOnce(db, "SELECT next_log FROM totals")[0]?.[0]);
     return { reader: new SqliteReader(db), nextLog };
   } catch (error) {
@@ -49,10 +49,12 @@ class BigintDatabase extends Database {
   }
 }
 
-/** The reader knows no older schema, and bringing it up to date takes space. */
-function requireNewest(schema: number, { ledger }: DataPaths): void {
+/** The reader knows no older schema, and bringing one up to date takes space. */
+const readableSchemaMin = 6;
+
+function requireReadable(schema: number, { ledger }: DataPaths): void {
   const newest = migrations.at(-1)?.version ?? 0;
-  if (schema === newest) return;
+  if (schema >= readableSchemaMin && schema <= newest) return;
   throw new StoreOpenError(
     "no-space",
     `Cannot open ${ledger}: nothing can be written there, and its schema is version ${schema} and must be brought to ${newest} first; ` +

@@ -4,27 +4,21 @@
  * @module
  */
 
-import type { Database, Statement } from "bun:sqlite";
-import { hashBytes } from "../core/hasher.ts";
+import type { Database } from "bun:sqlite";
 import { accessContextId } from "../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type {
-  Head,
-  ReadRange,
-  SignedHead,
-  Store,
-  StoredContext,
-  StoredEntry,
-  WholeStore,
-} from "../ledger/store-port.ts";
+import type { Head, SignedHead, Store, StoredContext, WholeStore } from "../ledger/store-port.ts";
 import { dataPaths } from "./data-directory.ts";
+import { EntryReader } from "./entries/entry-reader.ts";
+import { correctedFrames } from "./entries/stored-block.ts";
 import { FactsReader } from "./facts.ts";
 import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
-import { queryOnce, toStoreError } from "./sqlite-failure.ts";
+import { queryOnce, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
+import { uncounted } from "./totals.ts";
 
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
 export interface OfflineStore extends WholeStore, Pick<Store, "inheritedAccess">, Disposable {
-  /** Returns at most 100 things that SQLite finds wrong with the file: pages, trees and indexes. Reads all of it. */
+  /** Returns at most 100 things that are wrong with the file: pages, trees, indexes and frames. Reads all of it. */
   faults(): readonly string[];
   /** Tells whether it is one node of a cluster of several. */
   isOfCluster(): boolean;
@@ -48,8 +42,10 @@ const faultsMax = 100;
 const integritySchema = 2;
 const rosterSchema = 3;
 const tokensSchema = 6;
+const blocksSchema = 7;
 
 function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
+  const reader = new EntryReader(db);
   const sql = prepareAll(db);
   const integrity = schema < integritySchema ? undefined : integrityReads(db);
   const reading = async <T>(action: string, work: () => T): Promise<T> => attempt(action, work);
@@ -60,7 +56,7 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
         return row === undefined ? undefined : toHead(row, 0);
       }),
     read: (range) =>
-      reading(`read entries after ${range.after} of log ${range.log}`, () => readPage(sql, range)),
+      reading(`read entries after ${range.after} of log ${range.log}`, () => reader.read(range)),
     contexts: (startAfter, limit) =>
       attempt("list contexts", () =>
         sql.list
@@ -69,12 +65,14 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       ),
     totals: () =>
       reading("read the totals", () => {
+        const more = schema < blocksSchema ? { entries: 0, bytes: 0 } : uncounted;
         const [contexts, entries, bytes] =
-          queryOnce(db, "SELECT contexts, entries, bytes FROM totals")[0] ?? [];
+          queryOnce(db, `SELECT contexts, entries + ${more.entries}, bytes + ${more.bytes} FROM totals`)[0] ??
+          [];
         return { contexts: Number(contexts), entries: Number(entries), bytes: Number(bytes) };
       }),
     contentHashes: (log, first, count) =>
-      reading(`read hashes of log ${log}`, () => hashesFrom(sql.hashes, { log, first, count })),
+      reading(`read hashes of log ${log}`, () => reader.contentHashes(log, first, count)),
     subtreeRoots: (log, level, first, count) =>
       reading(
         `read subtrees of log ${log}`,
@@ -93,19 +91,19 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       attempt("check the file", () =>
         queryOnce(db, `PRAGMA integrity_check(${faultsMax})`)
           .map(([text]) => String(text))
-          .filter((text) => text !== "ok"),
+          .filter((text) => text !== "ok")
+          .concat(schema < blocksSchema ? [] : (unlessDamaged(() => correctedFrames(db, faultsMax)) ?? []))
+          .slice(0, faultsMax),
       ),
     isOfCluster: () =>
       schema >= rosterSchema &&
       attempt("read the roster", () => Number(queryOnce(db, "SELECT count(*) FROM roster")[0]?.[0]) > 1),
-    misplacedIds: (log) =>
-      attempt(`read ids of log ${log}`, () =>
-        sql.misplacedIds.values(log, faultsMax).map(([sequence]) => Number(sequence)),
-      ),
+    misplacedIds: (log) => attempt(`read ids of log ${log}`, () => reader.misplacedIds(log, faultsMax)),
     signedHeads: (startAfter, limit) =>
       attempt("read signed heads", () => integrity?.signedHeads(startAfter, limit) ?? []),
     [Symbol.dispose]: () => {
       for (const statement of Object.values(sql)) statement.finalize();
+      reader.finalize();
       integrity?.finalize();
       close();
     },
@@ -143,42 +141,6 @@ function attempt<T>(action: string, work: () => T): T {
   }
 }
 
-function readPage(sql: Statements, range: ReadRange): StoredEntry[] {
-  const { log, after, through, key, entriesMax, bytesMax } = range;
-  const rows =
-    key === undefined
-      ? sql.page.iterate(log, after, through, entriesMax)
-      : sql.pageOfKey.iterate(log, encodeUtf8(key), after, through, entriesMax);
-  const entries: StoredEntry[] = [];
-  let bytes = 0;
-  for (const row of rows) {
-    const { sequence, content_hash: contentHash, wire } = row as Row;
-    entries.push({ sequence: Number(sequence), contentHash, wire });
-    bytes += wire.length;
-    if (bytes >= bytesMax) break;
-  }
-  return entries;
-}
-
-interface Row {
-  readonly sequence: number;
-  readonly content_hash: Uint8Array;
-  readonly wire: Uint8Array;
-}
-
-/** Packs hashes up to the first that is missing. */
-function hashesFrom(
-  hashes: Statement,
-  { log, first, count }: { log: number; first: number; count: number },
-): Uint8Array {
-  const rows = hashes.values(log, first, count) as [number, Uint8Array][];
-  const gap = rows.findIndex(
-    ([sequence, hash], index) => sequence !== first + index || hash.length !== hashBytes,
-  );
-  const whole = gap < 0 ? rows : rows.slice(0, gap);
-  return new Uint8Array(Buffer.concat(whole.map(([, hash]) => hash)));
-}
-
 function toHead(row: readonly unknown[], offset: number): Head {
   const [log, latest, bytes, lamport, appendedAtNs, createdAtNs] = row.slice(offset);
   return {
@@ -191,31 +153,12 @@ function toHead(row: readonly unknown[], offset: number): Head {
   };
 }
 
-type Statements = ReturnType<typeof prepareAll>;
-
 function prepareAll(db: Database) {
   // Opened by flags, this connection returns numbers, which are exact only below 2^53.
   const exact = (column: string) => `CAST(${column} AS TEXT)`;
   const headColumns = `log, latest, bytes, ${["lamport", "appended_at_ns", "created_at_ns"].map(exact).join(", ")}`;
-  const entryColumns = "sequence, content_hash, wire";
   return {
     head: db.prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),
     list: db.prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? ORDER BY id LIMIT ?`),
-    page: db.prepare(
-      `SELECT ${entryColumns} FROM entry WHERE log = ? AND sequence > ? AND sequence <= ? ORDER BY sequence LIMIT ?`,
-    ),
-    // By itself SQLite takes the index of sequences, and reads every entry in between.
-    pageOfKey: db.prepare(
-      `SELECT ${entryColumns} FROM entry INDEXED BY entry_by_key
-       WHERE log = ? AND key = ? AND sequence > ? AND sequence <= ? ORDER BY sequence LIMIT ?`,
-    ),
-    // An encoded entry begins with its id: a tag, the length as one byte or two, the text.
-    misplacedIds: db.prepare(
-      `SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL AND key <> x''
-       AND substr(wire, iif(length(id) < 128, 3, 4), length(id)) <> id LIMIT ?`,
-    ),
-    hashes: db.prepare(
-      "SELECT sequence, content_hash FROM entry WHERE log = ? AND sequence >= ? ORDER BY sequence LIMIT ?",
-    ),
   };
 }

@@ -1,7 +1,6 @@
 /**
  * Rows and heads of a commit as one array of bytes, so that they change threads without being copied.
- * Everything is little-endian: `u32 rows, u32 heads`, then rows
- * `f64 log, f64 sequence, u32 wire, u16 key, u16 id (65535: none), u16 hash` and their bytes, then heads
+ * Everything is little-endian: `u32 offset of the heads, u32 heads`, then blocks (`entries/packed-blocks.ts`), then heads
  * `u16 id, u8 has from, f64 log, f64 latest, f64 bytes` of the old head, then of the new one
  * `f64 log, f64 latest, f64 bytes, i64 lamport, i64 appendedAtNs, i64 createdAtNs`, and the id.
  *
@@ -11,17 +10,8 @@
 import { assert } from "../core/assert.ts";
 import { writeUtf8 } from "../core/utf8.ts";
 import type { Commit, Head, HeadChange, NewRow } from "../ledger/store-port.ts";
-
-/** A row as the writer binds it. The arrays are views into the packed bytes. */
-export interface PackedRow {
-  readonly log: number;
-  readonly sequence: number;
-  /** The findable id, if there is one. */
-  readonly id: Uint8Array | null;
-  readonly key: Uint8Array;
-  readonly contentHash: Uint8Array;
-  readonly wire: Uint8Array;
-}
+import type { Block } from "./entries/frame.ts";
+import { blocksBytesMax, packBlocks, unpackBlocks } from "./entries/packed-blocks.ts";
 
 export interface PackedHeadChange {
   readonly id: Uint8Array;
@@ -30,14 +20,12 @@ export interface PackedHeadChange {
 }
 
 export interface PackedCommit {
-  readonly rows: readonly PackedRow[];
+  readonly blocks: readonly Block[];
   readonly heads: readonly PackedHeadChange[];
 }
 
 const countsBytes = 8;
-const rowHeadBytes = 26;
 const headHeadBytes = 75;
-const noId = 65_535;
 
 /** Packs `commit` into `spare` if that has a fitting size, else into a new buffer of at least `bufferBytesMin`. */
 export function packCommit(
@@ -52,10 +40,9 @@ export function packCommit(
   const buffer = fits ? spare : new ArrayBuffer(wanted);
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
-  view.setUint32(0, rows.length, true);
+  let at = packBlocks(bytes, view, countsBytes, rows);
+  view.setUint32(0, at, true);
   view.setUint32(4, heads.length, true);
-  let at = countsBytes;
-  for (const row of rows) at = packRow(bytes, view, at, row);
   for (const change of heads) at = packHead(bytes, view, at, change);
   assert(at <= size, "a packed commit fits the size worked out for it");
   return buffer;
@@ -64,55 +51,18 @@ export function packCommit(
 export function unpackCommit(buffer: ArrayBuffer): PackedCommit {
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
-  const rows: PackedRow[] = [];
   const heads: PackedHeadChange[] = [];
-  let at = countsBytes;
-  for (let left = view.getUint32(0, true); left > 0; left -= 1) at = unpackRow(bytes, view, at, rows);
+  let at = view.getUint32(0, true);
+  const blocks = unpackBlocks(bytes, view, countsBytes, at);
   for (let left = view.getUint32(4, true); left > 0; left -= 1) at = unpackHead(bytes, view, at, heads);
-  return { rows, heads };
+  return { blocks, heads };
 }
 
 /** UTF-8 takes at most 3 bytes for each unit of a string; counting exactly would cost a second walk. */
 function packedBytesMax(rows: readonly NewRow[], heads: readonly HeadChange[]): number {
-  let bytes = countsBytes;
-  for (const { key, findableId, contentHash, wire } of rows)
-    bytes += rowHeadBytes + 3 * (key.length + (findableId?.length ?? 0)) + contentHash.length + wire.length;
+  let bytes = countsBytes + blocksBytesMax(rows);
   for (const { contextId } of heads) bytes += headHeadBytes + 3 * contextId.length;
   return bytes;
-}
-
-function packRow(bytes: Uint8Array, view: DataView, start: number, row: NewRow): number {
-  const keyAt = start + rowHeadBytes;
-  const idAt = writeUtf8(bytes, keyAt, row.key);
-  const hashAt = row.findableId === undefined ? idAt : writeUtf8(bytes, idAt, row.findableId);
-  assert(idAt - keyAt < noId && hashAt - idAt < noId, "keys and ids are far below 64 KiB");
-  view.setFloat64(start, row.log, true);
-  view.setFloat64(start + 8, row.sequence, true);
-  view.setUint32(start + 16, row.wire.length, true);
-  view.setUint16(start + 20, idAt - keyAt, true);
-  view.setUint16(start + 22, row.findableId === undefined ? noId : hashAt - idAt, true);
-  view.setUint16(start + 24, row.contentHash.length, true);
-  bytes.set(row.contentHash, hashAt);
-  bytes.set(row.wire, hashAt + row.contentHash.length);
-  return hashAt + row.contentHash.length + row.wire.length;
-}
-
-function unpackRow(bytes: Uint8Array, view: DataView, start: number, rows: PackedRow[]): number {
-  const idBytes = view.getUint16(start + 22, true);
-  const keyAt = start + rowHeadBytes;
-  const idAt = keyAt + view.getUint16(start + 20, true);
-  const hashAt = idBytes === noId ? idAt : idAt + idBytes;
-  const wireAt = hashAt + view.getUint16(start + 24, true);
-  const end = wireAt + view.getUint32(start + 16, true);
-  rows.push({
-    log: view.getFloat64(start, true),
-    sequence: view.getFloat64(start + 8, true),
-    id: idBytes === noId ? null : bytes.subarray(idAt, hashAt),
-    key: bytes.subarray(keyAt, idAt),
-    contentHash: bytes.subarray(hashAt, wireAt),
-    wire: bytes.subarray(wireAt, end),
-  });
-  return end;
 }
 
 function packHead(bytes: Uint8Array, view: DataView, start: number, change: HeadChange): number {

@@ -16,7 +16,7 @@ export function toEntry(row: EntryRow): StoredEntry {
   return { sequence: Number(row.sequence), contentHash: row.content_hash, wire: row.wire };
 }
 
-/** Reads pages of entries: of all or of one key, from either end of a range. Methods throw what SQLite throws. */
+/** Reads pages of the table `entry`: of all or of one key, from either end of a range. Methods throw what SQLite throws. */
 export class PageReader {
   readonly #rows: Statements;
   readonly #lengths: Statements;
@@ -58,13 +58,13 @@ type Statements = Readonly<Record<"oldest" | "oldestOfKey" | "newest" | "newestO
 function prepareAll(db: Database, columns: string): Statements {
   const range = "sequence > ? AND sequence <= ? ORDER BY sequence";
   // By itself SQLite takes the index of sequences for a key too, and reads every entry in between.
-  const ofKey = `SELECT ${columns} FROM entry INDEXED BY entry_by_key WHERE log = ? AND key = ? AND ${range}`;
-  const ofAll = `SELECT ${columns} FROM entry WHERE log = ? AND ${range}`;
+  const ofKey = `SELECT ${columns} FROM entry INDEXED BY entry_by_key WHERE log = +? AND key = +? AND ${range}`;
+  const ofAll = `SELECT ${columns} FROM entry WHERE log = +? AND ${range}`;
   return {
-    oldest: db.prepare(`${ofAll} LIMIT ?`),
-    oldestOfKey: db.prepare(`${ofKey} LIMIT ?`),
-    newest: db.prepare(`${ofAll} DESC LIMIT ?`),
-    newestOfKey: db.prepare(`${ofKey} DESC LIMIT ?`),
+    oldest: db.prepare(`${ofAll} LIMIT CAST(? AS INTEGER)`),
+    oldestOfKey: db.prepare(`${ofKey} LIMIT CAST(? AS INTEGER)`),
+    newest: db.prepare(`${ofAll} DESC LIMIT CAST(? AS INTEGER)`),
+    newestOfKey: db.prepare(`${ofKey} DESC LIMIT CAST(? AS INTEGER)`),
   };
 }
 
@@ -76,6 +76,6 @@ export function toLengths([sequence, bytes]: readonly unknown[]): StoredEntry {
 }
 
 /** Returns an array of a length that has no memory of its own. */
-function blank(length: number): Uint8Array {
+export function blank(length: number): Uint8Array {
   return length <= blankBytes.length ? blankBytes.subarray(0, length) : new Uint8Array(length);
 }

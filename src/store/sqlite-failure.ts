@@ -13,6 +13,21 @@ export function sqliteCode(error: unknown): string {
   return typeof code === "string" ? code : "";
 }
 
+/** Damage within a row, which SQLite cannot see. It is handled like a damaged page. */
+export class DamageError extends Error {
+  readonly code = "SQLITE_CORRUPT";
+}
+
+/** Returns the result of `read`; undefined if it meets damage. */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (sqliteCode(error).startsWith("SQLITE_CORRUPT")) return undefined;
+    throw error;
+  }
+}
+
 /** Returns what an error says, whatever was thrown. */
 export function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : Bun.inspect(error);

@@ -12,14 +12,16 @@ import {
   type ListRange,
   type PendingErasure,
   type ReadRange,
+  type RepeatedId,
   type StoredEntry,
   StoreError,
   type Totals,
 } from "../ledger/store-port.ts";
-import { tombstoneId } from "./erasure-tables.ts";
+import { EntryReader } from "./entries/entry-reader.ts";
+import { hasBlocks } from "./entries/stored-block.ts";
 import { type FactRead, factReads, FactsReader } from "./facts.ts";
-import { entryColumns, type EntryRow, PageReader, toEntry } from "./page-reader.ts";
-import { toStoreError } from "./sqlite-failure.ts";
+import { toStoreError, unlessDamaged } from "./sqlite-failure.ts";
+import { uncounted } from "./totals.ts";
 
 /** Pages that the reader keeps in memory; any commit empties it, the system's page cache stays. */
 const readerCacheKiB = 4 * 1024;
@@ -28,9 +30,10 @@ const readerCacheKiB = 4 * 1024;
 export class SqliteReader {
   readonly #db: Database;
   readonly #sql: Statements;
-  readonly #pages: PageReader;
+  readonly #entries: EntryReader;
   readonly #facts: FactsReader;
   readonly #queries = new Map<string, Statement<unknown, SQLQueryBindings[]>>();
+  readonly #hasBusyLog: boolean;
   #closed = false;
 
   /**
@@ -47,8 +50,9 @@ export class SqliteReader {
     this.#db.run("PRAGMA cell_size_check = ON");
     // With mmap a damaged disk would end the process instead of failing one read.
     this.#db.run("PRAGMA mmap_size = 0");
+    this.#hasBusyLog = hasBlocks(this.#db);
     this.#sql = prepareAll(this.#db);
-    this.#pages = new PageReader(this.#db);
+    this.#entries = new EntryReader(this.#db);
     this.#facts = new FactsReader(this.#db);
   }
 
@@ -61,23 +65,24 @@ export class SqliteReader {
 
   read(range: ReadRange): StoredEntry[] {
     return this.#reading(`read entries after ${range.after} of log ${range.log}`, () =>
-      this.#pages.read(range),
+      this.#entries.read(range),
     );
   }
 
   /** In one snapshot, so that an entry that is erased meanwhile is found in one form or the other. */
   findByIds(log: number, ids: readonly string[]): Map<string, StoredEntry> {
     return this.#inSnapshot(`find entries of log ${log} by id`, () => {
-      const found = new Map<string, StoredEntry>();
-      const { logState, byId, tombstoneById } = this.#sql;
-      const [latest = 0, hasTombstones] = logState.values(log)[0]?.map(Number) ?? [];
-      for (const id of ids) {
-        let row = byId.get(log, encodeUtf8(id), latest);
-        if (hasTombstones === 1) row ??= tombstoneById.get(log, tombstoneId(id), latest);
-        if (row !== null) found.set(id, toEntry(row as EntryRow));
-      }
-      return found;
+      const latest = Number(this.#sql.latestOf.values(log)[0]?.[0] ?? 0);
+      return this.#entries.findByIds(log, latest, ids);
     });
+  }
+
+  contentHashes(log: number, first: number, count: number): Uint8Array {
+    return this.#reading("read content hashes", () => this.#entries.contentHashes(log, first, count));
+  }
+
+  repeatedId(log: number, after: string): RepeatedId {
+    return this.#inSnapshot("look for repeated ids", () => this.#entries.repeatedId(log, after));
   }
 
   pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): PendingErasure[] {
@@ -116,7 +121,9 @@ export class SqliteReader {
 
   totals(): Totals {
     return this.#reading("read the totals", () => {
-      const [contexts, entries, bytes] = this.#prepared(ofErasure.totals).values()[0] ?? [];
+      const read = (sql: string): unknown[] | undefined => this.#prepared(sql).values()[0];
+      const exact = this.#hasBusyLog ? unlessDamaged(() => read(ofErasure.totalsWithBusy)) : undefined;
+      const [contexts, entries, bytes] = exact ?? read(ofErasure.totals) ?? [];
       return { contexts: Number(contexts), entries: Number(entries), bytes: Number(bytes) };
     });
   }
@@ -152,7 +159,7 @@ export class SqliteReader {
     if (this.#closed) return;
     this.#closed = true;
     this.#facts.finalize();
-    this.#pages.finalize();
+    this.#entries.finalize();
     for (const statement of [...Object.values(this.#sql), ...this.#queries.values()]) statement.finalize();
     this.#db.close();
   }
@@ -228,6 +235,8 @@ const ofErasure = {
   pending: `SELECT id, p.log, sequence FROM pending_erasure p CROSS JOIN context USING (log)
        WHERE (p.log, sequence) > (?, ?) AND sequence <= latest ORDER BY p.log, sequence LIMIT ?`,
   erasedFrom: "SELECT log, bytes, hidden_at FROM erased WHERE rowid >= ? ORDER BY log LIMIT 1",
+  totalsWithBusy: `SELECT contexts, entries + ${uncounted.entries}, max(0, bytes + ${uncounted.bytes} - erased_bytes)
+       FROM totals CROSS JOIN erasure_state USING (one)`,
   totals:
     "SELECT contexts, entries, max(0, bytes - erased_bytes) FROM totals CROSS JOIN erasure_state USING (one)",
 };
@@ -240,18 +249,7 @@ function prepareAll(db: Database) {
     head: prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),
     begin: prepare("BEGIN"),
     end: prepare("ROLLBACK"),
-    logState: prepare(
-      `SELECT latest, EXISTS (SELECT 1 FROM entry INDEXED BY entry_by_key WHERE log = context.log AND key = x'')
-       FROM context WHERE log = ?`,
-    ),
-    tombstoneById: prepare(
-      `SELECT ${entryColumns} FROM entry INDEXED BY entry_by_id
-       WHERE log = ? AND id = ? AND sequence <= ? AND key = x'' ORDER BY sequence LIMIT 1`,
-    ),
-    byId: prepare(
-      `SELECT ${entryColumns} FROM entry
-       WHERE log = ? AND id = ? AND sequence <= ? ORDER BY sequence LIMIT 1`,
-    ),
+    latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
     listFrom: prepare(`SELECT id, ${headColumns} FROM context WHERE id >= ? AND id < ? ORDER BY id LIMIT ?`),
     listAfter: prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? AND id < ? ORDER BY id LIMIT ?`),
     unlogged: prepare(

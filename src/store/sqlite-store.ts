@@ -83,6 +83,8 @@ type Reads = Pick<
   | "findByIds"
   | "list"
   | "totals"
+  | "contentHashes"
+  | "repeatedId"
   | "unlogged"
   | "pendingErasures"
   | "erased"
@@ -100,6 +102,8 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
   return {
     read: (range) => read((reader) => reader.read(range)),
     findByIds: (log, ids) => read((reader) => reader.findByIds(log, ids)),
+    contentHashes: (log, first, count) => read((reader) => reader.contentHashes(log, first, count)),
+    repeatedId: (log, after) => read((reader) => reader.repeatedId(log, after)),
     list: (range) => read((reader) => reader.list(range)),
     totals: () => read((reader) => reader.totals()),
     unlogged: (limit) => read((reader) => reader.unlogged(limit)),

@@ -13,6 +13,8 @@ import { type CommitExtras, type Head, type Removal, StoreError } from "../ledge
 export interface RowPosition {
   readonly log: number;
   readonly sequence: number;
+  /** How many entries there are from `sequence` on, if not one. */
+  readonly count?: number;
 }
 
 /** What a head change says about logs: the rows it had, and the rows it has now. */
@@ -88,17 +90,13 @@ export class StagedRows {
     const dropped = removals.flatMap(({ from, archive }) => (archive === undefined ? [from.log] : []));
     const settled = unneeded.filter(isArchive);
     const doomed = [...replaced, ...dropped, ...settled];
-    const opened = [...spans].filter(([log, span]) => span !== undefined && !this.#spans.has(log));
-    const closed = [...spans].filter(
-      ([log, span]) => span === undefined && this.#spans.has(log) && !doomed.includes(log),
-    );
-    return {
-      spans,
-      opened: [...opened.map(([log]) => log), ...doomed],
-      closed: closed.map(([log]) => log),
-      archived,
-      settled,
-    };
+    const opened: number[] = [];
+    const closed: number[] = [];
+    spans.forEach((span, log) => {
+      if (span !== undefined && !this.#spans.has(log)) opened.push(log);
+      if (span === undefined && this.#spans.has(log) && !doomed.includes(log)) closed.push(log);
+    });
+    return { spans, opened: opened.concat(doomed), closed, archived, settled };
   }
 
   apply(plan: StagingPlan): void {
@@ -179,7 +177,7 @@ export function spansOf(rows: readonly RowPosition[]): Map<number, Span> {
       nexts.set(log, span);
     }
     if (row.sequence !== span.next) throw notHere(log, span.next, row.sequence - 1);
-    span.next += 1;
+    span.next += row.count ?? 1;
   }
   return nexts;
 }

@@ -65,10 +65,10 @@ export function preciseCode(error: unknown, directory: string): string {
  */
 export function requireRoomForStaging(
   ledgerPath: string,
-  rows: readonly { readonly wire: Uint8Array }[],
+  blocks: readonly { readonly wires: Uint8Array }[],
 ): void {
   let bytes = 0;
-  for (const { wire } of rows) bytes += wire.length;
+  for (const { wires } of blocks) bytes += wires.length;
   const { bavail, bsize } = statfsSync(dirname(ledgerPath));
   // They are written twice, into the log and from there into the ledger file.
   const needed = (fileBytes(`${ledgerPath}-wal`) ?? 0) + 2 * bytes;

@@ -6,6 +6,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
 import { patienceMs } from "../support/until.ts";
 import { fails, succeeds } from "./backup-world.ts";
+import { withEntryTable } from "../store/entry-table.ts";
 
 setDefaultTimeout(6 * patienceMs);
 
@@ -53,7 +54,7 @@ test.each([
   const [data, place] = [`${folder.path}/data`, `${folder.path}/place`];
   {
     using db = new Database(`${data}/ledger.db`);
-    db.run(sql);
+    withEntryTable(db, () => db.run(sql));
   }
   await using server = await startServerProcess({ data, flags: ["--scrub-rate", "0"] });
   if (erases) await createLedgerClient(server).erase("a", { from: 2n, to: 2n });

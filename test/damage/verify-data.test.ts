@@ -11,6 +11,7 @@ import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendMany, hasher, ledgerWorld } from "../support/ledger-world.ts";
+import { withEntryTable } from "../store/entry-table.ts";
 
 const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 let made: TemporaryDirectory;
@@ -74,13 +75,14 @@ describe("verifyData()", () => {
     [
       "the bytes of a head",
       "UPDATE context SET bytes = bytes + 1 WHERE id = CAST('long' AS BLOB)",
-      ["long 0", "file 0"],
+      // The totals follow the head of the context that was written last.
+      ["long 0"],
     ],
     ["the clock of a head", "UPDATE context SET lamport = 0 WHERE id = CAST('long' AS BLOB)", ["long 0"]],
     [
       "the size of a head",
       "UPDATE context SET latest = 299 WHERE id = CAST('long' AS BLOB)",
-      ["long 0", "node 1", "file 0"],
+      ["long 0", "node 1"],
     ],
     [
       "a signed root",
@@ -162,19 +164,19 @@ describe("verifyData()", () => {
 
   test("finds an index that does not fit its table", async () => {
     using copy = copied();
-    const { bytes, start, pageBytes } = await pageOf(copy.path, "entry_by_id");
-    // An id is at the end of its cell, and the only cell at the end of its page.
-    bytes[start + pageBytes - 8] = (bytes[start + pageBytes - 8] ?? 0) ^ 1;
+    const { bytes, start, pageBytes } = await pageOf(copy.path, "block_by_last");
+    // A key is near the end of its cell, and the first cell at the end of its page.
+    bytes[start + pageBytes - 3] = (bytes[start + pageBytes - 3] ?? 0) ^ 1;
     await Bun.write(`${copy.path}/ledger.db`, bytes);
     const steps = await verify(copy.path);
     expect(damageOf(steps)).toContainEqual(
-      expect.objectContaining({ log: { kind: "file" }, detail: expect.stringContaining("entry_by_id") }),
+      expect.objectContaining({ log: { kind: "file" }, detail: expect.stringContaining("block_by_last") }),
     );
   });
 
   test("goes on where a page of the file cannot be read", async () => {
     using copy = copied();
-    await overwritePage(copy.path, "entry");
+    await overwritePage(copy.path, "block");
     const steps = await verify(copy.path);
     expect(damageOf(steps).length).toBeGreaterThan(0);
     expect(steps.at(-1)).toMatchObject({ kind: "result", contexts: 2 });
@@ -213,7 +215,7 @@ function copied(): Copy {
 function tamper(directory: string, change: (db: Database) => void): void {
   const db = new Database(`${directory}/ledger.db`, { readwrite: true });
   db.run("PRAGMA journal_mode = DELETE");
-  change(db);
+  withEntryTable(db, () => change(db));
   db.run("PRAGMA journal_mode = WAL");
   db.close();
 }

@@ -176,7 +176,7 @@ async function totalsOf(server: ServerProcess): Promise<{ contexts: string[]; en
 
 /** Counts the rows of entries in the file, also of those that no client can see. */
 function rowsOf(data: string): number {
-  return numberOf(data, "SELECT count(*) FROM entry WHERE key = CAST('k' AS BLOB)");
+  return numberOf(data, "SELECT total(count) FROM block WHERE key = CAST('k' AS BLOB)");
 }
 
 /** Pages of the file, those that are free and those in the write-ahead log included. */

@@ -377,7 +377,7 @@ describe("a snapshot", () => {
     await appendMany(source, "c", 4100);
     const snapshot = await snapshotOf(source, "c");
     const rows = async (): Promise<number> =>
-      Number((await store.query("count", "SELECT count(*) FROM entry"))[0]?.[0]);
+      Number((await store.query("count", "SELECT total(count) FROM block"))[0]?.[0]);
     async function* paused(): AsyncGenerator<Uint8Array> {
       yield snapshot.subarray(0, -1);
       await until("rows are staged", async () => (await rows()) > 1);

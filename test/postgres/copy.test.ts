@@ -17,6 +17,7 @@ import {
   startServerProcess,
 } from "../support/server-process.ts";
 import { describePostgres, openAt } from "./with-postgres.ts";
+import { withEntryTable } from "../store/entry-table.ts";
 
 describePostgres("copy", (database) => {
   let folder: TemporaryDirectory;
@@ -193,7 +194,7 @@ describePostgres("copy", (database) => {
     const url = await database().newDatabase();
     cpSync(source, `${folder.path}/damaged`, { recursive: true });
     const db = new Database(`${folder.path}/damaged/ledger.db`);
-    db.run("UPDATE entry SET content_hash = zeroblob(32) WHERE sequence = 8500");
+    withEntryTable(db, () => db.run("UPDATE entry SET content_hash = zeroblob(32) WHERE sequence = 8500"));
     db.close();
     expect((await copy("damaged", url)).stderr).toContain(
       'entry 8500 of context "long" is damaged in the source',

@@ -147,7 +147,7 @@ describe("a full disk", () => {
       // Somebody who reads keeps the log from beginning anew.
       const reader = new Database(join(directory, "ledger.db"), { readonly: true });
       reader.run("BEGIN");
-      reader.query("SELECT count(*) FROM entry").get();
+      reader.query("SELECT total(count) FROM block").get();
       const logBytes = () => statSync(join(directory, "ledger.db-wal")).size;
       while (logBytes() < indexedBytes - 200_000) await append(store, "c", 10, { wireBytes: 10_000 });
       const before = (await store.head("c"))?.latest ?? 0;
@@ -201,7 +201,7 @@ describe("a full disk", () => {
 
   test.skipIf(!canMount).each([
     ["newer than this program", "INSERT INTO migration VALUES (99, 'later', 'x', 0)", "newer-schema", /99/],
-    ["older", "DELETE FROM migration WHERE version >= 5", "no-space", /version 4 and must be brought to 6/],
+    ["older", "DELETE FROM migration WHERE version >= 5", "no-space", /version 4 and must be brought to 7/],
   ])("opens no ledger whose schema is %s (needs the right to mount)", async (_, change, kind, message) => {
     using tmpfs = mountTmpfs(4 * 1024);
     const { directory, ballast } = await closedLedger(tmpfs);

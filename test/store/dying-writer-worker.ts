@@ -12,7 +12,7 @@ let order = "";
 
 self.onmessage = (event: MessageEvent<WriterRequest>) => {
   if (event.data.kind === "commit") {
-    order = decodeUtf8(unpackCommit(event.data.packed).rows[0]?.key ?? new Uint8Array());
+    order = decodeUtf8(unpackCommit(event.data.packed).blocks[0]?.key ?? new Uint8Array());
   }
   if (order === "die before the commit") process.exit(3);
   serve?.call(self, event);

@@ -11,6 +11,7 @@ import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { withEntryTable } from "./entry-table.ts";
 
 const root = (seed: number) => new Uint8Array(32).fill(seed);
 
@@ -151,13 +152,13 @@ describe("contentHashes()", () => {
     using directory = temporaryDirectory();
     using open = openWriter(directory.path);
     open.commit(clusterCommit(sampleAppend("c", undefined, open.newLog(), 9)));
-    open.db.run("DELETE FROM entry WHERE sequence = 4");
+    withEntryTable(open.db, () => open.db.run("DELETE FROM entry WHERE sequence = 4"));
     const reader = new SqliteReader(open.paths.ledger);
-    expect(reader.fact("contentHashes", 1, 1, 9)).toEqual(
+    expect(reader.contentHashes(1, 1, 9)).toEqual(
       Buffer.concat(sampleRows(1, 1, 3).map(({ contentHash }) => contentHash)).subarray(),
     );
-    expect(reader.fact("contentHashes", 1, 4, 9).length).toBe(0);
-    expect(reader.fact("contentHashes", 1, 5, 9).length).toBe(5 * 32);
+    expect(reader.contentHashes(1, 4, 9).length).toBe(0);
+    expect(reader.contentHashes(1, 5, 9).length).toBe(5 * 32);
     reader.close();
   });
 
@@ -217,7 +218,7 @@ describe("what a crash left", () => {
       }),
     );
     while (open.writer.discardOrphans());
-    expect(open.number("SELECT count(*) FROM entry")).toBe(512);
+    expect(open.number("SELECT total(count) FROM block")).toBe(512);
     expect(open.number("SELECT count(*) FROM subtree")).toBe(1);
   });
 });
@@ -265,7 +266,8 @@ describe("the schema", () => {
     const waiting = moves(2);
     open.commit(clusterCommit({ rows: [], heads: [], logged: [{ contextId: "c", size: 2 }] }));
     expect(moves(3)).toBe(waiting + 1);
-    expect(moves(4)).toBe(waiting);
+    // Block, index and head: the totals wait while one context grows.
+    expect([waiting, moves(4)]).toEqual([4, 3]);
     expect(open.number("SELECT count(*) FROM context WHERE logged = 0")).toBe(1);
   });
 });

@@ -87,6 +87,6 @@ function subtreesOfNobody(path: string): number {
 async function waitUntilTidy(path: string, entries: number): Promise<void> {
   using db = new Database(path, { readonly: true });
   const left = () =>
-    Number(queryOnce(db, "SELECT (SELECT count(*) FROM entry) + (SELECT count(*) FROM staging)")[0]?.[0]);
+    Number(queryOnce(db, "SELECT (SELECT total(count) FROM block) + (SELECT count(*) FROM staging)")[0]?.[0]);
   while (left() !== entries) await Bun.sleep(50);
 }

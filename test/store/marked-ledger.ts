@@ -12,6 +12,7 @@ import { migrate, migrations } from "../../src/store/migrations.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { sampleHead, sampleRow, sampleTombstone } from "./sample-rows.ts";
+import { EntryReader } from "../../src/store/entries/entry-reader.ts";
 
 const logs = [1, 2, 3, 4, 5, 6, 7];
 
@@ -98,12 +99,19 @@ export class MarkedLedger {
   }
 
   lost(db: Database): string[] {
-    using same = db.prepare(
-      "SELECT 1 FROM entry WHERE log = ? AND sequence = ? AND key = CAST(? AS BLOB) AND wire = ?",
-    );
+    const reader = new EntryReader(db);
+    using _ = { [Symbol.dispose]: () => reader.finalize() };
     return [...this.live].flatMap(([mark, { log, sequence, key, wire }]) => {
       try {
-        return same.get(log, sequence, key, wire) === null ? [mark] : [];
+        const [found] = reader.read({
+          log,
+          key,
+          after: sequence - 1,
+          through: sequence,
+          entriesMax: 1,
+          bytesMax: 1,
+        });
+        return found !== undefined && Buffer.compare(found.wire, wire) === 0 ? [] : [mark];
       } catch {
         return [mark];
       }

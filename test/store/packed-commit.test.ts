@@ -3,6 +3,8 @@ import fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Commit, Head, HeadChange, NewRow } from "../../src/ledger/store-port.ts";
 import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
+import { lastOf, seal } from "../../src/store/entries/frame.ts";
+import { rowsOf } from "../../src/store/entries/stored-block.ts";
 
 const safe = fc.maxSafeNat();
 const text = fc.string({ unit: "binary", maxLength: 200 });
@@ -35,7 +37,7 @@ const commit = fc.record({
 
 /** What unpacking must give, worked out without packing. */
 const unpacked = ({ rows, heads }: Pick<Commit, "rows" | "heads">) => ({
-  rows: rows.map(unpackedRow),
+  rows: rows.toSorted((a, b) => a.log - b.log),
   heads: heads.map(({ contextId, from, to }) => ({
     id: encodeUtf8(contextId),
     from: from && baseOf(from),
@@ -43,11 +45,6 @@ const unpacked = ({ rows, heads }: Pick<Commit, "rows" | "heads">) => ({
   })),
 });
 
-const unpackedRow = ({ key, findableId, ...rest }: NewRow) => ({
-  ...rest,
-  key: encodeUtf8(key),
-  id: findableId === undefined ? null : encodeUtf8(findableId),
-});
 const baseOf = ({ log, latest, bytes }: Head) => ({ log, latest, bytes });
 
 describe("packCommit() and unpackCommit()", () => {
@@ -56,7 +53,9 @@ describe("packCommit() and unpackCommit()", () => {
     fc.assert(
       fc.property(commit, (sample) => {
         spare = packCommit(sample, spare, 1024);
-        expect(unpackCommit(spare)).toEqual(unpacked(sample));
+        const { blocks, heads } = unpackCommit(spare);
+        for (const block of blocks) seal(block.frame, lastOf(block));
+        expect({ rows: blocks.flatMap(rowsOf), heads }).toEqual(unpacked(sample));
       }),
       { numRuns: 200, seed: 3 },
     );

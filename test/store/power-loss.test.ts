@@ -158,7 +158,7 @@ async function problemWithArchives(reader: SqliteReader, db: Database): Promise<
     if (!Bun.deepEquals(rows, wanted)) return `archive ${log} has other rows`;
   }
   const known = "SELECT log FROM context UNION SELECT log FROM archive UNION SELECT log FROM staging";
-  const strays = Number(queryOnce(db, `SELECT count(*) FROM entry WHERE log NOT IN (${known})`)[0]?.[0]);
+  const strays = Number(queryOnce(db, `SELECT total(count) FROM block WHERE log NOT IN (${known})`)[0]?.[0]);
   return strays === 0 ? undefined : `${strays} rows that nobody will discard`;
 }
 

@@ -7,7 +7,7 @@ import { clusterCommit } from "../cluster/store/cluster-commit.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
-import { migrate } from "../../src/store/migrations.ts";
+import { migrate, migrations } from "../../src/store/migrations.ts";
 import { openOfflineStore } from "../../src/store/offline-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { readSources } from "../support/source-files.ts";
@@ -15,6 +15,7 @@ import { openWriter } from "./open-writer.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
+import { readEveryWay } from "./read-every-way.ts";
 
 /** Statements that may read everything of a table or a log, by how they begin. */
 const mayScan = new Map([
@@ -31,6 +32,9 @@ const mayScan = new Map([
   ["SELECT sequence, content_hash, wire FROM entry INDEXED BY entry_by_id", "only the rows with one id"],
   ["SELECT id, p.log, sequence FROM pending_erasure", "passes over the records of loads under way"],
   ["SELECT pageno, pagetype, unused FROM dbstat", "once for a file of an older version, in steps"],
+  ["SELECT log, last, count, frame FROM block", "verifies a file that no server has open"],
+  ["DELETE FROM block_key WHERE log = ? AND stretch", "only after damage"],
+  ["DELETE FROM block_id WHERE log = ? AND sequence", "only after damage"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -72,6 +76,7 @@ async function useEverything(): Promise<void> {
     open.db.run("UPDATE erasure_state SET has_remnants = 1");
     Array.from(open.wipe());
     const reader = new SqliteReader(open.paths.ledger);
+    readEveryWay(open.db);
     const cluster = kept(reader);
     for (const contextId of ["c", undefined]) {
       await cluster.archives(contextId, 9);
@@ -89,8 +94,14 @@ async function useEverything(): Promise<void> {
     reader.pendingErasures({ log: 0, sequence: 0 }, 1);
     reader.close();
   }
+  using older = new Database(":memory:");
+  migrate(older, "before blocks", migrations.slice(0, 6));
+  const reader = new SqliteReader(older);
+  reader.totals();
+  reader.close();
   using offline = openOfflineStore(directory.path);
   void offline.totals();
+  offline.faults();
   offline.isOfCluster();
 }
 
@@ -137,8 +148,8 @@ function statementsIn(text: string): RegExp[] {
   });
 }
 
-/** Tables of one row, and what SQLite calls a statement without a table. */
-const single = new Set(["totals", "erasure_state", "inherited_access", "node", "CONSTANT"]);
+/** Tables of one row, and what SQLite calls a statement without a table or with 64 rows of values. */
+const single = new Set(["totals", "erasure_state", "inherited_access", "node", "CONSTANT", "64"]);
 
 /** Returns what a statement reads beyond the rows that it returns or changes, undefined if that is nothing. */
 function excessOf(sql: string): string | undefined {
@@ -153,7 +164,7 @@ function excessOf(sql: string): string | undefined {
     const [, how, table = ""] = /^(SCAN|SEARCH) (\w+)/.exec(step) ?? [];
     if (how === "SCAN" && !single.has(table) && !isBounded) return step;
     if (how !== "SEARCH" || findsOne(table, step)) continue;
-    const column = columns.find((name) => !isSought(name, step));
+    const column = columns.find((name) => !steps.some((any) => isSought(name, any)));
     if (column !== undefined) return `${step} looks at every row for its ${column}`;
   }
   return undefined;

@@ -11,6 +11,7 @@ import { requireSqlite } from "../../src/store/open-ledger.ts";
 import { openWriter } from "./open-writer.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
+import { readEveryWay } from "./read-every-way.ts";
 
 const statements = await recordStatements();
 
@@ -57,6 +58,8 @@ async function useLedger(): Promise<void> {
     using open = openWriter(directory.path);
     open.commit(sampleAppend("c", undefined, open.newLog(), 5));
     const reader = new SqliteReader(open.paths.ledger);
+    readEveryWay(open.db);
+    reader.totals();
     await readAll(reader);
     reader.close();
   }

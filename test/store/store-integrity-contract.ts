@@ -126,7 +126,8 @@ export function testStoreIntegrity(withStore: WithStore, hasOtherWriters: boolea
         await store.commit({ rows, heads: [] });
         const found = await look(store, log);
         expect(found.last).toEqual(wanted);
-        expect(found.looks).toBeGreaterThan(1);
+        // Engines go through the ids in an order of their own.
+        if (wanted.kind === "none") expect(found.looks).toBeGreaterThan(1);
         expect(found.looks).toBeLessThan(10);
       }),
     );

@@ -184,7 +184,7 @@ test("compact() leaves a damaged file as it is, and a wipe does not recommend it
   const path = join(directory.path, "ledger.db");
   {
     await using store = await openStore(directory.path);
-    await append(store, "c", 200, { wireBytes: 100 });
+    for (let i = 0; i < 60; i += 1) await append(store, "c", 1, { wireBytes: 100 });
   }
   const bytes = readFileSync(path);
   const tableLeaf = 13;

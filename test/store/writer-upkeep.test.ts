@@ -46,7 +46,7 @@ describe("the write-ahead log", () => {
     await append(store, "c", 1);
     const reader = new Database(join(directory.path, "ledger.db"), { readonly: true });
     reader.run("BEGIN");
-    expect(queryOnce(reader, "SELECT count(*) FROM entry")).toEqual([[1]]);
+    expect(queryOnce(reader, "SELECT total(count) FROM block")).toEqual([[1]]);
     for (let i = 0; i < 20; i += 1) await append(store, "c", 10, { wireBytes: limits.walBytesMax / 80 });
     expect((await store.totals()).walBytes).toBeGreaterThan(2 * limits.walBytesMax);
     reader.close();

@@ -14,8 +14,7 @@ import { hex, unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { NewRow } from "../../ledger/store-port.ts";
-import type { TablesWriter } from "../../store/commit-writer.ts";
-import { pendAgainSql } from "../../store/erasure-tables.ts";
+import type { Repair, TablesWriter } from "../../store/commit-writer.ts";
 import { queryOnce } from "../../store/sqlite-failure.ts";
 import type { TablesReader } from "../../store/sqlite-store.ts";
 
@@ -94,7 +93,7 @@ export class ClusterWriter implements TablesWriter {
     this.#sql = prepareAll(db);
   }
 
-  write(what: ClusterWrite): void {
+  write(what: ClusterWrite, repair: Repair): void {
     switch (what.kind) {
       case "replica":
         return this.#putReplica(what.replica);
@@ -106,7 +105,7 @@ export class ClusterWriter implements TablesWriter {
         this.#sql.settle.run(what.log);
         return;
       case "repair":
-        return this.#repair(what.row);
+        return repair(what.row);
       case "member":
         return this.#putMember(what.member);
       case "former-member":
@@ -157,33 +156,6 @@ export class ClusterWriter implements TablesWriter {
       ...[firstSeenMs, lastAliveMs, keepsAlone ? 1 : 0],
     );
   }
-
-  #repair(row: NewRow): void {
-    const [[latest] = [0]] = this.#sql.latestOf.values(row.log);
-    if (row.sequence > Number(latest)) return;
-    this.#rewrite(row);
-    this.#sql.pendAgain.run(row.log, row.sequence);
-  }
-
-  #rewrite({ log, sequence, findableId, key: keyText, contentHash, wire }: NewRow): void {
-    const key = encodeUtf8(keyText);
-    const id = findableId === undefined ? null : encodeUtf8(findableId);
-    const [found] = this.#sql.findRow.values(log, sequence);
-    if (found === undefined) {
-      this.#sql.insertRow.run(log, sequence, id, key, contentHash, wire);
-      return;
-    }
-    const [at, storedId, storedKey] = found;
-    const rowId = Number(at);
-    const isFound = id === null || isSame(storedId, id);
-    // What the other indexes are made of is left alone if it is right: a change looks for the old place in each of them.
-    if (isSame(storedKey, key) && isFound) this.#sql.updateRow.run(contentHash, wire, rowId);
-    else this.#sql.updateWholeRow.run(id, key, key, contentHash, wire, rowId);
-  }
-}
-
-function isSame(stored: unknown, wanted: Uint8Array): boolean {
-  return stored instanceof Uint8Array && Buffer.compare(stored, wanted) === 0;
 }
 
 function nodeIdOf(nodeId: string): Uint8Array {
@@ -225,17 +197,6 @@ function prepareAll(db: Database) {
     ),
     removeMember: prepare("DELETE FROM roster WHERE node_id = ?"),
     raiseIncarnation: prepare("UPDATE node SET incarnation = ? WHERE incarnation < ?"),
-    latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
-    findRow: prepare("SELECT rowid, id, key FROM entry WHERE log = ? AND sequence = ?"),
-    insertRow: prepare(
-      "INSERT INTO entry (log, sequence, id, key, content_hash, wire) VALUES (?, ?, ?, ?, ?, ?)",
-    ),
-    updateRow: prepare("UPDATE entry SET content_hash = ?, wire = ? WHERE rowid = ?"),
-    updateWholeRow: prepare(
-      `UPDATE entry SET id = coalesce(?, iif((key = x'') = (? = x''), id, NULL)), key = ?, content_hash = ?, wire = ?
-       WHERE rowid = ?`,
-    ),
-    pendAgain: prepare(pendAgainSql),
   };
 }
 

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { openSqliteStore, type SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { append, sampleRow, sampleRows, wholeLog, workerUrl } from "../../store/sample-rows.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { withEntryTable } from "../../store/entry-table.ts";
 
 const count = 600;
 const entriesOf = (log: number) =>
@@ -23,7 +24,7 @@ async function repaired(
   await before.close();
   const file = join(directory.path, "ledger.db");
   const db = new Database(file);
-  db.run(change);
+  withEntryTable(db, () => db.run(change));
   db.close();
   const store = await open();
   await store.commit(clusterCommit({ rows: [], heads: [], repairs: [sampleRow(log, 7, { id: "x" })] }));

@@ -93,7 +93,7 @@ describe("CommitWriter", () => {
     expect(open.db.query(staged).values()).toEqual([[`${log},${archive}`]]);
     for (const each of [log, archive]) expect(open.writer.discard(each, 0)).toBe(false);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
-    expect(open.number("SELECT count(*) FROM entry")).toBe(0);
+    expect(open.number("SELECT total(count) FROM block")).toBe(0);
   });
 
   test("discards after a restart what was dropped or settled before, and keeps archives", () => {
@@ -115,7 +115,7 @@ describe("CommitWriter", () => {
     let steps = 1;
     while (open.writer.discardOrphans()) steps += 1;
     expect(steps).toBe(4);
-    const counts = open.db.query("SELECT log, count(*) FROM entry GROUP BY log ORDER BY log").values();
+    const counts = open.db.query("SELECT log, total(count) FROM block GROUP BY log ORDER BY log").values();
     expect(counts.map((row) => row.map(Number))).toEqual([
       [kept, 100],
       [again, 7],
@@ -141,9 +141,9 @@ describe("CommitWriter", () => {
       }),
     );
     while (open.writer.discardOrphans());
-    expect(open.number(`SELECT count(*) FROM entry WHERE log = ${log}`)).toBe(7);
-    expect(open.number(`SELECT count(*) FROM entry WHERE log = ${archive}`)).toBe(2);
-    expect(open.number("SELECT count(*) FROM entry WHERE key = CAST('stale' AS BLOB)")).toBe(0);
+    expect(open.number(`SELECT total(count) FROM block WHERE log = ${log}`)).toBe(7);
+    expect(open.number(`SELECT total(count) FROM block WHERE log = ${archive}`)).toBe(2);
+    expect(open.number("SELECT total(count) FROM block WHERE key = CAST('stale' AS BLOB)")).toBe(0);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
   });
 });
