@@ -20,5 +20,8 @@ export declare const randomKeyPrefix = "c17e5a17";
 export declare function mayBeKnown(idempotencyKey: string): boolean;
 /** Returns the id that an idempotency key gives an entry of a context. */
 export declare function idempotentId(contextId: string, idempotencyKey: string, hasher: Hasher): string;
-/** Returns the id of an entry loaded under another context id than its own. */
-export declare function copiedId(targetContextId: string, sourceContextId: string, sourceId: string, hasher: Hasher): string;
+/**
+ * An entry that is loaded under another context id than its own gets another id: the first 16 bytes of the hash of what this returns,
+ * the length of its id (u32) and its id.
+ */
+export declare function copiedIdPrefix(targetContextId: string, sourceContextId: string): Uint8Array;

@@ -45,15 +45,7 @@ export function mayBeKnown(idempotencyKey) {
 }
 /** Returns the id that an idempotency key gives an entry of a context. */
 export function idempotentId(contextId, idempotencyKey, hasher) {
-    return hashedId(scratch.reset().raw(idempotencyHeader).text(contextId).text(idempotencyKey), hasher);
-}
-/** Returns the id of an entry loaded under another context id than its own. */
-export function copiedId(targetContextId, sourceContextId, sourceId, hasher) {
-    scratch.reset().raw(copyHeader).text(targetContextId).text(sourceContextId).text(sourceId);
-    return hashedId(scratch, hasher);
-}
-function hashedId(written, hasher) {
-    const hash = hasher.sha256(written.view());
+    const hash = hasher.sha256(scratch.reset().raw(idempotencyHeader).text(contextId).text(idempotencyKey).view());
     // A view of a fresh array costs more than the hash.
     for (let i = 0; i < idBytes.length; i += 1)
         idBytes[i] = hash[i] ?? 0;
@@ -61,3 +53,10 @@ function hashedId(written, hasher) {
 }
 const scratch = new ByteWriter(4096);
 const idBytes = new Uint8Array(16);
+/**
+ * An entry that is loaded under another context id than its own gets another id: the first 16 bytes of the hash of what this returns,
+ * the length of its id (u32) and its id.
+ */
+export function copiedIdPrefix(targetContextId, sourceContextId) {
+    return new ByteWriter().raw(copyHeader).text(targetContextId).text(sourceContextId).copy();
+}

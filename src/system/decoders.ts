@@ -8,8 +8,14 @@ export function createZstd(): Zstd {
     decompress(frame, bounds) {
       checkZstdFrame(frame, bounds);
       // Bun's own function has no bound for a frame that does not declare its size.
-      const plain = zlib.zstdDecompressSync(frame, { maxOutputLength: Math.max(1, bounds.plainBytes) });
-      if (plain.length === bounds.plainBytes) return plain;
+      const plain = zlib.zstdDecompressSync(frame, {
+        maxOutputLength: Math.max(1, bounds.plainBytes),
+        // One piece with room to spare, which needs no joining.
+        chunkSize: bounds.plainBytes + zlib.constants.Z_MIN_CHUNK,
+      });
+      // Not a Buffer, whose `slice` does not copy.
+      if (plain.length === bounds.plainBytes)
+        return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
       throw new RangeError(`zstd frame holds ${plain.length} bytes, not ${bounds.plainBytes}`);
     },
   };

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 
-import { copiedId, idempotentId, uuidV7 } from "../../src/core/entry-id.ts";
+import { idempotentId, uuidV7 } from "../../src/core/entry-id.ts";
+import { copiedId } from "../support/copied-id.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { joined, sha256, text } from "../snapshots/format/snapshot-fixtures.ts";
 import entryVectors from "../vectors/entry-v1.json";

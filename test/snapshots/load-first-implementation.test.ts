@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { describe, expect, test } from "bun:test";
-import { copiedId } from "../../src/core/entry-id.ts";
+import { copiedId } from "../support/copied-id.ts";
 import { contentHash } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { copiedId } from "../../src/core/entry-id.ts";
+import { copiedId } from "../support/copied-id.ts";
 import { contentHash, recordBytes } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";

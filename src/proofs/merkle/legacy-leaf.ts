@@ -38,28 +38,59 @@ export const erlangTag = {
 
 const term = new ByteWriter(1024);
 
-function writeIntegers(writer: ByteWriter, entry: Entry): void {
-  writeErlangInteger(writer, Math.floor(entry.sequence / 2 ** 32), entry.sequence % 2 ** 32);
-  writeErlangInteger(writer, Number(entry.appendedAtNs >> 32n), Number(entry.appendedAtNs & 0xffff_ffffn));
-  writer.u8(erlangTag.nil);
+/** Sequence and time of an entry: integers of 64 bits, each as two halves. */
+export interface LegacyNumbers {
+  readonly sequenceHigh: number;
+  readonly sequenceLow: number;
+  readonly timeHigh: number;
+  readonly timeLow: number;
 }
 
-/** Writes an integer of 64 bits, given as two halves, in the shortest of its three forms, as Erlang does. */
-export function writeErlangInteger(writer: ByteWriter, high: number, low: number): void {
+export function legacyNumbers({
+  sequence,
+  appendedAtNs,
+}: Pick<Entry, "sequence" | "appendedAtNs">): LegacyNumbers {
+  return {
+    sequenceHigh: Math.floor(sequence / 2 ** 32),
+    sequenceLow: sequence % 2 ** 32,
+    timeHigh: Number(appendedAtNs >> 32n),
+    timeLow: Number(appendedAtNs & 0xffff_ffffn),
+  };
+}
+
+export const termEndBytesMax = 2 * (3 + 8) + 1;
+const termEnd = new Uint8Array(termEndBytesMax);
+
+function writeIntegers(writer: ByteWriter, entry: Entry): void {
+  writer.raw(termEnd.subarray(0, writeTermEnd(termEnd, 0, legacyNumbers(entry))));
+}
+
+/** Writes what follows the payload in a term, and returns the offset after it. */
+export function writeTermEnd(target: Uint8Array, offset: number, numbers: LegacyNumbers): number {
+  const timeAt = writeInteger(target, offset, numbers.sequenceHigh, numbers.sequenceLow);
+  const end = writeInteger(target, timeAt, numbers.timeHigh, numbers.timeLow);
+  target[end] = erlangTag.nil;
+  return end + 1;
+}
+
+/** Writes an integer in the shortest of its three forms, as Erlang does. */
+function writeInteger(target: Uint8Array, offset: number, high: number, low: number): number {
+  let at = offset;
   if (high === 0 && low < 256) {
-    writer.u8(erlangTag.smallInteger).u8(low);
+    target[at++] = erlangTag.smallInteger;
+    target[at++] = low;
   } else if (high === 0 && low < 2 ** 31) {
-    writer.u8(erlangTag.integer).u32(low);
+    target[at++] = erlangTag.integer;
+    for (let i = 3; i >= 0; i -= 1) target[at++] = low >>> (8 * i);
   } else {
-    const lowBytes = high === 0 ? byteLength(low) : 4;
     const highBytes = byteLength(high);
-    writer
-      .u8(erlangTag.smallBig)
-      .u8(lowBytes + highBytes)
-      .u8(0);
-    for (let i = 0; i < lowBytes; i += 1) writer.u8((low >>> (8 * i)) & 0xff);
-    for (let i = 0; i < highBytes; i += 1) writer.u8((high >>> (8 * i)) & 0xff);
+    target[at++] = erlangTag.smallBig;
+    target[at++] = 4 + highBytes;
+    target[at++] = 0;
+    for (let i = 0; i < 4; i += 1) target[at++] = low >>> (8 * i);
+    for (let i = 0; i < highBytes; i += 1) target[at++] = high >>> (8 * i);
   }
+  return at;
 }
 
 function byteLength(value: number): number {

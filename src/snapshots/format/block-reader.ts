@@ -4,7 +4,7 @@ import { entryOf, erasureKey, hasChecksum, isTombstone, storedId } from "../../c
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
-import { type EntryPlaces, isAt, keyOf, wireOfRecord } from "./record-wire.ts";
+import { type EntryPlaces, isAt, keyOf, readI32, readU32, wireOfRecord } from "./record-wire.ts";
 import type { SeenIds } from "./seen-ids.ts";
 import type { SnapshotEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, oversizedSnapshot } from "./snapshot-error.ts";
@@ -54,12 +54,11 @@ export class BlockReader {
   /** Returns the next entries of the block, at most `max`; none at its end. */
   entries(max: number): SnapshotEntry[] {
     const entries: SnapshotEntry[] = [];
-    const read: ReadEntry[] = [];
-    while (entries.length + read.length < max && this.#at < this.#bytes.length) {
-      if (!isAt(this.#bytes, this.#at + 4, erasedHeader)) read.push(this.#entry());
-      else entries.push(...this.#verified(read.splice(0)), this.#erased());
-    }
-    return entries.concat(this.#verified(read));
+    while (entries.length < max && this.#at < this.#bytes.length)
+      entries.push(
+        isAt(this.#bytes, this.#at + 4, erasedHeader) ? this.#erased() : this.#verified(this.#entry()),
+      );
+    return entries;
   }
 
   /** All blocks were read. Throws if an entry was taken out without an erasure. */
@@ -103,8 +102,7 @@ export class BlockReader {
       erased.retryHash.length > hashBytes;
     if (isTooLarge) throw this.#damaged("is erased, and has a field that is out of range");
     this.#erasures.add(entry);
-    this.#seedLeaves.addErased(entry);
-    tally.add(row.contentHash, this.#seedLeaves.take(), lamport);
+    tally.add(row.contentHash, this.#seedLeaves.ofErased(entry), lamport);
     return { ...row, sequence, id: storedId(entry), key, appendedAtNs, lamport, bytes: 0, hashed: nothing };
   }
 
@@ -123,46 +121,28 @@ export class BlockReader {
     return entry;
   }
 
-  /** Hashes entries together and compares their payloads with their records. */
-  #verified(read: readonly ReadEntry[]): SnapshotEntry[] {
-    if (read.length === 0) return [];
+  /** Hashes an entry and compares its payload with its record. */
+  #verified(entry: ReadEntry): SnapshotEntry {
     const { hasher, tally } = this.#context;
+    const { recordAt, recordEnd, payload } = entry;
     const bytes = this.#bytes;
-    const payloadHashes = hasher.sha256Many(read.map(({ payload }) => payload));
-    for (const [i, { sequence, recordEnd }] of read.entries()) {
-      this.#sequence = sequence;
-      if (!isAt(payloadHashes, hashBytes * i, bytes.subarray(recordEnd - hashBytes, recordEnd)))
-        throw this.#damaged("has a payload of another hash");
-    }
-    const hashed = read.map(({ recordAt, recordEnd }) => {
-      // The zero byte that is hashed in front of a record takes the place of the last byte of its length.
-      bytes[recordAt - 1] = 0;
-      return bytes.subarray(recordAt - 1, recordEnd);
-    });
-    const contentHashes = hasher.sha256Many(hashed);
-    let lamport = 0n;
-    const entries: SnapshotEntry[] = [];
-    for (const [i, entry] of read.entries()) {
-      this.#addSeedLeaf(entry);
-      const contentHash = contentHashes.slice(hashBytes * i, hashBytes * (i + 1));
-      const loaded = this.#loaded(entry, contentHash, hashed[i] ?? nothing);
-      if (loaded.lamport > lamport) lamport = loaded.lamport;
-      if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
-      entries.push(loaded);
-    }
-    tally.add(contentHashes, this.#seedLeaves.take(), lamport);
-    return entries;
+    if (!isAt(bytes, recordEnd - hashBytes, hasher.sha256(payload)))
+      throw this.#damaged("has a payload of another hash");
+    // The zero byte that is hashed in front of a record takes the place of the last byte of its length.
+    bytes[recordAt - 1] = 0;
+    const hashed = bytes.subarray(recordAt - 1, recordEnd);
+    const loaded = this.#loaded(entry, hasher.sha256(hashed), hashed);
+    if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
+    tally.add(loaded.contentHash, this.#seedLeaf(entry), loaded.lamport);
+    return loaded;
   }
 
-  #addSeedLeaf({ key, payload, numbersAt }: ReadEntry): void {
-    const view = this.#view;
-    this.#seedLeaves.add({
-      key: key.bytes,
-      payload,
-      sequenceHigh: view.getUint32(numbersAt),
-      sequenceLow: view.getUint32(numbersAt + 4),
-      timeHigh: view.getUint32(numbersAt + 8),
-      timeLow: view.getUint32(numbersAt + 12),
+  #seedLeaf({ key, payload, numbersAt }: ReadEntry): Uint8Array {
+    return this.#seedLeaves.of(key.bytes, payload, {
+      sequenceHigh: readU32(this.#bytes, numbersAt),
+      sequenceLow: readU32(this.#bytes, numbersAt + 4),
+      timeHigh: readU32(this.#bytes, numbersAt + 8),
+      timeLow: readI32(this.#bytes, numbersAt + 12) >>> 0,
     });
   }
 
@@ -176,7 +156,7 @@ export class BlockReader {
       lamport: this.#view.getBigUint64(numbersAt + 16),
       contentHash,
       hashed,
-      wire: wireOfRecord(this.#bytes, this.#view, entry),
+      wire: wireOfRecord(this.#bytes, entry),
       bytes: payload.length + keyBytes + entry.metadataTextBytes,
     };
   }
@@ -199,7 +179,7 @@ export class BlockReader {
     const metadataTextBytes = this.#at - metadataAt - 8 * metadataCount;
     const lengthAt = this.#at;
     this.#skip(8, "its payload length");
-    const payloadBytes = Number(this.#view.getBigUint64(lengthAt));
+    const payloadBytes = readU32(this.#bytes, lengthAt) * 2 ** 32 + readU32(this.#bytes, lengthAt + 4);
     if (payloadBytes > limits.payloadBytesMax) {
       throw this.#oversized("a payload", payloadBytes, limits.payloadBytesMax);
     }
@@ -226,12 +206,10 @@ export class BlockReader {
   #checkPrefix(): void {
     const start = this.#at;
     this.#skip(this.#prefix.length, "the beginning of its record");
-    for (let i = 0; i < this.#prefix.length; i += 1) {
-      if (this.#bytes[start + i] === this.#prefix[i]) continue;
-      throw this.#damaged(
-        i < recordHeader.length ? "has no record of version 1" : "belongs to another context",
-      );
-    }
+    if (isAt(this.#bytes, start, this.#prefix)) return;
+    throw this.#damaged(
+      isAt(this.#bytes, start, recordHeader) ? "belongs to another context" : "has no record of version 1",
+    );
   }
 
   /** Moves over the id, which nothing before may have, and returns its length. */
@@ -258,14 +236,14 @@ export class BlockReader {
     const view = this.#view;
     const at = this.#at;
     this.#skip(8, "its sequence");
-    if (view.getUint32(at) * 2 ** 32 + view.getUint32(at + 4) !== this.#sequence)
+    if (readU32(this.#bytes, at) * 2 ** 32 + readU32(this.#bytes, at + 4) !== this.#sequence)
       throw this.#damaged(`has sequence ${view.getBigUint64(at)}`);
     this.#skip(8, "its appended_at_ns");
     // The upper half tells most numbers from those that are too large; big integers cost more.
-    if (view.getUint32(at + 8) >= 2 ** 31)
+    if (readU32(this.#bytes, at + 8) >= 2 ** 31)
       throw this.#damaged(`has appended_at_ns ${view.getBigUint64(at + 8)}, not below 2^63`);
     this.#skip(8, "its Lamport time");
-    if (view.getUint32(at + 16) >= 2 ** 30 && view.getBigUint64(at + 16) > limits.lamportMax)
+    if (readU32(this.#bytes, at + 16) >= 2 ** 30 && view.getBigUint64(at + 16) > limits.lamportMax)
       throw this.#damaged(`has Lamport time ${view.getBigUint64(at + 16)}, above 2^62`);
   }
 
@@ -300,7 +278,7 @@ export class BlockReader {
   #u32(part: string): number {
     const at = this.#at;
     this.#skip(4, part);
-    return this.#view.getUint32(at);
+    return readU32(this.#bytes, at);
   }
 
   /** Moves over bytes that must be there and returns where they end. */

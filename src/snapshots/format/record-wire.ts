@@ -21,9 +21,9 @@ export interface EntryPlaces {
 }
 
 /** Returns the protobuf encoding of an entry, as `encodeEntry` writes it, made of the bytes of its record. */
-export function wireOfRecord(block: Uint8Array, view: DataView, places: EntryPlaces): Uint8Array {
+export function wireOfRecord(block: Uint8Array, places: EntryPlaces): Uint8Array {
   const { idAt, idBytes, keyAt, keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
-  const wire = new Uint8Array(wireBytes(view, places));
+  const wire = new Uint8Array(wireBytes(block, places));
   let at = writeField(wire, 0, entryTag.id, block, idAt, idBytes);
   if (keyBytes > 0) at = writeField(wire, at, entryTag.key, block, keyAt, keyBytes);
   if (payload.length > 0) {
@@ -32,41 +32,41 @@ export function wireOfRecord(block: Uint8Array, view: DataView, places: EntryPla
     wire.set(payload, at);
     at += payload.length;
   }
-  at = writeNumber(wire, at, entryTag.sequence, view, numbersAt);
-  at = writeNumber(wire, at, entryTag.appendedAtNs, view, numbersAt + 8);
+  at = writeNumber(wire, at, entryTag.sequence, block, numbersAt);
+  at = writeNumber(wire, at, entryTag.appendedAtNs, block, numbersAt + 8);
   let pairAt = metadataAt;
   for (let pair = 0; pair < metadataCount; pair += 1) {
-    const nameBytes = view.getUint32(pairAt);
+    const nameBytes = readU32(block, pairAt);
     const valueAt = pairAt + 4 + nameBytes;
-    const valueBytes = view.getUint32(valueAt);
+    const valueBytes = readU32(block, valueAt);
     wire[at] = entryTag.metadata;
     at = writeVarint(wire, at + 1, textFieldBytes(nameBytes) + textFieldBytes(valueBytes));
     at = writeField(wire, at, entryTag.metadataName, block, pairAt + 4, nameBytes);
     at = writeField(wire, at, entryTag.metadataValue, block, valueAt + 4, valueBytes);
     pairAt = valueAt + 4 + valueBytes;
   }
-  if (!isZero(view, numbersAt + 16)) writeNumber(wire, at, entryTag.lamport, view, numbersAt + 16);
+  if (!isZero(block, numbersAt + 16)) writeNumber(wire, at, entryTag.lamport, block, numbersAt + 16);
   return wire;
 }
 
-function wireBytes(view: DataView, places: EntryPlaces): number {
+function wireBytes(block: Uint8Array, places: EntryPlaces): number {
   const { idBytes, keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
   let bytes =
-    textFieldBytes(idBytes) + numberFieldBytes(view, numbersAt) + numberFieldBytes(view, numbersAt + 8);
+    textFieldBytes(idBytes) + numberFieldBytes(block, numbersAt) + numberFieldBytes(block, numbersAt + 8);
   if (keyBytes > 0) bytes += textFieldBytes(keyBytes);
   if (payload.length > 0) bytes += textFieldBytes(payload.length);
   let pairAt = metadataAt;
   for (let pair = 0; pair < metadataCount; pair += 1) {
-    const nameBytes = view.getUint32(pairAt);
-    const valueBytes = view.getUint32(pairAt + 4 + nameBytes);
+    const nameBytes = readU32(block, pairAt);
+    const valueBytes = readU32(block, pairAt + 4 + nameBytes);
     bytes += textFieldBytes(textFieldBytes(nameBytes) + textFieldBytes(valueBytes));
     pairAt += 8 + nameBytes + valueBytes;
   }
-  return isZero(view, numbersAt + 16) ? bytes : bytes + numberFieldBytes(view, numbersAt + 16);
+  return isZero(block, numbersAt + 16) ? bytes : bytes + numberFieldBytes(block, numbersAt + 16);
 }
 
-function isZero(view: DataView, numberAt: number): boolean {
-  return view.getUint32(numberAt) === 0 && view.getUint32(numberAt + 4) === 0;
+function isZero(block: Uint8Array, numberAt: number): boolean {
+  return readU32(block, numberAt) === 0 && readI32(block, numberAt + 4) === 0;
 }
 
 /** Tag, length and content. */
@@ -74,8 +74,8 @@ function textFieldBytes(bytes: number): number {
   return 1 + varintSize(bytes) + bytes;
 }
 
-function numberFieldBytes(view: DataView, numberAt: number): number {
-  return 1 + varintHalvesSize(view.getUint32(numberAt), view.getUint32(numberAt + 4));
+function numberFieldBytes(block: Uint8Array, numberAt: number): number {
+  return 1 + varintHalvesSize(readU32(block, numberAt), readI32(block, numberAt + 4) >>> 0);
 }
 
 function writeField(
@@ -94,11 +94,11 @@ function writeNumber(
   wire: Uint8Array,
   offset: number,
   tag: number,
-  view: DataView,
+  block: Uint8Array,
   numberAt: number,
 ): number {
   wire[offset] = tag;
-  return writeVarintHalves(wire, offset + 1, view.getUint32(numberAt), view.getUint32(numberAt + 4));
+  return writeVarintHalves(wire, offset + 1, readU32(block, numberAt), readI32(block, numberAt + 4) >>> 0);
 }
 
 /** Copies bytes and returns the offset after them. Few are copied one by one, which costs less than a view of them. */
@@ -109,7 +109,7 @@ export function copyBytes(
   start: number,
   bytes: number,
 ): number {
-  if (bytes > 48) target.set(source.subarray(start, start + bytes), offset);
+  if (bytes > 96) target.set(source.subarray(start, start + bytes), offset);
   else for (let i = 0; i < bytes; i += 1) target[offset + i] = source[start + i] as number;
   return offset + bytes;
 }
@@ -123,4 +123,25 @@ export function isAt(packed: Uint8Array, offset: number, bytes: Uint8Array): boo
 /** Returns the key before if it has these bytes too, else a copy of them. */
 export function keyOf(before: Uint8Array, block: Uint8Array, at: number, bytes: number): Uint8Array {
   return before.length === bytes && isAt(block, at, before) ? before : block.slice(at, at + bytes);
+}
+
+/** Reads a big-endian integer. `DataView.getUint32` takes five times as long once it has met one of 2^31 or more. */
+export function readI32(bytes: Uint8Array, offset: number): number {
+  const high = ((bytes[offset] as number) << 8) | (bytes[offset + 1] as number);
+  const low = ((bytes[offset + 2] as number) << 8) | (bytes[offset + 3] as number);
+  return (high << 16) | low;
+}
+
+/** For integers that are nearly always below 2^31: one that is not makes all callers compute with floating point. */
+export function readU32(bytes: Uint8Array, offset: number): number {
+  return readI32(bytes, offset) >>> 0;
+}
+
+/** Writes a big-endian integer and returns the offset after it. */
+export function writeU32(target: Uint8Array, offset: number, value: number): number {
+  target[offset] = value >>> 24;
+  target[offset + 1] = value >>> 16;
+  target[offset + 2] = value >>> 8;
+  target[offset + 3] = value;
+  return offset + 4;
 }

@@ -18,11 +18,11 @@ export interface SeenIds {
  */
 export function createSeenIds(hasher: Hasher, idsMax: number = limits.snapshotIdsInMemoryMax): SeenIds {
   // Many small tables, because one of them grows within a turn of the event loop.
-  const tables = Array.from({ length: tablesCount }, (): Table => ({ slots: new Uint32Array(0), count: 0 }));
+  const tables = Array.from({ length: tablesCount }, (): Table => ({ slots: new Int32Array(0), count: 0 }));
   let left = idsMax;
   let isComplete = true;
   let hasZeros = false;
-  const id = new Uint32Array(slotWords);
+  const id = new Int32Array(slotWords);
   return {
     add,
     get isComplete() {
@@ -38,7 +38,7 @@ export function createSeenIds(hasher: Hasher, idsMax: number = limits.snapshotId
     if (!parseHexId(bytes, start, end, id)) {
       const digest = hasher.sha256(bytes.subarray(start, end));
       const view = new DataView(digest.buffer, digest.byteOffset);
-      for (let i = 0; i < slotWords; i += 1) id[i] = view.getUint32(4 * i);
+      for (let i = 0; i < slotWords; i += 1) id[i] = view.getInt32(4 * i);
     }
     if (id[0] === 0 && id[1] === 0 && id[2] === 0 && id[3] === 0) {
       // All zeros marks a free slot.
@@ -58,7 +58,7 @@ export function createSeenIds(hasher: Hasher, idsMax: number = limits.snapshotId
 }
 
 interface Table {
-  slots: Uint32Array;
+  slots: Int32Array;
   count: number;
 }
 
@@ -74,7 +74,7 @@ const loadMax = 0.6;
 const probesMax = 1024;
 
 /** Puts an id into a table with free slots; returns false if it is there already. */
-function insert(slots: Uint32Array, hash: number, source: Uint32Array, at: number): boolean {
+function insert(slots: Int32Array, hash: number, source: Int32Array, at: number): boolean {
   const a = source[at] ?? 0;
   const b = source[at + 1] ?? 0;
   const c = source[at + 2] ?? 0;
@@ -100,8 +100,8 @@ function insert(slots: Uint32Array, hash: number, source: Uint32Array, at: numbe
   throw damagedSnapshot("the ids of its entries were made to collide");
 }
 
-function grown(slots: Uint32Array): Uint32Array {
-  const larger = new Uint32Array(Math.max(slotWords * slotsMin, slots.length * 2));
+function grown(slots: Int32Array): Int32Array {
+  const larger = new Int32Array(Math.max(slotWords * slotsMin, slots.length * 2));
   for (let i = 0; i < slots.length; i += slotWords) {
     if (slots[i] === 0 && slots[i + 1] === 0 && slots[i + 2] === 0 && slots[i + 3] === 0) continue;
     const isNew = insert(larger, hashOf(slots, i), slots, i);
@@ -111,7 +111,7 @@ function grown(slots: Uint32Array): Uint32Array {
 }
 
 /** Spreads the bits of an id over 32, with the finalizer of MurmurHash3. */
-function hashOf(source: Uint32Array, at: number): number {
+function hashOf(source: Int32Array, at: number): number {
   let bits = source[at] ?? 0;
   for (let i = at + 1; i < at + slotWords; i += 1) {
     bits = Math.imul(bits ^ (bits >>> 16), 0x85eb_ca6b);
@@ -121,7 +121,7 @@ function hashOf(source: Uint32Array, at: number): number {
   return bits ^ (bits >>> 16);
 }
 
-function parseHexId(bytes: Uint8Array, start: number, end: number, words: Uint32Array): boolean {
+function parseHexId(bytes: Uint8Array, start: number, end: number, words: Int32Array): boolean {
   if (end - start !== 32) return false;
   let seen = 0;
   for (let i = 0; i < slotWords; i += 1) {

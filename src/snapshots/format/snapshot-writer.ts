@@ -4,7 +4,8 @@ import { entryOf, hasChecksum, isTombstone } from "../../core/erasure.ts";
 import { recordHeader } from "../../core/entry.ts";
 import { hashBytes, type Hasher, type HashStream } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
-import { copyBytes, isAt, keyOf } from "./record-wire.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import { copyBytes, keyOf } from "./record-wire.ts";
 import {
   blockTag,
   endTag,
@@ -52,9 +53,6 @@ export class SnapshotWriter {
   #block = new Uint8Array(0);
   #view = new DataView(this.#block.buffer);
   #at = 0;
-  /** Entries in the block that are not hashed yet. */
-  #waiting: WaitingEntry[] = [];
-  #waitingLamport: Halves = { high: 0, low: 0 };
   #next = 1;
   /** Of the entry before. */
   #key: Uint8Array = new Uint8Array(0);
@@ -114,7 +112,6 @@ export class SnapshotWriter {
       else this.#write(row);
       if (this.#at >= limits.snapshotBlockBytes) full.push(this.#take());
     }
-    this.#hash();
     return full;
   }
 
@@ -144,7 +141,7 @@ export class SnapshotWriter {
     return 4 + this.#recordBytes() + this.#scan.payloadBytes;
   }
 
-  /** Writes the entry that was read, with a place for the hash of its payload. */
+  /** Writes the entry that was read, and compares it with the hash that was stored with it. */
   #write({ sequence, wire, contentHash }: StoredRow): void {
     const scan = this.#scan;
     const start = this.#at + 4;
@@ -169,30 +166,32 @@ export class SnapshotWriter {
     view.setUint32(at + 16, scan.lamportHigh);
     view.setUint32(at + 20, scan.lamportLow);
     view.setUint32(at + 24, scan.metadataCount);
+    const lamport = view.getBigUint64(at + 16);
     at = scan.writeMetadata(block, view, at + 28);
     view.setUint32(at, 0);
     view.setUint32(at + 4, scan.payloadBytes);
     const payload = block.subarray(end, end + scan.payloadBytes);
     this.#at = end + scan.payloadBytes;
-    this.#waiting.push({ sequence, start, end, payload, contentHash });
-    this.#waitingLamport = larger(this.#waitingLamport, scan.lamportHigh, scan.lamportLow);
-    const { sequenceHigh, sequenceLow, timeHigh, timeLow } = scan;
+    const { hasher, damaged } = this.#options;
+    block.set(hasher.sha256(payload), end - hashBytes);
+    // The zero byte that is hashed in front of a record stands where the last byte of its length will be.
+    block[start - 1] = 0;
+    if (!sameBytes(hasher.sha256(block.subarray(start - 1, end)), contentHash)) throw damaged(sequence);
+    view.setUint32(start - 4, end - start);
     this.#key = keyOf(this.#key, block, keyAt, scan.keyBytes);
-    this.#seedLeaves.add({ key: this.#key, payload, sequenceHigh, sequenceLow, timeHigh, timeLow });
+    this.#tally.add(contentHash, this.#seedLeaves.of(this.#key, payload, scan), lamport);
   }
 
   #writeErased(row: StoredRow, bytes: number): void {
     const entry = entryOf(row);
     if (entry?.sequence !== row.sequence || !hasChecksum(row, this.#options.hasher))
       throw this.#options.damaged(row.sequence);
-    this.#hash();
     this.#reserve(this.#at + bytes);
     this.#view.setUint32(this.#at, bytes - 4);
     this.#at += 4;
     for (const part of [erasedHeader, row.contentHash, row.wire])
       this.#at = copyBytes(this.#block, this.#at, part, 0, part.length);
-    this.#seedLeaves.addErased(entry);
-    this.#tally.add(row.contentHash, this.#seedLeaves.take(), entry.lamport);
+    this.#tally.add(row.contentHash, this.#seedLeaves.ofErased(entry), entry.lamport);
   }
 
   /** Makes sure that `bytes` of the block can be written. */
@@ -203,32 +202,8 @@ export class SnapshotWriter {
     this.#view = new DataView(this.#block.buffer);
   }
 
-  /** Hashes the entries that wait and compares them with the hashes that were stored with them. */
-  #hash(): void {
-    const waiting = this.#waiting;
-    if (waiting.length === 0) return;
-    const { hasher, damaged } = this.#options;
-    const block = this.#block;
-    const payloadHashes = hasher.sha256Many(waiting.map(({ payload }) => payload));
-    for (const [i, { start, end }] of waiting.entries()) {
-      copyBytes(block, end - hashBytes, payloadHashes, hashBytes * i, hashBytes);
-      // The zero byte that is hashed in front of a record stands where the last byte of its length will be.
-      this.#view.setUint32(start - 4, 0);
-    }
-    const contentHashes = hasher.sha256Many(waiting.map(({ start, end }) => block.subarray(start - 1, end)));
-    for (const [i, { sequence, start, end, contentHash }] of waiting.entries()) {
-      if (contentHash.length !== hashBytes || !isAt(contentHashes, hashBytes * i, contentHash))
-        throw damaged(sequence);
-      this.#view.setUint32(start - 4, end - start);
-    }
-    const { high, low } = this.#waitingLamport;
-    this.#tally.add(contentHashes, this.#seedLeaves.take(), (BigInt(high) << 32n) | BigInt(low));
-    this.#waiting = [];
-  }
-
   /** Returns the block and begins the next. */
   #take(): Uint8Array {
-    this.#hash();
     const block = this.#block.subarray(0, this.#at);
     this.#block = new Uint8Array(0);
     this.#at = 0;
@@ -236,25 +211,7 @@ export class SnapshotWriter {
   }
 }
 
-interface WaitingEntry {
-  readonly sequence: number;
-  /** Where its record begins and ends. */
-  readonly start: number;
-  readonly end: number;
-  readonly payload: Uint8Array;
-  readonly contentHash: Uint8Array;
-}
-
-interface Halves {
-  readonly high: number;
-  readonly low: number;
-}
-
 /** Sequence, time and Lamport time, the number of pairs, and the size of the payload. */
 const numbersBytes = 3 * 8 + 4 + 8;
 /** How much of the encoding of an entry that fits into a block may be behind the end of the block while it is copied. */
 const overhangBytesMax = 2 * limits.recordBytesMax;
-
-function larger(halves: Halves, high: number, low: number): Halves {
-  return high > halves.high || (high === halves.high && low > halves.low) ? { high, low } : halves;
-}
