@@ -120,9 +120,11 @@ export declare const limits: {
     /** The write-ahead log is copied into the ledger file when it holds this much, idle or not. */
     readonly walBytesMax: number;
     /** Contexts whose head is kept in memory. */
-    readonly contextsCachedMax: 65536;
+    readonly contextsCachedMax: 131072;
     /** Tiles of trees kept in memory, all logs together: 16 KiB each. */
     readonly tilesCachedMax: 256;
+    /** Logs whose leaves after the last full subtree are kept in memory: 8 KiB each. */
+    readonly treeEdgesCachedMax: 1024;
     /** Calls that wait for a tree in the shape of the first implementation, which is computed from all entries. */
     readonly seedTreesWaitingMax: 16;
     /** Leaf hashes in one event about entries that a watch with a key leaves out. */

@@ -133,7 +133,7 @@ export const limits = {
   /** The write-ahead log is copied into the ledger file when it holds this much, idle or not. */
   walBytesMax: 8 * MiB,
   /** Contexts whose head is kept in memory. */
-  contextsCachedMax: 65_536,
+  contextsCachedMax: 131_072,
   /** Tiles of trees kept in memory, all logs together: 16 KiB each. */
   tilesCachedMax: 256,
   /** Calls that wait for a tree in the shape of the first implementation, which is computed from all entries. */

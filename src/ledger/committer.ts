@@ -46,6 +46,7 @@ interface CommitterParts {
 }
 
 export class Committer {
+  readonly recentLeaves: RecentLeaves;
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #hasher: Hasher;
@@ -53,8 +54,6 @@ export class Committer {
   /** Where others write too, what can be read need not be durable. Such a store resolves lost answers itself. */
   readonly #readsProve: boolean;
   readonly #rebaser: Rebaser;
-  /** Only for a database: a file is read at once, and a cluster repairs rows in place. */
-  readonly #leaves: RecentLeaves | undefined;
   #queue: Unit[] = [];
   #queuedEntries = 0;
   #queuedBytes = 0;
@@ -76,7 +75,7 @@ export class Committer {
     this.#hasher = parts.hasher;
     this.#observer = parts.observer;
     this.#readsProve = parts.others === undefined;
-    this.#leaves = parts.others === undefined ? undefined : new RecentLeaves(parts.store);
+    this.recentLeaves = new RecentLeaves(parts.store);
     this.#rebaser = new Rebaser({
       ...{ store: parts.store, others: parts.others, observer: parts.observer },
       // First, because other writers wait for them.
@@ -256,7 +255,7 @@ export class Committer {
   }
 
   async #withSubtrees(commit: Commit): Promise<Commit> {
-    const before = this.#leaves?.before(commit) ?? this.#store;
+    const before = this.recentLeaves.before(commit);
     const completed = await completedSubtrees(commit.rows, before, this.#hasher);
     return { ...commit, subtrees: [...(commit.subtrees ?? []), ...completed] };
   }
@@ -276,7 +275,7 @@ export class Committer {
     this.#observer.dated?.(state.id, to.appendedAtNs);
     const follows =
       (before === undefined || before.log === to.log) && rows.length === to.latest - (before?.latest ?? 0);
-    if (follows) this.#leaves?.written(before, to, rows);
+    if (follows) this.recentLeaves.written(before, to, rows);
     const { shared } = state;
     if (shared !== undefined) return () => shared.stored(follows ? rows : undefined);
     state.conflicts = 0;

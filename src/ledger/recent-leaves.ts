@@ -1,6 +1,6 @@
 /**
  * The content hashes that this process has written since the last full subtree of each busy log. Without them every commit that
- * completes a subtree first waits for a read from the database.
+ * completes a subtree first waits for a read from the store.
  *
  * @module
  */
@@ -52,6 +52,12 @@ export class RecentLeaves {
         return await this.#store.contentHashes(log, first, count);
       },
     };
+  }
+
+  /** Forgets a log whose rows may have changed under the same head, as by a repair; or all logs. */
+  forget(log: number | undefined): void {
+    if (log === undefined) this.#byLog.clear();
+    else this.#byLog.delete(log);
   }
 
   /** Compares the time too, as the store does: after a failover other entries may have the same sequences. */

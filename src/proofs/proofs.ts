@@ -46,6 +46,7 @@ export function createProofs(parts: ProofsParts): Proofs {
     hasher,
     turn: () => clock.yield(),
     found: (subtrees) => keep(committer, subtrees),
+    forgotten: (log) => committer.recentLeaves.forget(log),
   });
   const checkpoints = new Checkpoints({ ...parts, trees });
   const nodeLog = new NodeLog({ ...parts, trees, checkpoints });

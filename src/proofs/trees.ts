@@ -10,7 +10,7 @@ import { entryMissing } from "../ledger/data-loss.ts";
 import type { NewSubtree, Store } from "../ledger/store-port.ts";
 import { subtreeWidth } from "./completed-subtrees.ts";
 import { consistencyPath } from "./merkle/consistency-proof.ts";
-import { frontierRoot } from "./merkle/frontier.ts";
+import { emptyFrontier, frontierRoot } from "./merkle/frontier.ts";
 import { inclusionPath } from "./merkle/inclusion-proof.ts";
 import { completeParts, nodeHash, type NodeRef, rootRef } from "./merkle/node-ref.ts";
 import type { NodeRun } from "./merkle/range-diff.ts";
@@ -23,6 +23,8 @@ export interface TreesParts {
   readonly turn: () => Promise<void>;
   /** Takes roots of full subtrees that the store did not have. */
   readonly found: (subtrees: readonly NewSubtree[]) => void;
+  /** Learns of every {@link Trees.forget}. */
+  readonly forgotten?: (log: number | undefined) => void;
 }
 
 /** Tiles that are computed between two turns of the event loop. */
@@ -68,6 +70,17 @@ export class Trees {
     return frontierRoot(await this.frontier(tree), "rfc6962", this.#parts.hasher);
   }
 
+  /** As `root`, for a size that no proof is expected of: its last tile does not push others out of memory. */
+  async passingRoot({ log, size }: TreeAt): Promise<Hash> {
+    const { store, hasher } = this.#parts;
+    const count = size % subtreeWidth;
+    if (count === 0) return await this.root({ log, size });
+    const full = size === count ? emptyFrontier : await this.frontier({ log, size: size - count });
+    const leaves = await store.contentHashes(log, full.size + 1, count);
+    if (leaves.length < hashBytes * count) throw entryMissing(full.size + leaves.length / hashBytes + 1);
+    return frontierRoot(hasher.extend(full, leaves, "rfc6962"), "rfc6962", hasher);
+  }
+
   /** Returns the leaf at `index` and the hashes that prove it, from its sibling upwards. */
   async inclusion(tree: TreeAt, index: number): Promise<{ leaf: Hash; hashes: Hash[] }> {
     const leafRef: NodeRef = { level: 0, index };
@@ -100,6 +113,7 @@ export class Trees {
   /** Forgets the tiles of a log whose rows have changed, or of all logs. */
   forget(log?: number): void {
     this.#changes += 1;
+    this.#parts.forgotten?.(log);
     if (log === undefined) return this.#tiles.clear();
     for (const key of this.#tiles.keys()) if (key.startsWith(`${log}/`)) this.#tiles.delete(key);
   }

@@ -6,8 +6,8 @@ import type { ContextState } from "../ledger/context-state.ts";
 import { type CommitExtras, type Head, type NewRow, type Store, StoreError } from "../ledger/store-port.ts";
 import type { LoadedEntry } from "./format/snapshot-entry.ts";
 
-/** Rows of one staging commit, at most. */
-const stageEntriesMax = 4000;
+/** Rows of one staging commit, at most. Whole subtrees, whose roots need no earlier rows. */
+const stageEntriesMax = 4096;
 const stageBytesMax = 4 * 1024 * 1024;
 /** How long a load waits for room in the queue before it gives up. */
 const roomMsMax = 30_000;

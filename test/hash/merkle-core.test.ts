@@ -128,7 +128,11 @@ describe("chooseHasher() hashes nodes one by one", () => {
     ["frontier", (core) => ({ ...core, extend: (frontier) => frontier })],
   ];
   test.each(broken)("if the core is wrong about %s, and says so", async (what, change) => {
-    const { trees, reason, hasher } = await chooseHasher(referenceHasher, async () =>
+    const single = {
+      sha256: (bytes: Uint8Array) => referenceHasher.sha256(bytes),
+      stream: () => referenceHasher.stream(),
+    };
+    const { trees, reason, hasher } = await chooseHasher(single, async () =>
       change(await loadMerkleCore("simd")),
     );
     expect(trees).toBe("one by one");

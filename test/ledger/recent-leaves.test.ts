@@ -1,7 +1,10 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { packHashes } from "../../src/core/hasher.ts";
 import { RecentLeaves, recentLogsMax } from "../../src/ledger/recent-leaves.ts";
 import type { Head } from "../../src/ledger/store-port.ts";
+import { SharedCopy } from "../cluster/support/shared-copy.ts";
+import { sharedWorld } from "../cluster/support/shared-world.ts";
+import { damageOf } from "../erasure/erasing.ts";
 import { sampleAppend, sampleHead, sampleRows } from "../store/sample-rows.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
 
@@ -33,4 +36,22 @@ test("the log that has not completed a subtree for the longest time gives way", 
   for (let log = 0; log <= recentLogsMax; log += 1) write(leaves, log, 255, 257);
   expect(await leavesUpTo(leaves, sampleHead(0, 257))).toBeEmpty();
   expect(await leavesUpTo(leaves, sampleHead(1, 257))).toHaveLength(32);
+});
+
+test("a replica reads its leaves back only after a truncation or damage", async () => {
+  const copy = await SharedCopy.of(sharedWorld());
+  const { ledger, store } = copy.world;
+  let next = 0;
+  const readsOf = async (count: number): Promise<number> => {
+    using read = spyOn(store, "contentHashes");
+    await copy.append(Array.from({ length: count }, () => `${next++}`));
+    return read.mock.calls.length;
+  };
+  await readsOf(300);
+  expect(await readsOf(256)).toBe(0);
+  await copy.truncate(520);
+  expect(await readsOf(256)).toBe(1);
+  ledger.replicas.repairs.treeDamaged(copy.state, "in doubt");
+  expect(await readsOf(256)).toBe(1);
+  expect(await damageOf(ledger, "c")).toEqual([]);
 });
