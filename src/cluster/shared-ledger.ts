@@ -32,6 +32,7 @@ export class SharedLedger extends Ledger {
     this.replicas = new Replicas(this.inside, this.#kept);
     contexts.sharing = {
       begin: async (state) => {
+        if (!(await this.replicas.mayHaveAny())) return;
         const replica = await this.#kept.replica(state.id);
         if (replica !== undefined) this.replicas.share(state, replica);
       },
@@ -77,8 +78,7 @@ export class SharedLedger extends Ledger {
 
   /** Does not put contexts in memory. */
   async #visible(stored: readonly StoredContext[]): Promise<readonly StoredContext[]> {
-    const isShared = stored.length === 1 || (await this.#kept.replicas("", 1)).length > 0;
-    if (!isShared) return stored;
+    if (!(await this.replicas.mayHaveAny())) return stored;
     const visible: StoredContext[] = [];
     for (const { contextId, head: local } of stored) {
       const state = this.inside.contexts.peek(contextId);

@@ -39,8 +39,7 @@ export class ContextState {
   planned: Head | undefined;
   /** Set if other nodes keep the context too. */
   shared: SharedState | undefined;
-  /** Queued entries that carry an idempotency key, by id. */
-  readonly pendingIds = new Map<string, Reservation>();
+  #pendingIds: Map<string, Reservation> | undefined;
   /** Units of the queue that will change this context. */
   queuedUnits = 0;
   /** The tree up to `head`, once a proof was asked for; moves with `head`. */
@@ -69,6 +68,11 @@ export class ContextState {
     this.head = head;
     this.local = head;
     this.planned = head;
+  }
+
+  /** Queued entries that carry an idempotency key, by id. */
+  get pendingIds(): Map<string, Reservation> {
+    return (this.#pendingIds ??= new Map());
   }
 
   /** Keeps this object the only one of its context until what is returned is disposed of. */
@@ -114,6 +118,9 @@ export class ContextState {
   }
 }
 
+/** Room is made for this many contexts at once: finding the oldest key of a Map steps over all that were deleted before it. */
+const readsPerEviction = 256;
+
 /**
  * The contexts this process has touched, at most `contextsCachedMax` beside those in use. There is
  * never more than one object per context.
@@ -124,6 +131,7 @@ export class ContextTable {
   /** Least recently used first. */
   readonly #states = new Map<string, ContextState>();
   readonly #loading = new Map<string, Promise<ContextState>>();
+  #reads = 0;
 
   /** Set before the first context is read. */
   sharing: Sharing | undefined;
@@ -188,7 +196,7 @@ export class ContextTable {
       const state = new ContextState(contextId, await this.#store.head(contextId));
       await this.sharing?.begin(state);
       this.#states.set(contextId, state);
-      this.#evict();
+      if (++this.#reads % readsPerEviction === 0) this.#evict();
       return state;
     } finally {
       this.#loading.delete(contextId);
@@ -196,14 +204,15 @@ export class ContextTable {
   }
 
   #evict(): void {
-    if (this.#states.size <= limits.contextsCachedMax) return;
+    const sizeMax = limits.contextsCachedMax - readsPerEviction;
+    if (this.#states.size <= sizeMax) return;
     // A bounded look at the oldest ones: those in use move to the young end.
-    let looks = 8;
+    let looks = 8 * readsPerEviction;
     for (const [contextId, state] of this.#states) {
       this.#states.delete(contextId);
       if (!state.idle) this.#states.set(contextId, state);
       looks -= 1;
-      if (looks === 0 || this.#states.size <= limits.contextsCachedMax) return;
+      if (looks === 0 || this.#states.size <= sizeMax) return;
     }
   }
 }

@@ -268,7 +268,7 @@ export interface Store {
   repeatedId(log: number, after: string): Promise<RepeatedId>;
   signedHead(contextId: string): Promise<SignedHead | undefined>;
   /** Returns contexts that have grown since the log of logs had a leaf of them, in the byte order of their ids. */
-  unlogged(limit: number): Promise<StoredContext[]>;
+  unlogged(limit: number, startAfter?: string): Promise<StoredContext[]>;
   /** Returns at most `limit` entries that are marked as damaged. */
   damaged(limit: number): Promise<{ readonly log: number; readonly sequence: number }[]>;
   /** Returns 16 random bytes that were chosen when the ledger was made. */

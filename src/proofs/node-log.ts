@@ -14,7 +14,7 @@ import {
   type Store,
   type StoredEntry,
 } from "../ledger/store-port.ts";
-import { type Checkpoints, contextNotFound, signedHeadOf } from "./checkpoints.ts";
+import { type Checkpoints, contextNotFound } from "./checkpoints.ts";
 import type { ContextEvidence } from "./integrity.ts";
 import { leafHash } from "./tlog/evidence.ts";
 import { firstGeneration } from "./tlog/origin.ts";
@@ -149,19 +149,26 @@ export class NodeLog {
     this.#updatedMs = clock.monotonicMs();
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
-    const grown = (): Promise<GrownContext[]> => store.unlogged(limits.loggedContextsMax);
-    while ((await this.#add(state, grown)) === limits.loggedContextsMax);
+    // One pass in the order of the ids: a context that grows again meanwhile waits for the next update.
+    for (let startAfter: string | undefined = nodeLogId; startAfter !== undefined;) {
+      const after: string = startAfter;
+      const grown = await this.#add(state, () => store.unlogged(limits.loggedContextsMax, after));
+      startAfter = grown[limits.loggedContextsMax - 1]?.contextId;
+    }
   }
 
-  /** Writes the leaves of the contexts that `find` returns. Returns how many those are; 0 if there was nothing to write. */
-  async #add(state: ContextState, find: () => Promise<readonly GrownContext[]>): Promise<number> {
+  /** Writes the leaves of the contexts that `find` returns, and returns those. */
+  async #add(
+    state: ContextState,
+    find: () => Promise<readonly GrownContext[]>,
+  ): Promise<readonly GrownContext[]> {
     for (;;) {
       state.catchUp();
       const { cuts, planned } = state;
       const confirm = this.#parts.others?.beginReading();
       const grown = await find();
       const leaves = await this.#leaves(grown);
-      if (leaves.length === 0) return 0;
+      if (leaves.length === 0) return grown;
       await confirm?.();
       try {
         // Another process may have added newer leaves meanwhile, which older ones must not follow.
@@ -170,7 +177,7 @@ export class NodeLog {
           leaves,
           () => state.cuts === cuts && state.planned?.latest === planned?.latest,
         );
-        return grown.length;
+        return grown;
       } catch (error) {
         if (!(error instanceof LedgerError) || error.facts.reason !== "HEAD_MOVED") throw error;
       }
@@ -198,8 +205,12 @@ export class NodeLog {
         };
         state.planned = to;
         const rows = leaves.map(({ contextId, record, contentHash }, i) => ({
-          ...{ log: to.log, sequence: to.latest - entries + 1 + i, key: contextId },
-          ...{ contentHash, wire: record, findableId: undefined },
+          log: to.log,
+          sequence: to.latest - entries + 1 + i,
+          key: contextId,
+          contentHash,
+          wire: record,
+          findableId: undefined,
         }));
         return { rows, to };
       },
@@ -210,7 +221,10 @@ export class NodeLog {
     const leaves: HeadLeaf[] = [];
     for (let at = 0; at < grown.length; at += contextsPerTurn) {
       if (at > 0) await this.#parts.clock.yield();
-      const made = await Promise.all(grown.slice(at, at + contextsPerTurn).map((one) => this.#leaf(one)));
+      const least = await this.#generationOf(nodeLogId);
+      const made = await Promise.all(
+        grown.slice(at, at + contextsPerTurn).map((one) => this.#leaf(one, least)),
+      );
       for (const leaf of made)
         if (leaf !== undefined && !this.#leftOut.has(leaf.contextId)) leaves.push(leaf);
     }
@@ -221,17 +235,22 @@ export class NodeLog {
    * A leaf is of what anybody may see. A context that cannot be read, that a load has replaced meanwhile, or of which
    * something is being taken out, is left for the next time.
    */
-  async #leaf(grown: GrownContext): Promise<HeadLeaf | undefined> {
+  async #leaf(grown: GrownContext, leastGeneration: number): Promise<HeadLeaf | undefined> {
     const { contexts, trees, hasher } = this.#parts;
     const { contextId, head: local } = grown;
     try {
       const [visible] = (await contexts.sharing?.visible([grown])) ?? [grown];
       if (visible === undefined || this.#leftOut.has(contextId)) return undefined;
       const { log, latest: size } = visible.head;
-      const generation = await this.#generationOf(contextId);
+      const generation = Math.max(leastGeneration, await this.#generationOf(contextId));
       // What is not committed keeps it unlogged, and is not to bring the same leaf again and again.
       if (size < local.latest && (await this.logged(contextId, generation)) >= size) return undefined;
-      const record = headRecord({ contextId, generation, size, root: await trees.root({ log, size }) });
+      const record = headRecord({
+        contextId,
+        generation,
+        size,
+        root: await trees.passingRoot({ log, size }),
+      });
       return { contextId, size, record, contentHash: leafHash(record, hasher) };
     } catch (error) {
       if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
@@ -239,10 +258,10 @@ export class NodeLog {
     }
   }
 
-  /** Does not put the context in memory. */
+  /** Returns the generation that was signed last; a context is in that of the log of logs at least. Does not put it in memory. */
   async #generationOf(contextId: string): Promise<number> {
-    const { contexts, store, hasher } = this.#parts;
-    const signed = contexts.peek(contextId)?.signed ?? (await signedHeadOf(store, contextId, hasher));
+    const { contexts, store } = this.#parts;
+    const signed = contexts.peek(contextId)?.signed ?? (await store.signedHead(contextId));
     return signed?.generation ?? firstGeneration;
   }
 }

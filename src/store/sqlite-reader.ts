@@ -128,9 +128,9 @@ export class SqliteReader {
     });
   }
 
-  unlogged(limit: number): { readonly contextId: string; readonly head: Head }[] {
+  unlogged(limit: number, startAfter: string): { readonly contextId: string; readonly head: Head }[] {
     return this.#reading("read which contexts have grown", () =>
-      this.#sql.unlogged.values(limit).map(toContext),
+      this.#sql.unlogged.values(encodeUtf8(startAfter), limit).map(toContext),
     );
   }
 
@@ -253,7 +253,7 @@ function prepareAll(db: Database) {
     listFrom: prepare(`SELECT id, ${headColumns} FROM context WHERE id >= ? AND id < ? ORDER BY id LIMIT ?`),
     listAfter: prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? AND id < ? ORDER BY id LIMIT ?`),
     unlogged: prepare(
-      `SELECT id, ${headColumns} FROM context WHERE logged = 0 AND id > x'' ORDER BY id LIMIT ?`,
+      `SELECT id, ${headColumns} FROM context WHERE logged = 0 AND id > ? ORDER BY id LIMIT ?`,
     ),
   };
 }

@@ -106,7 +106,7 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     repeatedId: (log, after) => read((reader) => reader.repeatedId(log, after)),
     list: (range) => read((reader) => reader.list(range)),
     totals: () => read((reader) => reader.totals()),
-    unlogged: (limit) => read((reader) => reader.unlogged(limit)),
+    unlogged: (limit, startAfter = "") => read((reader) => reader.unlogged(limit, startAfter)),
     pendingErasures: (after, limit) => read((reader) => reader.pendingErasures(after, limit)),
     erased: (logs) => read((reader) => reader.erased(logs)),
     inheritedAccess: () => read((reader) => reader.inheritedAccess()),

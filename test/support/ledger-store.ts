@@ -134,9 +134,12 @@ export class FaultyStore implements LastingStore {
     return this.#inner.signedHead(contextId);
   }
 
-  async unlogged(limit: number): Promise<{ readonly contextId: string; readonly head: Head }[]> {
+  async unlogged(
+    limit: number,
+    startAfter?: string,
+  ): Promise<{ readonly contextId: string; readonly head: Head }[]> {
     this.#checkRead();
-    return this.#inner.unlogged(limit);
+    return this.#inner.unlogged(limit, startAfter);
   }
 
   async damaged(limit: number): Promise<{ readonly log: number; readonly sequence: number }[]> {

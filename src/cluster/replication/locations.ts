@@ -107,8 +107,9 @@ export class Locations {
   #remember(contextId: string, holders: readonly string[]): void {
     this.#known.delete(contextId);
     this.#known.set(contextId, holders);
-    const [oldest = ""] = this.#known.keys();
-    if (this.#known.size > limits.locationsCachedMax) this.#known.delete(oldest);
+    if (this.#known.size <= limits.locationsCachedMax) return;
+    // Many at once: finding the oldest key steps over all that were deleted before it.
+    for (const oldest of this.#known.keys().take(256)) this.#known.delete(oldest);
   }
 }
 

@@ -47,6 +47,8 @@ export class Replicas {
   #observer: ReplicasObserver = { stored: () => {}, replacing: () => {} };
   /** Whether a fork of any context is recorded; undefined until somebody asks. Without one, asking costs no look at the store. */
   #hasForks: boolean | undefined;
+  /** Likewise for replicas: a node that has always been alone has none. */
+  #hasReplicas: boolean | undefined;
   #hasRemains = false;
 
   constructor(ledger: LedgerInside, kept: ClusterReader) {
@@ -266,6 +268,12 @@ export class Replicas {
       .map(({ sequence }) => sequence);
   }
 
+  /** Returns false if no context has a stored replica. Rejects with StoreError. */
+  async mayHaveAny(): Promise<boolean> {
+    const hasAny = this.#hasReplicas ?? (await this.#kept.replicas("", 1)).length > 0;
+    return (this.#hasReplicas ??= hasAny);
+  }
+
   async replica(contextId: string): Promise<Replica | undefined> {
     return await asked(() => this.#kept.replica(contextId));
   }
@@ -343,6 +351,7 @@ export class Replicas {
 
   /** What is written with a digest of its own is no news. */
   #replacing(state: ContextState, replica: Replica | undefined): void {
+    this.#hasReplicas = true;
     if (replica?.digestItem === undefined) this.#observer.replacing(state.id, sharedOf(state)?.replica);
   }
 

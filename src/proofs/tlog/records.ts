@@ -128,11 +128,12 @@ export interface HeadRecord {
 }
 
 const headRecordHeader = encodeUtf8("converge-ledger/head/v1\n");
+const scratch = new ByteWriter();
 const counts = { min: 1n, max: BigInt(Number.MAX_SAFE_INTEGER) };
 
 /** Returns the bytes whose hash, after a 0x00, is the leaf in the log of logs. */
 export function headRecord({ contextId, generation, size, root }: HeadRecord): Uint8Array {
-  return new ByteWriter(128).raw(headRecordHeader).text(contextId).u64(generation).u64(size).raw(root).copy();
+  return scratch.reset().raw(headRecordHeader).text(contextId).u64(generation).u64(size).raw(root).copy();
 }
 
 /** Throws INVALID_ARGUMENT unless `bytes` are exactly what {@link headRecord} writes. */

@@ -93,9 +93,9 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       );
       return repeatedAmong(rows.map(([id]) => id));
     },
-    async unlogged(limit) {
-      const text = `SELECT id, ${headColumns} FROM ledger.context WHERE NOT logged AND id > '' ORDER BY id LIMIT $1`;
-      return (await query(text, limit)).map(toContext);
+    async unlogged(limit, startAfter = "") {
+      const text = `SELECT id, ${headColumns} FROM ledger.context WHERE NOT logged AND id > $2 ORDER BY id LIMIT $1`;
+      return (await query(text, limit, encodeUtf8(startAfter))).map(toContext);
     },
     async damaged(limit) {
       const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
