@@ -123,8 +123,6 @@ export declare const limits: {
     readonly contextsCachedMax: 131072;
     /** Tiles of trees kept in memory, all logs together: 16 KiB each. */
     readonly tilesCachedMax: 256;
-    /** Logs whose leaves after the last full subtree are kept in memory: 8 KiB each. */
-    readonly treeEdgesCachedMax: 1024;
     /** Calls that wait for a tree in the shape of the first implementation, which is computed from all entries. */
     readonly seedTreesWaitingMax: 16;
     /** Leaf hashes in one event about entries that a watch with a key leaves out. */

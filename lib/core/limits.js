@@ -125,8 +125,6 @@ export const limits = {
     contextsCachedMax: 131_072,
     /** Tiles of trees kept in memory, all logs together: 16 KiB each. */
     tilesCachedMax: 256,
-    /** Logs whose leaves after the last full subtree are kept in memory: 8 KiB each. */
-    treeEdgesCachedMax: 1024,
     /** Calls that wait for a tree in the shape of the first implementation, which is computed from all entries. */
     seedTreesWaitingMax: 16,
     /** Leaf hashes in one event about entries that a watch with a key leaves out. */

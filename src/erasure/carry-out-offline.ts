@@ -1,6 +1,7 @@
 import type { Hasher } from "../core/hasher.ts";
 import type { Store } from "../ledger/store-port.ts";
 import { Eraser } from "./eraser.ts";
+import { RepairOrder } from "./repair-order.ts";
 
 const nothing = async (): Promise<void> => {};
 
@@ -10,6 +11,7 @@ export function carryOutOffline(store: Store, hasher: Hasher): Promise<void> {
   return new Eraser({
     store,
     hasher,
+    repairOrder: new RepairOrder(),
     contexts: { load: async (id) => ({ id, head: await store.head(id), cuts: 0, shared: undefined, pin }) },
     clock: { yield: nothing },
     damage: { load: nothing, verified: nothing },

@@ -16,13 +16,20 @@ import { inLanes } from "../system/in-lanes.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
 
-export interface EraserParts extends Pick<LedgerInside, "store" | "hasher"> {
+export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "repairOrder"> {
   readonly contexts: { load(contextId: string): Promise<ErasedContext> };
   readonly clock: Pick<LedgerInside["clock"], "yield">;
   readonly damage: Pick<LedgerInside["damage"], "load" | "verified">;
   /** Is given what `contexts` has returned. */
   readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
   readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
+}
+
+/** A record whose entries were overwritten. */
+interface Pass {
+  readonly done: ErasureStep;
+  /** False once a repair, a fork or a load may have changed them. */
+  holds(): boolean;
 }
 
 /** Records that share a wipe. */
@@ -37,7 +44,7 @@ export class Eraser {
   /** Entries that this process has erased. */
   erased = 0;
   readonly #parts: EraserParts;
-  readonly #running = new Map<string, Promise<boolean>>();
+  readonly #running = new Map<string, Promise<Pass | undefined>>();
   /** What the next commit writes. */
   #next: { readonly steps: ErasureStep[]; readonly written: Promise<void> } | undefined;
   #writing: Promise<unknown> = Promise.resolve();
@@ -48,47 +55,65 @@ export class Eraser {
 
   /** Carries out the committed records of one log, or of all. One that fails does not hold up the others. */
   async carryOut(only?: number): Promise<void> {
-    const { store } = this.#parts;
+    const { store, contexts } = this.#parts;
     const failures: unknown[] = [];
     for (let after = { log: only ?? 0, sequence: 0 }; ;) {
       const page = (await store.pendingErasures(after, pendingPage)).filter(
         ({ log }) => log === (only ?? log),
       );
-      const done: ErasureStep[] = [];
+      const passes: Pass[] = [];
+      using pins = new DisposableStack();
       await inLanes(page, lanes, async (pending) => {
         try {
-          if (await this.#once(pending))
-            done.push({ log: pending.log, tombstones: [], done: pending.sequence });
+          const state = await contexts.load(pending.contextId);
+          pins.use(state.pin());
+          const pass = await this.#once(state, pending);
+          if (pass !== undefined) passes.push(pass);
         } catch (error) {
           failures[0] ??= error;
         }
       });
-      if (done.length > 0 || failures.length > 0 || only !== undefined) await store.wipe();
-      if (done.length > 0) await store.erase(done);
+      if (passes.length > 0 || failures.length > 0 || only !== undefined) await store.wipe();
+      if (passes.length > 0) await this.#finish(passes);
       after = page.at(-1) ?? after;
       if (page.length < pendingPage) break;
     }
     if (failures.length > 0) throw failures[0];
   }
 
-  #once(pending: PendingErasure): Promise<boolean> {
+  /** Takes the marks off. The record of a pass that no longer holds stays pending, and is carried out again. */
+  #finish(passes: readonly Pass[]): Promise<void> {
+    return this.#parts.repairOrder.between(async () => {
+      const steps = passes.filter((pass) => pass.holds()).map(({ done }) => done);
+      if (steps.length > 0) await this.#parts.store.erase(steps);
+    });
+  }
+
+  #once(state: ErasedContext, pending: PendingErasure): Promise<Pass | undefined> {
     const name = `${pending.log} ${pending.sequence}`;
     const running =
-      this.#running.get(name) ?? this.#overwrite(pending).finally(() => this.#running.delete(name));
+      this.#running.get(name) ?? this.#overwrite(state, pending).finally(() => this.#running.delete(name));
     this.#running.set(name, running);
     return running;
   }
 
-  /** Returns false if the record is not committed yet, or not the context's any more. */
-  async #overwrite({ contextId, log, sequence }: PendingErasure): Promise<boolean> {
-    const state = await this.#parts.contexts.load(contextId);
-    using _ = state.pin();
+  /** Returns undefined if the record is not committed yet, or not the context's any more. */
+  async #overwrite(
+    state: ErasedContext,
+    { contextId, log, sequence }: PendingErasure,
+  ): Promise<Pass | undefined> {
+    const { repairOrder } = this.#parts;
+    const repairs = repairOrder.countOf(state);
     const { cuts } = state;
     const stands = (): boolean =>
       state.head?.log === log && state.head.latest >= sequence && state.cuts === cuts;
-    if (!stands()) return false;
+    if (!stands()) return undefined;
+    const pass: Pass = {
+      done: { log, tombstones: [], done: sequence },
+      holds: () => stands() && repairOrder.countOf(state) === repairs,
+    };
     const erasure = await this.#recordAt(contextId, log, sequence);
-    if (erasure === undefined) return stands();
+    if (erasure === undefined) return pass;
     await this.#parts.loader.abandonOvertaken(contextId);
     let damaged: number | undefined;
     for (
@@ -97,7 +122,7 @@ export class Eraser {
       await this.#parts.clock.yield()
     ) {
       const page = await this.#page(state, log, after, erasure);
-      if (!stands()) return false;
+      if (!stands()) return undefined;
       after = page.through;
       const isHidden = after === sequence - 1 && erasure.isWhole;
       if (page.tombstones.length > 0 || isHidden)
@@ -111,7 +136,7 @@ export class Eraser {
       damaged ??= page.left[0]?.sequence;
     }
     if (damaged !== undefined) throw entryDamaged(damaged);
-    return stands();
+    return pass;
   }
 
   /** Returns the tombstones of one page, and the damaged entries that cannot have one yet. */

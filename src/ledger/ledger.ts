@@ -20,6 +20,7 @@ import { DamageList } from "../damage/damage-list.ts";
 import { Scrubber, type ScrubReading } from "../damage/scrubber.ts";
 import { Verification } from "../damage/verification.ts";
 import { LocalErasures } from "../erasure/local-erasures.ts";
+import { RepairOrder } from "../erasure/repair-order.ts";
 import type { Appended } from "./append-unit.ts";
 import { Appender } from "./appender.ts";
 import { Committer } from "./committer.ts";
@@ -84,6 +85,7 @@ export interface LedgerInside {
   readonly appender: Appender;
   readonly loader: Loader;
   readonly damage: DamageList;
+  readonly repairOrder: RepairOrder;
   readonly verification: Verification;
   readonly proofs: Proofs;
   readonly watches: WatchRegistry;
@@ -163,7 +165,7 @@ export class Ledger implements LedgerApi {
     });
     this.#proofs = createProofs({ ...shared, others, signer, verification });
     this.inside = {
-      ...{ ...shared, appender: this.#appender, damage, verification },
+      ...{ ...shared, appender: this.#appender, damage, verification, repairOrder: new RepairOrder() },
       ...{ proofs: this.#proofs, watches: this.#watches, loader: this.#loader },
       advanced: (state, rows) => this.#advanced(state, rows),
     };

@@ -154,7 +154,8 @@ export class Repairs {
       const { entry, isNewLeaf, isByOwn } = found;
       const { log } = entry;
       const repair: ClusterWrite = { kind: "repair", row: entry };
-      if (!(await this.#tryWrite(state, { also: [repair] }))) return { kind: "unwritable" };
+      const write = (): Promise<boolean> => this.#tryWrite(state, { also: [repair] });
+      if (!(await this.#parts.repairOrder.repair(state, write))) return { kind: "unwritable" };
       const after = await this.#examine(state, log, sequence);
       if (after.verdict.problem !== undefined) return { kind: "failed", detail: after.verdict.problem };
       // The node above it, if there is one, is not that of its entries.
