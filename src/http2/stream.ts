@@ -153,8 +153,12 @@ export class OpenStream implements Stream {
 
   /** The client has ended its request. */
   complete(mayShare: boolean): void {
+    const isAnswered = this.isClosed;
     this.body.complete(mayShare);
-    if (this.isClosed) this.#forget();
+    if (!isAnswered) return;
+    // curl 7 ends an upload that was refused, and notices that its call is over only when another frame arrives.
+    this.#host.sender.control(frameType.ping, 0, 0, new Uint8Array(8));
+    this.#forget();
   }
 
   /** Bytes of the request are no longer held here, so the client may send as many more. */

@@ -12,6 +12,7 @@ import { afterAll, describe, expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { frame, startListeners } from "../support/ledger-listeners.ts";
 import { append } from "../support/ledger-world.ts";
+import { until } from "../support/until.ts";
 import {
   ACK,
   block,
@@ -270,6 +271,35 @@ test.each([
 ])("a connection that begins with %s is told why it ends", async (_, parts, words) => {
   expect((await exchange(server.grpcPort, ...parts)).at(-1)?.payload.toString()).toContain(words);
 });
+
+test.each(["identity", "gzip"])(
+  "an Append that is reset before its end is not carried out: %s",
+  async (encoding) => {
+    const fields: Pairs = [
+      ...get.with(3, [":path", "/converge.context.v1.ContextService/Append"]),
+      ["grpc-encoding", encoding],
+    ];
+    const appending = frame(
+      Buffer.concat([Buffer.of(0x0a, encoding.length), Buffer.from(encoding), hex("12016b")]),
+    );
+    const socket = connect(server.grpcPort, "127.0.0.1");
+    let received = zeros(0);
+    socket.on("data", (bytes: Buffer) => (received = Buffer.concat([received, bytes])));
+    const answered = (count: number): Promise<true> =>
+      until("the call is answered", () => endings(parse(received)).length === count);
+    socket.write(
+      Buffer.concat([
+        opening,
+        times(2, (id) => [headers(id, fields), raw(DATA, id === 1 ? 0 : END, id, appending)]),
+      ]),
+    );
+    await answered(1);
+    socket.write(Buffer.concat([raw(RESET, 0, 1, u32(0)), headers(5, fields), raw(DATA, END, 5, appending)]));
+    await answered(2);
+    socket.destroy();
+    expect(await append(server.ledger, encoding)).toMatchObject({ sequence: 3 });
+  },
+);
 
 test("the first call beyond those that a connection may have is refused", async () => {
   const count = limits.grpcConnectionCallsMax + 1;

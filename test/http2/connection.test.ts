@@ -186,6 +186,16 @@ describe("a request", () => {
     ]);
   });
 
+  test("that was answered early may end short, which frees its place and wakes its client", async () => {
+    const client = new MemoryClient();
+    const stream = client.open([...post, ["content-length", "9000000"]]);
+    stream.respond(ok);
+    stream.end();
+    expect(endings(await client.send(fullWindow(1), fullWindow(1)))).toEqual(["answer"]);
+    expect(await client.send(raw(DATA, END, 1))).toMatchObject([{ type: PING }]);
+    expect(client.connection.streams).toEqual([]);
+  });
+
   test("that waits is kept in few pieces, however small its frames", async () => {
     const client = new MemoryClient();
     const { body } = client.open();
@@ -249,6 +259,15 @@ describe("a connection", () => {
     await client.send(shortHeaders(1), times(count, make));
     expect(client.isEnded).toBe(false);
     expect(endings(await client.send(...make(2 * count + 1)))).toEqual(["goaway CALM"]);
+  });
+
+  test("ends if its calls together send more than its window", async () => {
+    const client = new MemoryClient();
+    const count = limits.grpcConnectionWindowBytes / limits.grpcStreamWindowBytes;
+    await client.send(times(count + 1, shortHeaders));
+    for (let at = 1; at <= count; at += 1) client.connection.receive(fullWindow(2 * at + 1));
+    expect(await client.send()).toEqual([]);
+    expect(endings(await client.send(raw(DATA, 0, 1, zeros(1))))).toEqual(["goaway FLOW_CONTROL"]);
   });
 
   test("may ping with every call", async () => {
