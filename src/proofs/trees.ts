@@ -29,6 +29,8 @@ export interface TreesParts {
 
 /** Tiles that are computed between two turns of the event loop. */
 const tilesPerTurn = 16;
+/** Fewer leaves are read about as fast as one. */
+const edgeLeavesMin = 16;
 
 /** The first `size` leaves of one log. */
 export interface TreeAt {
@@ -47,6 +49,8 @@ export class Trees {
   readonly #parts: TreesParts;
   /** What a tile has never changes: only more is added. The least recently used is first. */
   readonly #tiles = new Map<string, TileNodes>();
+  /** By log, of its last passing root. */
+  readonly #edges = new Map<number, Frontier>();
   /** How often rows of any log have changed: what was read before is not remembered after. */
   #changes = 0;
 
@@ -70,15 +74,22 @@ export class Trees {
     return frontierRoot(await this.frontier(tree), "rfc6962", this.#parts.hasher);
   }
 
-  /** As `root`, for a size that no proof is expected of: its last tile does not push others out of memory. */
+  /** As `root`, for a size that no proof is expected of. Keeps the frontier instead of the last tile, to read only new leaves next time. */
   async passingRoot({ log, size }: TreeAt): Promise<Hash> {
     const { store, hasher } = this.#parts;
     const count = size % subtreeWidth;
     if (count === 0) return await this.root({ log, size });
-    const full = size === count ? emptyFrontier : await this.frontier({ log, size: size - count });
-    const leaves = await store.contentHashes(log, full.size + 1, count);
-    if (leaves.length < hashBytes * count) throw entryMissing(full.size + leaves.length / hashBytes + 1);
-    return frontierRoot(hasher.extend(full, leaves, "rfc6962"), "rfc6962", hasher);
+    const changes = this.#changes;
+    let before = this.#edges.get(log) ?? emptyFrontier;
+    if (before.size < size - count || before.size >= size)
+      before = await this.frontier({ log, size: size - count });
+    const leaves = await store.contentHashes(log, before.size + 1, size - before.size);
+    const edge = hasher.extend(before, leaves, "rfc6962");
+    if (edge.size < size) throw entryMissing(edge.size + 1);
+    if (size >= edgeLeavesMin && changes === this.#changes) {
+      if (this.#edges.set(log, edge).size > limits.contextsCachedMax) this.#edges.clear();
+    }
+    return frontierRoot(edge, "rfc6962", hasher);
   }
 
   /** Returns the leaf at `index` and the hashes that prove it, from its sibling upwards. */
@@ -114,7 +125,11 @@ export class Trees {
   forget(log?: number): void {
     this.#changes += 1;
     this.#parts.forgotten?.(log);
-    if (log === undefined) return this.#tiles.clear();
+    if (log === undefined) {
+      this.#edges.clear();
+      return this.#tiles.clear();
+    }
+    this.#edges.delete(log);
     for (const key of this.#tiles.keys()) if (key.startsWith(`${log}/`)) this.#tiles.delete(key);
   }
 

@@ -1,7 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { ContextTable } from "../../src/ledger/context-state.ts";
-import { append, ledgerWorld } from "../support/ledger-world.ts";
+import { Trees } from "../../src/proofs/trees.ts";
+import { append, factsOf, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
 
 test("the oldest contexts leave the memory, unless they are in use", async () => {
@@ -27,4 +28,30 @@ test("an update of the log of logs reaches the last context while the first ones
   await ledger.updateNodeLog();
   const logged = store.commits.flatMap((commit) => commit.logged ?? []);
   expect([logged.length, logged.at(-1)?.contextId]).toEqual([busy.length + 1, "last"]);
+});
+
+test("the next root for the log of logs reads only new leaves, unless the log has changed", async () => {
+  const leaves = Uint8Array.from({ length: 32 * 600 }, (_, index) => index % 251);
+  let read = 0;
+  const store = {
+    subtreeRoots: async () => new Uint8Array(0),
+    async contentHashes(_log: number, first: number, count: number) {
+      read = count;
+      return leaves.slice(32 * (first - 1), 32 * (first - 1 + count));
+    },
+  };
+  const parts = { store, hasher, turn: async () => {}, found() {} };
+  const trees = new Trees(parts);
+  const readFor = async (size: number): Promise<number> => {
+    const expected = await new Trees(parts).root({ log: 1, size });
+    expect(await trees.passingRoot({ log: 1, size })).toEqual(expected);
+    return read;
+  };
+  expect(await Array.fromAsync([3, 40, 45, 30, 300, 301], readFor)).toEqual([3, 40, 5, 30, 44, 1]);
+  for (const log of [1, undefined]) {
+    leaves.reverse();
+    trees.forget(log);
+    await readFor(log === undefined ? 320 : 310);
+  }
+  expect(await factsOf(trees.passingRoot({ log: 1, size: 601 }))).toMatchObject({ sequence: 601 });
 });
