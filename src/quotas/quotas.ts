@@ -11,7 +11,7 @@ import type { AppendInput } from "../core/validate.ts";
 import type { Receipt } from "../ledger/append-unit.ts";
 import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import { createLoadReader, type LoadReaderOptions } from "../snapshots/format/load-reader.ts";
-import type { SnapshotEntry } from "../snapshots/format/snapshot-entry.ts";
+import type { LoadedEntry } from "../snapshots/format/snapshot-entry.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { Account, Write } from "./account.ts";
 import { Accounts } from "./accounts.ts";
@@ -126,7 +126,7 @@ export class Quotas {
     );
     const reader = createLoadReader({ ...this.#parts, allowUnverified });
     let cost = nothing;
-    const measure = async (batches: Iterable<readonly SnapshotEntry[]>): Promise<void> => {
+    const measure = async (batches: Iterable<readonly LoadedEntry[]>): Promise<void> => {
       for (const batch of batches) {
         cost = plus(
           cost,

@@ -28,7 +28,7 @@ import {
   type LoadReader,
   parseExpectedRoot,
 } from "./format/load-reader.ts";
-import { EntryCopier, type LoadedEntry, type SnapshotEntry } from "./format/snapshot-entry.ts";
+import type { LoadedEntry } from "./format/snapshot-entry.ts";
 import { damagedSnapshot } from "./format/snapshot-error.ts";
 import { publish, type StagedEntry, Staging } from "./staging.ts";
 
@@ -117,7 +117,8 @@ class Load {
   readonly #base: Head | undefined;
   /** Throws if no more snapshots may be held in memory. */
   readonly #hold: () => void;
-  #copier: EntryCopier | undefined;
+  /** True if the snapshot is of another context. */
+  #isCopy = false;
   #staging: Staging | undefined;
   /** What the context's head is to be, but for its log. */
   #to: Omit<Head, "log">;
@@ -140,7 +141,7 @@ class Load {
     const { hasher, zstd, inflate } = this.#parts;
     const { expectedRoot, allowUnverified } = this.#input;
     const expected = expectedRoot === "" ? undefined : parseExpectedRoot(expectedRoot);
-    const reader = createLoadReader({ hasher, zstd, inflate, allowUnverified });
+    const reader = createLoadReader({ hasher, zstd, inflate, allowUnverified, into: this.#state.id });
     try {
       for await (const chunk of chunks) {
         await this.#takeAll(reader.push(chunk), reader);
@@ -166,7 +167,7 @@ class Load {
 
   /** Takes every batch, giving others a turn after each, and returns what the reader returns in the end. */
   async #takeAll<Result>(
-    batches: Generator<readonly SnapshotEntry[], Result, undefined>,
+    batches: Generator<readonly LoadedEntry[], Result, undefined>,
     reader: LoadReader,
   ): Promise<Result> {
     for (;;) {
@@ -178,10 +179,10 @@ class Load {
   }
 
   /** Compares verified entries with what exists, and stages those beyond it. */
-  async #take(entries: readonly SnapshotEntry[], sourceId: string): Promise<void> {
-    if (this.#differsAt !== undefined || entries.length === 0) return;
+  async #take(loaded: readonly LoadedEntry[], sourceId: string): Promise<void> {
+    if (this.#differsAt !== undefined || loaded.length === 0) return;
     const existing = this.#base?.latest ?? 0;
-    const loaded = this.#ofTarget(entries, sourceId);
+    this.#isCopy = sourceId !== this.#state.id;
     const known = loaded.filter(({ sequence }) => sequence <= existing);
     if (known.length > 0) await this.#compare(known);
     if (this.#differsAt !== undefined || loaded.length === known.length) return;
@@ -190,14 +191,6 @@ class Load {
     this.#staging ??= await this.#beginStaging();
     await this.#staging.add(added);
     this.#to = headAfter(this.#to, added);
-  }
-
-  /** Returns the entries as they are in the target context. */
-  #ofTarget(entries: readonly SnapshotEntry[], sourceId: string): readonly LoadedEntry[] {
-    const targetId = this.#state.id;
-    if (sourceId === targetId) return entries;
-    const copier = (this.#copier ??= new EntryCopier({ from: sourceId, to: targetId }, this.#parts.hasher));
-    return entries.map((entry) => copier.copy(entry));
   }
 
   async #compare(known: readonly LoadedEntry[]): Promise<void> {
@@ -218,7 +211,7 @@ class Load {
   #isSame(loaded: LoadedEntry, stored: StoredEntry): boolean {
     if (sameBytes(loaded.contentHash, stored.contentHash)) return true;
     // An erased entry of another context has the hash that it had there.
-    if (this.#copier === undefined || !(isTombstone(loaded) || isTombstone(stored))) return false;
+    if (!this.#isCopy || !(isTombstone(loaded) || isTombstone(stored))) return false;
     const { appendedAtNs, lamport } = decodeStored(stored);
     return appendedAtNs === loaded.appendedAtNs && lamport === loaded.lamport;
   }

@@ -4,9 +4,18 @@ import { entryOf, erasureKey, hasChecksum, isTombstone, storedId } from "../../c
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
-import { type EntryPlaces, isAt, keyOf, readI32, readU32, wireOfRecord } from "./record-wire.ts";
+import {
+  type EntryPlaces,
+  isAt,
+  keyOf,
+  readI32,
+  readU32,
+  readU64,
+  wireBytes,
+  writeWire,
+} from "./record-wire.ts";
 import type { SeenIds } from "./seen-ids.ts";
-import type { SnapshotEntry } from "./snapshot-entry.ts";
+import type { EntryCopier, LoadedEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, oversizedSnapshot } from "./snapshot-error.ts";
 import { OpenErasures } from "./open-erasures.ts";
 import { erasedHeader } from "./snapshot-format.ts";
@@ -17,6 +26,7 @@ export interface BlockContext {
   readonly hasher: Hasher;
   readonly tally: SnapshotTally;
   readonly ids: SeenIds;
+  readonly copier: EntryCopier | undefined;
 }
 
 /** Reads the entries of blocks, one after the other, and verifies all that an entry can show by itself. */
@@ -27,10 +37,11 @@ export class BlockReader {
   readonly #seedLeaves: LegacyLeaves;
   readonly #erasures: OpenErasures;
   #bytes: Uint8Array = nothing;
-  #view: DataView = new DataView(new ArrayBuffer(0));
   #at = 0;
   /** Where the part being read ends: the record or the block. */
   #end = 0;
+  /** Where the encodings end that were written over the part of the block that has been read. */
+  #wiresEnd = 0;
   #blockOffset = 0;
   /** The sequence of the entry being read. */
   #sequence = 0;
@@ -46,14 +57,14 @@ export class BlockReader {
   /** Starts the next block, which is used up; `offset` is where it begins in the snapshot, for error messages. */
   begin(plain: Uint8Array, offset: number): void {
     this.#bytes = plain;
-    this.#view = new DataView(plain.buffer, plain.byteOffset, plain.length);
     this.#at = 0;
+    this.#wiresEnd = 0;
     this.#blockOffset = offset;
   }
 
   /** Returns the next entries of the block, at most `max`; none at its end. */
-  entries(max: number): SnapshotEntry[] {
-    const entries: SnapshotEntry[] = [];
+  entries(max: number): LoadedEntry[] {
+    const entries: LoadedEntry[] = [];
     while (entries.length < max && this.#at < this.#bytes.length)
       entries.push(
         isAt(this.#bytes, this.#at + 4, erasedHeader) ? this.#erased() : this.#verified(this.#entry()),
@@ -81,7 +92,7 @@ export class BlockReader {
     return recordAt;
   }
 
-  #erased(): SnapshotEntry {
+  #erased(): LoadedEntry {
     const { hasher, tally } = this.#context;
     this.#beginRecord();
     const wireAt = this.#skip(erasedHeader.length + hashBytes, "its hash");
@@ -103,7 +114,7 @@ export class BlockReader {
     if (isTooLarge) throw this.#damaged("is erased, and has a field that is out of range");
     this.#erasures.add(entry);
     tally.add(row.contentHash, this.#seedLeaves.ofErased(entry), lamport);
-    return { ...row, sequence, id: storedId(entry), key, appendedAtNs, lamport, bytes: 0, hashed: nothing };
+    return { ...row, sequence, id: storedId(entry), key, appendedAtNs, lamport, bytes: 0 };
   }
 
   #entry(): ReadEntry {
@@ -122,7 +133,7 @@ export class BlockReader {
   }
 
   /** Hashes an entry and compares its payload with its record. */
-  #verified(entry: ReadEntry): SnapshotEntry {
+  #verified(entry: ReadEntry): LoadedEntry {
     const { hasher, tally } = this.#context;
     const { recordAt, recordEnd, payload } = entry;
     const bytes = this.#bytes;
@@ -131,9 +142,10 @@ export class BlockReader {
     // The zero byte that is hashed in front of a record takes the place of the last byte of its length.
     bytes[recordAt - 1] = 0;
     const hashed = bytes.subarray(recordAt - 1, recordEnd);
-    const loaded = this.#loaded(entry, hasher.sha256(hashed), hashed);
+    const contentHash = hasher.sha256(hashed);
+    const loaded = this.#loaded(entry, contentHash, hashed);
     if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
-    tally.add(loaded.contentHash, this.#seedLeaf(entry), loaded.lamport);
+    tally.add(contentHash, this.#seedLeaf(entry), loaded.lamport);
     return loaded;
   }
 
@@ -146,19 +158,32 @@ export class BlockReader {
     });
   }
 
-  #loaded(entry: ReadEntry, contentHash: Uint8Array, hashed: Uint8Array): SnapshotEntry {
-    const { sequence, id, key, keyBytes, numbersAt, payload } = entry;
+  #loaded(entry: ReadEntry, contentHash: Uint8Array, hashed: Uint8Array): LoadedEntry {
+    const { sequence, idAt, idBytes, key, keyBytes, numbersAt, payload } = entry;
+    const { copier } = this.#context;
+    const copy = copier?.copy(sequence, hashed);
+    const id = copier?.idBytes ?? this.#bytes.subarray(idAt, idAt + idBytes);
     return {
       sequence,
-      id,
+      id: copy?.id ?? decodeUtf8(id),
       key: key.text,
-      appendedAtNs: this.#view.getBigUint64(numbersAt + 8),
-      lamport: this.#view.getBigUint64(numbersAt + 16),
-      contentHash,
-      hashed,
-      wire: wireOfRecord(this.#bytes, entry),
+      appendedAtNs: readU64(this.#bytes, numbersAt + 8),
+      lamport: readU64(this.#bytes, numbersAt + 16),
+      contentHash: copy?.contentHash ?? contentHash,
+      wire: this.#wire(entry, id),
       bytes: payload.length + keyBytes + entry.metadataTextBytes,
     };
+  }
+
+  /** Encodes an entry over those before it if there is room, which costs less than fresh memory. */
+  #wire(entry: ReadEntry, id: Uint8Array): Uint8Array {
+    const bytes = wireBytes(id.length, this.#bytes, entry);
+    const start = this.#wiresEnd;
+    const fits = start + bytes <= entry.recordAt;
+    if (fits) this.#wiresEnd += bytes;
+    const wire = fits ? this.#bytes.subarray(start, start + bytes) : new Uint8Array(bytes);
+    writeWire(wire, id, this.#bytes, entry);
+    return wire;
   }
 
   /** Reads all fields of the record; its payload is not known yet. */
@@ -167,7 +192,7 @@ export class BlockReader {
     this.#checkPrefix();
     const idBytes = this.#idBytes();
     const idAt = this.#at - idBytes;
-    const id = this.#decode(idAt, this.#at, "id");
+    this.#checkText(idAt, this.#at, "id");
     const keyBytes = this.#u32("its key");
     const keyAt = this.#at;
     const key = this.#key(keyAt, this.#skip(keyBytes, "its key"));
@@ -195,7 +220,6 @@ export class BlockReader {
       numbersAt,
       metadataAt,
       metadataCount,
-      id,
       key,
       metadataTextBytes,
       payloadBytes,
@@ -233,18 +257,17 @@ export class BlockReader {
   }
 
   #checkNumbers(): void {
-    const view = this.#view;
     const at = this.#at;
     this.#skip(8, "its sequence");
     if (readU32(this.#bytes, at) * 2 ** 32 + readU32(this.#bytes, at + 4) !== this.#sequence)
-      throw this.#damaged(`has sequence ${view.getBigUint64(at)}`);
+      throw this.#damaged(`has sequence ${readU64(this.#bytes, at)}`);
     this.#skip(8, "its appended_at_ns");
     // The upper half tells most numbers from those that are too large; big integers cost more.
     if (readU32(this.#bytes, at + 8) >= 2 ** 31)
-      throw this.#damaged(`has appended_at_ns ${view.getBigUint64(at + 8)}, not below 2^63`);
+      throw this.#damaged(`has appended_at_ns ${readU64(this.#bytes, at + 8)}, not below 2^63`);
     this.#skip(8, "its Lamport time");
-    if (readU32(this.#bytes, at + 16) >= 2 ** 30 && view.getBigUint64(at + 16) > limits.lamportMax)
-      throw this.#damaged(`has Lamport time ${view.getBigUint64(at + 16)}, above 2^62`);
+    if (readU32(this.#bytes, at + 16) >= 2 ** 30 && readU64(this.#bytes, at + 16) > limits.lamportMax)
+      throw this.#damaged(`has Lamport time ${readU64(this.#bytes, at + 16)}, above 2^62`);
   }
 
   #checkMetadata(metadataCount: number): void {
@@ -263,8 +286,15 @@ export class BlockReader {
     const length = this.#u32(part);
     const start = this.#at;
     const end = this.#skip(length, part);
-    this.#decode(start, end, part);
+    this.#checkText(start, end, part);
     return this.#bytes.subarray(start, end);
+  }
+
+  #checkText(start: number, end: number, part: string): void {
+    const bytes = this.#bytes;
+    let bits = 0;
+    for (let at = start; at < end; at += 1) bits |= bytes[at] as number;
+    if (bits >= 0x80) this.#decode(start, end, part);
   }
 
   #decode(start: number, end: number, part: string): string {
@@ -310,7 +340,8 @@ interface ReadEntry extends EntryPlaces {
   readonly sequence: number;
   readonly recordAt: number;
   readonly recordEnd: number;
-  readonly id: string;
+  readonly idAt: number;
+  readonly idBytes: number;
   readonly key: Key;
   readonly metadataTextBytes: number;
   readonly payloadBytes: number;

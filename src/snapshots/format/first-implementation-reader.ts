@@ -28,7 +28,7 @@ import { ErlangTerm, outerMap } from "./erlang-term.ts";
 import { readFirstImplementationEntry } from "./first-implementation-entry.ts";
 import type { LoadReader, LoadSummary } from "./load-reader.ts";
 import { createSeenIds, type SeenIds } from "./seen-ids.ts";
-import type { SnapshotEntry } from "./snapshot-entry.ts";
+import { EntryCopier, type LoadedEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, snapshotError, snapshotRootMismatch, truncatedSnapshot } from "./snapshot-error.ts";
 import { SnapshotTally } from "./snapshot-tally.ts";
 
@@ -38,11 +38,13 @@ export const erlangTermTag = 131;
 interface FirstImplementationReaderOptions {
   readonly hasher: Hasher;
   readonly inflate: Inflate;
+  /** As in `LoadReaderOptions`. */
+  readonly into?: string | undefined;
   /** Accept version 1, which has no root. */
   readonly allowUnverified: boolean;
 }
 
-type Batches<Result> = Generator<readonly SnapshotEntry[], Result, undefined>;
+type Batches<Result> = Generator<readonly LoadedEntry[], Result, undefined>;
 
 /** Holds the snapshot, at most 64 MiB packed and unpacked, until it is whole. */
 export class FirstImplementationReader implements LoadReader {
@@ -95,9 +97,10 @@ export class FirstImplementationReader implements LoadReader {
   ): Batches<void> {
     const { contextId, contextIdBytes } = outer;
     const { hasher } = this.#options;
-    let batch: SnapshotEntry[] = [];
+    let batch: LoadedEntry[] = [];
     let batchBytes = 0;
     term.at = outer.entriesAt;
+    const copier = EntryCopier.between(contextId, this.#options.into, hasher);
     for (let sequence = 1; sequence <= outer.count; sequence += 1) {
       term.subject = `entry ${sequence}`;
       const { entry, idBytes, storedHash } = readFirstImplementationEntry(term, { sequence, contextIdBytes });
@@ -108,9 +111,10 @@ export class FirstImplementationReader implements LoadReader {
       tally.add(contentHash, leaf, entry.lamport);
       if (storedHash !== undefined && !sameBytes(storedHash, leaf))
         throw term.damaged(`has the content_hash of another entry, ${hex(storedHash.subarray(0, 32))}`);
-      const { id, key, appendedAtNs, lamport } = entry;
-      const stored = { hashed, contentHash, wire: encodeEntry(entry), bytes: entryBytes(entry) };
-      batch.push({ sequence, id, key, appendedAtNs, lamport, ...stored });
+      const { key, appendedAtNs, lamport } = entry;
+      const named = copier?.copy(sequence, hashed) ?? { id: entry.id, contentHash };
+      const wire = encodeEntry({ ...entry, id: named.id });
+      batch.push({ sequence, key, appendedAtNs, lamport, wire, bytes: entryBytes(entry), ...named });
       batchBytes += entry.payload.length;
       if (batch.length < limits.snapshotTurnEntries && batchBytes < limits.snapshotBlockBytes) continue;
       yield batch;

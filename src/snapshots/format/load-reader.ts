@@ -6,7 +6,7 @@ import { limits } from "../../core/limits.ts";
 import type { Inflate, ZstdDecoder } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { erlangTermTag, FirstImplementationReader } from "./first-implementation-reader.ts";
-import type { SnapshotEntry } from "./snapshot-entry.ts";
+import type { LoadedEntry } from "./snapshot-entry.ts";
 import { snapshotRootMismatch } from "./snapshot-error.ts";
 import type { SnapshotSummary } from "./snapshot-format.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
@@ -15,6 +15,8 @@ export interface LoadReaderOptions {
   readonly hasher: Hasher;
   readonly zstd: ZstdDecoder;
   readonly inflate: Inflate;
+  /** Entries come with the ids and hashes that they have in this context; by default in their own. */
+  readonly into?: string | undefined;
   /** Accept version 1, which has no root. */
   readonly allowUnverified: boolean;
 }
@@ -33,9 +35,9 @@ export interface LoadReader {
   readonly contextId: string;
   /** True once the first byte shows that the snapshot is held in memory until its end. */
   readonly isHeld: boolean;
-  push(chunk: Uint8Array): Generator<readonly SnapshotEntry[], void, undefined>;
+  push(chunk: Uint8Array): Generator<readonly LoadedEntry[], void, undefined>;
   /** Yields the entries that were held until the end, and returns once everything has been verified. */
-  finish(): Generator<readonly SnapshotEntry[], LoadSummary, undefined>;
+  finish(): Generator<readonly LoadedEntry[], LoadSummary, undefined>;
 }
 
 /**
@@ -65,8 +67,8 @@ export function createLoadReader(options: LoadReaderOptions): LoadReader {
   };
 }
 
-function createVersion3Reader({ hasher, zstd }: LoadReaderOptions): LoadReader {
-  const reader = new SnapshotReader({ hasher, zstd });
+function createVersion3Reader({ hasher, zstd, into }: LoadReaderOptions): LoadReader {
+  const reader = new SnapshotReader({ hasher, zstd, into });
   return {
     get contextId() {
       return reader.header?.contextId ?? "";

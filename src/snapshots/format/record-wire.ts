@@ -8,8 +8,6 @@ import {
 
 /** Where the fields of one entry are in a block. */
 export interface EntryPlaces {
-  readonly idAt: number;
-  readonly idBytes: number;
   readonly keyAt: number;
   readonly keyBytes: number;
   /** Where sequence, time and Lamport time are, 8 bytes each. */
@@ -20,11 +18,10 @@ export interface EntryPlaces {
   readonly payload: Uint8Array;
 }
 
-/** Returns the protobuf encoding of an entry, as `encodeEntry` writes it, made of the bytes of its record. */
-export function wireOfRecord(block: Uint8Array, places: EntryPlaces): Uint8Array {
-  const { idAt, idBytes, keyAt, keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
-  const wire = new Uint8Array(wireBytes(block, places));
-  let at = writeField(wire, 0, entryTag.id, block, idAt, idBytes);
+/** Fills `wire` with the protobuf encoding of an entry, as `encodeEntry` writes it, made of the bytes of its record. */
+export function writeWire(wire: Uint8Array, id: Uint8Array, block: Uint8Array, places: EntryPlaces): void {
+  const { keyAt, keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
+  let at = writeField(wire, 0, entryTag.id, id, 0, id.length);
   if (keyBytes > 0) at = writeField(wire, at, entryTag.key, block, keyAt, keyBytes);
   if (payload.length > 0) {
     wire[at] = entryTag.payload;
@@ -46,11 +43,10 @@ export function wireOfRecord(block: Uint8Array, places: EntryPlaces): Uint8Array
     pairAt = valueAt + 4 + valueBytes;
   }
   if (!isZero(block, numbersAt + 16)) writeNumber(wire, at, entryTag.lamport, block, numbersAt + 16);
-  return wire;
 }
 
-function wireBytes(block: Uint8Array, places: EntryPlaces): number {
-  const { idBytes, keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
+export function wireBytes(idBytes: number, block: Uint8Array, places: EntryPlaces): number {
+  const { keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
   let bytes =
     textFieldBytes(idBytes) + numberFieldBytes(block, numbersAt) + numberFieldBytes(block, numbersAt + 8);
   if (keyBytes > 0) bytes += textFieldBytes(keyBytes);
@@ -109,7 +105,7 @@ export function copyBytes(
   start: number,
   bytes: number,
 ): number {
-  if (bytes > 96) target.set(source.subarray(start, start + bytes), offset);
+  if (bytes > 48) target.set(source.subarray(start, start + bytes), offset);
   else for (let i = 0; i < bytes; i += 1) target[offset + i] = source[start + i] as number;
   return offset + bytes;
 }
@@ -125,7 +121,7 @@ export function keyOf(before: Uint8Array, block: Uint8Array, at: number, bytes: 
   return before.length === bytes && isAt(block, at, before) ? before : block.slice(at, at + bytes);
 }
 
-/** Reads a big-endian integer. `DataView.getUint32` takes five times as long once it has met one of 2^31 or more. */
+/** Reads a big-endian integer. `DataView.getUint32` is slow for values from 2^31 on. */
 export function readI32(bytes: Uint8Array, offset: number): number {
   const high = ((bytes[offset] as number) << 8) | (bytes[offset + 1] as number);
   const low = ((bytes[offset + 2] as number) << 8) | (bytes[offset + 3] as number);
@@ -135,6 +131,16 @@ export function readI32(bytes: Uint8Array, offset: number): number {
 /** For integers that are nearly always below 2^31: one that is not makes all callers compute with floating point. */
 export function readU32(bytes: Uint8Array, offset: number): number {
   return readI32(bytes, offset) >>> 0;
+}
+
+const whole = new BigUint64Array(1);
+const halves = new Int32Array(whole.buffer);
+
+/** Not by `DataView.getBigUint64`, which kept its callers out of optimised code. Like the runtime, this needs a little-endian machine. */
+export function readU64(bytes: Uint8Array, offset: number): bigint {
+  halves[0] = readI32(bytes, offset + 4);
+  halves[1] = readI32(bytes, offset);
+  return whole[0] as bigint;
 }
 
 /** Writes a big-endian integer and returns the offset after it. */

@@ -1,8 +1,6 @@
 import { ByteWriter } from "../../core/byte-writer.ts";
 import { copiedIdPrefix } from "../../core/entry-id.ts";
-import { decodeEntry, encodeEntry } from "../../core/entry-wire.ts";
 import { recordHeader } from "../../core/entry.ts";
-import { isTombstone } from "../../core/erasure.ts";
 import { quote } from "../../core/errors.ts";
 import type { Hash, Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
@@ -26,27 +24,30 @@ export interface LoadedEntry {
   readonly bytes: number;
 }
 
-/** An entry of a snapshot, checked against its own record. */
-export interface SnapshotEntry extends LoadedEntry {
-  /** A zero byte and the canonical record, whose hash is the content hash; a view that lasts as long as its block. Empty if it is erased. */
-  readonly hashed: Uint8Array;
-}
-
 const idDigits = 32;
-const hexDigits = encodeUtf8("0123456789abcdef");
-/** The id is the first field of an encoding: a tag, a length below 128, its bytes. */
-const wireIdAt = 2;
+/** The two hexadecimal digits of each byte. */
+const digitPairs = new Uint16Array(
+  encodeUtf8(hex(Uint8Array.from({ length: 256 }, (_, byte) => byte))).slice().buffer,
+);
 
-/** Gives the entries of one context the ids and hashes that they have in another. */
+/** Gives the entries of one context the ids and hashes that they have in another. Erased entries stay as they are. */
 export class EntryCopier {
+  /** The UTF-8 of the id that `copy` gave last. */
+  readonly idBytes = new Uint8Array(idDigits);
+  readonly #digitPairs = new Uint16Array(this.idBytes.buffer);
   readonly #to: string;
   readonly #idMessage: PrefixedMessage;
   readonly #record: PrefixedMessage;
-  /** Where the length of the id is in {@link SnapshotEntry.hashed}. */
+  /** Where the length of the id is in what is hashed of an entry. */
   readonly #idLengthAt: number;
   readonly #id = new Uint8Array(idDigits / 2);
 
-  constructor({ from, to }: { readonly from: string; readonly to: string }, hasher: Hasher) {
+  /** Returns undefined if entries stay in their context. */
+  static between(from: string, to: string | undefined, hasher: Hasher): EntryCopier | undefined {
+    return to === undefined || to === from ? undefined : new EntryCopier(from, to, hasher);
+  }
+
+  private constructor(from: string, to: string, hasher: Hasher) {
     this.#to = to;
     this.#idMessage = new PrefixedMessage(copiedIdPrefix(to, from), hasher);
     this.#record = new PrefixedMessage(
@@ -56,11 +57,8 @@ export class EntryCopier {
     this.#idLengthAt = 1 + recordHeader.length + 4 + utf8Length(from);
   }
 
-  /** Uses up the entry, whose wire may be overwritten. Throws INVALID_ARGUMENT if the record becomes too large. */
-  copy(entry: SnapshotEntry): LoadedEntry {
-    // Nothing is left to compute another hash from.
-    if (isTombstone(entry)) return entry;
-    const { sequence, key, appendedAtNs, lamport, bytes, hashed } = entry;
+  /** Takes a zero byte and the record of an entry. Throws INVALID_ARGUMENT if the record becomes too large. */
+  copy(sequence: number, hashed: Uint8Array): Pick<LoadedEntry, "id" | "contentHash"> {
     const idBytes = readU32(hashed, this.#idLengthAt);
     const restAt = this.#idLengthAt + 4 + idBytes;
     const restBytes = hashed.length - restAt;
@@ -71,22 +69,25 @@ export class EntryCopier {
       throw oversizedSnapshot(what, { value: recordBytes, limit: limits.recordBytesMax });
     }
     const id = this.#newId(hashed, idBytes);
-    const wire = idBytes === idDigits ? entry.wire : encodeEntry({ ...decodeEntry(entry.wire), id });
-    const record = this.#record.begin(idDigits + restBytes);
-    for (let i = 0; i < idDigits; i += 2) {
-      const byte = this.#id[i >> 1] as number;
-      record[start + i] = wire[wireIdAt + i] = hexDigits[byte >> 4] as number;
-      record[start + i + 1] = wire[wireIdAt + i + 1] = hexDigits[byte & 15] as number;
-    }
-    const contentHash = this.#record.digest(copyBytes(record, start + idDigits, hashed, restAt, restBytes));
-    return { sequence, id, key, appendedAtNs, lamport, contentHash, wire, bytes };
+    // Copying all of it and moving the rest into place costs less than a view of the rest.
+    const record = this.#record.begin(idDigits + hashed.length);
+    record.set(hashed, start);
+    record.copyWithin(start + idDigits, start + restAt, start + hashed.length);
+    record.set(this.idBytes, start);
+    return { id, contentHash: this.#record.digest(1 + recordBytes) };
   }
 
-  /** Leaves its bits in `#id`. */
   #newId(hashed: Uint8Array, idBytes: number): string {
     const message = this.#idMessage;
     const end = copyBytes(message.begin(4 + idBytes), message.start, hashed, this.#idLengthAt, 4 + idBytes);
-    copyBytes(this.#id, 0, message.digest(end), 0, this.#id.length);
-    return hex(this.#id);
+    const digest = message.digest(end);
+    const id = this.#id;
+    const pairs = this.#digitPairs;
+    for (let i = 0; i < id.length; i += 1) {
+      const byte = digest[i] as number;
+      id[i] = byte;
+      pairs[i] = digitPairs[byte] as number;
+    }
+    return hex(id);
   }
 }

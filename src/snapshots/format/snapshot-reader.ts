@@ -9,7 +9,7 @@ import { textEncodingOf } from "../../core/text-file.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { BlockReader } from "./block-reader.ts";
 import { createSeenIds, type SeenIds } from "./seen-ids.ts";
-import type { SnapshotEntry } from "./snapshot-entry.ts";
+import { EntryCopier, type LoadedEntry } from "./snapshot-entry.ts";
 import {
   damagedSnapshot,
   snapshotRootMismatch,
@@ -31,12 +31,14 @@ import { SnapshotTally } from "./snapshot-tally.ts";
 interface SnapshotReaderOptions {
   readonly hasher: Hasher;
   readonly zstd: ZstdDecoder;
+  /** Entries come with the ids and hashes that they have in this context; by default in their own. */
+  readonly into?: string | undefined;
   /** Where ids are remembered until the end. By default in memory, up to `snapshotIdsInMemoryMax`. */
   readonly ids?: SeenIds;
 }
 
 /** What the parser asks for: that many bytes next, or that these entries are handed out. */
-type Request = number | readonly SnapshotEntry[];
+type Request = number | readonly LoadedEntry[];
 
 /**
  * Reads a version 3 snapshot in one pass and refuses everything its format does not allow. Throws
@@ -71,7 +73,7 @@ export class SnapshotReader {
    * holds the event loop. Must be iterated to the end. Nothing may become visible before `finish` has
    * returned.
    */
-  *push(chunk: Uint8Array): Generator<readonly SnapshotEntry[], void, undefined> {
+  *push(chunk: Uint8Array): Generator<readonly LoadedEntry[], void, undefined> {
     assert(this.#isOpen, "a snapshot reader is not used after it failed or before the last chunk was read");
     this.#isOpen = false;
     this.#pieces.put(chunk);
@@ -130,8 +132,9 @@ class SnapshotParser {
   *parse(): Generator<Request, SnapshotSummary, Uint8Array> {
     this.header = yield* this.#header();
     const { contextId } = this.header;
-    const { hasher } = this.#options;
-    const blocks = new BlockReader({ contextId, hasher, tally: this.#tally, ids: this.ids });
+    const { hasher, into } = this.#options;
+    const copier = EntryCopier.between(contextId, into, hasher);
+    const blocks = new BlockReader({ contextId, hasher, tally: this.#tally, ids: this.ids, copier });
     for (;;) {
       this.part = `the part at byte ${this.offset}`;
       const start = this.offset;

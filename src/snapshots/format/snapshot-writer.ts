@@ -5,7 +5,7 @@ import { recordHeader } from "../../core/entry.ts";
 import { hashBytes, type Hasher, type HashStream } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { copyBytes, keyOf } from "./record-wire.ts";
+import { copyBytes, keyOf, readU64 } from "./record-wire.ts";
 import {
   blockTag,
   endTag,
@@ -166,7 +166,7 @@ export class SnapshotWriter {
     view.setUint32(at + 16, scan.lamportHigh);
     view.setUint32(at + 20, scan.lamportLow);
     view.setUint32(at + 24, scan.metadataCount);
-    const lamport = view.getBigUint64(at + 16);
+    const lamport = readU64(block, at + 16);
     at = scan.writeMetadata(block, view, at + 28);
     view.setUint32(at, 0);
     view.setUint32(at + 4, scan.payloadBytes);

@@ -8,7 +8,7 @@ import { type Entry, entryBytes, sortMetadata } from "../../../src/core/entry.ts
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import type { SnapshotEntry } from "../../../src/snapshots/format/snapshot-entry.ts";
+import type { LoadedEntry } from "../../../src/snapshots/format/snapshot-entry.ts";
 import type { SnapshotSummary } from "../../../src/snapshots/format/snapshot-format.ts";
 import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
 import { createZstd } from "../../../src/system/decoders.ts";
@@ -53,13 +53,12 @@ export interface ReadEntry extends Entry {
 }
 
 /** Returns what an entry of a snapshot holds; throws if what it says beside its stored form is something else. */
-export function decoded({ wire, hashed, contentHash, bytes, ...beside }: SnapshotEntry): ReadEntry {
+export function decoded({ wire, contentHash, bytes, ...beside }: LoadedEntry): ReadEntry {
   const entry = decodeEntry(wire);
   const { payload: _payload, metadata: _metadata, ...fields } = entry;
   expect(beside).toEqual(fields);
   expect(bytes).toBe(entryBytes(entry));
   expect(hex(wire)).toBe(hex(encodeEntry(entry)));
-  expect(hex(sha256(hashed))).toBe(hex(contentHash));
   return { ...entry, contentHash };
 }
 

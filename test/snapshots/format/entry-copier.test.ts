@@ -1,0 +1,29 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { contentHash } from "../../../src/core/entry.ts";
+import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
+import { copiedId } from "../../support/copied-id.ts";
+import { contextId, decoded, hasher, sampleEntry, write, zstd } from "./snapshot-fixtures.ts";
+
+test("entries of any shape get the ids and hashes of their target, and outlast the rest of their block", () => {
+  const text = fc.string({ unit: "binary", maxLength: 12 });
+  const shape = fc.record({ id: text, key: text, payload: fc.uint8Array({ maxLength: 1200, size: "max" }) });
+  const target = fc.constantFrom("c", contextId, "é".repeat(200));
+  fc.assert(
+    fc.property(fc.array(shape, { maxLength: 60, size: "max" }), target, (shapes, into) => {
+      const entries = shapes.map((one, index) =>
+        sampleEntry(index + 1, { ...one, id: `${index} ${one.id}` }),
+      );
+      const reader = new SnapshotReader({ hasher, zstd, into });
+      const loaded = [...reader.push(write(entries).bytes)].flat();
+      reader.finish();
+      const expected = entries
+        .map((entry) =>
+          into === contextId ? entry : { ...entry, id: copiedId(into, contextId, entry.id, hasher) },
+        )
+        .map((entry) => ({ ...entry, contentHash: contentHash(into, entry, hasher) }));
+      expect(loaded.map(decoded)).toEqual(expected);
+    }),
+    { seed: 20, numRuns: 40 },
+  );
+});
