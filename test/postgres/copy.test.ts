@@ -113,7 +113,8 @@ describePostgres("copy", (database) => {
       using db = new Database(at("released/ledger.db"));
       migrate(db, "released", migrations.slice(0, 5));
       db.run("ATTACH ? AS planted", [at("planted/ledger.db")]);
-      for (const table of ["context", "entry"]) db.run(`INSERT INTO ${table} SELECT * FROM planted.${table}`);
+      db.run("INSERT INTO context SELECT * FROM planted.context");
+      db.run("INSERT INTO entry SELECT log, last, NULL, key, hashes, wires FROM planted.block");
     }
     let from = "released";
     for (const to of ["upgraded", await database().newDatabase(), "last"]) {
