@@ -17,6 +17,7 @@ import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
+import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
@@ -59,6 +60,7 @@ const rows: readonly Row[] = [
   appendWithTrees,
   appendWithProof,
   appendContexts,
+  appendCosts,
   disk,
   appendWithToken,
   upkeep,

@@ -115,7 +115,7 @@ function openHere(): Target {
   return {
     nextLog: () => log++,
     commit: async ({ rows, heads, ...extras }) => {
-      const outcome = writer.commit(unpackCommit(packCommit({ rows, heads }, undefined, 0)), extras, log);
+      const outcome = writer.commit(unpackCommit(packCommit({ rows, heads })), extras, log);
       upkeep.committed();
       return outcome;
     },

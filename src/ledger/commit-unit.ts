@@ -106,18 +106,27 @@ export function gather(batch: readonly Unit[]): Gathered {
       for (const row of added) change.rows.push(row);
     }
   }
-  const extras = joinExtras(all);
-  const left = new Map((extras.removals ?? []).map(({ contextId, to }) => [contextId, to]));
+  const extras = all.length === 0 ? undefined : joinExtras(all);
   const heads: HeadChange[] = [];
-  const after = new Map<ContextState, Head | undefined>();
-  for (const { state } of batch)
-    if (state !== undefined && left.has(state.id)) after.set(state, left.get(state.id));
+  const after = headsLeft(batch, extras?.removals);
   for (const [state, { to }] of changes) {
-    const from = left.has(state.id) ? left.get(state.id) : state.local;
-    heads.push({ contextId: state.id, from, to });
+    heads.push({ contextId: state.id, from: after.has(state) ? after.get(state) : state.local, to });
     after.set(state, to);
   }
-  return { commit: { rows, heads, ...extras }, changes, after };
+  return { commit: extras === undefined ? { rows, heads } : { rows, heads, ...extras }, changes, after };
+}
+
+/** Returns the heads that removals leave to the contexts of a batch. */
+function headsLeft(
+  batch: readonly Unit[],
+  removals: CommitExtras["removals"],
+): Map<ContextState, Head | undefined> {
+  const heads = new Map<ContextState, Head | undefined>();
+  if (removals === undefined) return heads;
+  const left = new Map(removals.map(({ contextId, to }) => [contextId, to]));
+  for (const { state } of batch)
+    if (state !== undefined && left.has(state.id)) heads.set(state, left.get(state.id));
+  return heads;
 }
 
 /** Returns what has the effect of all of them, one after the other. */
@@ -133,5 +142,6 @@ function joinExtras(all: readonly CommitExtras[]): CommitExtras {
 
 /** Returns whether a commit writes nothing. */
 export function isEmpty(commit: Commit): boolean {
+  if (commit.rows.length > 0) return false;
   return Object.values(commit).every((list: readonly unknown[] | undefined) => (list ?? []).length === 0);
 }

@@ -27,17 +27,13 @@ export interface PackedCommit {
 const countsBytes = 8;
 const headHeadBytes = 75;
 
-/** Packs `commit` into `spare` if that has a fitting size, else into a new buffer of at least `bufferBytesMin`. */
+/** Packs `commit` into `room` if it fits, else into a new buffer. */
 export function packCommit(
   { rows, heads }: Pick<Commit, "rows" | "heads">,
-  spare: ArrayBuffer | undefined,
-  bufferBytesMin: number,
-): ArrayBuffer {
+  room?: ArrayBufferLike,
+): ArrayBufferLike {
   const size = packedBytesMax(rows, heads);
-  const wanted = Math.max(size, bufferBytesMin);
-  // Each thread counts a buffer that it receives as new memory: with a large one, small commits would keep both collecting garbage.
-  const fits = spare !== undefined && spare.byteLength >= size && spare.byteLength <= 8 * wanted;
-  const buffer = fits ? spare : new ArrayBuffer(wanted);
+  const buffer = room !== undefined && room.byteLength >= size ? room : new ArrayBuffer(size);
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
   let at = packBlocks(bytes, view, countsBytes, rows);
@@ -48,7 +44,7 @@ export function packCommit(
   return buffer;
 }
 
-export function unpackCommit(buffer: ArrayBuffer): PackedCommit {
+export function unpackCommit(buffer: ArrayBufferLike): PackedCommit {
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
   const heads: PackedHeadChange[] = [];

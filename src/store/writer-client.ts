@@ -12,14 +12,13 @@ import {
   StoreError,
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
+import { LoneClient } from "./lone-client.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import { packCommit } from "./packed-commit.ts";
+import { createSharedCommit, Signal, signalSender } from "./shared-commit.ts";
 import { StoreOpenError } from "./sqlite-failure.ts";
 import type { Descriptors } from "./wipe/page-file.ts";
 import type { WriterReply, WriterRequest } from "./writer-messages.ts";
-
-/** A packed commit of up to this many bytes leaves its buffer behind for the next one. */
-const spareBytes = { min: 8 * 1024, max: 4 * 1024 * 1024 };
 
 interface Call {
   readonly resolve: (value: WriterReply) => void;
@@ -40,7 +39,14 @@ export class WriterClient {
   #reportCrash: (error: Error) => void = () => undefined;
   #lastCall = 0;
   #state: State = "open";
-  #spare: ArrayBuffer | undefined;
+  readonly #shared = createSharedCommit();
+  readonly #request = signalSender(this.#shared.request);
+  readonly #reply = new Signal(this.#shared.reply, (call, syncMicros) =>
+    this.#receive({ kind: "committed", call, outcome: { kind: "committed", syncMicros } }),
+  );
+  readonly #lone = new LoneClient();
+  /** The last call whose commit was put into the shared memory. */
+  #sharing = Number.NaN;
 
   constructor(url: URL | string, onProblem: (problem: string | undefined) => void) {
     this.#onProblem = onProblem;
@@ -48,7 +54,10 @@ export class WriterClient {
     const worker = new Worker(url);
     this.#worker = worker;
     this.#gone = new Promise((resolve) => worker.addEventListener("close", () => resolve()));
-    worker.addEventListener("message", ({ data }: MessageEvent<WriterReply>) => this.#receive(data));
+    worker.addEventListener("message", ({ data }: MessageEvent<WriterReply>) => {
+      this.#reply.receive();
+      this.#receive(data);
+    });
     worker.addEventListener("error", ({ message }) => (this.#deathReason = mistakeIn(message)));
     // Calls fail only now that the thread is gone: before, a commit could still come through.
     worker.addEventListener("close", () => this.#ended());
@@ -56,10 +65,12 @@ export class WriterClient {
 
   /** Returns the first log number that is free. Throws StoreOpenError. */
   async open(paths: DataPaths, options: OpenLedgerOptions): Promise<number> {
-    const reply = await this.#call(openCall, { kind: "open", paths, options }).catch((error: unknown) => {
-      const text = `Cannot open ${paths.ledger}: its writer did not start: ${this.#deathReason}`;
-      throw new StoreOpenError("io", text, { cause: error });
-    });
+    const reply = await this.#call(openCall, { kind: "open", paths, options, shared: this.#shared }).catch(
+      (error: unknown) => {
+        const text = `Cannot open ${paths.ledger}: its writer did not start: ${this.#deathReason}`;
+        throw new StoreOpenError("io", text, { cause: error });
+      },
+    );
     if (reply.kind === "opened") return reply.nextLog;
     if (reply.kind === "open-failed") throw new StoreOpenError(reply.failure, reply.message);
     throw unexpected(reply);
@@ -73,14 +84,23 @@ export class WriterClient {
 
   async commit({ rows, heads, ...extras }: Commit, nextLog: number): Promise<CommitOutcome> {
     this.requireOpen();
-    const packed = packCommit({ rows, heads }, this.#spare, spareBytes.min);
-    this.#spare = undefined;
+    const packed = packCommit(
+      { rows, heads },
+      this.#calls.has(this.#sharing) ? undefined : this.#shared.packed,
+    );
+    const own = packed instanceof ArrayBuffer ? packed : undefined;
     const call = this.#nextCall();
-    const reply = await this.#call(call, { kind: "commit", call, packed, extras: owning(extras), nextLog }, [
-      packed,
-    ]);
+    const awakeMs = this.#lone.awakeAfter(rows.length, performance.now());
+    if (own === undefined) {
+      this.#sharing = call;
+      this.#reply.expect(awakeMs);
+    }
+    // A signal would overtake messages that wait.
+    const isPlain = own === undefined && this.#calls.size === 0 && Object.keys(extras).length === 0;
+    if (isPlain) this.#request(call, nextLog, awakeMs);
+    else this.#post({ kind: "commit", call, packed: own, extras: owning(extras), nextLog }, own && [own]);
+    const reply = await this.#replyTo(call);
     if (reply.kind !== "committed") throw unexpected(reply);
-    if (reply.packed.byteLength <= spareBytes.max) this.#spare = reply.packed;
     return reply.outcome;
   }
 
@@ -129,11 +149,17 @@ export class WriterClient {
     await this.#gone;
   }
 
-  #call(call: number, request: WriterRequest, transfer: ArrayBuffer[] = []): Promise<WriterReply> {
-    return new Promise((resolve, reject) => {
-      this.#calls.set(call, { resolve, reject });
-      this.#worker.postMessage(request, transfer);
-    });
+  async #call(call: number, request: WriterRequest): Promise<WriterReply> {
+    this.#post(request);
+    return await this.#replyTo(call);
+  }
+
+  #post(request: WriterRequest, transfer: ArrayBuffer[] = []): void {
+    this.#worker.postMessage(request, transfer);
+  }
+
+  #replyTo(call: number): Promise<WriterReply> {
+    return new Promise((resolve, reject) => this.#calls.set(call, { resolve, reject }));
   }
 
   #receive(reply: WriterReply): void {
@@ -166,6 +192,8 @@ export class WriterClient {
   }
 
   #ended(): void {
+    this.#reply.receive();
+    this.#reply.stop();
     const crashed = this.#state !== "closed";
     this.#state = "closed";
     const error = new StoreError(

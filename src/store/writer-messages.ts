@@ -13,15 +13,22 @@ import type {
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
+import type { SharedCommit } from "./shared-commit.ts";
 import type { StoreOpenFailure } from "./sqlite-failure.ts";
 import type { Descriptors } from "./wipe/page-file.ts";
 
 export type WriterRequest =
-  | { readonly kind: "open"; readonly paths: DataPaths; readonly options: OpenLedgerOptions }
+  | {
+      readonly kind: "open";
+      readonly paths: DataPaths;
+      readonly options: OpenLedgerOptions;
+      readonly shared: SharedCommit;
+    }
   | {
       readonly kind: "commit";
       readonly call: number;
-      readonly packed: ArrayBuffer;
+      /** Undefined if it is in the shared memory. */
+      readonly packed: ArrayBuffer | undefined;
       readonly extras: CommitExtras;
       readonly nextLog: number;
     }
@@ -35,13 +42,7 @@ export type WriterRequest =
 export type WriterReply =
   | { readonly kind: "opened"; readonly nextLog: number }
   | { readonly kind: "open-failed"; readonly failure: StoreOpenFailure; readonly message: string }
-  /** Gives the buffer back to be used again. */
-  | {
-      readonly kind: "committed";
-      readonly call: number;
-      readonly outcome: CommitOutcome;
-      readonly packed: ArrayBuffer;
-    }
+  | { readonly kind: "committed"; readonly call: number; readonly outcome: CommitOutcome }
   | { readonly kind: "discarded"; readonly call: number; readonly more: boolean }
   | { readonly kind: "done"; readonly call: number }
   | { readonly kind: "compacted"; readonly call: number; readonly sizes: Compacted }

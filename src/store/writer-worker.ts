@@ -11,6 +11,7 @@ import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
+import { Signal, type SignalHandler, signalSender } from "./shared-commit.ts";
 import { toStoreError } from "./sqlite-failure.ts";
 import { StepQueue, type Steps } from "./wipe/step-queue.ts";
 import { Wiper } from "./wipe/wiper.ts";
@@ -31,6 +32,9 @@ interface OpenWriter {
   readonly wiper: Wiper;
   readonly jobs: StepQueue;
   readonly fileWatch: ReturnType<typeof setInterval>;
+  readonly packed: SharedArrayBuffer;
+  readonly requests: Signal;
+  readonly signalCommitted: SignalHandler;
 }
 
 export type CreateTables = (db: Database) => TablesWriter;
@@ -41,12 +45,15 @@ export function serveWriter(createTables: CreateTables | undefined): void {
   self.onmessage = ({ data }: MessageEvent<WriterRequest>) => {
     if (data.kind === "open") opened = open(data, createTables);
     else if (opened === undefined) throw new Error("a writer is opened before it is used");
-    else serve(opened, data);
+    else {
+      opened.requests.receive();
+      serve(opened, data);
+    }
   };
 }
 
 function open(
-  { paths, options }: WriterRequest & { kind: "open" },
+  { paths, options, shared }: WriterRequest & { kind: "open" },
   createTables: CreateTables | undefined,
 ): OpenWriter | undefined {
   let db: Database | undefined;
@@ -59,7 +66,16 @@ function open(
     const present = createFilePresence(paths.ledger);
     const fileWatch = setInterval(() => present.check(), fileCheckMs);
     const jobs = new StepQueue(() => upkeep.committed());
-    return { db, writer, wal, upkeep, wiper: new Wiper({ db, writer, wal }), jobs, fileWatch };
+    const requests = new Signal(shared.request, (call, nextLog, awakeMs) => {
+      commit(parts, { kind: "commit", call, packed: undefined, extras: {}, nextLog });
+      requests.expect(awakeMs);
+    });
+    const parts: OpenWriter = {
+      ...{ db, writer, wal, upkeep, wiper: new Wiper({ db, writer, wal }), jobs, fileWatch },
+      ...{ packed: shared.packed, requests, signalCommitted: signalSender(shared.reply) },
+    };
+    requests.expect(0);
+    return parts;
   } catch (error) {
     db?.close();
     const { kind, message } = toOpenError(paths, error);
@@ -72,12 +88,7 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
   const { writer, wal, upkeep } = parts;
   switch (request.kind) {
     case "commit":
-      answering(request.call, () => {
-        const { call, packed, extras, nextLog } = request;
-        const outcome = writer.commit(unpackCommit(packed), extras, nextLog);
-        reply({ kind: "committed", call, outcome, packed }, [packed]);
-        upkeep.committed();
-      });
+      commit(parts, request);
       break;
     case "discard":
       answering(request.call, () => {
@@ -102,6 +113,19 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
     case "close":
       close(parts);
   }
+}
+
+function commit(
+  parts: OpenWriter,
+  { call, packed, extras, nextLog }: WriterRequest & { kind: "commit" },
+): void {
+  answering(call, () => {
+    const outcome = parts.writer.commit(unpackCommit(packed ?? parts.packed), extras, nextLog);
+    if (packed === undefined && outcome.kind === "committed")
+      parts.signalCommitted(call, outcome.syncMicros, 0);
+    else reply({ kind: "committed", call, outcome });
+    parts.upkeep.committed();
+  });
 }
 
 function* job(wiper: Wiper, request: WriterRequest & { kind: "wipe" | "compact" }): Steps<void> {
@@ -129,7 +153,8 @@ function fail(call: number, error: StoreError): void {
   reply({ kind: "failed", call, failure: error.failure, message: error.message });
 }
 
-function close({ db, writer, wal, upkeep, jobs, fileWatch }: OpenWriter): void {
+function close({ db, writer, wal, upkeep, jobs, fileWatch, requests }: OpenWriter): void {
+  requests.stop();
   jobs.stop();
   clearInterval(fileWatch);
   upkeep.stop();
@@ -145,8 +170,8 @@ function close({ db, writer, wal, upkeep, jobs, fileWatch }: OpenWriter): void {
   reply({ kind: "closed" });
 }
 
-function reply(message: WriterReply, transfer: ArrayBuffer[] = []): void {
-  self.postMessage(message, transfer);
+function reply(message: WriterReply): void {
+  self.postMessage(message, []);
 }
 
 /** Remembers a file, so that it is noticed when it is taken away under those who have it open. */

@@ -167,7 +167,7 @@ class Trial {
   }
 
   #commit({ rows = [], heads = [], ...extras }: Partial<Commit>): void {
-    const packed = unpackCommit(packCommit({ rows, heads }, undefined, 0));
+    const packed = unpackCommit(packCommit({ rows, heads }));
     expect(this.#writer.commit(packed, extras, 1000).kind).toBe("committed");
   }
 

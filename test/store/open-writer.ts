@@ -44,7 +44,7 @@ export function openWriter(directory: string, synchronous: "FULL" | "OFF" = "FUL
     compact: () => wiper.compact(),
     newLog: () => next++,
     commit: ({ rows, heads, ...extras }) =>
-      writer.commit(unpackCommit(packCommit({ rows, heads }, undefined, 0)), extras, next),
+      writer.commit(unpackCommit(packCommit({ rows, heads })), extras, next),
     number: (sql) => Number(queryOnce(db, sql)[0]?.[0]),
     [Symbol.dispose]() {
       writer.finalize();

@@ -49,10 +49,10 @@ const baseOf = ({ log, latest, bytes }: Head) => ({ log, latest, bytes });
 
 describe("packCommit() and unpackCommit()", () => {
   test("give back any commit, also from a buffer that was used before", () => {
-    let spare: ArrayBuffer | undefined;
+    let spare: ArrayBufferLike = new SharedArrayBuffer(2 ** 16);
     fc.assert(
       fc.property(commit, (sample) => {
-        spare = packCommit(sample, spare, 1024);
+        spare = packCommit(sample, spare);
         const { blocks, heads } = unpackCommit(spare);
         for (const block of blocks) seal(block.frame, lastOf(block));
         expect({ rows: blocks.flatMap(rowsOf), heads }).toEqual(unpacked(sample));
@@ -65,10 +65,7 @@ describe("packCommit() and unpackCommit()", () => {
     const spare = new ArrayBuffer(100);
     const empty = { rows: [], heads: [] };
     const large = { log: 1, sequence: 1, key: "k", findableId: undefined, contentHash: new Uint8Array(32) };
-    expect(packCommit(empty, spare, 32)).toBe(spare);
-    expect(packCommit(empty, new ArrayBuffer(2 ** 20), 32).byteLength).toBe(32);
-    expect(packCommit({ rows: [{ ...large, wire: new Uint8Array(100) }], heads: [] }, spare, 0)).not.toBe(
-      spare,
-    );
+    expect(packCommit(empty, spare)).toBe(spare);
+    expect(packCommit({ rows: [{ ...large, wire: new Uint8Array(100) }], heads: [] }, spare)).not.toBe(spare);
   });
 });

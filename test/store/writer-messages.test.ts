@@ -1,7 +1,9 @@
 import { expect, spyOn, test } from "bun:test";
+import type { Head } from "../../src/ledger/store-port.ts";
+import { LoneClient } from "../../src/store/lone-client.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import type { WriterRequest } from "../../src/store/writer-messages.ts";
-import { workerUrl } from "./sample-rows.ts";
+import { sampleAppend, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 test("a part of a large message is written without the rest of it going to the writer", async () => {
@@ -17,4 +19,39 @@ test("a part of a large message is written without the rest of it going to the w
   expect(sent.map((head) => head.root.buffer.byteLength)).toEqual([32]);
   expect((await store.signedHead("c"))?.root).toEqual(root);
   await store.close();
+});
+
+test("commits are written in the order of their calls, whether by signal or by message", async () => {
+  using directory = temporaryDirectory();
+  const store = await openSqliteStore({ directory: directory.path, workerUrl, synchronous: "OFF" });
+  const log = store.newLog();
+  let head: Head | undefined;
+  const next = async (isPlain: boolean): Promise<string> => {
+    const commit = sampleAppend("c", head, log, (head?.latest ?? 0) + 1);
+    head = commit.heads[0]?.to;
+    return (await store.commit(isPlain ? commit : { ...commit, signed: [] })).kind;
+  };
+  const all: Promise<string>[] = [];
+  for (let step = 0; step < 900; step += 1) {
+    all.push(next(step % 7 !== 0));
+    // Waits for all of them, for the older ones, or for none.
+    await all.at(-1 - ((step * step) % 5));
+  }
+  expect(new Set(await Promise.all(all))).toEqual(new Set(["committed"]));
+  expect((await store.commit(sampleAppend("c", undefined, store.newLog(), 1))).kind).toBe("head-moved");
+  expect(await next(true)).toBe("committed");
+  expect(await sequencesOf(store, log)).toHaveLength(901);
+  await store.close();
+});
+
+test.each([
+  ["stay awake for a lone client", 2, 1, 0.5, true],
+  ["sleep between rare appends", 2, 1, 5, false],
+  ["sleep if commits have several entries", 2, 3, 0.5, false],
+  ["sleep if there is one core", 1, 1, 0.5, false],
+])("threads %s", (_, cores, entries, periodMs, isAwake) => {
+  const lone = new LoneClient(cores);
+  const times = Array.from({ length: 50 }, (_, index) => lone.awakeAfter(entries, index * periodMs));
+  expect([times[0], times.at(-1) !== 0]).toEqual([0, isAwake]);
+  expect([1000, 2000, 3000].map((nowMs) => lone.awakeAfter(1, nowMs)).at(-1)).toBe(0);
 });

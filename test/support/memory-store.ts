@@ -33,7 +33,7 @@ export function createMemoryStore(
     head: async (contextId) => reader.head(contextId),
     newLog: () => next++,
     commit: async ({ rows, heads, ...extras }) =>
-      writer.commit(unpackCommit(packCommit({ rows, heads }, undefined, 0)), extras, next),
+      writer.commit(unpackCommit(packCommit({ rows, heads })), extras, next),
     discard: async (log, after) => writer.discard(log, after),
     erase: async (steps) => writer.erase(steps),
     // It has no files.

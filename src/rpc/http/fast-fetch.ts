@@ -83,11 +83,14 @@ export function createFastFetch(
         .bytes()
         .then((bytes) => take(bytes) ?? general(request, pass, { bytes, rest: undefined }));
     // Where there is no room for a body that is long, or of unknown length, the general path says so.
-    return bodies
-      .read(request, length, plainBytesMax)
-      .then(
-        (body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, pass, body),
-      );
+    const read = (): Promise<Response> =>
+      bodies
+        .read(request, length, plainBytesMax)
+        .then(
+          (body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, pass, body),
+        );
+    // Other calls would miss that their client has gone meanwhile.
+    return length === undefined && path.includes("/Append") ? bodies.nextTurn().then(read) : read();
   };
 }
 

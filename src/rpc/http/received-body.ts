@@ -43,6 +43,7 @@ const announcedBytesMax = 32 * 1024 * 1024;
 export class BodyReader {
   readonly #budget: ByteBudget;
   #announcedBytes = 0;
+  #turn: Promise<void> | undefined;
 
   constructor(budget: ByteBudget) {
     this.#budget = budget;
@@ -65,6 +66,16 @@ export class BodyReader {
   async #inPieces(request: Request, bytesMax: number): Promise<ReceivedBody> {
     using account = this.#budget.open();
     return await readWhile(request, (length) => length <= bytesMax && hasRoom(account, length));
+  }
+
+  /** Resolves in the next turn of the event loop. A short body has arrived whole by then, and reading it in pieces costs a fifth. */
+  nextTurn(): Promise<void> {
+    return (this.#turn ??= new Promise((resolve) => {
+      setImmediate(() => {
+        this.#turn = undefined;
+        resolve();
+      });
+    }));
   }
 }
 
