@@ -24,7 +24,7 @@ import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
 import { createLedgerService } from "./ledger-service.ts";
 import { createReflection } from "./reflection-service.ts";
-import { withCheckedBody, answerQuery } from "./incoming/checked-body.ts";
+import { answerBody, answerQuery } from "./incoming/checked-body.ts";
 import { withParsedMessages } from "./incoming/parsed-messages.ts";
 import { answeringInPieces } from "./large/in-pieces.ts";
 import type { ByteBudget } from "./byte-budget.ts";
@@ -131,7 +131,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
         return withWebText((request) =>
           request.method === "GET"
             ? answerQuery(request, method, guarded)
-            : guarded(withCheckedBody(request, method, incoming)),
+            : answerBody(request, method, incoming, guarded),
         )(sent);
       };
       const isStream = method.methodKind !== "unary";

@@ -11,7 +11,7 @@ import {
   LoadStreamRequestSchema,
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { framed } from "../../src/rpc/fast/plain-answers.ts";
-import { withCheckedBody } from "../../src/rpc/incoming/checked-body.ts";
+import { answerBody } from "../../src/rpc/incoming/checked-body.ts";
 import { requestBudget } from "../../src/rpc/byte-budget.ts";
 import { checkJsonValues, checkParts } from "../../src/rpc/incoming/message-check.ts";
 import { callHttp, callHttp2, type Listening, startListeners } from "../support/ledger-listeners.ts";
@@ -93,7 +93,7 @@ describe("a ByteBudget", () => {
   });
 });
 
-describe("withCheckedBody()", () => {
+describe("answerBody()", () => {
   test("unpacks a stream of any length: what was passed on is no longer held", async () => {
     const budget = requestBudget();
     const chunk = new Uint8Array(4 * 1024 * 1024);
@@ -111,16 +111,16 @@ describe("withCheckedBody()", () => {
       body: body(),
       signal: new AbortController().signal,
     };
-    const checked = withCheckedBody(request, LedgerService.method.loadStream, {
-      budget,
-      over: request.signal,
-    });
     let passed = 0;
-    // What was parsed is beside the body, which has an empty message for each.
-    for await (const one of checked.body as AsyncIterable<Uint8Array>) {
-      expect(one).toEqual(new Uint8Array(5));
-      passed += 1;
-    }
+    const incoming = { budget, over: request.signal };
+    await answerBody(request, LedgerService.method.loadStream, incoming, async (checked) => {
+      // What was parsed is beside the body, which has an empty message for each.
+      for await (const one of checked.body as AsyncIterable<Uint8Array>) {
+        expect(one).toEqual(new Uint8Array(5));
+        passed += 1;
+      }
+      return { status: 200 };
+    });
     expect([passed, budget.held]).toEqual([frames, 0]);
   }, 60_000);
 });

@@ -47,11 +47,48 @@ interface Reading {
   readonly parsed: ParsedMessages;
 }
 
-/** Returns the request with empty messages in its body, and the parsed ones beside it. */
-export function withCheckedBody(
+/** What the body of one call holds of the budget. */
+interface Holding {
+  readonly account: ByteAccount;
+  /** The call needs no more of the body, and may never ask for it. */
+  isOver: boolean;
+}
+
+/** Answers a call with what `handler` returns for the checked request. Connect does not end a body that it stops reading. */
+export async function answerBody(
   request: UniversalServerRequest,
   method: DescMethod,
   { budget, over }: { readonly budget: ByteBudget; readonly over: AbortSignal },
+  handler: UniversalHandlerFn,
+): Promise<UniversalServerResponse> {
+  const holding = { account: budget.open(), isOver: false };
+  const release = (): void => {
+    holding.isOver = true;
+    holding.account.close();
+  };
+  const answering = handler(withCheckedBody(request, method, holding, over));
+  // Only this kind reads on after its answer has begun.
+  if (method.methodKind !== "bidi_streaming") return await answering.finally(release);
+  if (request.signal.aborted) release();
+  else request.signal.addEventListener("abort", release);
+  const answer = await answering;
+  return answer.body === undefined ? answer : { ...answer, body: followedBy(answer.body, release) };
+}
+
+async function* followedBy(body: AsyncIterable<Uint8Array>, last: () => void): AsyncGenerator<Uint8Array> {
+  try {
+    yield* body;
+  } finally {
+    last();
+  }
+}
+
+/** Returns the request with empty messages in its body, and the parsed ones beside it. */
+function withCheckedBody(
+  request: UniversalServerRequest,
+  method: DescMethod,
+  holding: Holding,
+  over: AbortSignal,
 ): UniversalServerRequest {
   const { body, header } = request;
   if (!isStream(body)) return request;
@@ -68,7 +105,7 @@ export function withCheckedBody(
   const json = (unary ?? framing)?.[1]?.toLowerCase() === "json";
   const parsed = new ParsedMessages();
   const bytesMax = messageBytesMax(method);
-  const reading = { method, json, compression, account: budget.open(), bytesMax, parsed };
+  const reading = { method, json, compression, account: holding.account, bytesMax, parsed };
   const contextValues = carrying(parsed);
   if (unary === null) {
     const frames = (whole: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> =>
@@ -76,7 +113,7 @@ export function withCheckedBody(
     // A client that may send many messages goes on until it has an answer.
     const isOne = method.methodKind === "unary" || method.methodKind === "server_streaming";
     const checked = isOne ? lettingPass(body, reading, frames) : frames(body);
-    return { ...request, contextValues, body: releasing(reading, checked) };
+    return { ...request, contextValues, body: releasing(holding, checked) };
   }
   const length = Number(header.get("content-length") ?? 0);
   return {
@@ -84,23 +121,23 @@ export function withCheckedBody(
     contextValues,
     header: without(header, ...(compression === undefined ? [] : ["content-encoding"]), "content-length"),
     body: releasing(
-      reading,
+      holding,
       lettingPass(body, reading, (whole) => checkedMessage(whole, length, reading)),
     ),
   };
 }
 
 /** Gives back what a body held, however it ends, and says why in the way of the protocols. */
-async function* releasing(
-  { account }: Reading,
-  body: AsyncGenerator<Uint8Array>,
-): AsyncGenerator<Uint8Array> {
+async function* releasing(holding: Holding, body: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
-    yield* body;
+    for await (const piece of body) {
+      if (holding.isOver) holding.account.close();
+      yield piece;
+    }
   } catch (error) {
     throw toConnectError(error);
   } finally {
-    account.close();
+    holding.account.close();
   }
 }
 
