@@ -29,6 +29,7 @@ const ownSettings = Uint8Array.from(
 const sharedBytesMax = 64 * 1024;
 /** Clients measure the bandwidth with a ping for each answer, so every frame that does work allows some that do none. */
 const idleFramesPerUseful = 4;
+const wakingPing = new Uint8Array(8);
 
 export interface ConnectionEvents {
   /** A request has begun. */
@@ -70,6 +71,11 @@ export class Connection implements StreamHost {
   #window: number = limits.grpcConnectionWindowBytes;
   #consumedBytes = 0;
   #unansweredPing: Uint8Array | undefined;
+  /** Bytes of requests since the client was last asked for a sign of life. */
+  #uploadedBytes = 0;
+  #isWaking = false;
+  /** The client has sent GOAWAY. */
+  #isLeaving = false;
   #isClosed = false;
 
   constructor(wire: Wire, events: ConnectionEvents) {
@@ -103,19 +109,28 @@ export class Connection implements StreamHost {
     }
   }
 
-  /** Asks the client for a sign of life. Returns false if it has not answered the last time. */
+  /** Asks the client for a sign of life. Returns false if it has given none since the last time. */
   ping(): boolean {
-    if (this.#unansweredPing !== undefined) return false;
+    // On a slow link the echo waits behind an upload.
+    const isUploading = this.#uploadedBytes >= payloadBytesMax;
+    this.#uploadedBytes = 0;
+    if (this.#unansweredPing !== undefined) return isUploading;
     this.#unansweredPing = crypto.getRandomValues(new Uint8Array(8));
     this.sender.control(frameType.ping, 0, 0, this.#unansweredPing);
     return true;
+  }
+
+  wake(): void {
+    // One at a time: clients end a connection that floods them with pings.
+    if (!this.#isWaking) this.sender.control(frameType.ping, 0, 0, wakingPing);
+    this.#isWaking = true;
   }
 
   /** Accepts no more streams, and ends the socket after the last answer. */
   goAway(): void {
     this.#sendGoAway(errorCode.none, "");
     for (const stream of this.#streams.values()) stream.closeAfterAnswer();
-    if (this.#streams.size === 0) this.#close(true);
+    this.#closeIfDone();
   }
 
   /** The socket has closed. */
@@ -133,7 +148,13 @@ export class Connection implements StreamHost {
 
   forget(id: number): void {
     this.#streams.delete(id);
-    if (this.#finalId !== undefined && this.#streams.size === 0) this.#close(true);
+    this.#closeIfDone();
+  }
+
+  #closeIfDone(): void {
+    if (this.#streams.size > 0) return;
+    if (this.#finalId !== undefined) this.#close(true);
+    else if (this.#isLeaving) this.goAway();
   }
 
   #sendGoAway(code: number, text: string): void {
@@ -167,8 +188,12 @@ export class Connection implements StreamHost {
         return this.#ping(frame);
       case frameType.windowUpdate:
         return this.#windowUpdate(frame);
+      case frameType.goAway:
+        this.#countIdle();
+        this.#isLeaving = true;
+        return this.#closeIfDone();
       default:
-        // Priorities and extensions are ignored. So is GOAWAY: it is about streams that a server begins.
+        // Priorities and extensions are ignored.
         return this.#countIdle();
     }
   }
@@ -207,6 +232,7 @@ export class Connection implements StreamHost {
     const isLast = (flags & flag.endStream) !== 0;
     const size = end - start;
     this.#window -= length;
+    this.#uploadedBytes += size;
     if (this.#window < 0)
       throw new ConnectionError(errorCode.flowControl, "the connection's window is exceeded");
     if (size > 0) this.#usefulFrames += 1;
@@ -266,6 +292,7 @@ export class Connection implements StreamHost {
     this.#countIdle();
     const payload = Buffer.from(bytes.subarray(start, end));
     if (!(flags & flag.ack)) this.sender.control(frameType.ping, flag.ack, 0, payload);
+    else if (payload.equals(wakingPing)) this.#isWaking = false;
     else if (this.#unansweredPing !== undefined && payload.equals(this.#unansweredPing))
       this.#unansweredPing = undefined;
   }

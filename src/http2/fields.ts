@@ -13,6 +13,8 @@ const connectionNames = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
+/** Of these the first value counts: a gRPC library may add its own to that in the metadata of a call. */
+const singleNames = new Set(["authorization", "content-type", "user-agent"]);
 
 /** A header field. It is checked once, however many requests refer to it. */
 export interface Field {
@@ -21,10 +23,15 @@ export interface Field {
   /** What it counts towards the size of a table or a list. */
   readonly size: number;
   readonly kind: (typeof pseudoNames)[number] | "regular" | "malformed";
+  /** Its kind if the value were right. */
+  readonly nameKind: Field["kind"];
 }
 
-/** Blanks around a value are dropped, not refused: gRPC libraries send metadata as it was given to them. */
-export function fieldOf(name: string, value: string): Field {
+/**
+ * Blanks around a value are dropped, not refused: gRPC libraries send metadata as it was given to them. A name from a table comes
+ * with its `nameKind`, because two bytes can refer to thousands.
+ */
+export function fieldOf(name: string, value: string, nameKind = kindOfName(name)): Field {
   let start = 0;
   let end = value.length;
   while (start < end && isBlank(value[start])) start += 1;
@@ -33,7 +40,8 @@ export function fieldOf(name: string, value: string): Field {
     name,
     value: value.slice(start, end),
     size: name.length + value.length + 32,
-    kind: kindOf(name, value),
+    kind: fitsName(name, value) ? nameKind : "malformed",
+    nameKind,
   };
 }
 
@@ -41,14 +49,14 @@ function isBlank(character: string | undefined): boolean {
   return character === " " || character === "\t";
 }
 
-function kindOf(name: string, value: string): Field["kind"] {
-  if (name.startsWith(":"))
-    return /^[!-~\x80-\xff]+$/.test(value)
-      ? (pseudoNames.find((one) => one === name) ?? "malformed")
-      : "malformed";
-  if (!/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || /[\0\r\n]/.test(value)) return "malformed";
-  if (connectionNames.has(name) || (name === "te" && value.toLowerCase() !== "trailers")) return "malformed";
-  return "regular";
+function kindOfName(name: string): Field["kind"] {
+  if (name.startsWith(":")) return pseudoNames.find((one) => one === name) ?? "malformed";
+  return /^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) && !connectionNames.has(name) ? "regular" : "malformed";
+}
+
+function fitsName(name: string, value: string): boolean {
+  if (name.startsWith(":")) return /^[!-~\x80-\xff]+$/.test(value);
+  return name === "te" ? value.toLowerCase() === "trailers" : !/[\0\r\n]/.test(value);
 }
 
 /** The headers of a request. */
@@ -82,17 +90,21 @@ export class RequestHead {
   }
 
   /** All but the pseudo-headers. */
-  get fields(): readonly Field[] {
-    return this.#fields.slice(this.#firstRegular);
+  toHeaders(): Headers {
+    const headers = new Headers();
+    for (const { name, value } of this.#fields.slice(this.#firstRegular))
+      if (!singleNames.has(name) || !headers.has(name)) headers.append(name, value);
+    return headers;
   }
 
-  /** Takes a name in lower case. Several values are joined by commas. */
+  /** Takes a name in lower case. The values of a list are joined by commas. */
   header(name: string): string | undefined {
     let found: string | undefined;
     for (let at = this.#firstRegular; at < this.#fields.length; at += 1) {
       const field = this.#fields[at];
-      if (field !== undefined && field.name.length === name.length && field.name === name)
-        found = found === undefined ? field.value : `${found}, ${field.value}`;
+      if (field?.name.length !== name.length || field.name !== name) continue;
+      if (found === undefined) found = field.value;
+      else if (!singleNames.has(name)) found += `, ${field.value}`;
     }
     return found;
   }

@@ -138,9 +138,10 @@ export class HeaderDecoder {
 
   #spelled(bytes: Buffer, isAdded: boolean): Field {
     const index = this.#integer(bytes, isAdded ? 0x3f : 0x0f);
-    const name = index === 0 ? this.#literal(bytes, isAdded).text : this.#indexed(index).name;
+    const named = index === 0 ? undefined : this.#indexed(index);
+    const name = named?.name ?? this.#literal(bytes, isAdded).text;
     const value = this.#literal(bytes, isAdded);
-    if (value.field?.name !== name) value.field = fieldOf(name, value.text);
+    if (value.field?.name !== name) value.field = fieldOf(name, value.text, named?.nameKind);
     if (isAdded) {
       this.#table.push(value.field);
       this.#tableBytes += value.field.size;

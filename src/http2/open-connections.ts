@@ -84,7 +84,8 @@ export class OpenConnections {
     socket.on("data", (bytes: Buffer) => connection.receive(bytes));
     socket.on("drain", () => connection.sender.drained());
     socket.on("error", (error) => service.failed(error));
-    socket.once("finish", linger);
+    // A client that leaves by itself may still be taking its last answer. The keepalive bounds that.
+    socket.once("finish", () => this.#allClosed !== undefined && linger());
     socket.once("end", () => socket.destroy());
     socket.once("close", () => {
       clearInterval(keepalive);

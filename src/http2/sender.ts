@@ -1,5 +1,7 @@
 import { FrameWriter } from "./frame-writer.ts";
 import { defaultWindowBytes, flag, frameType, payloadBytesMax } from "./frames.ts";
+import { Queue, type Queued } from "./queue.ts";
+import { writeLater, writeSoon } from "./write-turns.ts";
 
 /** What a connection needs of its socket. */
 export interface Wire {
@@ -10,26 +12,30 @@ export interface Wire {
 }
 
 /** What one stream has still to send. Bodies are held by reference, so streams can share them. */
-export interface Outgoing {
+export interface Outgoing extends Queued<Outgoing> {
   readonly id: number;
   headers: Uint8Array | undefined;
   body: Uint8Array[];
   bodyBytes: number;
   trailers: Uint8Array | undefined;
   isEnded: boolean;
+  /** Its writer waits until all of it is sent. */
+  owesDrain: boolean;
   /** The stream's window, less the initial window of the connection's settings. */
   credit: number;
   /** Bytes that were sent since `takenMs` was set. */
   takenBytes: number;
   takenMs: number;
-  /** Is told after the write that took the last of what waited; `isLast` if that ended the stream. */
+  /** Is told after the write that took the last of what waited, if that ended the stream (`isLast`) or its writer waits. */
   readonly owner: { sent(isLast: boolean): void };
 }
 
 /** A stream sends this much before the next one has its turn, and asks its writer to wait when it holds as much. */
 export const pieceBytes = 64 * 1024;
 /** A connection sends about this much before the event loop has its turn. */
-const writeBytes = 512 * 1024;
+const burstBytes = 512 * 1024;
+/** About this much is written at once. On a slow link a ping waits behind it. */
+const writeBytes = 2 * pieceBytes;
 const emptyTable = Uint8Array.of(0x20);
 
 /** Shared by all connections: it is filled and emptied without any other code running in between. */
@@ -45,9 +51,9 @@ export class Sender {
   owesTableSize = false;
   readonly #wire: Wire;
   #control: Parameters<FrameWriter["frame"]>[] = [];
-  readonly #ready = new Set<Outgoing>();
+  readonly #ready = new Queue<Outgoing>();
   /** Streams that wait for the window of the connection. */
-  readonly #starved = new Set<Outgoing>();
+  readonly #starved = new Queue<Outgoing>();
   /** Bytes that were sent since this last waited for the event loop. */
   #burstBytes = 0;
   #isScheduled = false;
@@ -72,13 +78,13 @@ export class Sender {
 
   /** A stream has something new to send, or a larger window. */
   offer(stream: Outgoing): void {
-    this.#ready.add(stream);
+    // One that waits for the connection's window keeps its place, unless it no longer needs any.
+    if (stream.queue === undefined || stream.bodyBytes === 0) this.#ready.add(stream);
     this.schedule();
   }
 
   withdraw(stream: Outgoing): void {
-    if (this.#ready.size > 0) this.#ready.delete(stream);
-    if (this.#starved.size > 0) this.#starved.delete(stream);
+    stream.queue?.delete(stream);
   }
 
   drained(): void {
@@ -89,10 +95,9 @@ export class Sender {
   schedule(): void {
     if (this.#isScheduled || this.#isBlocked) return;
     this.#isScheduled = true;
-    // The next tick comes after all promises that are settled together, such as the answers of one commit.
-    if (this.#burstBytes < writeBytes) return process.nextTick(this.#flush);
+    if (this.#burstBytes < burstBytes) return writeSoon(this);
     this.#burstBytes = 0;
-    setImmediate(this.#flush);
+    writeLater(this);
   }
 
   /** Sends nothing more. If the socket is still open, it gets the control frames that wait and is ended. */
@@ -104,20 +109,20 @@ export class Sender {
     this.#wire.end();
   }
 
-  readonly #flush = (): void => {
+  /** Writes what is ready. Is called once after {@link schedule}. */
+  flush(): void {
     this.#isScheduled = false;
     if (this.#isClosed) return;
     this.#writeControl();
     const emptied: Outgoing[] = [];
     const ended: Outgoing[] = [];
     while (writer.length < writeBytes) {
-      const queue = this.#starved.size > 0 && this.window > 0 ? this.#starved : this.#ready;
-      if (queue.size === 0) break;
-      for (const stream of queue) {
-        this.withdraw(stream);
-        if (this.#writeStream(stream)) (stream.isEnded ? ended : emptied).push(stream);
-        if (writer.length >= writeBytes || this.window <= 0) break;
-      }
+      const stream = (this.window > 0 ? this.#starved.first : undefined) ?? this.#ready.first;
+      if (stream === undefined) break;
+      this.withdraw(stream);
+      if (!this.#writeStream(stream)) continue;
+      if (stream.isEnded) ended.push(stream);
+      else if (stream.owesDrain) emptied.push(stream);
     }
     this.#burstBytes += writer.length;
     const isFull = writer.length >= writeBytes;
@@ -125,7 +130,7 @@ export class Sender {
     if (isFull) this.schedule();
     for (const { owner } of ended) owner.sent(true);
     for (const { owner } of emptied) owner.sent(false);
-  };
+  }
 
   #writeControl(): void {
     if (this.#control.length === 0) return;
@@ -185,6 +190,7 @@ export class Sender {
       rest -= part.length;
       whole += 1;
     }
-    stream.body = stream.bodyBytes === 0 ? [] : stream.body.slice(whole);
+    if (whole === 1 && stream.bodyBytes === 0) stream.body.pop();
+    else stream.body = stream.body.slice(whole);
   }
 }

@@ -41,6 +41,8 @@ export interface StreamHost {
   readonly sender: Sender;
   consumed(bytes: number): void;
   forget(id: number): void;
+  /** Sees to it that another frame reaches the client. */
+  wake(): void;
 }
 
 /** A stream as its connection sees it. */
@@ -60,7 +62,6 @@ export class OpenStream implements Stream {
   #listeners: ((resetCode: number | undefined) => void)[] | undefined;
   #resetCode: number | undefined;
   #consumedBytes = 0;
-  #owesDrain = false;
   #closesAfterAnswer = false;
   #isForgotten = false;
 
@@ -74,10 +75,14 @@ export class OpenStream implements Stream {
       bodyBytes: 0,
       trailers: undefined,
       isEnded: false,
+      owesDrain: false,
       credit: 0,
       takenBytes: 0,
       takenMs: 0,
       owner: this,
+      queue: undefined,
+      previous: undefined,
+      next: undefined,
     };
   }
 
@@ -111,8 +116,8 @@ export class OpenStream implements Stream {
     if (bytes.length > 0) this.outgoing.body.push(bytes);
     this.outgoing.bodyBytes += bytes.length;
     this.#offer();
-    this.#owesDrain ||= this.outgoing.bodyBytes >= pieceBytes;
-    return !this.#owesDrain;
+    this.outgoing.owesDrain ||= this.outgoing.bodyBytes >= pieceBytes;
+    return !this.outgoing.owesDrain;
   }
 
   end(trailers?: Uint8Array): void {
@@ -157,7 +162,7 @@ export class OpenStream implements Stream {
     this.body.complete(mayShare);
     if (!isAnswered) return;
     // curl 7 ends an upload that was refused, and notices that its call is over only when another frame arrives.
-    this.#host.sender.control(frameType.ping, 0, 0, new Uint8Array(8));
+    this.#host.wake();
     this.#forget();
   }
 
@@ -179,8 +184,8 @@ export class OpenStream implements Stream {
       if (this.body.isComplete) this.#forget();
       // Not always: some clients lose an answer if they are stopped while they send.
       else if (this.#closesAfterAnswer) this.reset(errorCode.none);
-    } else if (this.#owesDrain && this.isWritable && this.outgoing.bodyBytes === 0) {
-      this.#owesDrain = false;
+    } else if (this.isWritable && this.outgoing.bodyBytes === 0) {
+      this.outgoing.owesDrain = false;
       this.onDrain?.();
     }
   }

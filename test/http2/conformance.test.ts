@@ -193,6 +193,7 @@ function casesOf(fields: Pairs): { readonly rules: Cases; readonly choices: Case
     answer: {
       "as many headers as allowed": also(...filler(limits.grpcHeadersMax)),
       "a header of 60 kB": also(["x", "y".repeat(60_000)]),
+      "content-type twice": also(["content-type", "application/grpc"]),
       "blanks around a value": also(["grpc-timeout", " 1M\t"]),
       "frames after a reset": [
         begin,

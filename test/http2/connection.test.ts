@@ -2,6 +2,7 @@ import { afterAll, describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
 import { headerBlock } from "../../src/http2/hpack.ts";
+import { until } from "../support/until.ts";
 import { echo, MemoryClient, ok } from "./memory-client.ts";
 import {
   ACK,
@@ -11,6 +12,7 @@ import {
   END,
   END_HEADERS,
   endings,
+  GOAWAY,
   grant,
   HEADERS,
   headers,
@@ -132,7 +134,7 @@ describe("answers", () => {
       stream.write(zeros(bytes));
     }
     const got = await client.send();
-    expect([bodyOf(got, 1).length < MiB, bodyOf(got, 3).length]).toEqual([true, 1]);
+    expect([bodyOf(got, 1).length <= MiB / 8, bodyOf(got, 3).length]).toEqual([true, 1]);
     client.isReading = true;
     client.connection.sender.drained();
     await client.send();
@@ -149,6 +151,17 @@ describe("answers", () => {
     await new Promise(setImmediate);
     expect(client.writes).toBeLessThan(30);
     client.connection.lost();
+  });
+
+  test("to very many connections leave turns to others", async () => {
+    const clients = Array.from({ length: 1000 }, () => new MemoryClient());
+    const written = (): number => clients.filter(({ writes }) => writes > 0).length;
+    await new Promise(setImmediate);
+    expect(written()).toBeLessThan(500);
+    const other = new MemoryClient();
+    await new Promise((resolve) => process.nextTick(resolve));
+    expect(other.writes).toBe(1);
+    await until("all have their write", () => written() === clients.length);
   });
 
   test("confirm a smaller header table once, and continue long headers", async () => {
@@ -196,6 +209,21 @@ describe("a request", () => {
     expect(client.connection.streams).toEqual([]);
   });
 
+  test("that was answered early, like many others, does not flood its client with pings", async () => {
+    const client = new MemoryClient((stream) => stream.respond(ok) && stream.end());
+    await client.send(times(1201, shortHeaders));
+    const pings = await client.send(times(1200, (id) => raw(DATA, END, id)));
+    expect(pings.length).toBe(1);
+    const reply = raw(PING, ACK, 0, pings[0]?.payload ?? zeros(0));
+    expect(await client.send(reply, raw(DATA, END, 2401))).toMatchObject([{ type: PING }]);
+  });
+
+  test("that repeats its token has the first one, and other headers are joined", () => {
+    const twice = ["a", "b"].flatMap((value) => Object.entries({ authorization: value, via: value }));
+    const stream = new MemoryClient().open([...post, ...twice]);
+    expect([stream.header("authorization"), stream.header("via")]).toEqual(["a", "a, b"]);
+  });
+
   test("that waits is kept in few pieces, however small its frames", async () => {
     const client = new MemoryClient();
     const { body } = client.open();
@@ -229,7 +257,27 @@ describe("a connection", () => {
     expect([endings(await client.send(raw(DATA, END, 1))), client.isEnded]).toEqual([["answer"], true]);
   });
 
-  test("takes only the echo of its own ping as a sign of life", async () => {
+  test("ends after its last call if the client says GOAWAY", async () => {
+    const client = new MemoryClient(echo);
+    await client.send(shortHeaders(1), raw(GOAWAY, 0, 0, zeros(8)));
+    expect(client.isEnded).toBe(false);
+    expect([endings(await client.send(raw(DATA, END, 1))), client.isEnded]).toEqual([
+      ["answer", "goaway NO_ERROR"],
+      true,
+    ]);
+  });
+
+  test("takes an upload that goes on as a sign of life, but no trickle", async () => {
+    const client = new MemoryClient();
+    client.open();
+    client.connection.ping();
+    for (const bytes of [16_384, 16_384, 100]) {
+      await client.send(raw(DATA, 0, 1, zeros(bytes)));
+      expect(client.connection.ping()).toBe(bytes > 100);
+    }
+  });
+
+  test("takes the echo of its own ping as a sign of life, and no other", async () => {
     const client = new MemoryClient();
     expect((await client.send(ping)).at(-1)).toMatchObject({ flags: ACK, payload: ping.subarray(9) });
     client.connection.ping();

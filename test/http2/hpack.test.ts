@@ -1,8 +1,8 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { HeaderDecoder, headerBlock } from "../../src/http2/hpack.ts";
 import { pythonWith } from "../support/python.ts";
-import { hex } from "./raw-frames.ts";
+import { block, hex } from "./raw-frames.ts";
 
 const python = await pythonWith("hpack");
 
@@ -59,4 +59,16 @@ test("a string that is remembered is not taken for one that is nearly the same",
       expect(decoder.decode(block, 0, block.length)?.map(({ name, value }) => [name, value])).toEqual(fields);
     }),
   );
+});
+
+test.each([
+  ["a", "regular"],
+  ["A", "malformed"],
+] as const)("a long name is checked once, however often it is referred to: %s", (letter, kind) => {
+  const name = letter.repeat(4000);
+  const bytes = Buffer.concat([block([[name, "\n"]]).fill(0x40, 0, 1), hex("7e00".repeat(10))]);
+  using checks = spyOn(RegExp.prototype, "test");
+  const fields = new HeaderDecoder().decode(bytes, 0, bytes.length);
+  expect(checks.mock.calls.filter(([text]) => text === name).length).toBe(1);
+  expect([fields?.[0]?.kind, fields?.[10]?.kind]).toEqual(["malformed", kind]);
 });

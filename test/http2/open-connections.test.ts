@@ -7,13 +7,13 @@ import type { Stream } from "../../src/http2/stream.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { until } from "../support/until.ts";
 import { ok } from "./memory-client.ts";
-import { END, grant, headers, opening, post, settings, zeros } from "./raw-frames.ts";
+import { END, GOAWAY, grant, headers, opening, post, raw, settings, zeros } from "./raw-frames.ts";
 
 /** More than the buffers of the system hold. */
 const answer = zeros(48 * 1024 * 1024);
 
 /** A server with a client that has the widest windows, is being sent the answer, and reads nothing. */
-async function stalled(isSecure: boolean) {
+async function stalled(isSecure: boolean, allowHalfOpen = false) {
   using files = isSecure ? await selfSigned() : undefined;
   const pems = files && { cert: await Bun.file(files.cert).text(), key: await Bun.file(files.key).text() };
   const server = pems ? tls.createServer(pems) : net.createServer();
@@ -25,7 +25,7 @@ async function stalled(isSecure: boolean) {
     failed() {},
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const place = { host: "127.0.0.1", port: (server.address() as net.AddressInfo).port };
+  const place = { host: "127.0.0.1", port: (server.address() as net.AddressInfo).port, allowHalfOpen };
   const client: net.Socket = pems ? tls.connect({ ...place, ca: pems.cert }) : net.connect(place);
   client
     .on("error", () => {})
@@ -65,6 +65,17 @@ for (const isSecure of [false, true])
       for await (const piece of open.client) bytes += (piece as Buffer).length;
       await closed;
       expect([bytes > answer.length, open.told]).toEqual([true, [undefined]]);
+    });
+
+    test("ends a connection that was kept for the last answer after the client's GOAWAY", async () => {
+      using open = await stalled(isSecure, true);
+      open.client.write(raw(GOAWAY, 0, 0, zeros(8)));
+      open.stream.dropUnsent();
+      open.stream.end();
+      await once(open.client.resume(), "end");
+      await Bun.sleep(300);
+      expect((open.stream.connection as net.Socket).destroyed).toBe(false);
+      await open.connections.close(0);
     });
 
     test("does not wait for a client that has gone", async () => {

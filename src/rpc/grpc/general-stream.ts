@@ -101,14 +101,12 @@ async function* bodyOf(stream: Stream, received: Buffer | undefined): AsyncGener
 function universalRequest(stream: Stream, body: AsyncIterable<Uint8Array>): UniversalServerRequest {
   const abort = new AbortController();
   stream.onClose((resetCode) => abort.abort(resetCode === undefined ? undefined : resetError(resetCode)));
-  const { method, scheme, authority = "localhost", path, fields } = stream.head;
-  const header = new Headers();
-  for (const { name, value } of fields) header.append(name, value);
+  const { method, scheme, authority = "localhost", path } = stream.head;
   return {
     httpVersion: "2.0",
     method,
     url: `${scheme}://${authority}${path}`,
-    header: withoutEndlessDeadline(header),
+    header: withoutEndlessDeadline(stream.head.toHeaders()),
     body,
     signal: abort.signal,
   };
