@@ -38,7 +38,7 @@ export class ErasureWriter {
   written(block: Block): void {
     if (block.key !== null && !sameBytes(block.key, recordKey)) return;
     for (const cursor = new FrameCursor(block); cursor.next();)
-      if (sameBytes(cursor.key(), recordKey)) this.#sql.pend.run(block.log, cursor.sequence);
+      if (cursor.hasKey(recordKey)) this.#sql.pend.run(block.log, cursor.sequence);
   }
 
   /** Makes the records of a log pending, from sequence `first` on. Those of a damaged block follow when that is repaired. */

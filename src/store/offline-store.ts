@@ -10,7 +10,7 @@ import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { Head, SignedHead, Store, StoredContext, WholeStore } from "../ledger/store-port.ts";
 import { dataPaths } from "./data-directory.ts";
 import { EntryReader } from "./entries/entry-reader.ts";
-import { correctedFrames } from "./entries/stored-block.ts";
+import { blockFaults } from "./entries/block-faults.ts";
 import { FactsReader } from "./facts.ts";
 import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
 import { queryOnce, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
@@ -92,7 +92,7 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
         queryOnce(db, `PRAGMA integrity_check(${faultsMax})`)
           .map(([text]) => String(text))
           .filter((text) => text !== "ok")
-          .concat(schema < blocksSchema ? [] : (unlessDamaged(() => correctedFrames(db, faultsMax)) ?? []))
+          .concat(schema < blocksSchema ? [] : (unlessDamaged(() => blockFaults(db, faultsMax)) ?? []))
           .slice(0, faultsMax),
       ),
     isOfCluster: () =>

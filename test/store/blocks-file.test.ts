@@ -8,6 +8,7 @@ import { verifyData } from "../../src/damage/verify-data.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import type { NewRow } from "../../src/ledger/store-port.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
+import { blockFaults } from "../../src/store/entries/block-faults.ts";
 import { idHash } from "../../src/store/entries/frame.ts";
 import { openLoneReader } from "../../src/store/lone-reader.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
@@ -152,6 +153,38 @@ test("ids with the same hash are told apart", () => {
   );
   expect([...reader.findByIds(1, pair).values()].map(({ sequence }) => sequence)).toEqual([1, 2]);
   expect(reader.repeatedId(1, "")).toEqual({ kind: "none" });
+});
+
+test.each([1, 2 ** 32 - 200, 2 ** 50])("entries that come one by one after %d are merged", (base) => {
+  using directory = temporaryDirectory();
+  using open = openWriter(directory.path, "OFF");
+  using reader = publish(open, sampleRows(1, 1, 1));
+  const log = base + 1;
+  open.db.run("UPDATE context SET log = ?, latest = ?", [log, base]);
+  const rows = numbers(base + 1, base + 400).map((n) => sampleRow(log, n, { id: `i${n}`, wireBytes: 318 }));
+  for (const row of rows) {
+    const heads = [
+      { contextId: "c", from: sampleHead(log, row.sequence - 1), to: sampleHead(log, row.sequence) },
+    ];
+    // This commit is rolled back after its merge.
+    if (row === rows[127])
+      expect(() => open.commit({ rows: [row], heads, also: [{ kind: "repair" }] })).toThrow();
+    open.commit({ rows: [row], heads });
+  }
+  expect(open.number("SELECT count(*) FROM block")).toBeLessThan(170);
+  const stored = rows.map(({ sequence, contentHash, wire }) => ({ sequence, contentHash, wire }));
+  for (const key of [undefined, "facts"])
+    expect(reader.read({ ...wholeLog, log, after: base, through: base + 400, key })).toEqual(stored);
+  expect([
+    ...reader
+      .findByIds(
+        log,
+        rows.map(({ sequence }) => `i${sequence}`),
+      )
+      .values(),
+  ]).toEqual(stored);
+  expect(reader.contentHashes(log, base + 1, 400)).toHaveLength(400 * 32);
+  expect(blockFaults(open.db, 1)).toEqual([]);
 });
 
 test.each([100, 318, 1500, 2200, 5000])("entries of %d bytes fill the pages of the file", (wireBytes) => {

@@ -6,6 +6,7 @@ import { ClusterWriter } from "../../src/cluster/store/tables.ts";
 import { erasureKey } from "../../src/core/erasure.ts";
 import type { Commit, HeadChange, NewRow, StoredEntry } from "../../src/ledger/store-port.ts";
 import { CommitWriter } from "../../src/store/commit-writer.ts";
+import { blockFaults } from "../../src/store/entries/block-faults.ts";
 import { type BlockRow, rowsOf, toBlock } from "../../src/store/entries/stored-block.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
@@ -80,6 +81,7 @@ class Trial {
       [...new Set(rows.map(({ log, stretch, key }) => `${log} ${stretch} ${key}`))].sort(),
     );
     expect(column("SELECT 1 FROM block_id")).toHaveLength(rows.filter((row) => row.findableId).length);
+    expect(blockFaults(this.db, 1)).toEqual([]);
     this.#writer.finalize();
     this.#reader.close();
   }

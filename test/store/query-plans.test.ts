@@ -32,7 +32,8 @@ const mayScan = new Map([
   ["SELECT sequence, content_hash, wire FROM entry INDEXED BY entry_by_id", "only the rows with one id"],
   ["SELECT id, p.log, sequence FROM pending_erasure", "passes over the records of loads under way"],
   ["SELECT pageno, pagetype, unused FROM dbstat", "once for a file of an older version, in steps"],
-  ["SELECT log, last, count, frame FROM block", "verifies a file that no server has open"],
+  ["SELECT count(*) FROM block_", "verifies a file that no server has open"],
+  ["SELECT log, last, count, key, frame FROM block", "verifies a file that no server has open"],
   ["DELETE FROM block_key WHERE log = ? AND stretch", "only after damage"],
   ["DELETE FROM block_id WHERE log = ? AND sequence", "only after damage"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
@@ -157,14 +158,16 @@ function excessOf(sql: string): string | undefined {
   const steps = plan.values().map((row) => String(row[3]));
   plan.finalize();
   const isBounded = /\bLIMIT\b/.test(sql) && !/\bWHERE\b/.test(sql) && !steps.some(sorts);
-  const compared = [...(/\bWHERE\b([^]*)/.exec(sql)?.[1] ?? "").matchAll(/(\w+|\))\s*(?:=|<|>|IS\b)/g)];
+  const compared = [...(/\bWHERE\b([^]*)/.exec(sql)?.[1] ?? "").matchAll(/(\w+|\))\s*(?:=|<(?!<)|>|IS\b)/g)];
   const columns = compared.map(([, column = ""]) => (column === ")" ? "length or part" : column));
   for (const step of steps) {
     if (sorts(step)) return step;
     const [, how, table = ""] = /^(SCAN|SEARCH) (\w+)/.exec(step) ?? [];
     if (how === "SCAN" && !single.has(table) && !isBounded) return step;
     if (how !== "SEARCH" || findsOne(table, step)) continue;
-    const column = columns.find((name) => !steps.some((any) => isSought(name, any)));
+    // In a join, each table is searched by its own columns.
+    const searches = /\bJOIN\b/.test(sql) ? steps : [step];
+    const column = columns.find((name) => !searches.some((any) => isSought(name, any)));
     if (column !== undefined) return `${step} looks at every row for its ${column}`;
   }
   return undefined;

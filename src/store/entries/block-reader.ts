@@ -6,7 +6,6 @@
 
 import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../../core/hasher.ts";
-import { sameBytes } from "../../core/same-bytes.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, StoredEntry } from "../../ledger/store-port.ts";
 import { blank, toLengths } from "../page-reader.ts";
@@ -111,7 +110,7 @@ function entriesOf(
   const entries: StoredEntry[] = [];
   for (const cursor = FrameCursor.checked(toBlock(log, row)); cursor.next() && cursor.sequence <= through;) {
     const { sequence } = cursor;
-    if (sequence <= skipped || (wanted !== undefined && !sameBytes(cursor.key(), wanted))) continue;
+    if (sequence <= skipped || (wanted !== undefined && !cursor.hasKey(wanted))) continue;
     entries.push(
       range.lengthsOnly === true
         ? toLengths([sequence, cursor.wireEnd - cursor.wireStart])
@@ -130,7 +129,7 @@ function withBlanks({ last, count, key, frame, hashes, wires }: BlockRow): Block
 function pageSql(isOfKey: boolean, order: string, lengthsOnly: boolean): string {
   // Each BLOB costs an allocation, and an entry that is alone needs neither key nor frame.
   const columns = `last, count, iif(count = 1, NULL, block.key) AS key,
-    iif(count = 1 AND length(hashes) = ${hashBytes}, NULL, frame) AS frame,
+    iif(count = 1 AND length(hashes) = ${hashBytes} AND length(frame) > 0, NULL, frame) AS frame,
     ${lengthsOnly ? "length(hashes) AS hashes, length(wires) AS wires" : "hashes, wires"}`;
   if (!isOfKey) return `SELECT ${columns} ${blocksOfRange} ORDER BY last ${order}`;
   return `SELECT ${columns} FROM block_key CROSS JOIN block
@@ -138,6 +137,6 @@ function pageSql(isOfKey: boolean, order: string, lengthsOnly: boolean): string 
       AND stretch <= (?3 + ${blockEntriesMax}) / ${stretchEntries}
       AND block.log = +?1 AND last >= max(?2 + 1, stretch * ${stretchEntries})
       AND last <= min(${lastThrough}, stretch * ${stretchEntries} + ${stretchEntries - 1})
-      AND (block.key IS NULL OR block.key = +?4)
+      AND coalesce(block.key = +?4, mixed & (1 << (last % ${stretchEntries})))
     ORDER BY stretch ${order}, last ${order}`;
 }

@@ -5,11 +5,13 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
+import { hashBytes } from "../../core/hasher.ts";
 import type { NewRow } from "../../ledger/store-port.ts";
 import { unlessDamaged } from "../sqlite-failure.ts";
 import {
   type Block,
   checkFrame,
+  damagedBlock,
   FrameCursor,
   idHash,
   lastOf,
@@ -68,26 +70,44 @@ export class BlockWriter {
   }
 
   /**
-   * Changes entries, one block at a time. A block whose entries cannot be told apart is dropped whole, or makes this throw DamageError.
+   * Changes entries, one block at a time. Those of a block that cannot be read are dropped, or make this throw DamageError.
    * Blocks are deleted and inserted: SQLite merges pages that deletions have emptied, but not pages whose rows have shrunk.
    */
-  rewrite({ log, after, through }: Range, change: Change, ifDamaged: "drop" | "throw"): void {
+  rewrite(range: Range, change: Change, ifDamaged: "drop" | "throw"): void {
+    const { log, after, through } = range;
     const removed: Removed = { keys: new Map(), hasUnknownKeys: false };
-    for (const [rowId] of this.#sql.rowIds.values(log, after, through)) {
-      const stored = this.#sql.block.get(rowId, log) as BlockRow | null;
-      if (stored === null || stored.last - stored.count >= through) continue;
-      const block = toBlock(log, stored);
+    for (const [rowId, block] of this.#blocksOf(range)) {
       const rows = ifDamaged === "throw" ? rowsOf(block) : unlessDamaged(() => rowsOf(block));
-      const changed = (rows ?? []).map((row) =>
+      if (rows === undefined) {
+        this.#dropDamaged(rowId, block, range, removed);
+        continue;
+      }
+      const changed = rows.map((row) =>
         row.sequence > after && row.sequence <= through ? change(row) : row,
       );
-      if (rows?.every((row, index) => row === changed[index])) continue;
+      // The others stay listed as they are: their ids may be damaged in the block.
+      const isChanged = (sequence: number): boolean =>
+        rows[sequence - block.sequence] !== changed[sequence - block.sequence];
+      if (!rows.some(({ sequence }) => isChanged(sequence))) continue;
       this.#sql.deleteBlock.run(rowId);
-      this.#unlist(block, rows !== undefined, removed);
+      this.#unlist(block, isChanged, removed);
       const left = changed.filter((row) => row !== undefined);
-      for (const run of runsOf(toBlocks(left))) this.#insert(run, -1);
+      for (const run of runsOf(toBlocks(left))) this.#insert(run, -1, isChanged);
     }
     this.#relistKeys(log, removed);
+  }
+
+  /** Writes the entries of small blocks again as large ones. Holds them all in memory. Throws DamageError. */
+  merge(range: Range): void {
+    const removed: Removed = { keys: new Map(), hasUnknownKeys: false };
+    const rows: NewRow[] = [];
+    for (const [rowId, block] of this.#blocksOf(range)) {
+      rows.push(...rowsOf(block));
+      this.#sql.deleteBlock.run(rowId);
+      this.#unlist(block, () => false, removed);
+    }
+    for (const run of runsOf(toBlocks(rows))) this.#insert(run, -1, () => false);
+    this.#relistKeys(range.log, removed);
   }
 
   /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, newest first. */
@@ -99,8 +119,39 @@ export class BlockWriter {
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
 
+  /** Throws DamageError where table and index differ: reads go by the index, and would still serve a block that is passed over. */
+  *#blocksOf({ log, after, through }: Range): Generator<[rowId: number, Block]> {
+    for (const [rowId = 0, last = 0, count = 0] of this.#sql.rowIds.values(
+      log,
+      after,
+      through,
+    ) as number[][]) {
+      const stored = this.#sql.block.get(rowId, log) as BlockRow | null;
+      if (stored?.last !== last || stored.count !== count) throw damagedBlock(last, count);
+      if (last - count < through) yield [rowId, toBlock(log, stored)];
+    }
+  }
+
+  /** Entries outside the range stay damaged, and keep their hashes, which proofs and repairs need, and their ids, so that retries fail. */
+  #dropDamaged(rowId: number, block: Block, { log, after, through }: Range, removed: Removed): void {
+    const [before, end] = [block.sequence - 1, lastOf(block)];
+    const hashes = block.hashes instanceof Uint8Array ? block.hashes : nothing;
+    const keep = (from: number, last: number): void => {
+      if (from >= last) return;
+      const kept = hashes.subarray((from - before) * hashBytes, (last - before) * hashBytes);
+      this.#sql.insertBlock.run(log, last, last - from, block.key, nothing, kept, nothing);
+      noteStretch(removed, last);
+    };
+    this.#sql.deleteBlock.run(rowId);
+    this.#sql.sweepIds.run(log, Math.max(before, after) + 1, Math.min(end, through));
+    keep(before, after);
+    keep(through, end);
+    noteStretch(removed, end);
+    removed.hasUnknownKeys = true;
+  }
+
   /** `listed` is a stretch for which the key of the first block is in `block_key` already. */
-  #insert(run: readonly Block[], listed: number): void {
+  #insert(run: readonly Block[], listed: number, isChanged?: (sequence: number) => boolean): void {
     const { log } = run[0] as Block;
     let ids: number[] = [];
     for (const block of run) {
@@ -109,7 +160,7 @@ export class BlockWriter {
       this.#sql.insertBlock.run(log, last, block.count, block.key, block.frame, block.hashes, block.wires);
       const cursor = new FrameCursor(block);
       while (cursor.next()) {
-        if (cursor.idIn === undefined) continue;
+        if (cursor.idIn === undefined || isChanged?.(cursor.sequence) === false) continue;
         ids.push(idHash(this.#seed, cursor.idIn, cursor.idStart, cursor.idEnd), cursor.sequence);
       }
       if (ids.length >= idsSortedMax) {
@@ -117,9 +168,17 @@ export class BlockWriter {
         ids = [];
       }
       if (block === run[0] && stretchOf(last) === listed) continue;
-      for (const key of cursor.keys) this.#sql.insertKey.run(log, key, stretchOf(last));
+      this.#listKeys(block, cursor.keys());
     }
     this.#listIds(log, ids);
+  }
+
+  #listKeys(block: Block, keys: readonly Uint8Array[]): void {
+    const last = lastOf(block);
+    if (block.key !== null) this.#sql.insertKey.run(block.log, block.key, stretchOf(last));
+    else
+      for (const key of keys)
+        this.#sql.insertMixedKey.run(block.log, key, stretchOf(last), last % stretchEntries);
   }
 
   /** Takes hashes and sequences in turns. */
@@ -131,21 +190,18 @@ export class BlockWriter {
     for (; at < pairs.length; at += 2) this.#sql.insertId.run(log, pairs[at], pairs[at + 1]);
   }
 
-  /** Deletes the ids of a block, and notes its keys. */
-  #unlist(block: Block, isReadable: boolean, removed: Removed): void {
+  /** Deletes the ids of the changed entries of a block, and notes its keys. */
+  #unlist(block: Block, isChanged: (sequence: number) => boolean, removed: Removed): void {
     const cursor = new FrameCursor(block);
-    let hasUnknownIds = !isReadable;
-    while (isReadable && cursor.next()) {
-      if (cursor.idIn === undefined) continue;
-      const hash = idHash(this.#seed, cursor.idIn, cursor.idStart, cursor.idEnd);
-      if (this.#sql.deleteId.run(block.log, hash, cursor.sequence).changes === 0) hasUnknownIds = true;
+    while (cursor.next()) {
+      const { idIn, sequence } = cursor;
+      if (idIn === undefined || !isChanged(sequence)) continue;
+      const hash = idHash(this.#seed, idIn, cursor.idStart, cursor.idEnd);
+      if (this.#sql.deleteId.run(block.log, hash, sequence).changes === 0)
+        this.#sql.sweepIds.run(block.log, sequence, sequence);
     }
-    if (hasUnknownIds) this.#sql.sweepIds.run(block.log, block.sequence, lastOf(block));
-    const stretch = stretchOf(lastOf(block));
-    const keys = removed.keys.get(stretch) ?? new Map<string, Uint8Array>();
-    removed.keys.set(stretch, keys);
-    if (isReadable) for (const key of cursor.keys) keys.set(key.toHex(), key);
-    else removed.hasUnknownKeys = true;
+    const keys = noteStretch(removed, lastOf(block));
+    for (const key of cursor.keys()) keys.set(key.toHex(), key);
   }
 
   /** Of the keys of deleted blocks, only those stay listed that another block of the stretch has. */
@@ -156,12 +212,20 @@ export class BlockWriter {
       const rows = this.#sql.keysOf.all(log, stretch * stretchEntries, (stretch + 1) * stretchEntries);
       for (const row of rows as BlockRow[]) {
         const isReadable = row.key === null && checkFrame(row.frame, row.last, row.count) !== "damaged";
-        const cursor = new FrameCursor(toBlock(log, { ...row, wires: nothing }));
+        const block = toBlock(log, { ...row, wires: nothing });
+        const cursor = new FrameCursor(block);
         while (isReadable && cursor.next());
-        for (const key of cursor.keys) this.#sql.insertKey.run(log, key, stretch);
+        this.#listKeys(block, cursor.keys());
       }
     }
   }
+}
+
+/** Notes that the stretch of a block has changed, and returns its removed keys. */
+function noteStretch(removed: Removed, last: number): Map<string, Uint8Array> {
+  const keys = removed.keys.get(stretchOf(last)) ?? new Map<string, Uint8Array>();
+  removed.keys.set(stretchOf(last), keys);
+  return keys;
 }
 
 /** Splits blocks where the log changes. */
@@ -196,10 +260,14 @@ function prepareAll(db: Database) {
   return {
     newest: prepare("SELECT last, key = ? AS same FROM block WHERE log = +? ORDER BY last DESC LIMIT 1"),
     insertBlock: prepare(`INSERT INTO block (log, ${blockColumns}) VALUES (?, ?, ?, ?, ?, ?, ?)`),
-    insertKey: prepare("INSERT OR IGNORE INTO block_key (log, key, stretch) VALUES (?, ?, ?)"),
+    insertKey: prepare("INSERT OR IGNORE INTO block_key (log, key, stretch, mixed) VALUES (?, ?, ?, 0)"),
+    insertMixedKey: prepare(
+      `INSERT INTO block_key (log, key, stretch, mixed) VALUES (?, ?, ?, 1 << ?)
+       ON CONFLICT (log, key, stretch) DO UPDATE SET mixed = mixed | excluded.mixed`,
+    ),
     insertId: insertIds(1),
     insertIds: insertIds(idsPerInsert),
-    rowIds: prepare(`SELECT rowid ${blocksOfRange} ORDER BY last`),
+    rowIds: prepare(`SELECT rowid, last, count ${blocksOfRange} ORDER BY last`),
     block: prepare(`SELECT ${blockColumns} FROM block WHERE rowid = ? AND log = ?`),
     keysOf: prepare(
       "SELECT last, count, key, iif(key IS NULL, frame, NULL) AS frame FROM block WHERE log = ? AND last >= ? AND last < ?",

@@ -14,6 +14,7 @@ import { BlockWriter, type Change, runsOf } from "./block-writer.ts";
 import { type Block, lastOf } from "./frame.ts";
 import { toBlocks } from "./packed-blocks.ts";
 import { hasRows } from "./row-reader.ts";
+import { SmallBlocks } from "./small-blocks.ts";
 
 /** One discard deletes at most this many entries, and stops after the row that reaches this many bytes. */
 const discardEntriesMax = 256;
@@ -26,6 +27,7 @@ export class EntryWriter {
   readonly #blocks: BlockWriter;
   readonly #sql: ReturnType<typeof prepareAll>;
   readonly #hasRows: boolean;
+  readonly #smallBlocks = new SmallBlocks();
 
   constructor(db: Database) {
     this.#hasRows = hasRows(db);
@@ -40,6 +42,8 @@ export class EntryWriter {
       if (this.#hasRows) this.#sql.deleteRows.run(log, sequence - 1, lastOf(run[run.length - 1] as Block));
       this.#blocks.append(run);
     }
+    const due = this.#smallBlocks.written(blocks);
+    if (due !== undefined) this.#blocks.merge(due);
   }
 
   deleteAfter(log: number, after: number): void {

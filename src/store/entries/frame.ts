@@ -9,6 +9,7 @@
  */
 
 import { hashBytes } from "../../core/hasher.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
 import { DamageError } from "../sqlite-failure.ts";
 
 /** A row of the table `block`. */
@@ -74,8 +75,6 @@ export function damagedBlock(last: number, count: number): DamageError {
 
 /** Steps through the entries of a block without allocating for each. */
 export class FrameCursor {
-  /** The keys met so far. */
-  readonly keys: Uint8Array[];
   index = -1;
   keyNumber = 0;
   wireStart = 0;
@@ -85,11 +84,12 @@ export class FrameCursor {
   idStart = 0;
   idEnd = 0;
   readonly #block: Block;
+  /** Where the frame has the keys met so far. */
+  readonly #keysAt: number[] = [];
   #textAt: number;
 
   constructor(block: Block) {
     this.#block = block;
-    this.keys = block.key === null ? [] : [block.key];
     this.#textAt = checksumBytes + slotBytes * block.count;
   }
 
@@ -105,7 +105,7 @@ export class FrameCursor {
 
   /** Moves to the next entry; false after the last. */
   next(): boolean {
-    const { count, frame, wires } = this.#block;
+    const { count, key, frame, wires } = this.#block;
     if (this.index + 1 === count) return false;
     this.index += 1;
     const slot = checksumBytes + slotBytes * this.index;
@@ -113,8 +113,10 @@ export class FrameCursor {
     this.wireStart = this.wireEnd;
     this.wireEnd += count === 1 ? wires.length : u16(frame, slot);
     this.keyNumber = flags % blockEntriesMax;
-    if (this.keyNumber === this.keys.length)
-      this.keys.push(frame.subarray(this.#textAt + 2, this.#skipText()));
+    if (key === null && this.keyNumber === this.#keysAt.length) {
+      this.#keysAt.push(this.#textAt);
+      this.#skipText();
+    }
     if (flags >= idPlace.frame) {
       this.idIn = frame;
       this.idStart = this.#textAt + 2;
@@ -131,8 +133,26 @@ export class FrameCursor {
     return this.#block.sequence + this.index;
   }
 
-  key(): Uint8Array {
-    return this.keys[this.keyNumber] ?? new Uint8Array(0);
+  key(number = this.keyNumber): Uint8Array {
+    const { key, frame } = this.#block;
+    if (key !== null) return key;
+    const at = this.#keysAt[number] ?? frame.length;
+    return frame.subarray(at + 2, at + 2 + u16(frame, at));
+  }
+
+  /** Returns the keys met so far. */
+  keys(): Uint8Array[] {
+    return this.#block.key === null ? this.#keysAt.map((_, number) => this.key(number)) : [this.#block.key];
+  }
+
+  hasKey(wanted: Uint8Array): boolean {
+    const { key, frame } = this.#block;
+    if (key !== null) return sameBytes(key, wanted);
+    const at = this.#keysAt[this.keyNumber] ?? frame.length;
+    if (u16(frame, at) !== wanted.length) return false;
+    // Keys often begin alike.
+    for (let i = wanted.length - 1; i >= 0; i -= 1) if (frame[at + 2 + i] !== wanted[i]) return false;
+    return true;
   }
 
   id(): Uint8Array | undefined {

@@ -21,6 +21,8 @@ const severalKeys = 65_535;
 const overflowBytes = 4092;
 const restBytesMax = 1010;
 const blockBytesMax = 4 * overflowBytes + restBytesMax;
+/** A read by key wants little of a block with more keys than this, so that one ends after one overflow page. */
+const keysOfLongBlockMax = 24;
 /** About what a row takes beside its entries. */
 const rowBytes = 20;
 
@@ -95,6 +97,7 @@ function endOfBlock(rows: readonly NewRow[], from: number): number {
   let otherKeys: Set<string> | undefined;
   let bytes = rowBytes + first.key.length;
   let end = from + 1;
+  let shortEnd = end;
   for (let index = from; index < limit; index += 1) {
     const { log, sequence, key, findableId, contentHash, wire } = rows[index] as NewRow;
     if (log !== first.log || sequence - first.sequence !== index - from || contentHash.length !== hashBytes)
@@ -107,6 +110,8 @@ function endOfBlock(rows: readonly NewRow[], from: number): number {
     if (findableId !== undefined && wire[1] !== findableId.length) bytes += 2 + findableId.length;
     if (bytes > blockBytesMax) break;
     if (bytes % overflowBytes <= restBytesMax) end = index + 1;
+    if (bytes <= overflowBytes + restBytesMax) shortEnd = end;
+    else if (otherKeys !== undefined && otherKeys.size >= keysOfLongBlockMax) return shortEnd;
   }
   return end;
 }

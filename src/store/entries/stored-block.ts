@@ -9,7 +9,7 @@
 import type { Database } from "bun:sqlite";
 import type { NewRow } from "../../ledger/store-port.ts";
 import { queryOnce } from "../sqlite-failure.ts";
-import { type Block, checkFrame, FrameCursor } from "./frame.ts";
+import { type Block, FrameCursor } from "./frame.ts";
 
 export interface BlockRow extends Omit<Block, "log" | "sequence" | "count"> {
   readonly last: number;
@@ -31,7 +31,8 @@ export function hasBlocks(db: Database): boolean {
 }
 
 export function idSeedOf(db: Database): number {
-  return Number(queryOnce(db, "SELECT id_seed FROM totals")[0]?.[0]);
+  const sql = "SELECT (id_seed & id_seed_2) | (id_seed & id_seed_3) | (id_seed_2 & id_seed_3) FROM totals";
+  return Number(queryOnce(db, sql)[0]?.[0]);
 }
 
 export function toBlock(log: number, { last, count, key, frame, hashes, wires }: BlockRow): Block {
@@ -56,16 +57,4 @@ export function rowsOf(block: Block): NewRow[] {
     });
   }
   return rows;
-}
-
-/** Names at most `limit` blocks whose frames have a flipped bit, which reads correct. Reads all frames. */
-export function correctedFrames(db: Database, limit: number): string[] {
-  using frames = db.prepare("SELECT log, last, count, frame FROM block").safeIntegers(false);
-  const faults: string[] = [];
-  for (const { log, last, count, frame } of frames.iterate() as Iterable<BlockRow & { log: number }>) {
-    if (checkFrame(frame, last, count) !== "corrected") continue;
-    const entries = `entries ${last - count + 1} to ${last} of log ${log}`;
-    if (faults.push(`a bit is flipped in the frame of ${entries}; they can still be read`) === limit) break;
-  }
-  return faults;
 }

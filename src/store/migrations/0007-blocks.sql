@@ -4,7 +4,7 @@ CREATE TABLE block (
   last   INTEGER NOT NULL,
   count  INTEGER NOT NULL,
   key    BLOB,             -- NULL if the entries have different keys
-  frame  BLOB    NOT NULL, -- lengths, keys and ids
+  frame  BLOB    NOT NULL, -- lengths, keys and ids; empty if the entries are lost and wait for a repair
   hashes BLOB    NOT NULL,
   wires  BLOB    NOT NULL
 ) STRICT;
@@ -16,6 +16,7 @@ CREATE TABLE block_key (
   log     INTEGER NOT NULL,
   key     BLOB    NOT NULL,
   stretch INTEGER NOT NULL,
+  mixed   INTEGER NOT NULL, -- bit `last % 64` is set for each such block that has other keys too
   PRIMARY KEY (log, key, stretch)
 ) STRICT, WITHOUT ROWID;
 
@@ -27,9 +28,12 @@ CREATE TABLE block_id (
   PRIMARY KEY (log, hash, sequence)
 ) STRICT, WITHOUT ROWID;
 
--- The seed of that hash.
+-- The seed of that hash. No id is found without it, so there are three copies, and each bit is what two of them have.
 ALTER TABLE totals ADD COLUMN id_seed INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE totals ADD COLUMN id_seed_2 INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE totals ADD COLUMN id_seed_3 INTEGER NOT NULL DEFAULT 0;
 UPDATE totals SET id_seed = random() >> 32;
+UPDATE totals SET id_seed_2 = id_seed, id_seed_3 = id_seed;
 
 -- The totals count the head of this log as it was at `busy_latest` and `busy_bytes`. It may have grown since.
 ALTER TABLE totals ADD COLUMN busy_log INTEGER;
