@@ -55,3 +55,20 @@ test("a replica reads its leaves back only after a truncation or damage", async 
   expect(await readsOf(256)).toBe(1);
   expect(await damageOf(ledger, "c")).toEqual([]);
 });
+
+test("a root is not built on a damaged hash after a repair whose answer was lost", async () => {
+  const copy = await SharedCopy.of(sharedWorld());
+  const { ledger, store } = copy.world;
+  const { trees } = ledger["inside"].proofs;
+  await copy.append(Array.from({ length: 21 }, (_, index) => `${index}`));
+  const log = copy.state.local?.log ?? 0;
+  const [original] = await ledger.replicas.rows(copy.state, { after: 0, through: 1, bytesMax: 1 });
+  const row = { ...original, log, key: "k", contentHash: new Uint8Array(32) };
+  await store.commit({ rows: [], heads: [], also: [{ kind: "repair", row }] });
+  await trees.passingRoot({ log, size: 20 });
+
+  store.faults.push({ kind: "fails", failure: "unknown", written: true });
+  const repairing = ledger.replicas.repairs.repair(copy.state, 1, original, false);
+  await expect(repairing).rejects.toMatchObject({ facts: { reason: "OUTCOME_UNKNOWN" } });
+  expect(await trees.passingRoot({ log, size: 21 })).toEqual(await trees.root({ log, size: 21 }));
+});

@@ -33,6 +33,23 @@ describe("a writer that dies", () => {
     await again.close();
   });
 
+  test("after an unknown outcome writes none of the commits that wait", async () => {
+    using directory = temporaryDirectory();
+    const dying = new URL("./dying-writer-worker.ts", import.meta.url);
+    const store = await openSqliteStore({ directory: directory.path, workerUrl: dying });
+    const commits = ["throw after the commit", "a", "b"].map((key) => {
+      const { rows, heads } = sampleAppend(key, undefined, store.newLog(), 1);
+      return store.commit({ rows: rows.map((row) => ({ ...row, key })), heads });
+    });
+    await Promise.allSettled(commits);
+    await store.abort();
+
+    const again = await openSqliteStore({ directory: directory.path, workerUrl });
+    const { contexts } = await again.totals();
+    await again.close();
+    expect(contexts).toBe(1);
+  });
+
   test("in the middle of a commit leaves all of it or nothing", async () => {
     using directory = temporaryDirectory();
     const latest: (number | undefined)[] = [];

@@ -271,6 +271,9 @@ export class Repairs {
       await this.#write(state, extras);
     } catch (error) {
       if (isFromDamage(error)) return false;
+      // It may have been written all the same, which no head shows.
+      this.#parts.proofs.trees.forget(state.local?.log ?? 0);
+      state.tree = undefined;
       throw error;
     }
     this.#writes += 1;

@@ -268,10 +268,12 @@ export class Replicas {
       .map(({ sequence }) => sequence);
   }
 
-  /** Returns false if no context has a stored replica. Rejects with StoreError. */
+  /** Returns false if no context has a stored replica. Never rejects. */
   async mayHaveAny(): Promise<boolean> {
-    const hasAny = this.#hasReplicas ?? (await this.#kept.replicas("", 1)).length > 0;
-    return (this.#hasReplicas ??= hasAny);
+    if (this.#hasReplicas !== undefined) return this.#hasReplicas;
+    // Damage to the first replica must not stop other contexts.
+    const first = await this.#kept.replicas("", 1).catch(() => undefined);
+    return (this.#hasReplicas ??= first?.length !== 0);
   }
 
   async replica(contextId: string): Promise<Replica | undefined> {

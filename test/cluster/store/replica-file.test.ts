@@ -14,6 +14,8 @@ import {
   workerUrl,
 } from "../../store/sample-rows.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { FaultyStore } from "../../support/ledger-store.ts";
+import { sharedWorld } from "../support/shared-world.ts";
 import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
@@ -57,6 +59,23 @@ describe("a ledger file", () => {
     const reader = new SqliteReader(path);
     expect(await kept(reader).replica("c")).toEqual(sampleReplica("c", 1));
     reader.close();
+  });
+
+  test("whose first replica is damaged still serves what is committed of other contexts", async () => {
+    using directory = temporaryDirectory();
+    const store = await openSqliteStore({ directory: directory.path, workerUrl });
+    try {
+      await append(store, "c", 9);
+      const replicas = [sampleReplica("a", 0), sampleReplica("c", 4)];
+      await store.commit(clusterCommit({ rows: [], heads: [], replicas }));
+      using db = new Database(join(directory.path, "ledger.db"));
+      db.run("PRAGMA busy_timeout = 20000");
+      db.run("UPDATE replica SET context = x'61ff' WHERE context = x'61'");
+      const { ledger } = sharedWorld({ store: new FaultyStore(store) });
+      expect((await ledger.replicas.acquire("c")).head?.latest).toBe(4);
+    } finally {
+      await store.close();
+    }
   });
 
   test("has 16 bytes for each holder", () => {
