@@ -62,13 +62,13 @@ test("what was copied in part is gone when a history can be copied anew", async 
   const rows = await rowsOf(Array.from({ length: 4100 }, (_, index) => `payload ${index}`));
   const other = await OtherCopy.of(rows);
   // So much is written before all of it is there.
-  const first = await other.answer("rows", { after: 0, through: 4000, bytesMax: 1e9 } as never);
+  const first = await other.answer("rows", { after: 0, through: 4096, bytesMax: 1e9 } as never);
   fake.answer = ({ request }) => ((request as RowsRequest).after === 0 ? first : unreachable());
   const request = { contextId, epoch, holders, committed: 0, target: await other.position() };
   const adopt = () => node.meanwhile(replication.answers.adopt(request, second));
   expect(await factsOf(adopt())).toMatchObject({ reason: "PEER_UNREACHABLE" });
   const { length } = store.discarded;
-  expect(length).toBeGreaterThan(4000 / 256);
+  expect(length).toBeGreaterThanOrEqual(4096 / 256);
   await fake.time.run(1000);
   expect(store.discarded.length).toBe(length);
   fake.answer = ({ kind, request: asked }) => other.answer(kind, asked);

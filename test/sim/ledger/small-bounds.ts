@@ -8,7 +8,7 @@ export const smallBounds: readonly Edit[] = [
   { find: "replicasCachedMax: 16_384", replace: "replicasCachedMax: 1" },
   { find: "offerBytesMax: 1 * MiB", replace: "offerBytesMax: 1" },
   {
-    find: "const stageEntriesMax = 4000",
+    find: "const stageEntriesMax = 4096",
     replace: "const stageEntriesMax = 2",
   },
   { find: "const fewEntries = 1000", replace: "const fewEntries = 1" },
