@@ -2,8 +2,8 @@ export const hashBytes = 32;
 /** Returns hashes side by side in one array. */
 export function packHashes(hashes) {
     const packed = new Uint8Array(hashBytes * hashes.length);
-    for (const [index, hash] of hashes.entries())
-        packed.set(hash, hashBytes * index);
+    for (let index = 0; index < hashes.length; index += 1)
+        packed.set(hashes[index], hashBytes * index);
     return packed;
 }
 /** Returns views of the hashes that stand side by side. */

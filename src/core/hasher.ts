@@ -54,7 +54,7 @@ export interface HashStream {
 /** Returns hashes side by side in one array. */
 export function packHashes(hashes: readonly Hash[]): Uint8Array {
   const packed = new Uint8Array(hashBytes * hashes.length);
-  for (const [index, hash] of hashes.entries()) packed.set(hash, hashBytes * index);
+  for (let index = 0; index < hashes.length; index += 1) packed.set(hashes[index] as Hash, hashBytes * index);
   return packed;
 }
 

@@ -39,6 +39,7 @@ export class FrameSplitter {
   /** Returns the next frame if it is complete. */
   take(): Buffer | undefined {
     if (this.#length < this.#needed) return this.#keepRest();
+    if (this.#pieces.length > 1 && this.#needed > frameHeaderBytes) return this.#takeAcross();
     const bytes = joined(this.#pieces, this.#length);
     if (this.#pieces.length > 1) this.#pieces = [bytes];
     const start = this.#taken;
@@ -51,6 +52,17 @@ export class FrameSplitter {
     this.#length -= this.#needed;
     this.#needed = frameHeaderBytes;
     return bytes.subarray(start, this.#taken);
+  }
+
+  /** Copies a frame that ends in the last piece, and not what follows it there. */
+  #takeAcross(): Buffer {
+    const frame = Buffer.concat(this.#pieces, this.#needed);
+    const last = this.#pieces.at(-1) ?? frame;
+    this.#pieces = [last];
+    this.#length -= frame.length;
+    this.#taken = last.length - this.#length;
+    this.#needed = frameHeaderBytes;
+    return frame;
   }
 
   #keepRest(): undefined {
