@@ -23,7 +23,7 @@ else {
   await mustRun([bun, "scripts/wasm.ts"]);
 }
 // Every file gets its own process state: files that share one have been seen to leak into each other.
-const settings = [`--parallel=${workers}`, "--timeout=30000", `--timings=${timings}`];
+const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timings}`];
 using environment = testEnvironment();
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});

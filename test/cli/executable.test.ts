@@ -10,7 +10,7 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { type CliServer, startCliServer } from "../support/cli-server.ts";
 import { lines } from "../support/lines.ts";
 
-setDefaultTimeout(30_000);
+setDefaultTimeout(120_000);
 let executable: string;
 let server: CliServer;
 

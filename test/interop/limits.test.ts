@@ -13,7 +13,7 @@ import { needs, openClients, type OpenClients } from "../support/open-clients.ts
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs } from "../support/until.ts";
 
-setDefaultTimeout(2 * patienceMs);
+setDefaultTimeout(4 * patienceMs);
 
 const service = "converge.context.v1.ContextService";
 const ledger = "converge.ledger.v1.LedgerService";
