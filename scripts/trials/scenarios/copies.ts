@@ -8,8 +8,13 @@ import { until } from "../world/until.ts";
 import { isReady } from "./progress.ts";
 import type { Scenario, Trial } from "./scenario.ts";
 
+interface Story {
+  readonly what: string;
+  readonly run: (pair: Pair) => Promise<void>;
+}
+
 /** How a copy comes to run beside its original. Both run at the end of each. */
-const stories: readonly { readonly what: string; readonly run: (pair: Pair) => Promise<void> }[] = [
+const stories: readonly Story[] = [
   {
     what: "the directory of a stopped node is copied, and the copy starts second",
     run: async ({ original, makeCopy }) => {
@@ -73,17 +78,13 @@ export const copiedDirectory: Scenario = {
     for (const story of stories) {
       await trial.load();
       trial.say(story.what);
-      found.push(...(await runTwice(trial, story.run, entries)).map((wrong) => `${story.what}: ${wrong}`));
+      found.push(...(await runTwice(trial, story, entries)).map((wrong) => `${story.what}: ${wrong}`));
     }
     return [...found, ...(await lostOf(trial, entries))];
   },
 };
 
-async function runTwice(
-  trial: Trial,
-  run: (pair: Pair) => Promise<void>,
-  entries: Kept[],
-): Promise<readonly string[]> {
+async function runTwice(trial: Trial, { what, run }: Story, entries: Kept[]): Promise<readonly string[]> {
   const { cluster, random, load } = trial;
   const original = random.of(cluster.nodes);
   const { settings } = original;
@@ -100,7 +101,13 @@ async function runTwice(
     const answers = await Promise.all(pair.map(isReady));
     return pair.filter((_, index) => answers[index]);
   };
-  await until("one of the two is ready", decidedMsMax, async () => (await ready()).length > 0);
+  try {
+    await until("one of the two is ready", decidedMsMax, async () => (await ready()).length > 0);
+  } catch (cause) {
+    const [ofOriginal, ofCopy] = await Promise.all([readinessOf(original), readinessOf(copy)]);
+    const said = `/readyz of the original: ${ofOriginal}\n/readyz of the copy: ${ofCopy}`;
+    throw new Error(`${what}: neither is ready\n${said}`, { cause });
+  }
   for (const node of [...cluster.nodes, copy]) entries.push(...(await append(trial, node)));
   await load();
   const winners = await ready();
@@ -114,6 +121,16 @@ async function runTwice(
   } else await rm(data, { recursive: true });
   await cluster.formed();
   return winners.length > 1 ? ["both are ready"] : [];
+}
+
+/** Returns what `/readyz` says, or why it says nothing. */
+async function readinessOf({ url }: TrialNode): Promise<string> {
+  try {
+    const answer = await fetch(`${url}/readyz`, { signal: AbortSignal.timeout(5_000) });
+    return `${answer.status} ${await answer.text()}`;
+  } catch (error) {
+    return `no answer (${String(error)})`;
+  }
 }
 
 /** An entry that was acknowledged. */

@@ -1,6 +1,7 @@
 import type { MemberTags } from "./member.ts";
 import type { RunFile } from "../peers/run-file.ts";
 import { delay } from "../replication/parts.ts";
+import { isNobodyThere } from "../rules/failures.ts";
 import { passed, type PlacedRun, type Run, type RunClaim, type RunVerdict } from "../rules/runs.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
@@ -27,6 +28,8 @@ export interface AdmissionParts {
   readonly address: () => string;
   /** The other ledger nodes that are there; undefined while this one does not gossip. */
   readonly others: () => readonly string[] | undefined;
+  /** How many other ledger nodes it knows, dead ones too. */
+  readonly othersKnown: () => number;
   /** This process was let in, or is refused. */
   readonly onDecided: () => void;
 }
@@ -42,6 +45,8 @@ export interface RunRefusal {
 const retryMs = 200;
 /** After so long those that do not answer are passed over, if the others are as many. */
 const patienceMs = 2000;
+/** For all others to agree on a process that gives way otherwise; longer than they hold the node for its rival. */
+const givesWayMs = 10_000;
 /** How often this process takes a step, at the most. */
 const stepMs = 1000;
 /** Others that hear of each step. */
@@ -73,8 +78,10 @@ export class Admission {
   readonly #after = new Map<string, Run>();
   /** Asks where a process may be that has the id of this node. */
   #look: (() => Promise<unknown>) | undefined;
-  /** It was there, and is to give way. */
+  /** It was there, and is to be let in or give way first. */
   #hasRival = false;
+  /** The process that goes on unless every other node agrees on this one. */
+  #givesWayTo: RunRefusal | undefined;
   #steppedMs = Number.NEGATIVE_INFINITY;
   #cancelStep: (() => void) | undefined;
   #cancelSave: (() => void) | undefined;
@@ -153,12 +160,14 @@ export class Admission {
 
   /**
    * A process with the id of this node has answered at `address`. It may be this one, by way of an address that leads to many. Of
-   * two that nobody has let in yet one goes on; others decide on those that somebody has.
+   * two that nobody has let in yet the lower run waits. The higher asks before it gives way: others may refuse the lower.
    */
   metItself({ run, phase }: Pick<MemberTags, "run" | "phase">, address: string): void {
     if (run === this.run || this.#settled.size > 0) return;
-    this.#hasRival = run !== undefined && phase !== "joined" && (this.#isLetIn || run > this.run);
-    if (!this.#hasRival) this.#refuse({ known: { run: run ?? "", step: 0, address }, isRunning: true });
+    const rival = { known: { run: run ?? "", step: 0, address }, isRunning: true };
+    if (run === undefined || phase === "joined") return this.#refuse(rival);
+    this.#hasRival = this.#isLetIn || run > this.run;
+    if (!this.#hasRival) this.#givesWayTo = rival;
   }
 
   /** Another node has come, or come back: it may not know this process. */
@@ -219,7 +228,8 @@ export class Admission {
     const { clock, random } = this.#parts;
     const sinceMs = clock.monotonicMs();
     while (this.#isWanted && this.#ways !== undefined) {
-      if (await this.#isAgreed(sinceMs + patienceMs)) return this.#letIn();
+      if ((await this.#isAgreed(sinceMs + patienceMs)) && this.#refusal === undefined) return this.#letIn();
+      if (clock.monotonicMs() >= sinceMs + givesWayMs) this.#refusal ??= this.#givesWayTo;
       if (this.#refusal !== undefined) return this.#giveUp();
       await delay(clock, retryMs * (0.5 + random()));
     }
@@ -229,7 +239,7 @@ export class Admission {
   async #isAgreed(lateMs: number): Promise<boolean> {
     if (!(await this.#save()) || (await this.#isRivalThere())) return false;
     const others = [...(this.#parts.others() ?? [])];
-    if (others.length === 0) return this.#parts.others() !== undefined;
+    if (others.length === 0) return this.#parts.others() !== undefined && this.#givesWayTo === undefined;
     const answers = await this.#askAll(others, "hold");
     // Whoever has been heard of since may be on the side of another one.
     const more = (this.#parts.others() ?? []).filter((nodeId) => !others.includes(nodeId));
@@ -239,7 +249,9 @@ export class Admission {
     const isLate = this.#parts.clock.monotonicMs() >= lateMs;
     const isEnough = silent === 0 || (isLate && 2 * silent <= others.length);
     const willing = others.filter((_, index) => answers[index] === "yes");
-    if (!answers.includes("no") && isEnough && (willing.length > 0 || answers.includes("older"))) {
+    const isOutranked = this.#givesWayTo !== undefined && willing.length < this.#parts.othersKnown();
+    const isOpposed = answers.includes("no") || isOutranked || this.#refusal !== undefined;
+    if (!isOpposed && isEnough && (willing.length > 0 || answers.includes("older"))) {
       const settled = await this.#askAll(willing, "settle");
       if (settled.every((answer) => answer === "yes")) {
         for (const nodeId of willing) this.#settled.add(nodeId);
@@ -356,6 +368,7 @@ export class Admission {
 
   #letIn(): void {
     this.#isLetIn = true;
+    this.#givesWayTo = undefined;
     this.#parts.onDecided();
   }
 
@@ -380,11 +393,4 @@ function answerOf(error: unknown): "silent" | "gone" | "older" {
   if (!(error instanceof LedgerError)) throw error;
   if (error.facts.reason === "PEER_CALL_UNKNOWN") return "older";
   return isNobodyThere(error) ? "gone" : "silent";
-}
-
-/** A process that has ended is found out by its port sooner than by gossip. */
-function isNobodyThere(error: unknown): boolean {
-  for (let cause = error; cause instanceof Error; cause = cause.cause)
-    if ((cause as NodeJS.ErrnoException).code === "ECONNREFUSED") return true;
-  return false;
 }

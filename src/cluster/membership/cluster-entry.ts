@@ -52,6 +52,7 @@ export class ClusterEntry {
         ...{ runs, clock, log, random: Math.random },
         address: () => hooks.life()?.address ?? "",
         others: () => this.#othersHere(),
+        othersKnown: () => this.#otherIds(othersOf(hooks.life())).length,
         onDecided: () => this.#decided(),
       });
     this.first.onOver(() => {
@@ -184,8 +185,11 @@ export class ClusterEntry {
   #othersHere(): readonly string[] | undefined {
     const life = this.#hooks.life();
     if (life === undefined) return undefined;
-    const here = othersOf(life).filter(isHere);
-    const nodeIds = new Set(here.flatMap(({ tags }) => tags.nodeId ?? []));
+    return this.#otherIds(othersOf(life).filter(isHere));
+  }
+
+  #otherIds(members: readonly Member[]): readonly string[] {
+    const nodeIds = new Set(members.flatMap(({ tags }) => tags.nodeId ?? []));
     nodeIds.delete(this.#options.self().nodeId);
     return [...nodeIds];
   }

@@ -48,6 +48,7 @@ class World {
       ...{ clock: this.clock, random: this.#random, log: silentLog, address: () => address },
       runs: this.#runs(disk, () => process),
       others: () => this.#others(process),
+      othersKnown: () => new Set(this.processes.map((one) => one.nodeId)).size - 1,
       onDecided: () => {},
     });
     const process: Process = {
@@ -290,6 +291,69 @@ describe("Of the processes that have one node id", () => {
       expect(isKnownTo(other, back)).toBe(true);
     }
   });
+});
+
+describe("Of two processes that meet before either is let in", () => {
+  /** `one` hears what `other` says of itself, if that gossips still. */
+  const meet = (one: Process, { admission, address }: Process): void => {
+    const phase = admission.isLetIn ? "joined" : "returning";
+    if (admission.refusal === undefined) one.admission.metItself({ run: admission.run, phase }, address);
+  };
+
+  test("the original is let in if the copy is behind, although the copy has the lower run", async () => {
+    const { world, n } = await cluster(1);
+    const older = copyOf(n.disk);
+    n.admission.acted();
+    await world.advance(500);
+    n.isUp = false;
+    const copy = await again(world, older);
+    const original = await again(world, n.disk);
+    copy.admission.lookFor(async () => meet(copy, original));
+    original.admission.lookFor(async () => meet(original, copy));
+    await world.advance(2000);
+    expect([original, copy].map(({ admission }) => admission.refusal === undefined)).toEqual([true, false]);
+    expect(world.letIn("n")).toEqual([original]);
+  });
+
+  test.each(seeds)("one is let in and one refused, whenever they meet (seed %i)", async (seed) => {
+    const { world, n } = await cluster(seed);
+    n.isUp = false;
+    const lower = await world.start("n", copyOf(n.disk));
+    const higher = await again(world, n.disk);
+    await world.clock.advance(5 * seed);
+    meet(higher, lower);
+    lower.admission.enter(false);
+    await world.advance(4000);
+    const left = [lower, higher].filter(({ admission }) => admission.refusal === undefined);
+    expect(left).toHaveLength(1);
+    expect(world.letIn("n")).toEqual(left);
+  });
+
+  test.each([
+    ["half of the others", ["x"], ["y"]],
+    ["nobody else", [], []],
+  ])("the lower run goes on if each sees %s", async (_, some, others) => {
+    const { world, n } = await cluster(1);
+    n.isUp = false;
+    const lower = await again(world, copyOf(n.disk), some);
+    const higher = await again(world, n.disk, others);
+    meet(higher, lower);
+    await world.advance(12_000);
+    expect(world.letIn("n")).toEqual([lower]);
+    expect(higher.admission.refusal).toMatchObject({ known: { address: lower.address } });
+  });
+});
+
+test("a process that is refused while it asks the others is not let in", async () => {
+  for (let afterMs = 0; afterMs < 150; afterMs += 10) {
+    const { world, n } = await cluster(1);
+    n.isUp = false;
+    const { admission } = await again(world, n.disk);
+    await world.clock.advance(afterMs);
+    admission.metItself({ run: "another", phase: "joined" }, "elsewhere");
+    await world.advance(500);
+    expect(admission.isLetIn).toBe(admission.refusal === undefined);
+  }
 });
 
 function isKnownTo(other: Process, { nodeId, admission }: Process): boolean {
