@@ -231,6 +231,7 @@ async function announce(config: ServerConfig, server: Server): Promise<void> {
       `converge-ledger ${buildInfo.version}  ${kept} (fsync before every answer)`,
       `├─ gRPC                          ${scheme}://${grpc}`,
       `├─ HTTP, Connect, gRPC-Web, SSE  ${scheme}://${http}`,
+      `├─ console                       ${scheme}://${http}/console/`,
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,

@@ -1,3 +1,4 @@
+import { buildPage } from "../../src/console/build-page.ts";
 import { projectRoot } from "./project.ts";
 import type { Stamp } from "./stamp.ts";
 
@@ -13,6 +14,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
     splitting: true,
     define: {
       BUILD_VERSION: JSON.stringify(stamp.version),
+      BUILD_CONSOLE: JSON.stringify(await buildPage()),
       BUILD_COMMIT: JSON.stringify(stamp.commit),
     },
     ...options,

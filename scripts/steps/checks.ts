@@ -19,6 +19,10 @@ export const checks: readonly Check[] = [
   // Without --no-script these two would run the scripts of package.json that have their names.
   { name: "format", findings: () => complaintsOf([bun, "fmt", "--check", "--no-script"]) },
   { name: "types", findings: () => complaintsOf([bun, "check", "--no-script"]) },
+  {
+    name: "types of the console",
+    findings: () => complaintsOf([bun, "check", "--no-script", "--project", "console/tsconfig.json"]),
+  },
   { name: "lint", findings: lint },
   { name: "proto lint", findings: () => complaintsOf([buf(), "lint"]) },
   {

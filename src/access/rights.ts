@@ -118,6 +118,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^\/metrics$/, operate],
+  // The page has no data, and asks for the token itself.
+  [/^\/console(?:$|\/)/, open],
   // The details of /readyz need `operate`.
   [/^\/(?:healthz|readyz|)$/, open],
 ];

@@ -5,6 +5,7 @@ import { readSources } from "../support/source-files.ts";
 const linesMax = 400;
 const sources = [
   ...(await readSources("src")),
+  ...(await readSources("console")),
   ...(await readSources("scripts")),
   ...(await readSources("test")),
 ];

@@ -59,10 +59,12 @@ const rules: Readonly<Record<string, Rule>> = {
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
   quotas: { mayUse: ["core", "access", "ledger", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
+  console: { mayUse: none, packages: none },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
       "http2",
+      "console",
       "core",
       "ledger",
       "proofs",

@@ -11,7 +11,7 @@ export interface SourceFile {
 /** Returns the TypeScript files below a folder of the project, without generated ones. */
 export async function readSources(folder: string): Promise<SourceFile[]> {
   const files: SourceFile[] = [];
-  for await (const path of new Bun.Glob(`${folder}/**/*.ts`).scan({ cwd: projectRoot })) {
+  for await (const path of new Bun.Glob(`${folder}/**/*.{ts,tsx}`).scan({ cwd: projectRoot })) {
     if (path.startsWith("src/gen/")) continue;
     const text = await Bun.file(`${projectRoot}/${path}`).text();
     files.push({ path, text, code: codeOf(text) });

@@ -13,7 +13,7 @@ import { allOf, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
 import { rawPath, inWords, refuseGrpc, refusePath } from "./refusals.ts";
-import type { Rest } from "./rest/routes.ts";
+import { type Rest, toConsole } from "./rest/routes.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
 import { serveTlog } from "./tlog-routes.ts";
@@ -87,6 +87,8 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
     const headers = { "content-type": parts.metricsContentType, "cache-control": "no-store" };
     return new Response(await parts.renderMetrics(), { headers });
   });
+  app.get("/console", toConsole);
+  app.get("/console/*", async ({ req }) => (await import("../../console/serve-page.ts")).servePage(req.raw));
   app.all(sessionPath, ({ req, env }) => answerSession(req.raw, env.pass));
   app.all("/v1/*", (context) => {
     const request = context.req.raw;

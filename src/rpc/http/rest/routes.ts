@@ -243,6 +243,7 @@ function entriesPath(path: string): string {
 
 /** What the server says to people who open its address. */
 function frontPage(request: Request): Response {
+  if (request.headers.get("accept")?.startsWith("text/html,application/xhtml") === true) return toConsole();
   // Health checks of older proxies name no host.
   const base = URL.canParse(request.url) ? new URL(request.url).origin : "http://localhost:8080";
   const lines = [
@@ -252,6 +253,7 @@ function frontPage(request: Request): Response {
     `Read:      curl '${base}/v1/contexts/demo/entries?last=20'`,
     `Follow:    curl -N '${base}/v1/contexts/demo/watch?readable=true'`,
     "",
+    `Console:   ${base}/console/`,
     `Contexts:  ${base}/v1/contexts`,
     `API:       ${base}/v1/openapi.json`,
     `Health:    ${base}/readyz`,
@@ -283,4 +285,9 @@ function escaped(text: string): string {
 /** Makes a link of an address at the end of a line. */
 function linked(line: string): string {
   return line.replace(/(?<=^[\w: ]+ )(https?:\/\/\S+)$/, '<a href="$1">$1</a>');
+}
+
+/** The address is relative, so that it holds behind a proxy that serves the ledger below a path. */
+export function toConsole(): Response {
+  return new Response(null, { status: 302, headers: { location: "console/", "cache-control": "no-store" } });
 }

@@ -1,0 +1,27 @@
+const whole = new Intl.NumberFormat("en");
+const rough = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
+
+export function count(value: number | bigint): string {
+  return whole.format(value);
+}
+
+export function roughly(value: number): string {
+  return rough.format(value);
+}
+
+export function size(bytes: number | bigint): string {
+  const step = Math.min(4, Math.floor(Math.log2(Math.max(1, Number(bytes))) / 10));
+  return step === 0 ? `${count(bytes)} B` : `${roughly(Number(bytes) / 1024 ** step)} ${"KMGT"[step - 1]}iB`;
+}
+
+export function dateOf(ns: bigint): Date {
+  return new Date(Number(ns / 1_000_000n));
+}
+
+/** Returns `2026-12-25 11:22:10` in the time zone of the browser. */
+export function localTime(date: Date): string {
+  return new Date(date.getTime() - 60_000 * date.getTimezoneOffset())
+    .toISOString()
+    .slice(0, 19)
+    .replace("T", " ");
+}

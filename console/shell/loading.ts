@@ -1,0 +1,60 @@
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { pause } from "../../src/client/pause.ts";
+import { explain } from "./server.ts";
+
+export interface Loaded<Value> {
+  readonly value?: Value | undefined;
+  readonly problem?: string | undefined;
+}
+
+/** Loads something whenever `inputs` change, and again after `everyMs` while the page can be seen. */
+export function useLoaded<Value>(
+  load: (signal: AbortSignal, before: Value | undefined) => Promise<Value>,
+  inputs: readonly unknown[],
+  everyMs?: number,
+): Loaded<Value> {
+  const stop = useMemo(() => new AbortController(), inputs);
+  const [loaded, setLoaded] = useState<Loaded<Value> & { readonly by?: AbortController }>({});
+  useEffect(() => {
+    const run = async (): Promise<void> => {
+      for (let value: Value | undefined; ;) {
+        let problem: string | undefined;
+        try {
+          value = await load(stop.signal, value);
+        } catch (error) {
+          if (!stop.signal.aborted) problem = explain(error);
+        }
+        if (stop.signal.aborted) return;
+        setLoaded({ value, problem, by: stop });
+        if (everyMs === undefined) return;
+        do await pause(everyMs, stop.signal);
+        while (document.hidden);
+      }
+    };
+    // Only a pause that is aborted rejects.
+    run().catch(() => {});
+    return () => stop.abort();
+  }, [stop]);
+  return loaded.by === stop ? loaded : {};
+}
+
+export interface Action {
+  readonly isBusy: boolean;
+  readonly problem: string | undefined;
+  /** Does nothing while the last work runs. */
+  readonly run: (work: () => Promise<unknown>) => void;
+}
+
+/** The state of something that a button or a form sets off. */
+export function useAction(): Action {
+  const [{ isBusy, problem }, setState] = useState<{ isBusy: boolean; problem?: string }>({ isBusy: false });
+  const run: Action["run"] = (work) => {
+    if (isBusy) return;
+    setState({ isBusy: true });
+    work().then(
+      () => setState({ isBusy: false }),
+      (error: unknown) => setState({ isBusy: false, problem: explain(error) }),
+    );
+  };
+  return { isBusy, problem, run };
+}

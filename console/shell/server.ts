@@ -1,0 +1,90 @@
+/**
+ * The server that the page came from, and who is looking. The token is exchanged for a cookie that scripts cannot read.
+ *
+ * @module
+ */
+
+import { signal } from "@preact/signals";
+import { readFailure } from "../../src/client/failure.ts";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
+import { basePath, isSavedCopy } from "./router.ts";
+
+export const serverUrl = isSavedCopy ? "" : location.origin + basePath;
+
+/** Why the server does not answer; empty while it does. */
+export const outage = signal("");
+/** Undefined until the server has said it, and while it wants a token. */
+export const caller = signal<WhoAmIResponse | undefined>(undefined);
+/** Set while the server wants a token: why the last one does not count, or empty. */
+export const tokenWanted = signal<string | undefined>(undefined);
+
+/** Repeats calls until they are aborted, so a restart of the server is a pause. */
+export const ledger = createLedgerClient({
+  url: serverUrl,
+  retryMs: Infinity,
+  readYourWrites: false,
+  onRetry: ({ message }) => (outage.value = message),
+  interceptors: [
+    (next) => async (request) => {
+      const answer = await next(request);
+      outage.value = "";
+      return answer;
+    },
+  ],
+});
+
+/** Returns what to tell about a failure. If the token has ended, the page asks for another. */
+export function explain(error: unknown): string {
+  const { code, reason, message, remedy } = readFailure(error);
+  if (error instanceof Error && error.name !== "ConnectError") return error.message;
+  outage.value = "";
+  if (code === "UNAUTHENTICATED") {
+    if (tokenWanted.peek() === undefined) tokenWanted.value = reason === "TOKEN_MISSING" ? "" : message;
+    caller.value = undefined;
+  }
+  return remedy === undefined || message.includes(remedy) ? message : `${message}; ${remedy}`;
+}
+
+/** Tells if the caller has a scope, such as `operate` or `append:agents/42`. The server decides; this only hides what would fail. */
+export function may(wanted: string): boolean {
+  const covers = (scope: string): boolean =>
+    scope.endsWith("*") ? wanted.startsWith(scope.slice(0, -1)) : scope === wanted;
+  return caller.value?.scopes.some(covers) === true;
+}
+
+export async function identify(signal: AbortSignal): Promise<void> {
+  caller.value = await ledger.access.whoAmI({ signal });
+  tokenWanted.value = undefined;
+}
+
+export async function signIn(token: string): Promise<void> {
+  if (!/^[\x21-\x7e]+$/.test(token))
+    throw new Error("A token has no spaces or special characters: paste it again, alone.");
+  await textOf("/v1/session", { method: "POST", headers: { authorization: `Bearer ${token}` } });
+  try {
+    await identify(AbortSignal.timeout(30_000));
+  } catch (cause) {
+    if (readFailure(cause).reason !== "TOKEN_MISSING") throw cause;
+    throw new Error(
+      "The token is right, but the browser did not keep the cookie: allow cookies for this address.",
+      { cause },
+    );
+  }
+}
+
+export async function signOut(): Promise<void> {
+  await textOf("/v1/session", { method: "DELETE" }, 401);
+  // Nothing that was read stays in memory.
+  location.reload();
+}
+
+/** Returns the answer of a plain route, if its status is good or `alsoStatus`. */
+export async function textOf(path: string, init: RequestInit, alsoStatus?: number): Promise<string> {
+  const answer = await fetch(serverUrl + path, init).catch((cause: unknown) => {
+    throw new Error("The server does not answer.", { cause });
+  });
+  if (answer.ok || answer.status === alsoStatus) return await answer.text();
+  const problem = (await answer.json().catch(() => ({}))) as { readonly detail?: string };
+  throw new Error(problem.detail ?? `${path} is answered with status ${answer.status}.`);
+}

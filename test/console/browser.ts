@@ -1,0 +1,61 @@
+import { afterAll, expect, setDefaultTimeout } from "bun:test";
+import axe from "axe-core";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { patienceMs } from "../support/until.ts";
+
+const executablePath = Bun.which("chromium") ?? Bun.which("chromium-browser") ?? Bun.which("google-chrome");
+
+export const lacksChromium = executablePath === null;
+
+/** A page with cookies and storage of its own. Disposing of it fails if a script has thrown or the page broke its policy. */
+export interface Tab extends AsyncDisposable {
+  readonly page: Page;
+}
+
+const desktop = { width: 1200, height: 760 };
+const phone = { width: 375, height: 740 };
+
+/** Call once in a test file. Returns how to open an address in the file's Chromium. */
+export function useChromium(): (url: string) => Promise<Tab> {
+  let browser: Promise<Browser> | undefined;
+  setDefaultTimeout(8 * patienceMs);
+  afterAll(async () => await (await browser)?.close(), 2 * patienceMs);
+  return async (url) => {
+    browser ??= chromium.launch({ executablePath: executablePath ?? "", args: ["--disable-gpu"] });
+    const context = await (await browser).newContext({ viewport: desktop, timezoneId: "UTC" });
+    context.setDefaultTimeout(2 * patienceMs);
+    const page = await context.newPage();
+    const faults: string[] = [];
+    page.on("pageerror", ({ message }) => faults.push(message));
+    page.on(
+      "console",
+      (line) => /Content.Security.Policy|Trusted/.test(line.text()) && faults.push(line.text()),
+    );
+    await page.goto(url);
+    return {
+      page,
+      async [Symbol.asyncDispose]() {
+        await context.close();
+        expect(faults).toEqual([]);
+      },
+    };
+  };
+}
+
+/** Checks a page with axe in both colour schemes and at phone width. CONVERGE_LEDGER_TEST_SCREENSHOTS names a folder for pictures. */
+export async function expectAccessible(page: Page, name: string): Promise<void> {
+  const folder = process.env["CONVERGE_LEDGER_TEST_SCREENSHOTS"];
+  await page.evaluate(axe.source);
+  for (const look of ["phone", "dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme: look === "dark" ? "dark" : "light" });
+    await page.setViewportSize(look === "phone" ? phone : desktop);
+    if (folder !== undefined)
+      await page.screenshot({ path: `${folder}/${name}-${look}.png`, caret: "initial" });
+    const only = look === "dark" ? 'runOnly: ["color-contrast"]' : "";
+    const violations = await page.evaluate(`axe.run({ resultTypes: ["violations"], ${only} })
+      .then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`);
+    const tooWide = await page.evaluate(`[document.documentElement, ...document.querySelectorAll(".flush")]
+      .filter((box) => box.scrollWidth > box.clientWidth).length`);
+    expect({ look, violations, tooWide }).toEqual({ look, violations: [], tooWide: 0 });
+  }
+}
