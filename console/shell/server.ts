@@ -6,7 +6,7 @@
 
 import { signal } from "@preact/signals";
 import { readFailure } from "../../src/client/failure.ts";
-import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
 import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
 import { basePath, isSavedCopy } from "./router.ts";
 
@@ -19,8 +19,13 @@ export const caller = signal<WhoAmIResponse | undefined>(undefined);
 /** Set while the server wants a token: why the last one does not count, or empty. */
 export const tokenWanted = signal<string | undefined>(undefined);
 
+/** What src/console/smaller-client.ts leaves in the page. */
+type Client = Omit<LedgerClient, "groups" | "erase" | "compact" | "watchAll" | "membership"> & {
+  readonly membership: Pick<LedgerClient["membership"], "members">;
+};
+
 /** Repeats calls until they are aborted, so a restart of the server is a pause. */
-export const ledger = createLedgerClient({
+export const ledger: Client = createLedgerClient({
   url: serverUrl,
   retryMs: Infinity,
   readYourWrites: false,

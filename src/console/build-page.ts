@@ -4,6 +4,8 @@
  * @module
  */
 
+import { smallerClient } from "./smaller-client.ts";
+
 export interface ConsolePage {
   readonly html: string;
   /** Its Content-Security-Policy, which is in the page too, for a saved copy. */
@@ -45,6 +47,7 @@ async function bundled(file: string): Promise<string> {
     entrypoints: [`${import.meta.dir}/../../console/${file}`],
     target: "browser",
     minify: true,
+    plugins: [smallerClient],
     jsx: { runtime: "automatic", importSource: "preact", development: false },
   });
   const text = (await outputs[0]?.text()) ?? "";

@@ -10,7 +10,7 @@ import { buildPage, type ConsolePage } from "./build-page.ts";
 declare const BUILD_CONSOLE: ConsolePage | undefined;
 
 const { html, policy } = typeof BUILD_CONSOLE === "undefined" ? await buildPage() : BUILD_CONSOLE;
-const gzipped = Bun.gzipSync(html, { level: 9 });
+const gzipped = Bun.gzipSync(html, { level: 12, library: "libdeflate" });
 const headers = {
   "content-type": "text/html; charset=utf-8",
   "content-security-policy": `${policy}; frame-ancestors 'none'`,

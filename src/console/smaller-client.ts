@@ -1,0 +1,33 @@
+/**
+ * Takes out of the page what the client brings along and the console never calls, which a bundler cannot see by itself.
+ *
+ * @module
+ */
+
+/** Their exports become functions that do nothing. The type of `ledger` in console/shell/server.ts keeps pages from using them. */
+const unused = [
+  // The client speaks binary protobuf.
+  /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
+  /src[\\/]client[\\/](?:group-calls|erasure-calls|watch-all|member-watch|tell-waits)\.ts$/,
+];
+
+export const smallerClient: Bun.BunPlugin = {
+  name: "smaller client",
+  setup(build) {
+    for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
+    build.onLoad({ filter: /(?:discovery|erasure)_pb\.ts$/ }, ({ path }) => exporting(path, "{ methods: [] }"));
+    // Descriptors compress to half the size when they are not in base64.
+    build.onLoad({ filter: /_pb\.ts$/ }, async ({ path }) => ({
+      loader: "ts",
+      contents: (await Bun.file(path).text()).replace(
+        /(?<=fileDesc\()"([^"]+)"/,
+        (_, base64: string) => `/*@__PURE__*/ btoa(${JSON.stringify(atob(base64))})`,
+      ),
+    }));
+  },
+};
+
+async function exporting(path: string, value: string): Promise<Bun.OnLoadResult> {
+  const { exports } = new Bun.Transpiler({ loader: "ts" }).scan(await Bun.file(path).text());
+  return { loader: "js", contents: exports.map((name) => `export const ${name} = ${value};`).join("\n") };
+}
