@@ -1,0 +1,65 @@
+/**
+ * Tells from its bytes what a payload is. What its metadata claims does not count.
+ *
+ * @module
+ */
+
+import { hex } from "../../src/core/hex.ts";
+import { decodeUtf8 } from "../../src/core/utf8.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { count, size } from "../shell/format.ts";
+import { lineOf, shortened, trimmed } from "./json.ts";
+import { conversationOf } from "./messages.ts";
+import { duration, spansOf } from "./spans.ts";
+
+export type View = "Conversation" | "Trace" | "JSON" | "Text" | "Image" | "Hex";
+
+export interface Reading {
+  /** The views that fit, the best one first. */
+  readonly views: readonly [View, ...View[]];
+  /** The ending of a file with this payload. */
+  readonly ending: string;
+  readonly tag?: string | undefined;
+  readonly line: string;
+}
+
+const imageStarts =
+  /^(?:(?<png>89504e470d0a1a0a)|(?<jpeg>ffd8ff)|(?<gif>474946383[79]61)|(?<webp>52494646.{8}57454250))/;
+
+/** Returns `read` with its results kept while their entries exist. */
+export function cached<T>(read: (payload: Uint8Array) => T): (entry: Entry) => T {
+  const results = new WeakMap<Entry, T>();
+  return (entry) => {
+    const result = results.get(entry) ?? read(entry.payload);
+    results.set(entry, result);
+    return result;
+  };
+}
+
+export const readingOf = cached((payload): Reading => {
+  const head = hex(payload.subarray(0, 12));
+  const image = Object.entries(imageStarts.exec(head)?.groups ?? {}).find(([, start]) => start)?.[0];
+  if (image) return { views: ["Image", "Hex"], ending: image, tag: image, line: size(payload.length) };
+  let text: string | undefined;
+  try {
+    text = decodeUtf8(payload);
+    JSON.parse(text);
+  } catch {
+    return text === undefined
+      ? { views: ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) }
+      : { views: ["Text", "Hex"], ending: "txt", tag: text ? "" : "empty", line: shortened(text) };
+  }
+  const json = trimmed(payload);
+  const views = ["JSON", "Text", "Hex"] as const;
+  const last = conversationOf(json).findLast(({ begins }) => begins);
+  if (last) {
+    const line = `${last.label ?? ""} ${lineOf(last.value)}`.trim();
+    return { views: ["Conversation", ...views], ending: "json", tag: last.role, line };
+  }
+  const spans = spansOf(json);
+  const span = spans.find(({ parentId }) => !parentId) ?? spans[0];
+  if (!span) return { views, ending: "json", line: lineOf(json) };
+  const tag = spans.length > 1 ? `${count(spans.length)} spans` : "span";
+  const line = `${span.name}, ${duration(span.length)}${spans.some(({ isError }) => isError) ? ", error" : ""}`;
+  return { views: ["Trace", ...views], ending: "json", tag, line };
+});

@@ -1,0 +1,94 @@
+/**
+ * Finds OpenTelemetry spans in OTLP JSON, and arranges them as trees.
+ *
+ * @module
+ */
+
+import { roughly } from "../shell/format.ts";
+import { fieldsOf, itemsOf, type Json, lineOf } from "./json.ts";
+
+export interface Span {
+  readonly json: Json;
+  readonly traceId: string;
+  readonly id: string;
+  readonly parentId: string;
+  readonly name: string;
+  readonly start: bigint;
+  /** Nanoseconds; undefined if it has no end, or ends before it starts. */
+  readonly length: number | undefined;
+  readonly isError: boolean;
+}
+
+export interface Row {
+  readonly span: Span;
+  readonly depth: number;
+  /** Why a span with a parent stands at the top. */
+  readonly note: string;
+  /** The time axis of its trace. */
+  readonly axis: { readonly start: bigint; readonly length: number };
+}
+
+export const spansMax = 2000;
+
+/** Returns the spans in a value; none if there are too many, or something else stands among them. */
+export function spansOf(json: Json): Span[] {
+  let items = itemsOf(json, spansMax);
+  for (const name of ["resourceSpans", "scopeSpans", "spans"]) {
+    const inner: Json[] = [];
+    for (const item of items)
+      if (inner.push(...itemsOf(fieldsOf(item)[name] ?? item, spansMax)) > spansMax) return [];
+    items = inner;
+  }
+  const spans = items.map(spanOf);
+  return spans.every((span) => span !== undefined) ? spans : [];
+}
+
+function spanOf(json: Json): Span | undefined {
+  const { traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano, status } = fieldsOf(json);
+  const [start, end = -1n] = [startTimeUnixNano, endTimeUnixNano]
+    .map(lineOf)
+    .map((digits) => (/^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined));
+  if (!spanId || start === undefined) return undefined;
+  return {
+    json,
+    traceId: lineOf(traceId),
+    id: lineOf(spanId),
+    parentId: lineOf(parentSpanId).replace(/^0+$/, ""),
+    name: lineOf(name),
+    start,
+    length: end < start ? undefined : Number(end - start),
+    isError: /^2$|ERROR/.test(lineOf(fieldsOf(status).code)),
+  };
+}
+
+/** Returns each span once: the newest trace first, and children after their parent in the order of their start. */
+export function rowsOf(spans: readonly Span[]): Row[] {
+  const sorted = spans.toSorted((a, b) => Number(a.start - b.start));
+  return [...Map.groupBy(sorted, (span) => span.traceId).values()].reverse().flatMap(treeOf);
+}
+
+function treeOf(spans: readonly Span[]): Row[] {
+  const start = spans[0]?.start ?? 0n;
+  const length = Math.max(...spans.map((span) => Number(span.start - start) + (span.length ?? 0)));
+  const axis = { start, length };
+  const ids = new Set(spans.map((span) => span.id));
+  const children = Map.groupBy(spans, (span) => span.parentId);
+  const rows = new Map<Span, Row>();
+  // Spans that no root leads to have a cycle among their ancestors.
+  for (const span of [...spans.filter(({ parentId }) => !ids.has(parentId)), ...spans]) {
+    const note = span.parentId && (ids.has(span.parentId) ? "cycle of parents" : "parent not shown");
+    const waiting: Row[] = [{ span, depth: 0, note, axis }];
+    for (let row = waiting.pop(); row; row = waiting.pop()) {
+      if (rows.has(row.span)) continue;
+      rows.set(row.span, row);
+      for (const child of children.get(row.span.id)?.splice(0).reverse() ?? [])
+        waiting.push({ span: child, depth: row.depth + 1, note: "", axis });
+    }
+  }
+  return [...rows.values()];
+}
+
+export function duration(ns: number | undefined): string {
+  if (ns === undefined) return "no end";
+  return ns < 1e9 ? `${roughly(ns / 1e6)} ms` : `${roughly(ns / 1e9)} s`;
+}
