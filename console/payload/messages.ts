@@ -25,7 +25,8 @@ export function conversationOf(json: Json): Part[] {
   const single = messageOf(json);
   if (single) return single;
   const { messages, choices, output, input, system } = fieldsOf(json);
-  const parts = [input, messages ?? choices ?? output ?? (input ? undefined : json)]
+  const lists = [input, messages, choices, output];
+  const parts = (lists.some(Boolean) ? lists : [json])
     .flatMap((list) => itemsOf(list, messagesMax))
     .flatMap((value): Part[] => messageOf(value) ?? [{ value, begins: true }]);
   return parts.some(({ role }) => role) ? [...spoken("system", partsOf(system)), ...parts] : [];
@@ -60,6 +61,7 @@ function partsOf(content: Json | undefined, impliedType = ""): Part[] {
     const outer = fieldsOf(value);
     const fields = { ...outer, ...fieldsOf(outer.function ?? outer.toolInvocation) };
     const type = lineOf(fields.type) || impliedType;
+    if (type === "step-start") return [];
     const text = fields.text ?? fields.thinking;
     if (type === "" || type.endsWith("text")) return [{ value: (type && text) || value }];
     const input = fields.input ?? fields.args ?? fields.arguments;

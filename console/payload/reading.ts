@@ -45,8 +45,8 @@ export const readingOf = cached((payload): Reading => {
     text = decodeUtf8(payload);
     JSON.parse(text);
   } catch {
-    return text === undefined
-      ? { views: ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) }
+    return text === undefined || text.includes("\0")
+      ? { views: text ? ["Hex", "Text"] : ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) }
       : { views: ["Text", "Hex"], ending: "txt", tag: text ? "" : "empty", line: shortened(text) };
   }
   const json = trimmed(payload);

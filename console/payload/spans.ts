@@ -35,8 +35,12 @@ export function spansOf(json: Json): Span[] {
   let items = itemsOf(json, spansMax);
   for (const name of ["resourceSpans", "scopeSpans", "spans"]) {
     const inner: Json[] = [];
-    for (const item of items)
-      if (inner.push(...itemsOf(fieldsOf(item)[name] ?? item, spansMax)) > spansMax) return [];
+    for (const item of items) {
+      const fields = fieldsOf(item);
+      const isEmptyScope = fields.scope && !fields.spans && !fields.spanId;
+      if (!isEmptyScope) inner.push(...itemsOf(fields[name] ?? item, spansMax));
+      if (inner.length > spansMax) return [];
+    }
     items = inner;
   }
   const spans = items.map(spanOf);
