@@ -49,7 +49,7 @@ export function Shaped({ shape, entries, aside }: ShapedProps): JSX.Element {
       <Trace spans={() => [...sources.keys()]} step={200} aside={(span) => beside(sources.get(span))} />
       {shape === "trace" && listed.length > 0 && <h2>Other entries</h2>}
       {listed.map((entry) => (
-        <div key={entry.sequence} class="beside">
+        <div key={entry.sequence} class="sourced">
           <div>{hasMessages(entry) ? <Conversation of={entry.payload} /> : other(entry)}</div>
           {beside(entry)}
         </div>

@@ -26,7 +26,7 @@ export function Trace({ spans, step, aside }: TraceProps): JSX.Element {
         const shown = rows.slice(from, to).map((row, index, part) => (
           <div key={row.span}>
             {row.axis !== part[index - 1]?.axis && axisOf(row)}
-            <div class="beside span">
+            <div class="sourced span">
               <Fold head={barOf(row)}>
                 <Attributes of={row.span} />
               </Fold>
@@ -42,7 +42,7 @@ export function Trace({ spans, step, aside }: TraceProps): JSX.Element {
 
 function axisOf({ span, axis }: Row): JSX.Element {
   return (
-    <div class="beside axis">
+    <div class="sourced axis">
       <div>
         <span>
           <b>Trace</b> <Time ns={axis.start} />
