@@ -1,10 +1,12 @@
 import { type JSX, render } from "preact";
 import { ContextsPage } from "./contexts/contexts-page.tsx";
+import { EntryPage } from "./entry/entry-page.tsx";
 import { ClusterPage } from "./health/cluster-page.tsx";
 import { HealthPage } from "./health/health-page.tsx";
 import { Frame } from "./shell/frame.tsx";
 import { Heading } from "./shell/parts.tsx";
 import { followLinks, route } from "./shell/router.ts";
+import { VerifyPage } from "./verify/verify-page.tsx";
 
 function Page(): JSX.Element {
   const now = route.value;
@@ -15,6 +17,10 @@ function Page(): JSX.Element {
       return <ClusterPage />;
     case "health":
       return <HealthPage />;
+    case "entry":
+      return <EntryPage contextId={now.contextId} sequence={now.sequence} />;
+    case "verify":
+      return <VerifyPage />;
     default:
       return <Heading title="There is no such page" />;
   }

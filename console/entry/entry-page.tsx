@@ -1,0 +1,82 @@
+import type { JSX } from "preact";
+import { sortMetadata, withoutSalt } from "../../src/core/entry.ts";
+import { hex } from "../../src/core/hex.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import type { ContextStatus } from "../../src/gen/converge/ledger/v1/cluster_pb.ts";
+import { Payload } from "../payload/payload.tsx";
+import { EntryFacts, Fact } from "../proof/facts.tsx";
+import { ProofBadge, TrustedKey, useProofs } from "../proof/proofs.tsx";
+import { count } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Heading, Problem, Text } from "../shell/parts.tsx";
+import { contextLink, entryLink } from "../shell/router.ts";
+import { ledger } from "../shell/server.ts";
+import { Evidence, type ShownEntry } from "./evidence.tsx";
+
+export function EntryPage({ contextId, sequence }: { readonly contextId: string; readonly sequence: bigint }): JSX.Element {
+  const status = useLoaded<ContextStatus>((signal) => ledger.cluster.status(contextId, { signal }), [contextId], 5000);
+  const { value: entry, problem } = useLoaded<Entry>(
+    async (signal, before) => before ?? (await read(contextId, sequence, signal)),
+    [contextId, sequence],
+    5000,
+  );
+  const step = (name: string, to: bigint): JSX.Element =>
+    to >= 1n && to <= (status.value?.latestSequence ?? to) ? (
+      <a class="button" href={entryLink(contextId, to)}>{name}</a>
+    ) : (
+      <a class="button" role="link" aria-disabled="true">{name}</a>
+    );
+  return (
+    <>
+      <Heading title={`Entry ${count(sequence)}`}>
+        <p>of <a href={contextLink(contextId, entry?.sequence)}><Text of={contextId} /></a></p>
+        <nav class="row at-end" aria-label="Entries">
+          {step("Previous", sequence - 1n)}
+          {step("Next", sequence + 1n)}
+        </nav>
+      </Heading>
+      <Problem text={problem} />
+      {entry && (
+        <>
+          <section class="card" aria-label="Payload"><Payload entry={entry} isWhole /></section>
+          <div class="beside">
+            <Proof contextId={contextId} entry={entry} />
+            <section class="card page">
+              <h2>Details</h2>
+              <dl class="facts">
+                <EntryFacts of={{ ...entry, metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))) }} />
+                <Fact name="Hash" text={hex(entry.contentHash)} />
+                <Fact name="Copies"><Text of={status.problem ?? (status.value ? copies(status.value, sequence) : "")} /></Fact>
+              </dl>
+            </section>
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+async function read(contextId: string, sequence: bigint, signal: AbortSignal): Promise<Entry> {
+  for await (const entry of ledger.get(contextId, { after: sequence - 1n, limit: 1, signal }))
+    if (entry.sequence === sequence) return entry;
+  throw new Error("There is no such entry yet. Open the context to see its entries.");
+}
+
+function copies({ holders }: ContextStatus, sequence: bigint): string {
+  const names = holders
+    .filter(({ outcome }) => outcome.case === "copy" && outcome.value.latestSequence >= sequence)
+    .map(({ name, nodeId }) => name || nodeId);
+  return `${names.length} of ${holders.length} reported: ${names.join(", ")}`;
+}
+
+function Proof({ contextId, entry }: ShownEntry): JSX.Element {
+  const state = useProofs(contextId, [entry])(entry);
+  return (
+    <section class="card page">
+      <h2>Proof</h2>
+      <p role="status"><ProofBadge state={state} /> <Text of={state.reason} /></p>
+      <TrustedKey contextId={contextId} />
+      {entry.erased === undefined && <Evidence contextId={contextId} entry={entry} />}
+    </section>
+  );
+}

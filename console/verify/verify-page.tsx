@@ -1,0 +1,123 @@
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { hex } from "../../src/core/hex.ts";
+import type { OpenedEvidence } from "../../src/proofs/tlog/evidence.ts";
+import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
+import { EntryFacts, Fact } from "../proof/facts.tsx";
+import { noWebCrypto } from "../proof/trusted-key.tsx";
+import { count, size } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
+import { isSavedCopy, pageLink } from "../shell/router.ts";
+import { type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
+
+export function VerifyPage(): JSX.Element {
+  const [given, setGiven] = useState<Given>({});
+  const give = (part: Part, value: Blob | string): void => setGiven((before) => ({ ...before, [part]: value }));
+  const { value: verdict, problem } = useLoaded<Verdict | undefined>(() => verdictOf(given), [given]);
+  useLayoutEffect(() => takeDrops(give), []);
+  const shared = { given, give };
+  return (
+    <>
+      <Heading title="Verify evidence">
+        <button type="button" class="at-end" onClick={() => setGiven({})}>Clear</button>
+      </Heading>
+      <p>
+        Drop, choose or paste evidence and a key. They are checked in this page, and sent nowhere.{" "}
+        {!isSavedCopy && <><a href={pageLink("verify")} download="converge-ledger-verify.html">Save this page</a> to verify without a server.</>}
+      </p>
+      <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
+      <div class="beside">
+        <Field {...shared} part="evidence" label="Evidence" hint="A .tlog-proof file" />
+        <Field {...shared} part="key" label="Verifier key" hint="What converge-ledger key prints" />
+        <Field {...shared} part="payload" label="Payload (optional)" hint="Compared byte for byte" />
+      </div>
+      <Problem text={problem} />
+      <div role="status">
+        {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "mismatch" && (
+          <p class="card"><Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.</p>
+        )}
+        {!given.evidence !== !given.key && !problem && <p class="muted">Now add the {given.key ? "evidence" : "key"}.</p>}
+      </div>
+    </>
+  );
+}
+
+type Give = (part: Part, value: Blob | string) => void;
+
+/** One file belongs to the field that it is dropped on; others are told apart by their names. Returns how to stop. */
+function takeDrops(give: Give): () => void {
+  const stop = new AbortController();
+  const take = (event: DragEvent): void => {
+    if (!event.dataTransfer?.types.includes("Files")) return;
+    event.preventDefault();
+    const { files } = event.dataTransfer;
+    const field = files.length === 1 ? (event.target as Element).closest("section[id]") : null;
+    for (const file of files) {
+      const other = /\.v?key\b/.test(file.name) ? "key" : "payload";
+      give((field?.id as Part | undefined) ?? (file.name.includes(".tlog-proof") ? "evidence" : other), file);
+    }
+  };
+  for (const type of ["dragover", "drop"] as const) addEventListener(type, take, { signal: stop.signal });
+  return () => stop.abort();
+}
+
+interface FieldProps {
+  readonly part: Part;
+  readonly label: string;
+  readonly hint: string;
+  readonly given: Given;
+  readonly give: Give;
+}
+
+function Field({ part, label, hint, given, give }: FieldProps): JSX.Element {
+  const value = given[part];
+  const input = useRef<HTMLInputElement>(null);
+  // The control names the file that counts: also a dropped one, and none after a paste.
+  useLayoutEffect(() => {
+    const chosen = new DataTransfer();
+    if (value instanceof File) chosen.items.add(value);
+    if (input.current !== null) input.current.files = chosen.files;
+  }, [value]);
+  return (
+    <section class="card page" id={part}>
+      <label>
+        {label}
+        <textarea rows={3} spellcheck={false} placeholder={value ? "Read from the file below" : hint} value={typeof value === "string" ? value : ""} onInput={({ currentTarget }) => give(part, currentTarget.value)} />
+      </label>
+      <input ref={input} type="file" aria-label={`File of the ${part}`} onChange={({ currentTarget }) => give(part, currentTarget.files?.[0] ?? "")} />
+    </section>
+  );
+}
+
+function Proven({ evidence, hasPayload }: { readonly evidence: OpenedEvidence; readonly hasPayload: boolean }): JSX.Element {
+  const { subject, checkpoint, signatures, unknown } = evidence;
+  const { kind, record } = subject;
+  return (
+    <div class="card page">
+      <p>
+        <Badge tone="good">signed</Badge> The owner of this key has signed a history in which the context{" "}
+        <strong><Text of={record.contextId} /></strong> has{" "}
+        {kind === "entry" ? `this entry as number ${count(record.sequence)}.` : `this root up to entry ${count(record.size)}.`}{" "}
+        {kind === "entry" && (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
+      </p>
+      <dl class="facts">
+        {kind === "entry" ? (
+          <>
+            <EntryFacts of={record} />
+            <Fact name="Payload" text={`${size(record.payloadBytes)}, SHA-256 ${hex(record.payloadHash)}`} />
+          </>
+        ) : (
+          <Fact name="Root" text={hex(record.root)} />
+        )}
+        <Fact name="Checkpoint" text={`size ${count(checkpoint.size)}, root ${hex(checkpoint.root)}`} />
+        <Fact name="Signed by" text={signatures.map(({ key }) => signerName(key)).join("\n")} />
+        <Fact name="Not checked" text={unknown.join("\n")} />
+      </dl>
+      <p class="muted">
+        Not proven: who owns the key, that the contents and the time are true, that nothing was erased since, or that others were shown the same history.
+      </p>
+    </div>
+  );
+}
