@@ -1,4 +1,5 @@
 import { type JSX, render } from "preact";
+import { ContextPage } from "./context/context-page.tsx";
 import { ContextsPage } from "./contexts/contexts-page.tsx";
 import { EntryPage } from "./entry/entry-page.tsx";
 import { ClusterPage } from "./health/cluster-page.tsx";
@@ -13,6 +14,8 @@ function Page(): JSX.Element {
   switch (now.page) {
     case "contexts":
       return <ContextsPage />;
+    case "context":
+      return <ContextPage contextId={now.contextId} />;
     case "cluster":
       return <ClusterPage />;
     case "health":

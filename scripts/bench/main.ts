@@ -25,6 +25,7 @@ import { appendWithToken } from "./rows/append-with-token.ts";
 import { appendWithTrees } from "./rows/append-with-trees.ts";
 import { appendStream } from "./rows/append-stream.ts";
 import { clusterRows } from "./rows/cluster.ts";
+import { consolePage } from "./rows/console.ts";
 import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
 import { hashing } from "./rows/hashing.ts";
@@ -68,6 +69,7 @@ const rows: readonly Row[] = [
   hashing,
   snapshot,
   snapshotLarge,
+  consolePage,
   ...clusterRows,
   ...postgresRows,
   swim,

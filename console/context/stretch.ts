@@ -1,0 +1,147 @@
+/**
+ * Reads a bounded part of a context, in either direction and past damaged entries.
+ *
+ * @module
+ */
+
+import { readFailure } from "../../src/client/failure.ts";
+import type { PageRange } from "../../src/client/read-pages.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+
+export type Get = (range: PageRange) => AsyncIterable<Entry>;
+
+export interface Range {
+  /** Exclusive. */
+  readonly after: bigint;
+  readonly through: bigint;
+}
+
+/** All entries of a range that pass the filter, newest first, and the sequences that the server cannot read. */
+export interface Stretch extends Range {
+  readonly entries: readonly Entry[];
+  readonly damaged: readonly bigint[];
+}
+
+export interface Filter {
+  readonly key: string;
+  /** Text in the key, metadata or payload, in any case. */
+  readonly search: string;
+}
+
+export interface Bound {
+  readonly entries: number;
+  readonly bytes: number;
+}
+
+export type Direction = "older" | "newer";
+
+export const windowBound: Bound = { entries: 200, bytes: 24 * 2 ** 20 };
+const searchBound: Bound = { entries: 5000, bytes: 64 * 2 ** 20 };
+
+export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
+  // JSON escapes quotes, and some writers escape everything beyond ASCII.
+  const quoted = JSON.stringify(search).slice(1, -1);
+  const ascii = quoted.replaceAll(
+    /[^ -~]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+  const pattern = new RegExp(
+    [search, quoted, ascii].map((text) => text.replaceAll(/[^\w]/g, "\\$&")).join("|"),
+    "i",
+  );
+  const decoder = new TextDecoder();
+  const textsOf = (entry: Entry): string[] => [
+    entry.key,
+    ...Object.entries(entry.metadata).flatMap((pair) => (pair[0].startsWith("converge-ledger/") ? [] : pair)),
+    decoder.decode(entry.payload),
+  ];
+  return (entry) =>
+    (key === "" || entry.key === key) && (search === "" || textsOf(entry).some((text) => pattern.test(text)));
+}
+
+/** Yields up to `limit` entries of a range, and the sequence in place of a damaged one. */
+export async function* walk(
+  get: Get,
+  { after, through }: Range,
+  to: Direction,
+  key: string,
+  limit: number,
+): AsyncGenerator<Entry | bigint, void> {
+  const newestFirst = to === "older";
+  const pass = (item: Entry | bigint): Entry | bigint => {
+    if (newestFirst) through = sequenceOf(item) - 1n;
+    else after = sequenceOf(item);
+    limit -= 1;
+    return item;
+  };
+  while (after < through && limit > 0) {
+    try {
+      for await (const entry of get({ after, before: through + 1n, newestFirst, key, limit }))
+        yield pass(entry);
+      return;
+    } catch (error) {
+      const { code, sequence = "0" } = readFailure(error);
+      const lost = BigInt(sequence);
+      if (code !== "DATA_LOSS" || lost <= after || lost > through) throw error;
+      const nearer = newestFirst ? { after: lost, through } : { after, through: lost - 1n };
+      for await (const item of walk(get, nearer, to, key, limit)) yield pass(item);
+      if (limit > 0) yield pass(lost);
+    }
+  }
+}
+
+function sequenceOf(item: Entry | bigint): bigint {
+  return typeof item === "bigint" ? item : item.sequence;
+}
+
+/** Reads from one end of a range until the bound is reached, or a search has done one step. */
+export async function readStretch(
+  get: Get,
+  filter: Filter,
+  { after, through }: Range,
+  to: Direction,
+  bound: Bound,
+): Promise<Stretch> {
+  const isSearch = filter.search !== "";
+  const matches = matcher(filter);
+  const toRead = { ...(isSearch ? searchBound : bound) };
+  const entries: Entry[] = [];
+  const damaged: bigint[] = [];
+  let bytes = 0;
+  for await (const item of walk(get, { after, through }, to, filter.key, toRead.entries)) {
+    toRead.entries -= 1;
+    if (typeof item === "bigint") damaged.push(item);
+    else {
+      toRead.bytes -= item.payload.length;
+      if (matches(item)) {
+        bytes += item.payload.length;
+        // Without a copy, each match would keep the whole answer that it came in.
+        entries.push(
+          isSearch ? { ...item, payload: item.payload.slice(), contentHash: item.contentHash.slice() } : item,
+        );
+      }
+    }
+    const isFull = entries.length + damaged.length >= bound.entries || bytes >= bound.bytes;
+    if (isFull || toRead.entries === 0 || toRead.bytes <= 0) {
+      if (to === "older") after = sequenceOf(item) - 1n;
+      else through = sequenceOf(item);
+      break;
+    }
+  }
+  return { after, through, entries: to === "older" ? entries : entries.reverse(), damaged };
+}
+
+/** Adds the adjacent stretch to a window, and drops what exceeds the bound at its other end. */
+export function extended(window: Stretch, added: Stretch, to: Direction): Stretch {
+  const [upper, lower] = to === "older" ? [window, added] : [added, window];
+  const entries = [...upper.entries, ...lower.entries];
+  let bytes = 0;
+  const dropped = (to === "older" ? entries.toReversed() : entries).find(
+    ({ payload }, index) => (bytes += payload.length) > windowBound.bytes || index === windowBound.entries,
+  );
+  const after = dropped && to === "newer" ? dropped.sequence : lower.after;
+  const through = dropped && to === "older" ? dropped.sequence - 1n : upper.through;
+  const stays = (item: Entry | bigint): boolean => sequenceOf(item) > after && sequenceOf(item) <= through;
+  const damaged = [...window.damaged, ...added.damaged].filter(stays).slice(-windowBound.entries);
+  return { after, through, entries: entries.filter(stays), damaged };
+}

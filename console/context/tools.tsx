@@ -1,0 +1,181 @@
+/**
+ * The forms above the entries.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { save } from "../proof/save.ts";
+import { Command } from "../shell/copy.tsx";
+import { useAction } from "../shell/loading.ts";
+import { Problem, submitted } from "../shell/parts.tsx";
+import { contextLink } from "../shell/router.ts";
+import { ledger, may, serverUrl } from "../shell/server.ts";
+import type { FeedState } from "./feed.ts";
+import { findSequence } from "./jump.ts";
+import { useLifetime, type Wanted } from "./use-feed.ts";
+
+interface Props {
+  readonly wanted: Wanted;
+  readonly state: FeedState;
+  readonly open: (change: Partial<Wanted>) => void;
+}
+
+export function linkTo({ contextId, at, key, search, view }: Wanted): string {
+  return contextLink(contextId, at, { key, search, view });
+}
+
+export function Finder({ wanted, state, open }: Props): JSX.Element {
+  const signal = useLifetime([]);
+  const { run, problem } = useAction();
+  const onSubmit = submitted((field) =>
+    run(async () => {
+      const [key, search] = [field("key"), field("search")];
+      // Another filter begins at the newest entry, not where the last jump led.
+      const isLeftOver = field("at") === `${wanted.at}` && (key !== wanted.key || search !== wanted.search);
+      const place = isLeftOver ? "" : field("at").trim();
+      const at =
+        place === ""
+          ? undefined
+          : await findSequence(
+              (range) => ledger.get(wanted.contextId, { ...range, signal }),
+              place,
+              state.latest,
+            );
+      open({ key, search, at });
+    }),
+  );
+  return (
+    <>
+      <form class="row" role="search" onSubmit={onSubmit}>
+        <Field label="Search" name="search" hint="Text in entries" given={wanted.search} />
+        <Field label="Key" name="key" hint="All keys" given={wanted.key} />
+        <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30" given={`${wanted.at ?? ""}`} />
+        <button>Show</button>
+      </form>
+      <Problem text={problem} />
+    </>
+  );
+}
+
+function Field({
+  label,
+  name,
+  hint,
+  given,
+}: Readonly<Record<"label" | "name" | "hint" | "given", string>>): JSX.Element {
+  const [text, setText] = useState(given);
+  useLayoutEffect(() => setText(given), [given]);
+  return (
+    <label class="grow">
+      {label}
+      <input
+        name={name}
+        placeholder={hint}
+        maxLength={1024}
+        autocomplete="off"
+        autocapitalize="off"
+        value={text}
+        onInput={({ currentTarget }) => setText(currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+export function Actions({ wanted, state, open }: Props): JSX.Element {
+  const { contextId, key, search } = wanted;
+  const range = ["--after", `${state.after}`, "--before", `${state.through + 1n}`, "--newest-first"];
+  const words = [
+    "converge-ledger",
+    "get",
+    "--url",
+    serverUrl,
+    ...(key === "" ? [] : [`--key=${key}`]),
+    ...range,
+    "--",
+    contextId,
+  ];
+  return (
+    <>
+      <details>
+        <summary>Export</summary>
+        <div class="card page">
+          <Download contextId={contextId} only={key} />
+          <p>The entries on this page, from the command line:</p>
+          <Command name="the command" words={words} />
+          {search !== "" && <p>The search applies neither to the download nor to the command.</p>}
+        </div>
+      </details>
+      {may(`append:${contextId}`) && (
+        <details>
+          <summary>Append a note</summary>
+          <Note contextId={contextId} open={open} />
+        </details>
+      )}
+    </>
+  );
+}
+
+function Download({ contextId, only }: { readonly contextId: string; readonly only: string }): JSX.Element {
+  const signal = useLifetime([]);
+  const { run, isBusy, problem } = useAction();
+  const broken = (cause: unknown): never => {
+    throw new Error(
+      "The download broke off, and nothing was saved. Try again, or use converge-ledger get --json.",
+      { cause },
+    );
+  };
+  const download = async (): Promise<void> => {
+    const url = `${serverUrl}/v1/contexts/${encodeURIComponent(contextId)}/entries${only && `?key=${encodeURIComponent(only)}`}`;
+    const answer = await fetch(url, { headers: { accept: "application/x-ndjson" }, signal }).catch(broken);
+    if (!answer.ok) throw new Error(((await answer.json().catch(broken)) as { detail: string }).detail);
+    // A link cannot ask for lines. The browser keeps a blob outside the page, and a large one on disk.
+    save(`${contextId}.jsonl`, await answer.blob().catch(broken));
+  };
+  return (
+    <>
+      <p class="heading">
+        <button type="button" onClick={() => run(download)}>
+          Download JSON lines
+        </button>
+        <span aria-live="polite">
+          {isBusy ? "Downloading…" : `All entries${only && " with this key"}, oldest first.`}
+        </span>
+      </p>
+      <Problem text={problem} />
+    </>
+  );
+}
+
+function Note({ contextId, open }: Pick<Props, "open"> & Pick<Wanted, "contextId">): JSX.Element {
+  const signal = useLifetime([]);
+  const { run, isBusy, problem } = useAction();
+  const [said, say] = useState("");
+  const onSubmit = submitted((field, form) =>
+    run(async () => {
+      say("");
+      const { entry } = await ledger.append(contextId, field("key"), field("note"), { signal });
+      form.reset();
+      say(`Appended as entry ${entry.sequence}.`);
+      open({ key: "", search: "", at: undefined });
+    }),
+  );
+  return (
+    <form class="card page" onSubmit={onSubmit}>
+      <label>
+        Note
+        <textarea name="note" rows={3} required readOnly={isBusy} />
+      </label>
+      <div class="row">
+        <label>
+          Key of the note
+          <input name="key" defaultValue="notes" required />
+        </label>
+        <button class="primary">Append</button>
+        <span aria-live="polite">{isBusy ? "Appending…" : said}</span>
+      </div>
+      <Problem text={problem} />
+    </form>
+  );
+}

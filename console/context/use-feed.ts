@@ -1,0 +1,57 @@
+/**
+ * Connects a feed to the server and the tab.
+ *
+ * @module
+ */
+
+import { useLayoutEffect, useMemo } from "preact/hooks";
+import { explain, ledger } from "../shell/server.ts";
+import { Feed } from "./feed.ts";
+import type { Filter } from "./stretch.ts";
+
+/** What the address says. */
+export interface Wanted extends Filter {
+  readonly contextId: string;
+  readonly at: bigint | undefined;
+  readonly view: string;
+}
+
+/** Returns a signal that is aborted when `inputs` change or the component goes. */
+export function useLifetime(inputs: readonly unknown[]): AbortSignal {
+  const stop = useMemo(() => new AbortController(), inputs);
+  useLayoutEffect(() => () => stop.abort(), [stop]);
+  return stop.signal;
+}
+
+export function useFeed(
+  { contextId, key, search, at }: Wanted,
+  attempt: number,
+  isReading: () => boolean,
+): Feed {
+  const signal = useLifetime([contextId, key, search, at, attempt]);
+  const feed = useMemo(
+    () =>
+      new Feed(
+        {
+          get: (range) => ledger.get(contextId, { ...range, signal }),
+          watch: (stop) => ledger.watch(contextId, { after: "now", heartbeatMs: 5000, signal: stop }),
+          explain,
+        },
+        { key, search },
+        at,
+      ),
+    [signal],
+  );
+  useLayoutEffect(() => {
+    let visible: AbortController | undefined;
+    // Browsers allow six connections to a host over HTTP/1.1, for all tabs together.
+    const follow = (): void => {
+      visible?.abort();
+      visible = new AbortController();
+      if (!document.hidden) feed.follow(AbortSignal.any([signal, visible.signal]), isReading);
+    };
+    follow();
+    document.addEventListener("visibilitychange", follow, { signal });
+  }, [feed]);
+  return feed;
+}

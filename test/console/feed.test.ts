@@ -1,0 +1,226 @@
+import { Database } from "bun:sqlite";
+import { afterAll, describe, expect, test } from "bun:test";
+import type { Page } from "playwright-core";
+import { observeEntries } from "../../scripts/bench/measure/shown-entries.ts";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { withEntryTable } from "../store/entry-table.ts";
+import { builtExecutable } from "../support/built-executable.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+
+const open = useChromium();
+const server = await startServerProcess();
+const client = createLedgerClient({ url: server.url });
+afterAll(() => server[Symbol.asyncDispose]());
+
+const facts = (count: number) =>
+  Array.from({ length: count }, (_, step) => ({ key: "facts", payload: { step } }));
+const shown = async (page: Page): Promise<number[]> =>
+  (await page.locator(".sequence").allTextContents()).map(Number);
+const link = (page: Page, sequence: number) => page.locator(`.sequence[href*="/e/${sequence}/"]`);
+const press = (page: Page, name: string) => page.getByText(name, { exact: true }).press("Enter");
+const status = (page: Page, text: string) =>
+  page.locator("[role=status]", { hasText: new RegExp(`^${text} ?$`) }).waitFor();
+const alert = (page: Page, hasText: string) => page.locator("[role=alert]", { hasText }).waitFor();
+const shows = (page: Page, due: number[]) =>
+  until(`${due.join()} are shown`, async () => expect(await shown(page)).toEqual(due) ?? true);
+const hide = (page: Page, value: boolean) =>
+  page.evaluate(`Object.defineProperty(document, "hidden", { value: ${value}, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"))`);
+
+async function enter(page: Page, label: string, text: string): Promise<void> {
+  await page.getByLabel(label, { exact: true }).fill(text);
+  await page.keyboard.press("Enter");
+}
+
+describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
+  test("follows a conversation, as such and as a table, and pauses while it is read", async () => {
+    const id = "agents/support/42";
+    await using tab = await open(`${server.url}/console/c/${id}`);
+    const { page } = tab;
+    await page.getByText("no entries yet").waitFor();
+    const turn = [
+      { key: "messages", payload: { role: "user", content: "Where is order 1042? It was due on Monday." } },
+      { key: "facts", payload: { order: 1042, state: "shipped", depot: "Oslo", delayDays: 2 } },
+      {
+        key: "messages",
+        payload: {
+          role: "assistant",
+          content: "It left the depot in Oslo this morning, two days late, and arrives tomorrow before noon.",
+        },
+      },
+    ];
+    await client.appendBatch(id, [...turn, ...turn]);
+    await shows(page, [1, 2, 3, 4, 5, 6]);
+    await expectAccessible(page, "context-conversation");
+    await press(page, "Show as table");
+    await page.getByLabel("Unfold entry 5").press("Enter");
+    await client.appendBatch(id, Array.from({ length: 4 }, () => turn).flat());
+    await status(page, "paused 12 new");
+    await shows(page, [6, 5, 4, 3, 2, 1]);
+    await expectAccessible(page, "context");
+    await press(page, "Unfold all");
+    await page.locator(".unfolded").nth(5).waitFor();
+    await press(page, "Fold all");
+    await link(page, 18).waitFor();
+    await link(page, 18).focus();
+    await status(page, "paused");
+
+    await press(page, "Show as conversation");
+    await client.appendBatch(id, Array.from({ length: 4 }, () => turn).flat());
+    await until(
+      "the newest is on the screen",
+      async () => ((await link(page, 30).boundingBox())?.y ?? 760) < 760,
+    );
+    await page.evaluate("scrollBy(0, -200)");
+    await status(page, "paused");
+    await press(page, "Go live");
+    await status(page, "live");
+  });
+
+  test("jumps, scrolls both ways, searches and filters", async () => {
+    await client.append("long", "notes", "a Needle");
+    for (let batch = 0; batch < 6; batch++) await client.appendBatch("long", facts(1000));
+    const { entry } = await client.append("long", "notes", "another needle");
+    await using tab = await open(`${server.url}/console/c/long#3000`);
+    const { page } = tab;
+    const marked = (sequence: number) =>
+      page.locator(`[aria-current=true] [aria-label$=" ${sequence}"][aria-expanded=true]:focus`).waitFor();
+    await marked(3000);
+    const observed = await observeEntries(page);
+    for (const [down, sequence] of [
+      [1500, 2800],
+      [-1500, 3100],
+    ] as const)
+      await until(`${sequence} is reached`, async () => {
+        await page.mouse.wheel(0, down);
+        return (await shown(page)).includes(sequence);
+      });
+    expect(await observed()).toMatchObject({ missed: 0, doubled: 0, rowsMax: 200 });
+
+    await enter(page, "Jump to", "1,000");
+    await marked(1000);
+    const place = `document.querySelector('.sequence[href*="/1040/"]')`;
+    const top = await page.evaluate<number>(
+      `${place}.scrollIntoView({ block: "center" }); dispatchEvent(new WheelEvent("wheel", { deltaY: -1 })); ${place}.getBoundingClientRect().top`,
+    );
+    await link(page, 1100).waitFor();
+    expect((await link(page, 1040).boundingBox())?.y).toBeCloseTo(top, -1);
+
+    await enter(page, "Jump to", "soon");
+    await alert(page, "a sequence like 17");
+    await enter(page, "Jump to", "2001-01-01 12:00");
+    await marked(1);
+    await enter(page, "Jump to", new Date(entry.time.getTime() + 1).toISOString());
+    await marked(6002);
+    await enter(page, "Jump to", "7000");
+    await alert(page, "no entry 7000");
+    await enter(page, "Search", "NEEDLE");
+    await page.getByText("Searched 5,000 of 6,002").waitFor();
+    await shows(page, [6002]);
+    await press(page, "Continue");
+    await shows(page, [6002, 1]);
+    await client.erase("long", 1);
+    await shows(page, [6002]);
+    await page.getByLabel("Search").fill("");
+    await enter(page, "Key", "converge-ledger/erasure");
+    await shows(page, [6003]);
+  });
+
+  test("appends a note, exports, and holds no stream while hidden", async () => {
+    const [id, key] = ["-it's $HOME/entries", "-<b>&"];
+    await client.appendBatch(id, [{ key, payload: '{"n":12345678901234567890}' }, ...facts(1)]);
+    await using tab = await open(`${server.url}/console/c/${encodeURIComponent(id)}`);
+    const { page } = tab;
+    await press(page, "Append a note");
+    await page.getByLabel("Note", { exact: true }).fill("Checked by hand");
+    await enter(page, "Key of the note", key);
+    await page.getByText("Appended as entry 3").waitFor();
+    await enter(page, "Key", key);
+    await shows(page, [3, 1]);
+    await press(page, "Export");
+    const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download JSON lines")]);
+    expect(await Bun.file(await download.path()).text()).toMatch(
+      /^\{"sequence":1,.*12345678901234567890.*\n.*by hand.*\n$/,
+    );
+    const command = await page.locator("code", { hasText: "ledger get" }).innerText();
+    const printed =
+      await Bun.$`bash -c ${command.replace("converge-ledger", '"$0"')} ${await builtExecutable()}`.text();
+    expect(printed.match(/^\d+/gm)?.join()).toBe("3,1");
+    await expectAccessible(page, "context-tools");
+
+    await Promise.all([
+      page.waitForEvent("requestfailed", (request) => request.url().endsWith("/Watch")),
+      hide(page, true),
+    ]);
+    await client.append(id, key, "while hidden");
+    await client.erase(id, 1);
+    await hide(page, false);
+    await shows(page, [4, 3]);
+    await page.goBack();
+    await page.getByText("while hidden").waitFor();
+    await client.erase(id, "all");
+    await page.locator("tr", { hasText: /^4.*erased/i }).waitFor();
+  });
+
+  test("shows each entry once through a crash, bounds large ones, and tells of damage and of another history", async () => {
+    await using first = await startServerProcess();
+    const { data, httpPort, url } = first;
+    const writer = createLedgerClient({ url, retryMs: 120_000, onRetry: () => {} });
+    await writer.appendBatch("busy", facts(5));
+    await using tab = await open(`${url}/console/c/busy`);
+    const { page } = tab;
+    await status(page, "live");
+    const observed = await observeEntries(page);
+    const write = async (): Promise<void> => {
+      for (let batch = 0; batch < 15; batch++) await writer.appendBatch("busy", facts(20));
+    };
+    await write();
+    const writing = write();
+    await first.kill();
+    await status(page, "not live");
+    {
+      using file = new Database(`${data}/ledger.db`, { readwrite: true });
+      withEntryTable(file, () =>
+        file.run("DELETE FROM entry WHERE sequence = 3 AND key = CAST('facts' AS BLOB)"),
+      );
+    }
+    await using second = await startServerProcess({ data, httpPort });
+    await writing;
+    await link(page, 605).waitFor();
+    expect(await observed()).toEqual({ seen: 605, missed: 0, doubled: 0, rowsMax: 200 });
+
+    for (let count = 0; count < 8; count++) await writer.append("busy", "documents", "word".repeat(2 ** 20));
+    await link(page, 613).waitFor();
+    expect((await shown(page)).length).toBeLessThanOrEqual(6);
+    await enter(page, "Jump to", "4");
+    await alert(page, "left out: entry 3.");
+    expect((await shown(page)).slice(-4)).toEqual([5, 4, 2, 1]);
+
+    await second.kill();
+    await using third = await startServerProcess({ httpPort });
+    await alert(page, "was replaced");
+    await createLedgerClient({ url: third.url }).appendBatch("busy", facts(2));
+    await shows(page, [2, 1]);
+  });
+
+  test("offers only what the token may do", async () => {
+    await using guarded = await startServerProcess({ flags: ["--auth", "always"] });
+    const admin = createLedgerClient({
+      url: guarded.url,
+      token: (await Bun.file(`${guarded.data}/admin.token`).text()).trim(),
+    });
+    for (const id of ["ours", "theirs"]) await admin.append(id, "facts", "hello");
+    await using tab = await open(`${guarded.url}/console/c/theirs`);
+    const { page } = tab;
+    await enter(page, "Token", (await admin.access.issue("reader", ["read:ours"])).token);
+    await page.locator(".feed-tools [role=alert]", { hasText: "theirs" }).waitFor();
+    await status(page, "not live");
+    await page.goto(`${guarded.url}/console/c/ours`);
+    await press(page, "Export");
+    const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download JSON lines")]);
+    expect(await Bun.file(await download.path()).text()).toContain("hello");
+    expect(await page.getByText("Append a note").count()).toBe(0);
+  });
+});
