@@ -30,7 +30,9 @@ const eagerBytesMax = 4096;
 
 export function Summary({ entry }: { readonly entry: Entry }): JSX.Element {
   return useMemo(() => {
-    const { tag, line } = entry.erased ? { tag: "erased", line: shortened(entry.erased.reason) } : readingOf(entry);
+    const { tag, line } = entry.erased
+      ? { tag: "erased", line: shortened(entry.erased.reason) }
+      : readingOf(entry);
     return (
       <span class="gist">
         {tag && (
@@ -69,7 +71,8 @@ function Unfolded({ entry, isWhole }: Required<PayloadProps>): JSX.Element {
     Image: <Picture of={payload} format={ending} pixelsMax={isWhole ? 25e6 : 5e6} />,
     Hex: <Hex of={payload} />,
   };
-  const download = (): void => save(`entry-${sequence}.${ending}`, new Blob([payload as Uint8Array<ArrayBuffer>]));
+  const download = (): void =>
+    save(`entry-${sequence}.${ending}`, new Blob([payload as Uint8Array<ArrayBuffer>]));
   return (
     <div class={isWhole || payload.length <= eagerBytesMax ? "payload" : "payload lazy"}>
       {isWhole && (

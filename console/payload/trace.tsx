@@ -70,7 +70,9 @@ function barOf({ span, depth, note, axis }: Row): JSX.Element {
       </span>
       <span class="number muted">{duration(span.length)}</span>
       <span class={span.isError ? "track failed" : "track"}>
-        <span style={{ marginLeft: share(Number(span.start - axis.start)), width: share(span.length ?? 0) }} />
+        <span
+          style={{ marginLeft: share(Number(span.start - axis.start)), width: share(span.length ?? 0) }}
+        />
       </span>
     </>
   );

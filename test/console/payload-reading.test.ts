@@ -15,8 +15,13 @@ describe("JSON", () => {
   const rewritten = (json: Json): string => {
     const text = decodeUtf8(json);
     if (!hasMembers(json)) return text;
-    const members = Array.from({ length: membersOf(json, 0, 0)[1] }, (_, at) => membersOf(json, at, at + 1)[0]);
-    const inner = members.flat().map(([name, value]) => (name ? `${decodeUtf8(name)}:` : "") + rewritten(value));
+    const members = Array.from(
+      { length: membersOf(json, 0, 0)[1] },
+      (_, at) => membersOf(json, at, at + 1)[0],
+    );
+    const inner = members
+      .flat()
+      .map(([name, value]) => (name ? `${decodeUtf8(name)}:` : "") + rewritten(value));
     return `${text[0]}${inner.join()}${text.at(-1)}`;
   };
 
@@ -31,7 +36,10 @@ describe("JSON", () => {
 
   test("digits and repeated names stay", () => {
     const json = encodeUtf8('{ "a" : 12345678901234567890.10,\n"\\u0061":[ ] }');
-    expect(membersOf(json, 0, 9)[0].map(([, value]) => textOf(value))).toEqual(["12345678901234567890.10", "[ ]"]);
+    expect(membersOf(json, 0, 9)[0].map(([, value]) => textOf(value))).toEqual([
+      "12345678901234567890.10",
+      "[ ]",
+    ]);
     expect(lineOf(json)).toBe('{"a": 12345678901234567890.10, "a": []}');
   });
 
@@ -43,7 +51,9 @@ describe("JSON", () => {
   test("the parts of a text have whole characters, and make up the text", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
-        const parts = Array.from({ length: Math.ceil(text.length / 3) }, (_, at) => partOf(text, 3 * at, 3 * at + 3));
+        const parts = Array.from({ length: Math.ceil(text.length / 3) }, (_, at) =>
+          partOf(text, 3 * at, 3 * at + 3),
+        );
         expect(parts.map((part) => part.toWellFormed()).join("")).toBe(text);
       }),
     );
@@ -69,7 +79,8 @@ test.each([
 });
 
 test("known names with values of any kind give a short line", () => {
-  const names = "role content parts type text tool_calls function input output messages data lc id spans spanId startTimeUnixNano status __proto__";
+  const names =
+    "role content parts type text tool_calls function input output messages data lc id spans spanId startTimeUnixNano status __proto__";
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },
@@ -78,7 +89,10 @@ test("known names with values of any kind give a short line", () => {
       fc.dictionary(fc.constantFrom(...names.split(" ")), tie("value")),
     ),
   }));
-  fc.assert(fc.property(value, (any) => read(jsonOf(any)).line.length < 500), { numRuns: 1000 });
+  fc.assert(
+    fc.property(value, (any) => read(jsonOf(any)).line.length < 500),
+    { numRuns: 1000 },
+  );
 });
 
 describe("messages", () => {
@@ -86,18 +100,50 @@ describe("messages", () => {
   const call = { name: "add", arguments: "[1]" };
   const assistant = (...content: unknown[]): object => ({ role: "assistant", content });
   test.each<[string, unknown, string]>([
-    ["OpenAI call", { role: "assistant", content: null, tool_calls: [{ type: "function", function: call }] }, "assistant call add [1]"],
+    [
+      "OpenAI call",
+      { role: "assistant", content: null, tool_calls: [{ type: "function", function: call }] },
+      "assistant call add [1]",
+    ],
     ["OpenAI result", { role: "tool", tool_call_id: "1", content: "2" }, "tool result 2"],
     ["OpenAI completion", { choices: [{ message: assistant("yes") }] }, "assistant yes"],
-    ["OpenAI items", { input: [asked], output: [{ type: "function_call", ...call }] }, "user hi|assistant call add [1]"],
-    ["a request with its answer", { messages: [asked], choices: [{ message: assistant("yes") }] }, "user hi|assistant yes"],
+    [
+      "OpenAI items",
+      { input: [asked], output: [{ type: "function_call", ...call }] },
+      "user hi|assistant call add [1]",
+    ],
+    [
+      "a request with its answer",
+      { messages: [asked], choices: [{ message: assistant("yes") }] },
+      "user hi|assistant yes",
+    ],
     ["Anthropic request", { system: "be brief", messages: [asked] }, "system be brief|user hi"],
-    ["Anthropic call", assistant({ type: "thinking", thinking: "hm" }, { type: "tool_use", name: "add", input: {} }), "assistant thinking hm|assistant call add {}"],
-    ["Anthropic result", { role: "user", content: [{ type: "tool_result", content: "no", is_error: true }] }, "user result no error"],
+    [
+      "Anthropic call",
+      assistant({ type: "thinking", thinking: "hm" }, { type: "tool_use", name: "add", input: {} }),
+      "assistant thinking hm|assistant call add {}",
+    ],
+    [
+      "Anthropic result",
+      { role: "user", content: [{ type: "tool_result", content: "no", is_error: true }] },
+      "user result no error",
+    ],
     ["Vercel call", assistant({ type: "tool-call", toolName: "add", input: 1 }), "assistant call add 1"],
-    ["Vercel parts", { role: "assistant", parts: [{ type: "step-start" }, { type: "tool-add", input: 1, output: 2 }] }, "assistant call add 1|assistant result add 2"],
+    [
+      "Vercel parts",
+      { role: "assistant", parts: [{ type: "step-start" }, { type: "tool-add", input: 1, output: 2 }] },
+      "assistant call add 1|assistant result add 2",
+    ],
     ["LangChain stored", { type: "human", data: { content: "hi" } }, "human hi"],
-    ["LangChain serialised", { lc: 1, id: ["messages", "AIMessage"], kwargs: { content: "", tool_calls: [{ name: "add", args: 1 }] } }, "ai call add 1"],
+    [
+      "LangChain serialised",
+      {
+        lc: 1,
+        id: ["messages", "AIMessage"],
+        kwargs: { content: "", tool_calls: [{ name: "add", args: 1 }] },
+      },
+      "ai call add 1",
+    ],
     ["unknown things among them", [7, assistant({ type: "audio" })], '7|assistant audio {"type":"audio"}'],
   ])("%s", (_, value, expected) => {
     const lines = conversationOf(jsonOf(value)).map(({ role, label, value, isError }) =>
@@ -108,17 +154,28 @@ describe("messages", () => {
 });
 
 describe("spans", () => {
-  const span = (spanId: number, parentSpanId: number, startTimeUnixNano = spanId): object => ({ spanId, parentSpanId, startTimeUnixNano });
+  const span = (spanId: number, parentSpanId: number, startTimeUnixNano = spanId): object => ({
+    spanId,
+    parentSpanId,
+    startTimeUnixNano,
+  });
 
   test("are read in snake_case, to the nanosecond, beside scopes without spans", () => {
-    const one = '{"span_id":"a","start_time_unix_nano":1800000000000000001,"end_time_unix_nano":"1800000000000000003","status":{"code":"STATUS_CODE_ERROR"}}';
+    const one =
+      '{"span_id":"a","start_time_unix_nano":1800000000000000001,"end_time_unix_nano":"1800000000000000003","status":{"code":"STATUS_CODE_ERROR"}}';
     const batch = `{"resource_spans":[{"scope_spans":[{"scope":{}},{"spans":[${one}]}]}]}`;
     expect(spansOf(encodeUtf8(batch))).toMatchObject([{ id: "a", length: 2, isError: true }]);
   });
 
   test("missing parents and cycles are named", () => {
     const rows = rowsOf(spansOf(jsonOf([span(2, 1), span(1, 0), span(3, 9), span(4, 5), span(5, 4)])));
-    expect(rows.map(({ span, depth, note }) => `${span.id} ${depth} ${note}`.trim())).toEqual(["1 0", "2 1", "3 0 parent not shown", "4 0 cycle of parents", "5 1"]);
+    expect(rows.map(({ span, depth, note }) => `${span.id} ${depth} ${note}`.trim())).toEqual([
+      "1 0",
+      "2 1",
+      "3 0 parent not shown",
+      "4 0 cycle of parents",
+      "5 1",
+    ]);
   });
 
   test("each is shown once, below its parent, whatever the ids are", () => {
@@ -127,7 +184,8 @@ describe("spans", () => {
         const rows = rowsOf(spansOf(jsonOf(all.map((each) => span(...each)))));
         expect([rows.length, new Set(rows.map((row) => row.span)).size]).toEqual([all.length, all.length]);
         for (const [at, { span, depth }] of rows.entries())
-          if (depth > 0) expect(rows.slice(0, at).findLast((row) => row.depth < depth)?.span.id).toBe(span.parentId);
+          if (depth > 0)
+            expect(rows.slice(0, at).findLast((row) => row.depth < depth)?.span.id).toBe(span.parentId);
       }),
     );
   });

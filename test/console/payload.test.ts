@@ -13,9 +13,12 @@ afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 
 const contextPage = (id: string): string => `${server.url}/console/c/${encodeURIComponent(id)}`;
-const entryPage = (id: string, at: number): string => `${server.url}/console/e/${at}/${encodeURIComponent(id)}`;
-const press = (page: Page, name: string): Promise<void> => page.getByRole("button", { name, exact: true }).press("Enter");
-const unfold = (page: Page, hasText: string): Promise<void> => page.locator(".payload summary", { hasText }).last().press("Enter");
+const entryPage = (id: string, at: number): string =>
+  `${server.url}/console/e/${at}/${encodeURIComponent(id)}`;
+const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole("button", { name, exact: true }).press("Enter");
+const unfold = (page: Page, hasText: string): Promise<void> =>
+  page.locator(".payload summary", { hasText }).last().press("Enter");
 const shows = (page: Page, text: string): Promise<void> => page.getByText(text).first().waitFor();
 
 async function store(id: string, payloads: readonly Payload[], key = "facts"): Promise<void> {
@@ -32,20 +35,27 @@ async function unfoldEverything(page: Page): Promise<void> {
 
 describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () => {
   test("a conversation reads from top to bottom, and a trace is a tree on a time axis", async () => {
-    for (const each of conversation) await client.append("support/7731", "role" in each ? "messages" : "decisions", each);
+    for (const each of conversation)
+      await client.append("support/7731", "role" in each ? "messages" : "decisions", each);
     await store("support/7731/traces", trace, "spans");
     await using tab = await open(contextPage("support/7731"));
     const { page } = tab;
     await shows(page, "call track_parcel");
     const speakers = await page.locator(".said > :first-child").allTextContents();
     expect(speakers.join(" ")).toBe("user assistant tool decisions assistant user assistant");
-    //TRUST
+    await page.getByText("Trust a key to check").press("Enter");
+    await press(page, "Accept this key");
+    await page.getByText("Trusted key:").press("Enter");
+    await page.locator(".proof.good").first().waitFor();
+    await page.locator(":focus").blur();
     await expectAccessible(page, "conversation");
 
     await page.goto(contextPage("support/7731/traces"));
     await unfold(page, "error");
     await shows(page, "http.response.status_code: 503");
-    expect((await page.locator(".span-name .unseen").allTextContents()).join("").replaceAll(/\D/g, "")).toBe("1222332");
+    expect((await page.locator(".span-name .unseen").allTextContents()).join("").replaceAll(/\D/g, "")).toBe(
+      "1222332",
+    );
     expect(await page.locator(".failed span").getAttribute("style")).toMatch(/left: 30%; width: 17\.8/);
     await page.locator(":focus").blur();
     await expectAccessible(page, "trace");
@@ -68,7 +78,11 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await page.goto(entryPage("large", 3));
     await unfold(page, "[[[");
     await page.locator(".inside summary").waitFor();
-    for (const [at, end] of [[2, '"last"'], [4, "the end"], [5, "3ffff0 fefe"]] as const) {
+    for (const [at, end] of [
+      [2, '"last"'],
+      [4, "the end"],
+      [5, "3ffff0 fefe"],
+    ] as const) {
       await page.goto(entryPage("large", at));
       await press(page, "Next part");
       expect(await page.locator(":focus").textContent()).toBe("Next part");
@@ -78,7 +92,10 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     }
     await expectAccessible(page, "hex");
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download payload")]);
-    expect([download.suggestedFilename(), Bun.file(await download.path()).size]).toEqual(["entry-5.bin", 2 * half]);
+    expect([download.suggestedFilename(), Bun.file(await download.path()).size]).toEqual([
+      "entry-5.bin",
+      2 * half,
+    ]);
 
     await client.appendBatch("many", new Array(200).fill({ key: "facts", payload: new Array(5000).fill(1) }));
     await page.goto(contextPage("many"));
@@ -93,8 +110,16 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     const { page } = tab;
     const drawn = await page.evaluate<string[]>(`["png", "jpeg", "webp"]
       .map((format) => document.createElement("canvas").toDataURL("image/" + format).split(",")[1])`);
-    const gif = (side: string): Uint8Array => Uint8Array.fromHex(`474946383961${side}${side}800000000000ffffff2c00000000010001000002024401003b`);
-    await store("images", [...drawn.map((text) => Uint8Array.fromBase64(text)), gif("0100"), gif("1027"), "GIF89a<svg>", "private", ""]);
+    const gif = (side: string): Uint8Array =>
+      Uint8Array.fromHex(`474946383961${side}${side}800000000000ffffff2c00000000010001000002024401003b`);
+    await store("images", [
+      ...drawn.map((text) => Uint8Array.fromBase64(text)),
+      gif("0100"),
+      gif("1027"),
+      "GIF89a<svg>",
+      "private",
+      "",
+    ]);
     await client.erase("images", 7, { reason: "<i>on request</i>" });
     await page.reload();
     await page.locator(".gist").first().waitFor();
@@ -104,7 +129,13 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
       URL.revokeObjectURL = (url) => { revoked.add(url); revoke(url); };
     } 0`);
     await press(page, "Unfold all");
-    for (const text of ["10,000 × 10,000 pixels: too large", "cannot be read", "Reason: <i>on request</i>", "payload is empty"]) await shows(page, text);
+    for (const text of [
+      "10,000 × 10,000 pixels: too large",
+      "cannot be read",
+      "Reason: <i>on request</i>",
+      "payload is empty",
+    ])
+      await shows(page, text);
     await until("four images are shown", async () => (await page.locator("img:visible").count()) === 4);
     await expectAccessible(page, "images");
     await press(page, "Fold all");
@@ -120,12 +151,29 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     const image = { type: "image_url", image_url: { url: `${server.url}/planted` } };
     const stored: [type: string, payload: Payload][] = [
       ["text/html", `<!doctype html><style>@import "/planted"</style><iframe src=/planted></iframe>${text}`],
-      ["image/svg+xml", `<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"><image href="/planted"/>${text}</svg>`],
+      [
+        "image/svg+xml",
+        `<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"><image href="/planted"/>${text}</svg>`,
+      ],
       ["application/json", { [text]: [text], type: "img", props: { src: "/planted" } }],
-      ["application/json", { role: text, content: [text, image, { type: text }, { type: "tool_use", name: text, input: text }] }],
-      ["application/json", { ...span(1, 0, text, 0, 1), traceId: text, status: { message: text }, attributes: [{ key: text, value: { stringValue: text } }] }],
+      [
+        "application/json",
+        { role: text, content: [text, image, { type: text }, { type: "tool_use", name: text, input: text }] },
+      ],
+      [
+        "application/json",
+        {
+          ...span(1, 0, text, 0, 1),
+          traceId: text,
+          status: { message: text },
+          attributes: [{ key: text, value: { stringValue: text } }],
+        },
+      ],
     ];
-    for (const [type, payload] of stored) await client.append(name, name, payload, { metadata: { "content-type": type, [`name ${name}`]: `value ${text}` } });
+    for (const [type, payload] of stored)
+      await client.append(name, name, payload, {
+        metadata: { "content-type": type, [`name ${name}`]: `value ${text}` },
+      });
 
     await using tab = await open(server.url);
     const { page } = tab;
@@ -137,10 +185,14 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     });
     const expectOnlyText = async (places: Record<string, string>): Promise<void> => {
       await unfoldEverything(page);
-      for (const [place, hasText] of Object.entries(places)) await page.locator(place, { hasText }).first().waitFor();
-      const made = "img, svg, script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], a:not([href^='/console/'])";
+      for (const [place, hasText] of Object.entries(places))
+        await page.locator(place, { hasText }).first().waitFor();
+      const made =
+        "img, svg, script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], a:not([href^='/console/'])";
       expect(await page.locator("main").locator(made).count()).toBe(0);
-      expect(`${await page.title()}${await page.locator("body").textContent()}`).not.toMatch(/(?!\n)[\p{Cc}\p{Cf}]/u);
+      expect(`${await page.title()}${await page.locator("body").textContent()}`).not.toMatch(
+        /(?!\n)[\p{Cc}\p{Cf}]/u,
+      );
       expect(effects).toEqual([]);
     };
     await page.goto(contextPage(name));
@@ -149,10 +201,20 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await page.goto(`${contextPage(name)}?view=table`);
     await page.locator(".gist").first().waitFor();
     await press(page, "Unfold all");
-    await expectOnlyText({ "td > bdi": nameShown, ".json-name": shown, ".span-name": shown, ".written": "<svg" });
+    await expectOnlyText({
+      "td > bdi": nameShown,
+      ".json-name": shown,
+      ".span-name": shown,
+      ".written": "<svg",
+    });
     for (const at of stored.keys()) {
       await page.goto(entryPage(name, at + 1));
-      await expectOnlyText({ ".payload": shown, ".heading": nameShown, dl: `name ${nameShown}`, dd: `value ${shown}` });
+      await expectOnlyText({
+        ".payload": shown,
+        ".heading": nameShown,
+        dl: `name ${nameShown}`,
+        dd: `value ${shown}`,
+      });
     }
     await store(name, [span(2, 1, "child", 0, 1)]);
     await page.goto(contextPage(name));
