@@ -13,8 +13,18 @@ import { contextLink, entryLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { Evidence, type ShownEntry } from "./evidence.tsx";
 
-export function EntryPage({ contextId, sequence }: { readonly contextId: string; readonly sequence: bigint }): JSX.Element {
-  const status = useLoaded<ContextStatus>((signal) => ledger.cluster.status(contextId, { signal }), [contextId], 5000);
+export function EntryPage({
+  contextId,
+  sequence,
+}: {
+  readonly contextId: string;
+  readonly sequence: bigint;
+}): JSX.Element {
+  const status = useLoaded<ContextStatus>(
+    (signal) => ledger.cluster.status(contextId, { signal }),
+    [contextId],
+    5000,
+  );
   const { value: entry, problem } = useLoaded<Entry>(
     async (signal, before) => before ?? (await read(contextId, sequence, signal)),
     [contextId, sequence],
@@ -22,14 +32,23 @@ export function EntryPage({ contextId, sequence }: { readonly contextId: string;
   );
   const step = (name: string, to: bigint): JSX.Element =>
     to >= 1n && to <= (status.value?.latestSequence ?? to) ? (
-      <a class="button" href={entryLink(contextId, to)}>{name}</a>
+      <a class="button" href={entryLink(contextId, to)}>
+        {name}
+      </a>
     ) : (
-      <a class="button" role="link" aria-disabled="true">{name}</a>
+      <a class="button" role="link" aria-disabled="true">
+        {name}
+      </a>
     );
   return (
     <>
       <Heading title={`Entry ${count(sequence)}`}>
-        <p>of <a href={contextLink(contextId, entry?.sequence)}><Text of={contextId} /></a></p>
+        <p>
+          of{" "}
+          <a href={contextLink(contextId, entry?.sequence)}>
+            <Text of={contextId} />
+          </a>
+        </p>
         <nav class="row at-end" aria-label="Entries">
           {step("Previous", sequence - 1n)}
           {step("Next", sequence + 1n)}
@@ -38,15 +57,21 @@ export function EntryPage({ contextId, sequence }: { readonly contextId: string;
       <Problem text={problem} />
       {entry && (
         <>
-          <section class="card" aria-label="Payload"><Payload entry={entry} isWhole /></section>
+          <section class="card" aria-label="Payload">
+            <Payload entry={entry} isWhole />
+          </section>
           <div class="beside">
             <Proof contextId={contextId} entry={entry} />
             <section class="card page">
               <h2>Details</h2>
               <dl class="facts">
-                <EntryFacts of={{ ...entry, metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))) }} />
+                <EntryFacts
+                  of={{ ...entry, metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))) }}
+                />
                 <Fact name="Hash" text={hex(entry.contentHash)} />
-                <Fact name="Copies"><Text of={status.problem ?? (status.value ? copies(status.value, sequence) : "")} /></Fact>
+                <Fact name="Copies">
+                  <Text of={status.problem ?? (status.value ? copies(status.value, sequence) : "")} />
+                </Fact>
               </dl>
             </section>
           </div>
@@ -74,7 +99,9 @@ function Proof({ contextId, entry }: ShownEntry): JSX.Element {
   return (
     <section class="card page">
       <h2>Proof</h2>
-      <p role="status"><ProofBadge state={state} /> <Text of={state.reason} /></p>
+      <p role="status">
+        <ProofBadge state={state} /> <Text of={state.reason} />
+      </p>
       <TrustedKey contextId={contextId} />
       {entry.erased === undefined && <Evidence contextId={contextId} entry={entry} />}
     </section>

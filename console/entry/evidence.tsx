@@ -26,13 +26,19 @@ export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
   return (
     <>
       <div class="heading">
-        <button type="button" class="primary" aria-busy={isBusy} onClick={() => run(download)}>Evidence</button>
+        <button type="button" class="primary" aria-busy={isBusy} onClick={() => run(download)}>
+          Evidence
+        </button>
         <p class="grow muted">
-          A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has the metadata, and of the payload only the size and hash.
+          A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has the
+          metadata, and of the payload only the size and hash.
         </p>
       </div>
       <Problem text={problem} />
-      <Command name="the command" words={["converge-ledger", "prove", "--url", serverUrl, "-o", name, ...argument]} />
+      <Command
+        name="the command"
+        words={["converge-ledger", "prove", "--url", serverUrl, "-o", name, ...argument]}
+      />
     </>
   );
 }
@@ -49,7 +55,10 @@ async function evidenceOf(contextId: string, entry: Entry): Promise<string> {
   if (!isIntact(contextId, entry, hasher) || !sameBytes(leafHash(record, hasher), entry.contentHash))
     throw new Error("Not saved: the evidence is not of the entry that is shown. Reload the page.");
   const file = { record, checkpoint, index: Number(sequence) - 1, hashes: proof?.hashes ?? [] };
-  const opened = openEvidence(file, { hasher, keys: verifierKeys.map((key) => parseVerifierKey(key, hasher)) });
+  const opened = openEvidence(file, {
+    hasher,
+    keys: verifierKeys.map((key) => parseVerifierKey(key, hasher)),
+  });
   if (opened.kind === "mismatch") throw new Error(`Not saved: ${opened.message}. Try again.`);
   if (isSecureContext) await checkSignatures(opened.signatures);
   return formatEvidence(file);

@@ -55,7 +55,11 @@ export function isIntact(contextId: string, entry: Entry, hasher: Hasher): boole
 }
 
 function fieldsOf(entry: Entry): Parameters<typeof contentHash>[1] {
-  return { ...entry, sequence: Number(entry.sequence), metadata: sortMetadata(Object.entries(entry.metadata)) };
+  return {
+    ...entry,
+    sequence: Number(entry.sequence),
+    metadata: sortMetadata(Object.entries(entry.metadata)),
+  };
 }
 
 /** Settles intact entries, except those that the checkpoint does not cover yet. Rejects with Mismatch, or with why it cannot check. */
@@ -66,7 +70,10 @@ export async function checkWindow(entries: readonly Entry[], parts: WindowParts)
   const erased = new Set<Entry>();
   const check = async (entry: Entry): Promise<void> => {
     if (!(await isIn(tree, entry)))
-      parts.settle(entry, { kind: "does not match", reason: "The signed history has another entry in this place." });
+      parts.settle(entry, {
+        kind: "does not match",
+        reason: "The signed history has another entry in this place.",
+      });
     else if (entry.erased === undefined) parts.settle(entry, signed);
     else erased.add(entry);
   };
@@ -78,7 +85,13 @@ async function isIn(tree: SignedTree, entry: Entry): Promise<boolean> {
   return sameBytes(await tree.leaf(Number(entry.sequence)), entry.contentHash);
 }
 
-async function trustedTree({ contextId, keys, source, memory, hasher }: WindowParts): Promise<{ tree: SignedTree; signer: string }> {
+async function trustedTree({
+  contextId,
+  keys,
+  source,
+  memory,
+  hasher,
+}: WindowParts): Promise<{ tree: SignedTree; signer: string }> {
   // Read first: what another tab remembers during the call may be newer than the answer.
   const known = memory.all();
   const note = parseNote(await source.checkpoint());
@@ -103,12 +116,19 @@ async function trustedTree({ contextId, keys, source, memory, hasher }: WindowPa
 }
 
 /** An erased entry cannot be hashed. So that a server cannot withhold one that way, it must show the signed record of the erasure. */
-async function checkErasures(open: Set<Entry>, tree: SignedTree, where: string, { contextId, source, hasher, settle }: WindowParts): Promise<void> {
+async function checkErasures(
+  open: Set<Entry>,
+  tree: SignedTree,
+  where: string,
+  { contextId, source, hasher, settle }: WindowParts,
+): Promise<void> {
   let read = 0;
   // A record that was re-appended after a fork is not where the entry says.
   for (const isAsNamed of [true, false]) {
     if (open.size === 0) return;
-    const starts = [...open].map(({ sequence, erased }) => Math.max(Number(sequence), isAsNamed ? Number(erased?.recordSequence) - 1 : 0));
+    const starts = [...open].map(({ sequence, erased }) =>
+      Math.max(Number(sequence), isAsNamed ? Number(erased?.recordSequence) - 1 : 0),
+    );
     read = 0;
     for await (const record of source.erasures(BigInt(Math.min(tree.size, ...starts)), recordsMax)) {
       read += 1;
@@ -128,6 +148,9 @@ async function checkErasures(open: Set<Entry>, tree: SignedTree, where: string, 
   const state: ProofState =
     read < recordsMax
       ? { kind: "does not match", reason: "It came as erased, and no signed entry records the erasure." }
-      : { kind: "erased, unchecked", reason: `Its erasure is not among the ${count(recordsMax)} records that were read.` };
+      : {
+          kind: "erased, unchecked",
+          reason: `Its erasure is not among the ${count(recordsMax)} records that were read.`,
+        };
   for (const entry of open) settle(entry, state);
 }

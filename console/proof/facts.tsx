@@ -4,11 +4,23 @@ import { dateOf } from "../shell/format.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
 
 /** One line of a `dl.facts`. An empty text is left out. */
-export function Fact({ name, text, children }: Parent & { readonly name: string; readonly text?: string }): JSX.Element | null {
+export function Fact({
+  name,
+  text,
+  children,
+}: Parent & { readonly name: string; readonly text?: string }): JSX.Element | null {
   return text === "" ? null : (
     <>
       <dt>{name}</dt>
-      <dd>{text === undefined ? children : <code><Text of={text} /></code>}</dd>
+      <dd>
+        {text === undefined ? (
+          children
+        ) : (
+          <code>
+            <Text of={text} />
+          </code>
+        )}
+      </dd>
     </>
   );
 }
@@ -24,7 +36,14 @@ export function EntryFacts({ of }: { readonly of: Omit<Entry, "payload" | "seque
       {of.metadata.length > 0 && (
         <Fact name="Metadata">
           {of.metadata.map(([name, value]) => (
-            <div><code><b><Text of={name} /></b>: <Text of={value} /></code></div>
+            <div>
+              <code>
+                <b>
+                  <Text of={name} />
+                </b>
+                : <Text of={value} />
+              </code>
+            </div>
           ))}
         </Fact>
       )}

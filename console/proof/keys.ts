@@ -7,7 +7,12 @@
 
 import type { Hasher } from "../../src/core/hasher.ts";
 import { nodeOrigin, parseContextOrigin } from "../../src/proofs/tlog/origin.ts";
-import { formatVerifierKey, keyIdOf, parseVerifierKey, type VerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import {
+  formatVerifierKey,
+  keyIdOf,
+  parseVerifierKey,
+  type VerifierKey,
+} from "../../src/proofs/tlog/verifier-key.ts";
 
 export const keysMax = 100;
 
@@ -16,7 +21,8 @@ export function keysIn(text: string, hasher: Hasher): VerifierKey[] {
   const words = text.replaceAll(/^#.*/gm, "").split(/[\s"']+/);
   const keys = words.filter((word) => /\+[0-9a-f]{8}\+/.test(word));
   if (keys.length > keysMax) throw new Error(`Give at most ${keysMax} keys.`);
-  if (keys.length === 0) throw new Error("This is not a key. Give the whole line that `converge-ledger key` prints.");
+  if (keys.length === 0)
+    throw new Error("This is not a key. Give the whole line that `converge-ledger key` prints.");
   return keys.map((key) => parseVerifierKey(key, hasher));
 }
 
@@ -29,11 +35,17 @@ export function signerOf(origin: string): string | undefined {
 /** Returns the keys, with those of the signer of `origin` renamed to it. */
 export function keysFor(origin: string, keys: readonly VerifierKey[], hasher: Hasher): VerifierKey[] {
   const signer = signerOf(origin);
-  return keys.map((key) => key.name === signer ? { ...key, name: origin, keyId: keyIdOf(origin, key.publicKey, hasher) } : key);
+  return keys.map((key) =>
+    key.name === signer ? { ...key, name: origin, keyId: keyIdOf(origin, key.publicKey, hasher) } : key,
+  );
 }
 
 /** Returns a key as text: that of the signer if it is of a context that has the same signer as `origin`. */
 export function widened({ name, publicKey }: VerifierKey, origin: string, hasher: Hasher): string {
   const signer = signerOf(origin);
-  return formatVerifierKey(signer !== undefined && signerOf(name) === signer ? signer : name, publicKey, hasher);
+  return formatVerifierKey(
+    signer !== undefined && signerOf(name) === signer ? signer : name,
+    publicKey,
+    hasher,
+  );
 }

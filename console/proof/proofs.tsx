@@ -25,7 +25,16 @@ export function useProofs(contextId: string, entries: readonly Entry[]): (entry:
     const { signal } = stop;
     const obstacle = noWebCrypto ?? (keys.length === 0 ? "you do not trust a key yet" : undefined);
     const source = logSource(contextId, signal);
-    return new Prover({ contextId, keys, obstacle, source, memory, signal, explain, onChange: () => setVersion({}) });
+    return new Prover({
+      contextId,
+      keys,
+      obstacle,
+      source,
+      memory,
+      signal,
+      explain,
+      onChange: () => setVersion({}),
+    });
   }, [stop]);
   useLayoutEffect(() => () => stop.abort(), [stop]);
   useLayoutEffect(() => prover.show(entries));
@@ -51,8 +60,16 @@ function logSource(contextId: string, signal: AbortSignal): LogSource {
   };
 }
 
-const tones: Partial<Record<ProofState["kind"], Tone>> = { signed: "good", "erased, unchecked": "warn", "does not match": "bad" };
+const tones: Partial<Record<ProofState["kind"], Tone>> = {
+  signed: "good",
+  "erased, unchecked": "warn",
+  "does not match": "bad",
+};
 
 export function ProofBadge({ state: { kind, reason } }: { readonly state: ProofState }): JSX.Element {
-  return <span class={`badge proof ${tones[kind] ?? "plain"}`} title={withoutControls(reason)}>{kind}</span>;
+  return (
+    <span class={`badge proof ${tones[kind] ?? "plain"}`} title={withoutControls(reason)}>
+      {kind}
+    </span>
+  );
 }

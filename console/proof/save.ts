@@ -1,6 +1,11 @@
 /** Returns a name that is one visible file on every system, and no option of a command. A long one keeps its end. */
 export function fileName(name: string): string {
-  return name.replaceAll(/[^\w.-]+/g, "-").slice(-120).replace(/^[.-]+/, "") || "download";
+  return (
+    name
+      .replaceAll(/[^\w.-]+/g, "-")
+      .slice(-120)
+      .replace(/^[.-]+/, "") || "download"
+  );
 }
 
 /** Downloads a file. */

@@ -52,8 +52,12 @@ export function trust(keys: readonly string[]): void {
 export function forget(key: string): void {
   const keys = read("keys").filter((other) => other !== key);
   const names = keys.map(nameIn);
-  const isCovered = (origin: string): boolean => names.includes(origin) || names.includes(signerOf(origin) ?? "");
-  write("checkpoints", read("checkpoints").filter((line) => isCovered(nameIn(line))));
+  const isCovered = (origin: string): boolean =>
+    names.includes(origin) || names.includes(signerOf(origin) ?? "");
+  write(
+    "checkpoints",
+    read("checkpoints").filter((line) => isCovered(nameIn(line))),
+  );
   write("keys", keys);
 }
 

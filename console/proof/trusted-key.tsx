@@ -12,7 +12,9 @@ import { forget, nameIn, trust, trustedKeys } from "./trust.ts";
 /** Why the log of the context on the page does not match. */
 export const alarm = signal<string | undefined>(undefined);
 
-export const noWebCrypto = isSecureContext ? undefined : "browsers have no WebCrypto over plain HTTP; open the console over https or from localhost";
+export const noWebCrypto = isSecureContext
+  ? undefined
+  : "browsers have no WebCrypto over plain HTTP; open the console over https or from localhost";
 
 /** The newest key of a context, as the server names it. */
 interface Offer {
@@ -60,24 +62,36 @@ export function TrustedKey({ contextId }: { readonly contextId: string }): JSX.E
   return (
     <div class="page trust">
       <details ref={details}>
-        <summary><Text of={current ? `Trusted key: ${current.split("+", 2).join("+")}` : none} /></summary>
+        <summary>
+          <Text of={current ? `Trusted key: ${current.split("+", 2).join("+")}` : none} />
+        </summary>
         <div class="card page">
-          {keys.map((key) => <Key key={key} text={key} button="Forget" onClick={() => change(() => forget(key))} />)}
+          {keys.map((key) => (
+            <Key key={key} text={key} button="Forget" onClick={() => change(() => forget(key))} />
+          ))}
           <p>
-            Paste the key that the server prints when it starts, or that <code>converge-ledger key</code> prints. This browser keeps
-            it for all contexts that the node signs.
+            Paste the key that the server prints when it starts, or that <code>converge-ledger key</code>{" "}
+            prints. This browser keeps it for all contexts that the node signs.
           </p>
           <form class="row" onSubmit={onSubmit}>
-            <label class="grow">Verifier key<input name="key" autocomplete="off" spellcheck={false} required /></label>
+            <label class="grow">
+              Verifier key
+              <input name="key" autocomplete="off" spellcheck={false} required />
+            </label>
             <button class="primary">Trust</button>
           </form>
           <Problem text={action.problem ?? problem} />
           {offer && !current && (
             <>
               <p>
-                {novelty(offer.signerKey, keys)} Anyone between you and the server could have replaced it, so compare it with the operator's first.
+                {novelty(offer.signerKey, keys)} Anyone between you and the server could have replaced it, so
+                compare it with the operator's first.
               </p>
-              <Key text={offer.signerKey} button="Accept this key" onClick={() => change(() => trust([offer.signerKey]))} />
+              <Key
+                text={offer.signerKey}
+                button="Accept this key"
+                onClick={() => change(() => trust([offer.signerKey]))}
+              />
             </>
           )}
         </div>
@@ -92,14 +106,28 @@ function novelty(offered: string, keys: readonly string[]): string {
   if (keys.map(nameIn).includes(nameIn(offered))) return "The node has a new key, as after a rotation.";
   if (keys.map(nodeOf).includes(nodeOf(offered)))
     return "This key is of another generation: after a restore or a fork, entries that were signed before may be gone.";
-  return keys.length > 0 ? "Another node signs this context, with this key." : "Or accept the key that the server sent.";
+  return keys.length > 0
+    ? "Another node signs this context, with this key."
+    : "Or accept the key that the server sent.";
 }
 
-function Key({ text, button, onClick }: { readonly text: string; readonly button: string; readonly onClick: () => void }): JSX.Element {
+function Key({
+  text,
+  button,
+  onClick,
+}: {
+  readonly text: string;
+  readonly button: string;
+  readonly onClick: () => void;
+}): JSX.Element {
   return (
     <div class="command">
-      <code><Text of={text} /></code>
-      <button type="button" onClick={onClick}>{button}</button>
+      <code>
+        <Text of={text} />
+      </code>
+      <button type="button" onClick={onClick}>
+        {button}
+      </button>
     </div>
   );
 }

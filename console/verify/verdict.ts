@@ -2,7 +2,12 @@ import { verifyEd25519 } from "../../src/client/ed25519.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeTextFile } from "../../src/core/text-file.ts";
-import { type EvidenceFile, type OpenedEvidence, openEvidence, parseEvidence } from "../../src/proofs/tlog/evidence.ts";
+import {
+  type EvidenceFile,
+  type OpenedEvidence,
+  openEvidence,
+  parseEvidence,
+} from "../../src/proofs/tlog/evidence.ts";
 import { pageHasher } from "../proof/hasher.ts";
 import { keysFor, keysIn } from "../proof/keys.ts";
 import { size } from "../shell/format.ts";
@@ -22,11 +27,15 @@ export async function verdictOf(given: Given): Promise<Verdict | undefined> {
   const [origin = ""] = file.checkpoint.split("\n", 1);
   const opened = openEvidence(file, { keys: keysFor(origin, keys, hasher), payload, hasher });
   if (opened.kind === "mismatch") {
-    if (opened.part === "key") throw new Error(`No signature was checked: ${opened.message}. Ask the operator for the key that signed it.`);
+    if (opened.part === "key")
+      throw new Error(
+        `No signature was checked: ${opened.message}. Ask the operator for the key that signed it.`,
+      );
     return opened;
   }
   for (const signature of opened.signatures)
-    if (!(await verifyEd25519(signature))) return { kind: "mismatch", message: "the signature of the checkpoint is wrong" };
+    if (!(await verifyEd25519(signature)))
+      return { kind: "mismatch", message: "the signature of the checkpoint is wrong" };
   return opened;
 }
 
@@ -53,7 +62,10 @@ async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
   const blob = typeof given === "string" ? new Blob([given]) : given;
   // UTF-16 takes twice the room.
   const bytesMax = part === "payload" ? limits.payloadBytesMax : 2 * limits.evidenceBytesMax;
-  if (blob.size > bytesMax) throw new Error(`The ${part} is larger than ${size(bytesMax)}, which no ${part} is. Choose another file.`);
+  if (blob.size > bytesMax)
+    throw new Error(
+      `The ${part} is larger than ${size(bytesMax)}, which no ${part} is. Choose another file.`,
+    );
   try {
     return new Uint8Array(await blob.arrayBuffer());
   } catch (cause) {

@@ -13,18 +13,28 @@ import { type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
 
 export function VerifyPage(): JSX.Element {
   const [given, setGiven] = useState<Given>({});
-  const give = (part: Part, value: Blob | string): void => setGiven((before) => ({ ...before, [part]: value }));
+  const give = (part: Part, value: Blob | string): void =>
+    setGiven((before) => ({ ...before, [part]: value }));
   const { value: verdict, problem } = useLoaded<Verdict | undefined>(() => verdictOf(given), [given]);
   useLayoutEffect(() => takeDrops(give), []);
   const shared = { given, give };
   return (
     <>
       <Heading title="Verify evidence">
-        <button type="button" class="at-end" onClick={() => setGiven({})}>Clear</button>
+        <button type="button" class="at-end" onClick={() => setGiven({})}>
+          Clear
+        </button>
       </Heading>
       <p>
         Drop, choose or paste evidence and a key. They are checked in this page, and sent nowhere.{" "}
-        {!isSavedCopy && <><a href={pageLink("verify")} download="converge-ledger-verify.html">Save this page</a> to verify without a server.</>}
+        {!isSavedCopy && (
+          <>
+            <a href={pageLink("verify")} download="converge-ledger-verify.html">
+              Save this page
+            </a>{" "}
+            to verify without a server.
+          </>
+        )}
       </p>
       <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
       <div class="beside">
@@ -36,9 +46,13 @@ export function VerifyPage(): JSX.Element {
       <div role="status">
         {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
         {verdict?.kind === "mismatch" && (
-          <p class="card"><Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.</p>
+          <p class="card">
+            <Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.
+          </p>
         )}
-        {!given.evidence !== !given.key && !problem && <p class="muted">Now add the {given.key ? "evidence" : "key"}.</p>}
+        {!given.evidence !== !given.key && !problem && (
+          <p class="muted">Now add the {given.key ? "evidence" : "key"}.</p>
+        )}
       </div>
     </>
   );
@@ -84,23 +98,46 @@ function Field({ part, label, hint, given, give }: FieldProps): JSX.Element {
     <section class="card page" id={part}>
       <label>
         {label}
-        <textarea rows={3} spellcheck={false} placeholder={value ? "Read from the file below" : hint} value={typeof value === "string" ? value : ""} onInput={({ currentTarget }) => give(part, currentTarget.value)} />
+        <textarea
+          rows={3}
+          spellcheck={false}
+          placeholder={value ? "Read from the file below" : hint}
+          value={typeof value === "string" ? value : ""}
+          onInput={({ currentTarget }) => give(part, currentTarget.value)}
+        />
       </label>
-      <input ref={input} type="file" aria-label={`File of the ${part}`} onChange={({ currentTarget }) => give(part, currentTarget.files?.[0] ?? "")} />
+      <input
+        ref={input}
+        type="file"
+        aria-label={`File of the ${part}`}
+        onChange={({ currentTarget }) => give(part, currentTarget.files?.[0] ?? "")}
+      />
     </section>
   );
 }
 
-function Proven({ evidence, hasPayload }: { readonly evidence: OpenedEvidence; readonly hasPayload: boolean }): JSX.Element {
+function Proven({
+  evidence,
+  hasPayload,
+}: {
+  readonly evidence: OpenedEvidence;
+  readonly hasPayload: boolean;
+}): JSX.Element {
   const { subject, checkpoint, signatures, unknown } = evidence;
   const { kind, record } = subject;
   return (
     <div class="card page">
       <p>
         <Badge tone="good">signed</Badge> The owner of this key has signed a history in which the context{" "}
-        <strong><Text of={record.contextId} /></strong> has{" "}
-        {kind === "entry" ? `this entry as number ${count(record.sequence)}.` : `this root up to entry ${count(record.size)}.`}{" "}
-        {kind === "entry" && (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
+        <strong>
+          <Text of={record.contextId} />
+        </strong>{" "}
+        has{" "}
+        {kind === "entry"
+          ? `this entry as number ${count(record.sequence)}.`
+          : `this root up to entry ${count(record.size)}.`}{" "}
+        {kind === "entry" &&
+          (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
       </p>
       <dl class="facts">
         {kind === "entry" ? (
@@ -116,7 +153,8 @@ function Proven({ evidence, hasPayload }: { readonly evidence: OpenedEvidence; r
         <Fact name="Not checked" text={unknown.join("\n")} />
       </dl>
       <p class="muted">
-        Not proven: who owns the key, that the contents and the time are true, that nothing was erased since, or that others were shown the same history.
+        Not proven: who owns the key, that the contents and the time are true, that nothing was erased since,
+        or that others were shown the same history.
       </p>
     </div>
   );
