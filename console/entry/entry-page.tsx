@@ -1,17 +1,21 @@
 import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import { sortMetadata, withoutSalt } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { ContextStatus } from "../../src/gen/converge/ledger/v1/cluster_pb.ts";
 import { Payload } from "../payload/payload.tsx";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
-import { ProofBadge, TrustedKey, useProofs } from "../proof/proofs.tsx";
+import { ProofBadge, type ProofState, TrustedKey, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { Evidence, type ShownEntry } from "./evidence.tsx";
+
+/** The link that led here from a neighbour. It gets the focus again, so that Enter steps through the entries. */
+let lastStep = "";
 
 export function EntryPage({
   contextId,
@@ -30,9 +34,14 @@ export function EntryPage({
     [contextId, sequence],
     5000,
   );
+  useEffect(() => {
+    if (lastStep) document.getElementById(lastStep)?.focus();
+    lastStep = "";
+  }, []);
+  const proofOf = useProofs(contextId, entry ? [entry] : []);
   const step = (name: string, to: bigint): JSX.Element =>
     to >= 1n && to <= (status.value?.latestSequence ?? to) ? (
-      <a class="button" href={entryLink(contextId, to)}>
+      <a class="button" id={name} href={entryLink(contextId, to)} onClick={() => (lastStep = name)}>
         {name}
       </a>
     ) : (
@@ -49,6 +58,7 @@ export function EntryPage({
             <Text of={contextId} />
           </a>
         </p>
+        {entry && <ProofBadge state={proofOf(entry)} />}
         <nav class="row at-end" aria-label="Entries">
           {step("Previous", sequence - 1n)}
           {step("Next", sequence + 1n)}
@@ -61,7 +71,7 @@ export function EntryPage({
             <Payload entry={entry} isWhole />
           </section>
           <div class="beside">
-            <Proof contextId={contextId} entry={entry} />
+            <Proof state={proofOf(entry)} contextId={contextId} entry={entry} />
             <section class="card page">
               <h2>Details</h2>
               <dl class="facts">
@@ -91,11 +101,10 @@ function copies({ holders }: ContextStatus, sequence: bigint): string {
   const names = holders
     .filter(({ outcome }) => outcome.case === "copy" && outcome.value.latestSequence >= sequence)
     .map(({ name, nodeId }) => name || nodeId);
-  return `${names.length} of ${holders.length} reported: ${names.join(", ")}`;
+  return `${names.length} of ${holders.length} (${names.join(", ") || "no replica reports it"})`;
 }
 
-function Proof({ contextId, entry }: ShownEntry): JSX.Element {
-  const state = useProofs(contextId, [entry])(entry);
+function Proof({ contextId, entry, state }: ShownEntry & { readonly state: ProofState }): JSX.Element {
   return (
     <section class="card page">
       <h2>Proof</h2>

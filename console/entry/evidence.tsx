@@ -22,7 +22,7 @@ export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
   const { run, problem, isBusy } = useAction();
   const name = fileName(`${contextId}-${entry.sequence}.tlog-proof`);
   const download = async (): Promise<void> => save(name, new Blob([await evidenceOf(contextId, entry)]));
-  const argument = [...(contextId.startsWith("-") ? ["--"] : []), `${contextId}@${entry.sequence}`];
+  const dashes = contextId.startsWith("-") ? ["--"] : [];
   return (
     <>
       <div class="heading">
@@ -36,8 +36,21 @@ export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
       </div>
       <Problem text={problem} />
       <Command
-        name="the command"
-        words={["converge-ledger", "prove", "--url", serverUrl, "-o", name, ...argument]}
+        name="the command for the evidence"
+        words={[
+          "converge-ledger",
+          "prove",
+          "--url",
+          serverUrl,
+          "-o",
+          name,
+          ...dashes,
+          `${contextId}@${entry.sequence}`,
+        ]}
+      />
+      <Command
+        name="the command for the key"
+        words={["converge-ledger", "key", "--url", serverUrl, ...dashes, contextId]}
       />
     </>
   );

@@ -131,6 +131,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await page.getByRole("link", { name: "Next" }).press("Enter");
     await page.getByRole("heading", { name: "Entry 18" }).waitFor();
     await says(page, /^signed /);
+    await page.locator("a:focus", { hasText: "Next" }).waitFor();
     await page.getByText("1 of 1").waitFor();
     await expectAccessible(page, "entry");
 
@@ -178,7 +179,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await client.erase("private", 1, { reason: "asked by the customer" });
     await page.goto(entryAt(server.url, 1, "private"));
     await says(page, /^erased The contents are gone.*Entry 2 records/);
-    expect(await page.getByRole("button", { name: "Evidence" }).count()).toBe(0);
+    expect(await page.getByRole("button", { name: "Evidence", exact: true }).count()).toBe(0);
     await page.goto(entryAt(server.url, 9, "private"));
     await page.getByRole("alert").getByText("no such entry").waitFor();
 
@@ -188,7 +189,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     );
     await page.goto(entryAt(server.url, 1));
     await says(page, /^hashed .*no WebCrypto/);
-    await downloaded(page.getByRole("button", { name: "Evidence" }));
+    await downloaded(page.getByRole("button", { name: "Evidence", exact: true }));
   });
 
   test("another node, a rotation and a generation each need trust, and an older copy shows", async () => {
@@ -236,16 +237,18 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await using tab = await open(entryAt(own.url, 1, id));
     const { page } = tab;
     await acceptAfter(page, "the key that the server sent");
-    const file = await downloaded(page.getByRole("button", { name: "Evidence" }));
-    const key = (await runExecutable(["key", "--url", own.url, "--", id])).stdout.trim();
+    const file = await downloaded(page.getByRole("button", { name: "Evidence", exact: true }));
+    const env = { PATH: `${dirname(await builtExecutable())}:${process.env["PATH"]}` };
+    const run = async (start: string): Promise<string> =>
+      await Bun.$`sh -c ${await page.getByText(`${start} --url`).innerText()}`
+        .cwd(folder.path)
+        .env(env)
+        .text();
+    const key = (await run("converge-ledger key")).trim();
     expect((await runExecutable(["verify", file, "--key", key])).code).toBe(0);
     const evidence = await Bun.file(file).text();
     await Bun.file(file).delete();
-    const command = await page.getByText("converge-ledger prove").innerText();
-    const env = { PATH: `${dirname(await builtExecutable())}:${process.env["PATH"]}` };
-    expect(await Bun.spawn(["sh", "-c", command], { cwd: folder.path, env, stderr: "ignore" }).exited).toBe(
-      0,
-    );
+    await run("converge-ledger prove");
     expect(await Bun.file(file).text()).toBe(evidence);
 
     await page.getByRole("link", { name: "Verify", exact: true }).press("Enter");
