@@ -43,9 +43,9 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await shows(page, "call track_parcel");
     const speakers = await page.locator(".said > :first-child").allTextContents();
     expect(speakers.join(" ")).toBe("user assistant tool decisions assistant user assistant");
-    await page.getByText("Trust a key to check").press("Enter");
+    await page.locator(".trust summary").press("Enter");
     await press(page, "Accept this key");
-    await page.getByText("Trusted key:").press("Enter");
+    await page.locator(".trust summary:focus").press("Enter");
     await page.locator(".proof.good").first().waitFor();
     await page.locator(":focus").blur();
     await expectAccessible(page, "conversation");
@@ -188,7 +188,7 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
       for (const [place, hasText] of Object.entries(places))
         await page.locator(place, { hasText }).first().waitFor();
       const made =
-        "img, svg, script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], a:not([href^='/console/'])";
+        "img, svg, script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], [href]:not([href^='/console/'])";
       expect(await page.locator("main").locator(made).count()).toBe(0);
       expect(`${await page.title()}${await page.locator("body").textContent()}`).not.toMatch(
         /(?!\n)[\p{Cc}\p{Cf}]/u,
