@@ -17,7 +17,7 @@ export function Hex({ of }: { readonly of: Uint8Array }): JSX.Element {
           const letters = String.fromCharCode(...bytes).replaceAll(/[^ -~]/g, ".");
           lines += `${at.toString(16).padStart(6, "0")}  ${digits} ${letters}\n`;
         }
-        return [<pre>{lines}</pre>, of.length];
+        return [<pre class="hex">{lines}</pre>, of.length];
       }}
     />
   );

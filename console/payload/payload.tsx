@@ -25,9 +25,6 @@ interface PayloadProps {
   readonly isWhole?: boolean;
 }
 
-/** Larger payloads in a list are laid out only near the visible part of the page. */
-const eagerBytesMax = 4096;
-
 export function Summary({ entry }: { readonly entry: Entry }): JSX.Element {
   return useMemo(() => {
     const { tag, line } = entry.erased
@@ -64,9 +61,9 @@ function Unfolded({ entry, isWhole }: Required<PayloadProps>): JSX.Element {
   if (payload.length === 0) return <p class="muted">The payload is empty.</p>;
   const json = trimmed(payload);
   const shown: Record<View, JSX.Element> = {
-    Conversation: <Conversation of={payload} />,
-    Trace: <Trace spans={() => spansOf(json)} step={isWhole ? 200 : 20} />,
-    JSON: <Tree of={json} />,
+    Conversation: <Conversation of={payload} isWhole={isWhole} />,
+    Trace: <Trace spans={() => spansOf(json)} step={isWhole ? 200 : 10} />,
+    JSON: <Tree of={json} step={isWhole ? 100 : 12} />,
     Text: <LongText of={payload} read={decodeUtf8} />,
     Image: <Picture of={payload} format={ending} pixelsMax={isWhole ? 25e6 : 5e6} />,
     Hex: <Hex of={payload} />,
@@ -74,7 +71,7 @@ function Unfolded({ entry, isWhole }: Required<PayloadProps>): JSX.Element {
   const download = (): void =>
     save(`entry-${sequence}.${ending}`, new Blob([payload as Uint8Array<ArrayBuffer>]));
   return (
-    <div class={isWhole || payload.length <= eagerBytesMax ? "payload" : "payload lazy"}>
+    <div class="payload">
       {isWhole && (
         <div class="parts">
           {views.map((name) => (

@@ -8,6 +8,7 @@ import { hex } from "../../src/core/hex.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { count, size } from "../shell/format.ts";
+import { isJson } from "./is-json.ts";
 import { lineOf, shortened, trimmed } from "./json.ts";
 import { conversationOf } from "./messages.ts";
 import { duration, spansOf } from "./spans.ts";
@@ -40,23 +41,27 @@ export const readingOf = cached((payload): Reading => {
   const head = hex(payload.subarray(0, 12));
   const image = Object.entries(imageStarts.exec(head)?.groups ?? {}).find(([, start]) => start)?.[0];
   if (image) return { views: ["Image", "Hex"], ending: image, tag: image, line: size(payload.length) };
-  let text: string | undefined;
+  const binary: Reading = { views: ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) };
+  let text: string;
   try {
     text = decodeUtf8(payload);
-    JSON.parse(text);
   } catch {
-    return text === undefined || text.includes("\0")
-      ? { views: text ? ["Hex", "Text"] : ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) }
-      : { views: ["Text", "Hex"], ending: "txt", tag: text ? "" : "empty", line: shortened(text) };
+    return binary;
   }
+  if (text.includes("\0")) return { ...binary, views: ["Hex", "Text"] };
+  if (!isJson(text))
+    return { views: ["Text", "Hex"], ending: "txt", tag: text ? "" : "empty", line: shortened(text) };
   const json = trimmed(payload);
   const views = ["JSON", "Text", "Hex"] as const;
-  const last = conversationOf(json).findLast(({ begins }) => begins);
+  // Most payloads have neither shape, which a search tells much faster than reading them.
+  const last =
+    /"(content|parts|refusal|(tool|function)_?call)/i.test(text) &&
+    conversationOf(json).findLast(({ begins }) => begins);
   if (last) {
     const line = `${last.label ?? ""} ${lineOf(last.value)}`.trim();
     return { views: ["Conversation", ...views], ending: "json", tag: last.role, line };
   }
-  const spans = spansOf(json);
+  const spans = /"span_?id"/i.test(text) ? spansOf(json) : [];
   const span = spans.find(({ parentId }) => !parentId) ?? spans[0];
   if (!span) return { views, ending: "json", line: lineOf(json) };
   const tag = spans.length > 1 ? `${count(spans.length)} spans` : "span";

@@ -34,6 +34,7 @@ export const spansMax = 2000;
 export function spansOf(json: Json): Span[] {
   let items = itemsOf(json, spansMax);
   for (const name of ["resourceSpans", "scopeSpans", "spans"]) {
+    if (fieldsOf(items[0]).spanId) break;
     const inner: Json[] = [];
     for (const item of items) {
       const fields = fieldsOf(item);

@@ -4,12 +4,12 @@ import { Fold, LongText, Paged } from "./bounded.tsx";
 import { hasMembers, isString, type Json, lineLengthMax, lineOf, membersOf, textOf } from "./json.ts";
 
 /** The members of a value, each folded to a line. */
-export function Tree({ of }: { readonly of: Json }): JSX.Element {
+export function Tree({ of, step = 100 }: { readonly of: Json; readonly step?: number }): JSX.Element {
   if (!hasMembers(of)) return <LongText of={of} read={textOf} />;
   return (
     <Paged
       of={of}
-      step={30}
+      step={step}
       show={(from, to) => {
         const [members, total] = membersOf(of, from, to);
         const names = members.map(([name], index) => (name ? lineOf(name) : `${from + index}`));
@@ -34,7 +34,7 @@ export function Branch({ name, of, isRepeated }: BranchProps): JSX.Element {
   const line = lineOf(of);
   const head = (
     <>
-      {isRepeated && <Badge tone="warn">repeated name</Badge>}
+      {isRepeated && <Badge tone="warn">repeated name</Badge>}{" "}
       {name !== undefined && (
         <span class="json-name">
           <Text of={name} />:{" "}

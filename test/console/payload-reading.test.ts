@@ -1,10 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import fc from "fast-check";
+import { isJson } from "../../console/payload/is-json.ts";
 import { hasMembers, type Json, lineOf, membersOf, partOf, textOf } from "../../console/payload/json.ts";
 import { conversationOf } from "../../console/payload/messages.ts";
 import { type Reading, readingOf } from "../../console/payload/reading.ts";
 import { rowsOf, spansMax, spansOf } from "../../console/payload/spans.ts";
+import { isJsonText } from "../../src/core/readable-payload.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 
@@ -31,6 +33,21 @@ describe("JSON", () => {
         expect(rewritten(jsonOf(value, indent))).toBe(JSON.stringify(value));
       }),
       { numRuns: 1000 },
+    );
+  });
+
+  test("is recognised exactly when JSON.parse accepts it", () => {
+    const edit = fc.string({
+      unit: fc.constantFrom(...'[]{}:,"\\01-.eu \n\f\ufeff'.split("")),
+      maxLength: 2,
+    });
+    fc.assert(
+      fc.property(fc.json(), fc.nat(), fc.nat(2), edit, (json, place, removed, added) => {
+        const at = place % (json.length + 1);
+        const text = json.slice(0, at) + added + json.slice(at + removed);
+        return isJson(json) && isJson(text) === isJsonText(text);
+      }),
+      { numRuns: 5000 },
     );
   });
 
@@ -149,6 +166,7 @@ describe("messages", () => {
     const lines = conversationOf(jsonOf(value)).map(({ role, label, value, isError }) =>
       [role, label?.trim(), textOf(value), isError && "error"].filter(Boolean).join(" "),
     );
+    expect(read(jsonOf(value)).views[0]).toBe("Conversation");
     expect(lines.join("|")).toBe(expected);
   });
 });

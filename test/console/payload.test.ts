@@ -75,6 +75,8 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await unfold(page, "plants");
     for (const text of ["id: 12345678901234567890123", "repeated name", '1: "fern"']) await shows(page, text);
     await expectAccessible(page, "json");
+    await press(page, "Text");
+    await shows(page, '"pay":1,"pay":1000');
     await page.goto(entryPage("large", 3));
     await unfold(page, "[[[");
     await page.locator(".inside summary").waitFor();
@@ -99,10 +101,14 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
 
     await client.appendBatch("many", new Array(200).fill({ key: "facts", payload: new Array(5000).fill(1) }));
     await page.goto(contextPage("many"));
-    await page.locator(".gist").first().waitFor();
+    await until("all are on the page", async () => {
+      if ((await page.locator(".gist").count()) === 200) return true;
+      await page.keyboard.press("End");
+      return false;
+    });
     await press(page, "Unfold all");
     await page.locator(".payload").first().waitFor();
-    expect(await page.locator(".branch").count()).toBe(30 * (await page.locator(".gist").count()));
+    expect(await page.locator(".branch").count()).toBe(200 * 12);
   });
 
   test("images are shown unless they are huge or broken, and are released; an erased entry says why", async () => {
