@@ -50,8 +50,8 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
     [feed, isOpen],
   );
   if (!isPaused) known.shape ??= shapeOf(entries);
-  const view = wanted.view || (at === undefined && wanted.search === "" ? known.shape : "table");
-  const shape = view === known.shape ? known.shape : undefined;
+  const isTable = wanted.view === "" ? at !== undefined || wanted.search !== "" : wanted.view === "table";
+  const shape = isTable ? undefined : known.shape;
 
   const [{ isAll, exceptions }, setFolds] = useState<Folds>({ isAll: false, exceptions: [] });
   const toggle = useCallback((sequence: bigint) => setFolds((folds) => toggled(folds, sequence)), []);

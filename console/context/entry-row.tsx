@@ -74,15 +74,18 @@ export function EntryRow({ contextId, entry, proof, isMarked, isUnfolded, toggle
     ],
     [entry, isUnfolded, toggle],
   );
-  return (
-    <>
-      <tr class="entry" aria-current={isMarked}>
-        {cells}
-        <td>
-          <ProofBadge state={proof} />
-        </td>
-      </tr>
-      {unfolded}
-    </>
+  return useMemo(
+    () => (
+      <>
+        <tr class="entry" aria-current={isMarked}>
+          {cells}
+          <td>
+            <ProofBadge state={proof} />
+          </td>
+        </tr>
+        {unfolded}
+      </>
+    ),
+    [cells, isMarked, proof.kind, proof.reason],
   );
 }

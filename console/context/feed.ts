@@ -176,9 +176,11 @@ export class Feed {
     const { isOpen, isAttached, through, latest } = this.state.peek();
     const target = this.#latest;
     if (!isReading() && isOpen && isAttached && through < target) {
-      let next = target - through > backlogMax ? undefined : await this.#moved("newer", full);
+      // A search keeps what it has found.
+      const maySkip = this.#filter.search === "";
+      let next = maySkip && target - through > backlogMax ? undefined : await this.#moved("newer", full);
       // Large payloads would take too long to go through.
-      if (next === undefined || (next.through < target && next.entries.length < full.entries))
+      if (next === undefined || (maySkip && next.through < target && next.entries.length < full.entries))
         next = await this.#opened();
       if (!isReading()) this.#show(next);
     } else if (latest !== target || this.state.peek().fresh !== this.#arrived - this.#reached) this.#show({});

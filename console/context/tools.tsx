@@ -43,7 +43,7 @@ export function Finder({ wanted, state, open }: Props): JSX.Element {
               place,
               state.latest,
             );
-      open({ key, search, at });
+      open({ key, search, at, view: at === undefined ? wanted.view : "" });
     }),
   );
   return (

@@ -22,7 +22,8 @@ const link = (page: Page, sequence: number) => page.locator(`.sequence[href*="/e
 const press = (page: Page, name: string) => page.getByText(name, { exact: true }).press("Enter");
 const status = (page: Page, text: string) =>
   page.locator("[role=status]", { hasText: new RegExp(`^${text} ?$`) }).waitFor();
-const alert = (page: Page, hasText: string) => page.locator("[role=alert]", { hasText }).waitFor();
+const alert = (page: Page, hasText: string) =>
+  page.locator(".feed-tools > [role=alert]", { hasText }).waitFor();
 const shows = (page: Page, due: number[]) =>
   until(`${due.join()} are shown`, async () => expect(await shown(page)).toEqual(due) ?? true);
 const hide = (page: Page, value: boolean) =>
@@ -77,6 +78,15 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await status(page, "paused");
     await press(page, "Go live");
     await status(page, "live");
+
+    const span = { traceId: "a".repeat(32), spanId: "b".repeat(16), name: "look up the order" };
+    await client.append(id, "traces", {
+      ...span,
+      startTimeUnixNano: "1798000000000000000",
+      endTimeUnixNano: "1798000001000000000",
+    });
+    await enter(page, "Key", "traces");
+    await page.locator(".shaped .span", { hasText: span.name }).waitFor();
   });
 
   test("jumps, scrolls both ways, searches and filters", async () => {
@@ -215,7 +225,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await using tab = await open(`${guarded.url}/console/c/theirs`);
     const { page } = tab;
     await enter(page, "Token", (await admin.access.issue("reader", ["read:ours"])).token);
-    await page.locator(".feed-tools [role=alert]", { hasText: "theirs" }).waitFor();
+    await alert(page, "theirs");
     await status(page, "not live");
     await page.goto(`${guarded.url}/console/c/ours`);
     await press(page, "Export");

@@ -1,5 +1,3 @@
-import type { Page } from "playwright-core";
-
 export interface Shown {
   /** Different entries that were in the table at some time. */
   readonly seen: number;
@@ -11,7 +9,9 @@ export interface Shown {
 }
 
 /** Looks at the console's table of entries after each change from now on. Returns how to ask what it has shown. */
-export async function observeEntries(page: Page): Promise<() => Promise<Shown>> {
+export async function observeEntries(page: {
+  evaluate(script: string): Promise<unknown>;
+}): Promise<() => Promise<Shown>> {
   await page.evaluate(`{
     const seen = new Set();
     let [gaps, doubled, rowsMax, low, high] = [0, 0, 0, Infinity, 0];
@@ -28,5 +28,5 @@ export async function observeEntries(page: Page): Promise<() => Promise<Shown>> 
     new MutationObserver(look).observe(document.querySelector(".feed"), { childList: true, subtree: true });
     window.shownEntries = () => ({ seen: seen.size, missed: gaps + high - low + 1 - seen.size, doubled, rowsMax });
   }`);
-  return async () => await page.evaluate<Shown>("shownEntries()");
+  return async () => (await page.evaluate("shownEntries()")) as Shown;
 }

@@ -1,11 +1,11 @@
-import { chromium, type Page } from "playwright-core";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import { type Line, noneAllowed } from "../line.ts";
-import { residentBytes } from "../measure/resident-bytes.ts";
 import { observeEntries } from "../measure/shown-entries.ts";
 import { percentile } from "../measure/statistics.ts";
+import { openTab, type Tab } from "../peers/chromium.ts";
 import { startLedger } from "../peers/ledger.ts";
-import { type Row, scratchDirectory } from "../run/bench.ts";
+import { type Bench, type Row, scratchDirectory } from "../run/bench.ts";
+import { until } from "../run/until.ts";
 
 const largeBytes = 4 * 2 ** 20;
 const large = `{"document":"${"some words ".repeat(largeBytes / 10).slice(0, largeBytes - 15)}"}`;
@@ -44,64 +44,85 @@ export const consolePage: Row = {
       servers.use(await startLedger(bench, data.path, ["--http", `127.0.0.1:${ledger.ports.connect}`]));
     };
     return [
-      ...(await measure("1M entries, 200/s, kill -9", `${ledger.url}/console/c/long`, async (page) => {
+      ...(await measure(bench, "1M entries, 200/s, kill -9", `${ledger.url}/console/c/long`, async (page) => {
         const [latest] = await Promise.all([write(3 * phaseMs), crash()]);
-        await page.locator(`a.sequence[href*="/${latest}/"]`).waitFor();
+        await appears(page, `.sequence[href*="/${latest}/"]`);
         return (await Promise.all([scroll(page, phaseMs), write(phaseMs)]))[0];
       })),
-      ...(await measure("all of 4 MiB", `${ledger.url}/console/c/large`, async (page) => {
-        await page.locator("button", { hasText: "Unfold all" }).click();
-        return await scroll(page, phaseMs);
+      ...(await measure(bench, "all of 4 MiB", `${ledger.url}/console/c/large`, async (page) => {
+        await press(page, "Unfold all");
+        const frames = await scroll(page, phaseMs);
+        await press(page, "Download JSON lines");
+        await until(
+          "all is downloaded",
+          120_000,
+          async () => Bun.file(`${page.folder}/large.jsonl`).size > 100 * largeBytes,
+        );
+        return frames;
       })),
     ];
   },
 };
 
 /** Turns the wheel, and returns the times between frames. */
-async function scroll(page: Page, forMs: number): Promise<number[]> {
+async function scroll(page: Tab, forMs: number): Promise<number[]> {
   await page.evaluate(`{
     window.frameTimes = [];
     const frame = (time) => frameTimes.push(time) && requestAnimationFrame(frame);
     requestAnimationFrame(frame);
   }`);
   for (const endMs = performance.now() + forMs; performance.now() < endMs; await Bun.sleep(30))
-    await page.mouse.wheel(0, 150);
+    await page.send("Input.dispatchMouseEvent", {
+      type: "mouseWheel",
+      x: 10,
+      y: 400,
+      deltaX: 0,
+      deltaY: 150,
+    });
   return await page.evaluate("frameTimes.slice(1).map((time, index) => time - frameTimes[index])");
 }
 
-async function measure(name: string, url: string, use: (page: Page) => Promise<number[]>): Promise<Line[]> {
-  await using browser = await chromium.launch({
-    executablePath: Bun.which("chromium") ?? "",
-    args: ["--disable-gpu"],
-  });
-  const page = await browser.newPage();
-  await page.goto(url);
-  await page.locator(".sequence").first().waitFor();
+async function measure(
+  bench: Bench,
+  name: string,
+  url: string,
+  use: (page: Tab) => Promise<number[]>,
+): Promise<Line[]> {
+  await using page = await openTab(bench, url);
+  await appears(page, ".sequence");
   const shown = await observeEntries(page);
-  const tab = await page.context().newCDPSession(page);
-  const { processInfo } = await (await browser.newBrowserCDPSession()).send("SystemInfo.getProcessInfo");
-  const renderers = processInfo.filter(({ type }) => type === "renderer");
-  const [resident, heap]: [number[], number[]] = [[], []];
+  const renderers = await page.renderers();
+  const [resident, own, heap]: [number[], number[], number[]] = [[], [], []];
   let isUsed = true;
   const sample = async (): Promise<void> => {
     for (; isUsed; await Bun.sleep(100)) {
       // Spare renderers are smaller, and may have ended.
-      resident.push(
-        Math.max(...(await Promise.all(renderers.map(({ id }) => residentBytes(id).catch(() => 0))))),
+      const all = await Promise.all(
+        renderers.map((id) =>
+          Bun.file(`/proc/${id}/status`)
+            .text()
+            .catch(() => ""),
+        ),
       );
-      heap.push((await tab.send("Runtime.getHeapUsage")).usedSize);
+      resident.push(Math.max(...all.map((status) => bytesIn(status, "VmRSS"))));
+      own.push(Math.max(...all.map((status) => bytesIn(status, "VmRSS") - bytesIn(status, "RssFile"))));
+      heap.push((await page.send<{ usedSize: number }>("Runtime.getHeapUsage")).usedSize);
     }
   };
   const [frames] = await Promise.all([use(page).finally(() => (isUsed = false)), sample()]);
   const { seen, missed, doubled, rowsMax } = await shown();
-  const peak = { value: percentile(resident, 1) / 1e6, unit: "MB" } as const;
+  const peak = { value: percentile(own, 1) / 1e6, unit: "MB" } as const;
   const what = `Console, ${name}:`;
   return [
     {
-      what: `${what} renderer, peak`,
+      what: `${what} renderer without mapped files, peak`,
       ours: peak,
-      against: { name: "when opened", value: (resident[0] ?? 0) / 1e6, unit: "MB" },
+      against: { name: "when opened", value: (own[0] ?? 0) / 1e6, unit: "MB" },
       bar: { score: peak, better: "less", atLeast: 300 },
+    },
+    {
+      what: `${what} with them (Chromium's code), peak`,
+      ours: { value: percentile(resident, 1) / 1e6, unit: "MB" },
     },
     { what: `${what} JS heap, peak`, ours: { value: percentile(heap, 1) / 1e6, unit: "MB" } },
     ...[50, 99].map((part): Line => ({
@@ -110,4 +131,18 @@ async function measure(name: string, url: string, use: (page: Page) => Promise<n
     })),
     noneAllowed(`${what} missed or doubled`, missed + doubled, `${seen} shown, at most ${rowsMax} at once`),
   ];
+}
+
+async function appears(page: Tab, selector: string): Promise<void> {
+  await until(selector, 60_000, () => page.evaluate(`document.querySelector('${selector}') !== null`));
+}
+
+async function press(page: Tab, name: string): Promise<void> {
+  await page.evaluate(
+    `[...document.querySelectorAll("button")].find((button) => button.textContent === "${name}").click()`,
+  );
+}
+
+function bytesIn(status: string, name: string): number {
+  return 1024 * Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1] ?? 0);
 }
