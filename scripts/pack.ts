@@ -18,4 +18,4 @@ await mustRun([bun, "scripts/wasm.ts"]);
 // The program looks for its Worker under the name of its source.
 const naming = { entry: "[dir]/[name].ts" };
 await bundle(await readStamp(), { outdir: packedServer, target: "bun", packages: "external", naming });
-await Bun.write(sourcesIgnored, "*\n");
+for (const file of sourcesIgnored) await Bun.write(file, "*\n");

@@ -1,7 +1,9 @@
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import { pause } from "../../src/client/pause.ts";
 import { sortMetadata, withoutSalt } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
+import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { ContextStatus } from "../../src/gen/converge/ledger/v1/cluster_pb.ts";
 import { Payload } from "../payload/payload.tsx";
@@ -13,6 +15,8 @@ import { Heading, Problem, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { Evidence, type ShownEntry } from "./evidence.tsx";
+
+const rereadBytesPerMs = 100;
 
 /** The link that led here from a neighbour. It gets the focus again, so that Enter steps through the entries. */
 let lastStep = "";
@@ -29,8 +33,8 @@ export function EntryPage({
     [contextId],
     5000,
   );
-  const { value: entry, problem } = useLoaded<Entry>(
-    async (signal, before) => before ?? (await read(contextId, sequence, signal)),
+  const { value: entry, problem } = useLoaded<Entry | null>(
+    (signal, before) => read(contextId, sequence, signal, before),
     [contextId, sequence],
     5000,
   );
@@ -64,7 +68,12 @@ export function EntryPage({
           {step("Next", sequence + 1n)}
         </nav>
       </Heading>
-      <Problem text={problem} />
+      <Problem
+        text={
+          problem ??
+          (entry === null ? "There is no such entry yet. Open the context to see its entries." : "")
+        }
+      />
       {entry && (
         <>
           <section class="card" aria-label="Payload">
@@ -91,10 +100,19 @@ export function EntryPage({
   );
 }
 
-async function read(contextId: string, sequence: bigint, signal: AbortSignal): Promise<Entry> {
-  for await (const entry of ledger.get(contextId, { after: sequence - 1n, limit: 1, signal }))
-    if (entry.sequence === sequence) return entry;
-  throw new Error("There is no such entry yet. Open the context to see its entries.");
+/** An entry may be erased or superseded while it is shown. Returns `before` if it is not, and null if there is no such entry. */
+async function read(
+  contextId: string,
+  sequence: bigint,
+  signal: AbortSignal,
+  before?: Entry | null,
+): Promise<Entry | null> {
+  if (before) await pause(before.payload.length / rereadBytesPerMs, signal);
+  const [entry] = await Array.fromAsync(ledger.get(contextId, { after: sequence - 1n, limit: 1, signal }));
+  if (entry?.sequence !== sequence) return null;
+  const isSame =
+    before && sameBytes(before.contentHash, entry.contentHash) && !before.erased === !entry.erased;
+  return isSame ? before : entry;
 }
 
 function copies({ holders }: ContextStatus, sequence: bigint): string {

@@ -21,7 +21,8 @@ export interface ShownEntry {
 export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
   const { run, problem, isBusy } = useAction();
   const name = fileName(`${contextId}-${entry.sequence}.tlog-proof`);
-  const download = async (): Promise<void> => save(name, new Blob([await evidenceOf(contextId, entry)]));
+  const download = async (signal: AbortSignal): Promise<void> =>
+    save(name, new Blob([await evidenceOf(contextId, entry, signal)]));
   const dashes = contextId.startsWith("-") ? ["--"] : [];
   return (
     <>
@@ -57,13 +58,12 @@ export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
 }
 
 /** Like `prove`, it checks the answer with the keys that the server names. That trusts nothing: it keeps a useless file from being saved. */
-async function evidenceOf(contextId: string, entry: Entry): Promise<string> {
+async function evidenceOf(contextId: string, entry: Entry, signal: AbortSignal): Promise<string> {
   const { sequence } = entry;
-  const options = { signal: AbortSignal.timeout(30_000) };
   const [hasher, { record, proof, checkpoint }, { verifierKeys }] = await Promise.all([
     pageHasher(),
-    ledger.integrity.proveInclusion(contextId, { sequence, checkpoint: true }, options),
-    ledger.integrity.verifierKeys({ contextId }, options),
+    ledger.integrity.proveInclusion(contextId, { sequence, checkpoint: true }, { signal }),
+    ledger.integrity.verifierKeys({ contextId }, { signal }),
   ]);
   if (!isIntact(contextId, entry, hasher) || !sameBytes(leafHash(record, hasher), entry.contentHash))
     throw new Error("Not saved: the evidence is not of the entry that is shown. Reload the page.");

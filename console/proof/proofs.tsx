@@ -54,7 +54,10 @@ function logSource(contextId: string, signal: AbortSignal): LogSource {
         cache: "no-store",
         signal: AbortSignal.any([signal, AbortSignal.timeout(tileMs)]),
       });
-      if (!answer.ok) throw new Error(`/tlog/ is answered with status ${answer.status}`);
+      const remedy = [400, 404].includes(answer.status)
+        ? "; a proxy must pass its paths on without decoding them"
+        : "";
+      if (!answer.ok) throw new Error(`/tlog/ is answered with status ${answer.status}${remedy}`);
       return new Uint8Array(await answer.arrayBuffer());
     },
   };

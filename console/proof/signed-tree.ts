@@ -31,7 +31,8 @@ export async function openTree(
     const path = formatTilePath({ kind: "hashes", level, index, width });
     const load = async (): Promise<Uint8Array> => {
       const hashes = await read(path);
-      if (hashes.length !== width * hashBytes) throw wrong();
+      if (hashes.length !== width * hashBytes)
+        throw new Error("/tlog/ is not answered with hashes; a proxy must pass it on to the ledger");
       if (width === tileWidth && !sameBytes(fold(hashes), await hashAt(level + 1, index))) throw wrong();
       return hashes;
     };

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
 import { explain } from "./server.ts";
 
@@ -41,17 +41,19 @@ export function useLoaded<Value>(
 export interface Action {
   readonly isBusy: boolean;
   readonly problem: string | undefined;
-  /** Does nothing while the last work runs. */
-  readonly run: (work: () => Promise<unknown>) => void;
+  /** Does nothing while the last work runs. The signal is aborted when the control leaves the page. */
+  readonly run: (work: (signal: AbortSignal) => Promise<unknown>) => void;
 }
 
 /** The state of something that a button or a form sets off. */
 export function useAction(): Action {
   const [{ isBusy, problem }, setState] = useState<{ isBusy: boolean; problem?: string }>({ isBusy: false });
+  const [stop] = useState(() => new AbortController());
+  useLayoutEffect(() => () => stop.abort(), []);
   const run: Action["run"] = (work) => {
     if (isBusy) return;
     setState({ isBusy: true });
-    work().then(
+    work(stop.signal).then(
       () => setState({ isBusy: false }),
       (error: unknown) => setState({ isBusy: false, problem: explain(error) }),
     );

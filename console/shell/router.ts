@@ -15,8 +15,9 @@ type Query = Readonly<Record<string, string>>;
 
 /** A copy that was saved has no server, and only verifies. */
 export const isSavedCopy = location.protocol === "file:" || !location.pathname.includes("/console/");
-/** The path below which a proxy serves the ledger; usually empty. */
-export const basePath = location.pathname.split("/console/", 1)[0] ?? "";
+/** The path below which a proxy serves the ledger; usually empty. It may contain `/console/`, and so may an id. */
+export const basePath =
+  location.pathname.split(/\/console\/(?:c\/|e\/\d|(?!(?:.*\/)?console\/))/, 1)[0] ?? "";
 const root = `${basePath}/console/`;
 
 export const address = signal(new URL(location.href));

@@ -58,15 +58,24 @@ export function may(wanted: string): boolean {
   return caller.value?.scopes.some(covers) === true;
 }
 
+let signIns = 0;
+
 export async function identify(signal: AbortSignal): Promise<void> {
-  caller.value = await ledger.access.whoAmI({ signal });
-  tokenWanted.value = undefined;
+  const before = signIns;
+  try {
+    caller.value = await ledger.access.whoAmI({ signal });
+    tokenWanted.value = undefined;
+  } catch (error) {
+    // A call that began before a sign-in did not have its cookie.
+    if (signIns === before) throw error;
+  }
 }
 
 export async function signIn(token: string): Promise<void> {
   if (!/^[\x21-\x7e]+$/.test(token))
     throw new Error("A token has no spaces or special characters: paste it again, alone.");
   await textOf("/v1/session", { method: "POST", headers: { authorization: `Bearer ${token}` } });
+  signIns += 1;
   try {
     await identify(AbortSignal.timeout(30_000));
   } catch (cause) {
@@ -86,9 +95,11 @@ export async function signOut(): Promise<void> {
 
 /** Returns the answer of a plain route, if its status is good or `alsoStatus`. */
 export async function textOf(path: string, init: RequestInit, alsoStatus?: number): Promise<string> {
-  const answer = await fetch(serverUrl + path, init).catch((cause: unknown) => {
-    throw new Error("The server does not answer.", { cause });
-  });
+  const answer = await fetch(serverUrl + path, { signal: AbortSignal.timeout(30_000), ...init }).catch(
+    (cause: unknown) => {
+      throw new Error("The server does not answer.", { cause });
+    },
+  );
   if (answer.ok || answer.status === alsoStatus) return await answer.text();
   const problem = (await answer.json().catch(() => ({}))) as { readonly detail?: string };
   throw new Error(problem.detail ?? `${path} is answered with status ${answer.status}.`);

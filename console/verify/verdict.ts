@@ -31,6 +31,11 @@ export async function verdictOf(given: Given): Promise<Verdict | undefined> {
       throw new Error(
         `No signature was checked: ${opened.message}. Ask the operator for the key that signed it.`,
       );
+    if (opened.part === "payload" && typeof given.payload === "string")
+      return {
+        ...opened,
+        message: `${opened.message}; pasting can change line ends, so try the payload as a file`,
+      };
     return opened;
   }
   for (const signature of opened.signatures)

@@ -111,6 +111,8 @@ function Field({ part, label, hint, given, give }: FieldProps): JSX.Element {
         type="file"
         aria-label={`File of the ${part}`}
         onChange={({ currentTarget }) => give(part, currentTarget.files?.[0] ?? "")}
+        // Choosing the same file again counts as cancelling, although its contents may have changed.
+        onCancel={({ currentTarget }) => give(part, currentTarget.files?.[0] ?? value ?? "")}
       />
     </section>
   );

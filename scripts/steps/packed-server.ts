@@ -4,13 +4,13 @@ import { projectRoot } from "./project.ts";
 /** Where the bundle of the server is while the package is packed. */
 export const packedServer = `${projectRoot}/bin/server`;
 
-/** Keeps the sources out of the package. */
-export const sourcesIgnored = `${projectRoot}/src/.npmignore`;
+/** These keep the sources out of the package. */
+export const sourcesIgnored = ["src", "console"].map((folder) => `${projectRoot}/${folder}/.npmignore`);
 
 /** Makes the checkout what it was before it was packed. */
 export async function removePackedServer(): Promise<void> {
   await Promise.all([
     rm(packedServer, { recursive: true, force: true }),
-    rm(sourcesIgnored, { force: true }),
+    ...sourcesIgnored.map((file) => rm(file, { force: true })),
   ]);
 }

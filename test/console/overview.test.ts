@@ -14,7 +14,14 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     const { page } = tab;
     await page.getByText("There are no contexts yet").waitFor();
     const runs = Array.from({ length: 450 }, (_, index) => `runs/${1000 + index}`);
-    const ids = ["agents/planner", "agents/support/42", "agents/support/43", "orders", ...runs, "z<img src=x>\u202etxt"];
+    const ids = [
+      "agents/planner",
+      "agents/support/42",
+      "agents/support/43",
+      "orders",
+      ...runs,
+      "z<img src=x>\u202etxt",
+    ];
     await Promise.all(ids.map((id) => client.append(id, "facts", "hello")));
     await page.getByRole("link", { name: "z<img src=x>\\u202etxt" }).waitFor();
     await until("a context that grows is marked", async () => {
@@ -37,14 +44,21 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByLabel("Filter").fill("PORT/43");
     await page.reload();
     await page.getByRole("table").waitFor();
-    expect(await page.locator("tbody a").allTextContents()).toEqual(["agents/", "support/", "agents/support/43"]);
+    expect(await page.locator("tbody a").allTextContents()).toEqual([
+      "agents/",
+      "support/",
+      "agents/support/43",
+    ]);
     await server.kill();
     await page.getByRole("status").getByText("not live").waitFor();
   });
 
   test("asks for a token once, hides it from scripts, and shows only what it may read", async () => {
     await using server = await startServerProcess({ flags: ["--auth", "always"] });
-    const admin = createLedgerClient({ url: server.url, token: (await Bun.file(`${server.data}/admin.token`).text()).trim() });
+    const admin = createLedgerClient({
+      url: server.url,
+      token: (await Bun.file(`${server.data}/admin.token`).text()).trim(),
+    });
     for (const id of ["team/a", "other/b"]) await admin.append(id, "facts", "hello");
     const { token, info } = await admin.access.issue("reader", ["read:team/*"]);
     await using tab = await open(server.url);
@@ -58,12 +72,19 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await expectAccessible(page, "sign-in");
     await signIn(` ${token} `);
     await page.getByText("team/a").waitFor();
-    expect(await page.evaluate("[document.cookie, localStorage.length, sessionStorage.length]")).toEqual(["", 0, 0]);
+    expect(await page.evaluate("[document.cookie, localStorage.length, sessionStorage.length]")).toEqual([
+      "",
+      0,
+      0,
+    ]);
     await page.reload();
     await page.getByText("team/a").waitFor();
     expect(await page.getByRole("link").allTextContents()).toEqual(["Contexts", "Verify", "team/", "team/a"]);
 
-    await page.getByRole("button", { name: "Sign out" }).press("Enter");
+    await Promise.all([
+      page.waitForEvent("load"),
+      page.getByRole("button", { name: "Sign out" }).press("Enter"),
+    ]);
     await signIn(token);
     await page.getByText("team/a").waitFor();
     await admin.access.revoke(info?.id ?? "");
@@ -78,8 +99,10 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await using second = await startServerProcess({ flags: [...gossip, "south", "--join", seed] });
     const client = createLedgerClient({ url: first.url });
     await until("both have it", () => client.append("orders", "facts", "hello", { minCopies: 2 }));
-    await using tab = await open(`${first.url}/console/health`);
+    await using tab = await open(`${first.url}/console/e/1/orders`);
     const { page } = tab;
+    await page.getByText("2 of 2").waitFor();
+    await page.getByRole("link", { name: "Health" }).press("Enter");
     await page.getByRole("row", { name: "storage ready" }).waitFor();
     await until("both charts have a bar", async () => {
       await client.append("orders", "facts", "more");

@@ -147,6 +147,11 @@ describe("a window of entries", () => {
     expect(await kindsOf([withheld], { source: { ...source, erasures } })).toEqual(["does not match"]);
   });
 
+  test("is not accused if a proxy answers with a page of its own in place of a tile", async () => {
+    const tile = async (): Promise<Uint8Array> => Buffer.from("<!doctype html><h1>Welcome</h1>");
+    await expect(kindsOf([first], { source: { ...source, tile } })).rejects.not.toBeInstanceOf(Mismatch);
+  });
+
   test("is refused with a checkpoint of another context, or one that contradicts an earlier one", async () => {
     await expect(
       kindsOf([first], { source: { ...source, checkpoint: () => checkpointOf("b") } }),

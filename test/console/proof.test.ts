@@ -132,7 +132,6 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await page.getByRole("heading", { name: "Entry 18" }).waitFor();
     await says(page, /^signed /);
     await page.locator("a:focus", { hasText: "Next" }).waitFor();
-    await page.getByText("1 of 1").waitFor();
     await expectAccessible(page, "entry");
 
     for (const [lie, words] of [

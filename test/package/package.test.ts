@@ -63,7 +63,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
   test("is below 1 MB, and packing it leaves nothing among the sources", async () => {
     expect(Bun.file(file).size).toBeLessThan(1_000_000);
     const left = await readdir(dirname(file), { recursive: true });
-    expect(left.filter((path) => /^(bin\/server|src\/\.npmignore)/.test(path))).toEqual([]);
+    expect(left.filter((path) => /^(bin\/server|(src|console)\/\.npmignore)/.test(path))).toEqual([]);
   });
 
   test("is there for import and require, by its names of today and by its paths in a checkout", async () => {
@@ -90,6 +90,11 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     const remembered = Number(/step (\d+)/.exec(await again.next(/^I remember step/))?.[1]);
     expect(remembered).toBeGreaterThanOrEqual(4);
     await again.next(new RegExp(`^step ${remembered + 1}:`));
+  });
+
+  test("serves the console", async () => {
+    await using _ = await serve(installed);
+    expect(await (await fetch(`${url}/console/`)).text()).toContain("Verify evidence");
   });
 
   test("two agents follow each other", async () => {
@@ -185,6 +190,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     await chmod(`${place}/bin/converge-ledger.js`, 0o755);
     expect(await Bun.file(`${place}/src/main.ts`).exists()).toBeTrue();
     await using _ = await serve(installed);
+    expect(await (await fetch(`${url}/console/`)).text()).toContain("Verify evidence");
     await using agent = start(installed, ["node", "agent.mjs"], { LEDGER_URL: url });
     await agent.next(/^step \d+:/);
   });
