@@ -7,12 +7,16 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 test("/ leads browsers to the console, and stays text for programs", async () => {
   const headers = { accept: "text/html,application/xhtml+xml,*/*" };
-  for (const path of ["/", "/console"]) expect((await fetch(server.url + path, { headers })).url).toBe(`${server.url}/console/`);
+  for (const path of ["/", "/console"])
+    expect((await fetch(server.url + path, { headers })).url).toBe(`${server.url}/console/`);
   expect(await (await fetch(server.url)).text()).toContain(`Console:   ${server.url}/console/`);
 });
 
 test("the page has at most 100 kB, allows only its own script and style, and is sent once", async () => {
-  const answer = await fetch(`${server.url}/console/c/agents%2F42`, { decompress: false, headers: { "accept-encoding": "gzip" } });
+  const answer = await fetch(`${server.url}/console/c/agents%2F42`, {
+    decompress: false,
+    headers: { "accept-encoding": "gzip" },
+  });
   expect(answer.headers.get("content-encoding")).toBe("gzip");
   expect((await answer.bytes()).length).toBeLessThanOrEqual(100_000);
   expect(answer.headers.get("content-security-policy")).toMatch(
@@ -22,7 +26,12 @@ test("the page has at most 100 kB, allows only its own script and style, and is 
   expect(again.status).toBe(304);
 });
 
-test.each(["identity", "gzip;q=0, br"])("a server that runs from its source builds the page (%s)", async (accepted) => {
-  const answer = servePage(new Request("http://localhost/console/", { headers: { "accept-encoding": accepted } }));
-  expect(await answer.text()).toMatch(/^<!doctype html>[^]*Sign in/);
-});
+test.each(["identity", "gzip;q=0, br"])(
+  "a server that runs from its source builds the page (%s)",
+  async (accepted) => {
+    const answer = servePage(
+      new Request("http://localhost/console/", { headers: { "accept-encoding": accepted } }),
+    );
+    expect(await answer.text()).toMatch(/^<!doctype html>[^]*Sign in/);
+  },
+);
