@@ -12,6 +12,7 @@ import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import {
   type Bound,
+  copyOf,
   type Direction,
   extended,
   type Filter,
@@ -73,7 +74,7 @@ export class Feed {
   #reached = 0;
   /** The last erasures. The server records one before it removes the contents. */
   #erasures: Range[] = [];
-  #rereadsLeft = 0;
+  #ticksSinceErasure = 0;
 
   constructor(source: Source, filter: Filter, at?: bigint) {
     this.#source = source;
@@ -114,7 +115,7 @@ export class Feed {
         if (item.entry.metadata[erasesName]) {
           const { from, to } = item.entry.json<{ from: number; to: number }>();
           this.#erasures = [...this.#erasures.slice(-999), { after: BigInt(from - 1), through: BigInt(to) }];
-          this.#rereadsLeft = 100;
+          this.#ticksSinceErasure = 0;
         }
       }
     }
@@ -157,7 +158,7 @@ export class Feed {
           const known = now.entries.find(({ sequence }) => sequence === item.sequence);
           if (known === undefined || !sameBytes(known.contentHash, item.contentHash)) return this.#forget();
           if (item.erased === undefined || known.erased !== undefined) entries.push(known);
-          else if (search === "") entries.push(item);
+          else if (search === "") entries.push(copyOf(item));
         }
       }
     this.#show({ entries, damaged: [...damaged] });
@@ -168,8 +169,9 @@ export class Feed {
       !erased &&
       !metadata[erasesName] &&
       this.#erasures.some(({ after, through }) => sequence > after && sequence <= through);
-    if (this.#rereadsLeft > 0 && this.state.peek().entries.some(isStale)) {
-      this.#rereadsLeft -= 1;
+    // A large erasure takes long: the window is read again at once, and then now and again.
+    const ticks = this.#ticksSinceErasure++;
+    if ((ticks < 5 || ticks % 15 === 0) && this.state.peek().entries.some(isStale)) {
       await this.#reread();
       if (!this.state.peek().isOpen) this.#show(await this.#opened(this.#at));
     }

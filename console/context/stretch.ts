@@ -35,7 +35,7 @@ export interface Bound {
 
 export type Direction = "older" | "newer";
 
-export const windowBound: Bound = { entries: 200, bytes: 24 * 2 ** 20 };
+export const windowBound: Bound = { entries: 200, bytes: 12 * 2 ** 20 };
 const searchBound: Bound = { entries: 5000, bytes: 64 * 2 ** 20 };
 
 export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
@@ -90,6 +90,15 @@ export async function* walk(
   }
 }
 
+/** Without a copy, a single entry would keep the whole answer that it came in. */
+export function copyOf(entry: Entry): Entry {
+  const { payload, contentHash, erased } = entry;
+  const copy = { ...entry, payload: payload.slice(), contentHash: contentHash.slice() };
+  if (erased)
+    copy.erased = { ...erased, checksum: erased.checksum.slice(), retryHash: erased.retryHash.slice() };
+  return copy;
+}
+
 function sequenceOf(item: Entry | bigint): bigint {
   return typeof item === "bigint" ? item : item.sequence;
 }
@@ -115,10 +124,7 @@ export async function readStretch(
       toRead.bytes -= item.payload.length;
       if (matches(item)) {
         bytes += item.payload.length;
-        // Without a copy, each match would keep the whole answer that it came in.
-        entries.push(
-          isSearch ? { ...item, payload: item.payload.slice(), contentHash: item.contentHash.slice() } : item,
-        );
+        entries.push(isSearch ? copyOf(item) : item);
       }
     }
     const isFull = entries.length + damaged.length >= bound.entries || bytes >= bound.bytes;

@@ -5,7 +5,8 @@
  */
 
 import type { JSX } from "preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { randomKey } from "../../src/client/random-id.ts";
 import { save } from "../proof/save.ts";
 import { Command } from "../shell/copy.tsx";
 import { useAction } from "../shell/loading.ts";
@@ -129,7 +130,10 @@ function Download({ contextId, only }: { readonly contextId: string; readonly on
   const download = async (): Promise<void> => {
     const url = `${serverUrl}/v1/contexts/${encodeURIComponent(contextId)}/entries${only && `?key=${encodeURIComponent(only)}`}`;
     const answer = await fetch(url, { headers: { accept: "application/x-ndjson" }, signal }).catch(broken);
-    if (!answer.ok) throw new Error(((await answer.json().catch(broken)) as { detail: string }).detail);
+    if (!answer.ok) {
+      const { detail } = (await answer.json().catch(broken)) as { detail?: string };
+      throw new Error(detail ?? broken(answer.status));
+    }
     // A link cannot ask for lines. The browser keeps a blob outside the page, and a large one on disk.
     save(`${contextId}.jsonl`, await answer.blob().catch(broken));
   };
@@ -152,17 +156,23 @@ function Note({ contextId, open }: Pick<Props, "open"> & Pick<Wanted, "contextId
   const signal = useLifetime([]);
   const { run, isBusy, problem } = useAction();
   const [said, say] = useState("");
+  // An attempt that failed may have been stored all the same: until the form changes, the next one repeats it.
+  const attempt = useRef("");
   const onSubmit = submitted((field, form) =>
     run(async () => {
       say("");
-      const { entry } = await ledger.append(contextId, field("key"), field("note"), { signal });
+      const { entry } = await ledger.append(contextId, field("key"), field("note"), {
+        signal,
+        idempotencyKey: (attempt.current ||= randomKey()),
+      });
+      attempt.current = "";
       form.reset();
       say(`Appended as entry ${entry.sequence}.`);
       open({ key: "", search: "", at: undefined });
     }),
   );
   return (
-    <form class="card page" onSubmit={onSubmit}>
+    <form class="card page" onSubmit={onSubmit} onInput={() => (attempt.current = "")}>
       <label>
         Note
         <textarea name="note" rows={3} required readOnly={isBusy} />

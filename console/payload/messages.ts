@@ -41,8 +41,8 @@ function messageOf(json: Json): Part[] | undefined {
   const role =
     lineOf(fields.role) || /^(human|ai|system|tool)(Message(Chunk)?)?$/i.exec(type)?.[1]?.toLowerCase();
   if (!role) return undefined;
-  const said = partsOf(fields.parts ?? fields.content ?? fields.refusal);
-  const calls = partsOf(fields.toolCalls ?? fields.functionCall, "tool");
+  const said = partsOf(filled(fields.parts, fields.content, fields.refusal));
+  const calls = partsOf(filled(fields.toolCalls, fields.functionCall), "tool");
   const result = { label: `result ${lineOf(fields.name)}`, isError: lineOf(fields.status) === "error" };
   const parts = [
     // An empty string often stands beside tool calls.
@@ -50,6 +50,11 @@ function messageOf(json: Json): Part[] | undefined {
     ...calls,
   ].map((part) => (role === "tool" ? { ...result, ...part } : part));
   return parts.length > 0 ? spoken(role, parts) : undefined;
+}
+
+/** Returns the first value that is longer than `""` and `[]`, or else the first. */
+function filled(...values: (Json | undefined)[]): Json | undefined {
+  return values.find((value) => value && value.length > 2) ?? values.find(Boolean);
 }
 
 function spoken(role: string, parts: readonly Part[]): Part[] {

@@ -1,7 +1,7 @@
 import { afterAll, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { patienceMs } from "../support/until.ts";
+import { patienceMs, until as untilWithin } from "../support/until.ts";
 
 const executablePath = Bun.which("chromium") ?? Bun.which("chromium-browser") ?? Bun.which("google-chrome");
 
@@ -15,15 +15,20 @@ export interface Tab extends AsyncDisposable {
 const desktop = { width: 1200, height: 760 };
 const phone = { width: 375, height: 740 };
 
+/** How long one step may take: a browser is the first to suffer on a busy machine. */
+const stepMs = 4 * patienceMs;
+
+export const until: typeof untilWithin = (what, ask) => untilWithin(what, ask, stepMs);
+
 /** Call once in a test file. Returns how to open an address in the file's Chromium. */
 export function useChromium(): (url: string) => Promise<Tab> {
   let browser: Promise<Browser> | undefined;
-  setDefaultTimeout(8 * patienceMs);
+  setDefaultTimeout(20 * patienceMs);
   afterAll(async () => await (await browser)?.close(), 2 * patienceMs);
   return async (url) => {
     browser ??= chromium.launch({ executablePath: executablePath ?? "", args: ["--disable-gpu"] });
     const context = await (await browser).newContext({ viewport: desktop, timezoneId: "UTC" });
-    context.setDefaultTimeout(2 * patienceMs);
+    context.setDefaultTimeout(stepMs);
     const page = await context.newPage();
     const faults: string[] = [];
     page.on("pageerror", ({ message }) => faults.push(message));

@@ -6,8 +6,7 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { withEntryTable } from "../store/entry-table.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
-import { until } from "../support/until.ts";
-import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -31,8 +30,9 @@ const hide = (page: Page, value: boolean) =>
     document.dispatchEvent(new Event("visibilitychange"))`);
 
 async function enter(page: Page, label: string, text: string): Promise<void> {
-  await page.getByLabel(label, { exact: true }).fill(text);
-  await page.keyboard.press("Enter");
+  const field = page.getByLabel(label, { exact: true });
+  await field.fill(text);
+  await field.press("Enter");
 }
 
 describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
@@ -201,9 +201,9 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await link(page, 605).waitFor();
     expect(await observed()).toEqual({ seen: 605, missed: 0, doubled: 0, rowsMax: 200 });
 
-    for (let count = 0; count < 8; count++) await writer.append("busy", "documents", "word".repeat(2 ** 20));
-    await link(page, 613).waitFor();
-    expect((await shown(page)).length).toBeLessThanOrEqual(6);
+    for (let count = 0; count < 5; count++) await writer.append("busy", "documents", "word".repeat(2 ** 20));
+    await link(page, 610).waitFor();
+    expect((await shown(page)).length).toBeLessThanOrEqual(3);
     await enter(page, "Jump to", "4");
     await alert(page, "left out: entry 3.");
     expect((await shown(page)).slice(-4)).toEqual([5, 4, 2, 1]);
@@ -213,6 +213,48 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await alert(page, "was replaced");
     await createLedgerClient({ url: third.url }).appendBatch("busy", facts(2));
     await shows(page, [2, 1]);
+  });
+
+  test("saves no download that breaks off, and appends a note once that is sent again", async () => {
+    await using first = await startServerProcess();
+    const writer = createLedgerClient({ url: first.url });
+    for (let batch = 0; batch < 6; batch++) await writer.appendBatch("cut", facts(1000));
+    await first.kill();
+    {
+      using file = new Database(`${first.data}/ledger.db`, { readwrite: true });
+      withEntryTable(file, () => file.run("DELETE FROM entry WHERE sequence = 5500"));
+    }
+    await using second = await startServerProcess({ data: first.data });
+    await using tab = await open(`${second.url}/console/c/cut`);
+    const { page } = tab;
+    await press(page, "Export");
+    await press(page, "Download JSON lines");
+    await page.getByText("nothing was saved").waitFor();
+
+    // The note is stored, but a proxy answers with a refusal.
+    await page.route(
+      /\/Append\w*$/,
+      async (route) => {
+        const request = route.request();
+        await fetch(request.url(), {
+          method: "POST",
+          headers: request.headers(),
+          body: request.postDataBuffer(),
+        });
+        await route.fulfill({ status: 403 });
+      },
+      { times: 1 },
+    );
+    await press(page, "Append a note");
+    const note = page.getByLabel("Note", { exact: true });
+    await note.fill("Checked by hand");
+    await press(page, "Append");
+    await page.locator("form [role=alert]").waitFor();
+    await press(page, "Append");
+    expect(await page.getByText("Appended as").textContent()).toContain("6001");
+    await note.fill("Checked by hand");
+    await press(page, "Append");
+    await page.getByText("Appended as entry 6002").waitFor();
   });
 
   test("offers only what the token may do", async () => {

@@ -161,6 +161,12 @@ describe("messages", () => {
       },
       "ai call add 1",
     ],
+    ["a refusal beside empty content", { role: "assistant", content: "", refusal: "no" }, "assistant no"],
+    [
+      "content beside empty parts, and a call beside an empty list of calls",
+      { role: "assistant", parts: [], content: "yes", tool_calls: [], function_call: call },
+      "assistant yes|assistant call add [1]",
+    ],
     ["unknown things among them", [7, assistant({ type: "audio" })], '7|assistant audio {"type":"audio"}'],
   ])("%s", (_, value, expected) => {
     const lines = conversationOf(jsonOf(value)).map(({ role, label, value, isError }) =>

@@ -3,9 +3,8 @@ import type { Page } from "playwright-core";
 import type { Payload } from "../../src/client/entry.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
-import { until } from "../support/until.ts";
 import { conversation, span, trace } from "./agent-run.ts";
-import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
