@@ -14,7 +14,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
     splitting: true,
     define: {
       BUILD_VERSION: JSON.stringify(stamp.version),
-      BUILD_CONSOLE: JSON.stringify(await buildPage()),
+      BUILD_CONSOLE: JSON.stringify(JSON.stringify(await buildPage())),
       BUILD_COMMIT: JSON.stringify(stamp.commit),
     },
     ...options,

@@ -6,10 +6,14 @@
 
 import { buildPage, type ConsolePage } from "./build-page.ts";
 
-/** Set in the executable. A server that runs from its source builds the page itself. */
-declare const BUILD_CONSOLE: ConsolePage | undefined;
+/**
+ * Set in the executable, as JSON: the bundler would write an object out again after `typeof`. A server that runs from its source
+ * builds the page itself.
+ */
+declare const BUILD_CONSOLE: string | undefined;
 
-const { html, policy } = typeof BUILD_CONSOLE === "undefined" ? await buildPage() : BUILD_CONSOLE;
+const { html, policy } =
+  typeof BUILD_CONSOLE === "undefined" ? await buildPage() : (JSON.parse(BUILD_CONSOLE) as ConsolePage);
 const gzipped = Bun.gzipSync(html, { level: 12, library: "libdeflate" });
 const headers = {
   "content-type": "text/html; charset=utf-8",
