@@ -62,7 +62,8 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
   const [isChat, isSearch] = [shape === "conversation", wanted.search !== ""];
   isScrolled.current = useScrolling(feed, { list, isChat, isSearch, isBusy });
   useLayoutEffect(() => {
-    const marked = list.current?.querySelector<HTMLElement>("[aria-current=true] button");
+    const place = shape ? `.sequence[href*="/e/${at}/"]` : "[aria-current=true] button";
+    const marked = list.current?.querySelector<HTMLElement>(place);
     marked?.scrollIntoView({ block: "center" });
     marked?.focus();
   }, [feed, isOpen]);
@@ -77,6 +78,12 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
     if (problem !== "") open({});
     else if (isPaused) open({ at: undefined });
     else setReading((isHeld.current = true));
+  };
+  // So that Back returns to the entry that was opened.
+  const keepPlace = ({ target }: MouseEvent): void => {
+    const opened = /\/e\/(\d+)\/[^/]+$/.exec((target as Element).closest("a")?.href ?? "")?.[1];
+    if (opened)
+      history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view: shape ?? wanted.view }));
   };
   const newer = <Newer feed={feed} />;
   const older = isOpen && latest > 0n && <Older feed={feed} isSearch={isSearch} />;
@@ -117,13 +124,13 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
         <Notices state={state} at={at} />
       </div>
       {isChat ? older : newer}
-      <div ref={list} class="feed">
+      <div ref={list} class="feed" onClick={keepPlace}>
         {entries.length === 0 ? (
           isOpen && (
             <p class="card">
               {latest === 0n
                 ? "This context has no entries yet. They appear here as they are appended."
-                : "No matching entry so far."}
+                : `No matching entry so far.${wanted.key && " A key must match as a whole."}`}
             </p>
           )
         ) : shape ? (
@@ -206,7 +213,13 @@ function Newer({ feed }: { readonly feed: Feed }): JSX.Element | null {
 }
 
 function Older({ feed, isSearch }: { readonly feed: Feed; readonly isSearch: boolean }): JSX.Element | null {
-  const { after, covered, latest } = feed.state.value;
+  const { after, covered, latest, entries, problem } = feed.state.value;
+  const oldest = entries.at(-1)?.sequence;
+  const [sought, seek] = useState<{ feed: Feed; oldest: bigint | undefined }>();
+  const isSeeking = sought?.feed === feed && sought.oldest === oldest && after > 0n && problem === "";
+  useLayoutEffect(() => {
+    if (isSeeking) feed.move("older");
+  }, [isSeeking, feed.isMoving.value, after]);
   if (!useEver(isSearch || after > 0n, feed)) return null;
   return (
     <p class="feed-end">
@@ -219,7 +232,16 @@ function Older({ feed, isSearch }: { readonly feed: Feed; readonly isSearch: boo
         onClick={() => feed.move("older")}
       >
         {after === 0n ? "No older entries" : isSearch ? "Continue" : "Older entries"}
-      </button>
+      </button>{" "}
+      {isSearch && (
+        <button
+          type="button"
+          aria-disabled={after === 0n}
+          onClick={() => seek(isSeeking ? undefined : { feed, oldest })}
+        >
+          {isSeeking ? "Stop" : "Find the next match"}
+        </button>
+      )}
     </p>
   );
 }

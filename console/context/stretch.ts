@@ -39,14 +39,16 @@ export const windowBound: Bound = { entries: 200, bytes: 12 * 2 ** 20 };
 const searchBound: Bound = { entries: 5000, bytes: 64 * 2 ** 20 };
 
 export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
-  // JSON escapes quotes, and some writers escape everything beyond ASCII.
+  // JSON escapes quotes, and some writers escape everything beyond ASCII. The page shows spaces that it may not have.
   const quoted = JSON.stringify(search).slice(1, -1);
   const ascii = quoted.replaceAll(
     /[^ -~]/g,
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
   const pattern = new RegExp(
-    [search, quoted, ascii].map((text) => text.replaceAll(/[^\w]/g, "\\$&")).join("|"),
+    [search, quoted, ascii]
+      .map((text) => text.replaceAll(/[^\w]/g, "\\$&").replaceAll(/[:,]\\ /g, "$&?"))
+      .join("|"),
     "i",
   );
   const decoder = new TextDecoder();

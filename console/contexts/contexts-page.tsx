@@ -75,7 +75,12 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
       ) : (
         <Table
           name="Contexts"
-          columns={["Context", ["Entries", "number"], ["Size", "number wide"], ["Last change", "number"]]}
+          columns={[
+            "Context",
+            ["Entries", "number"],
+            ["Size", "number wide"],
+            ["Last change", "number wide"],
+          ]}
         >
           {rowsOf(shown, wanted.prefix)}
         </Table>
@@ -141,7 +146,7 @@ function contextRow(
       </th>
       <td class="number">{count(latestSequence)}</td>
       <td class="number wide">{size(bytes)}</td>
-      <td class="number muted">
+      <td class="number wide muted">
         <Time ns={lastAppendedAtNs} />
       </td>
     </tr>

@@ -49,7 +49,7 @@ export function EntryPage({
         {name}
       </a>
     ) : (
-      <a class="button" role="link" aria-disabled="true">
+      <a class="button" role="link" tabIndex={-1} aria-disabled="true">
         {name}
       </a>
     );

@@ -62,7 +62,10 @@ export function ClusterPage(): JSX.Element {
       <Problem text={problem} />
       <Figures of={figures} />
       <h2>Members</h2>
-      <Table name="Members" columns={["Node", "State", ["Since", "wide"], "Address", ["Version", "wide"]]}>
+      <Table
+        name="Members"
+        columns={["Node", "State", ["Since", "wide"], ["Address", "wide"], ["Version", "wide"]]}
+      >
         {members
           .toSorted((one, other) => other.state - one.state)
           .slice(0, shownMax)
@@ -105,7 +108,7 @@ function memberRow({
       <td class="wide muted">
         <Time ns={stateSinceNs} />
       </td>
-      <td>
+      <td class="wide">
         <Text of={httpAddress} />
       </td>
       <td class="wide">

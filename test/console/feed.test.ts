@@ -138,6 +138,22 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await shows(page, [6003]);
   });
 
+  test("finds a match far back as it is displayed, and returns to it from its entry", async () => {
+    await client.append("far", "facts", { rare: 1 });
+    for (let batch = 0; batch < 11; batch++) await client.appendBatch("far", facts(1000));
+    await using tab = await open(`${server.url}/console/c/far?search=${encodeURIComponent('"rare": 1')}`);
+    const { page } = tab;
+    await press(page, "Find the next match");
+    await link(page, 1).press("Enter");
+    await page.getByRole("heading", { name: "Entry 1" }).waitFor();
+    await page.goBack();
+    await shows(page, [1]);
+    await enter(page, "Jump to", "2026-02-31");
+    await alert(page, "a sequence like 17");
+    await enter(page, "Jump to", "0:00");
+    await page.getByText("a sequence like 17").waitFor({ state: "detached" });
+  });
+
   test("appends a note, exports, and holds no stream while hidden", async () => {
     const [id, key] = ["-it's $HOME/entries", "-<b>&"];
     await client.appendBatch(id, [{ key, payload: '{"n":12345678901234567890}' }, ...facts(1)]);
