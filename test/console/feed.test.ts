@@ -2,6 +2,7 @@ import { Database } from "bun:sqlite";
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
 import { observeEntries } from "../../scripts/bench/measure/shown-entries.ts";
+import { freePort } from "../../scripts/bench/run/free-port.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { withEntryTable } from "../store/entry-table.ts";
 import { builtExecutable } from "../support/built-executable.ts";
@@ -191,7 +192,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
   });
 
   test("shows each entry once through a crash, bounds large ones, and tells of damage and of another history", async () => {
-    await using first = await startServerProcess();
+    await using first = await startServerProcess({ httpPort: await freePort() });
     const { data, httpPort, url } = first;
     const writer = createLedgerClient({ url, retryMs: 120_000, onRetry: () => {} });
     await writer.appendBatch("busy", facts(5));
