@@ -43,6 +43,8 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
 const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "ALL /*": { "GET /": "public" },
   "GET /healthz": { "GET /healthz": "public" },
+  "GET /console": { "GET /console": "public" },
+  "GET /console/*": { "GET /console/c/any": "public" },
   "GET /readyz": { "GET /readyz": "public", "GET /readyz?verbose": "operate" },
   "GET /metrics": { "GET /metrics": "operate", "HEAD /metrics": "operate" },
   "ALL /v1/session": { "POST /v1/session": "caller", "DELETE /v1/session": "caller" },

@@ -25,14 +25,14 @@ describe("source files", () => {
   });
 
   test("have names of lower-case words and hyphens that say more than utils", () => {
-    const good = /^(?:[a-z0-9]+(?:-[a-z0-9]+)*)(?:\.[a-z]+)*\.ts$/;
-    const vague = /^(?:utils?|helpers?|common|types|misc)\.ts$/;
+    const good = /^(?:[a-z0-9]+(?:-[a-z0-9]+)*)(?:\.[a-z]+)*\.tsx?$/;
+    const vague = /^(?:utils?|helpers?|common|types|misc)\.tsx?$/;
     expect(paths(({ path }) => !good.test(name(path)) || vague.test(name(path)))).toEqual([]);
   });
 
   test("name the extension of the modules they import", () => {
     expect(
-      paths(({ text }) => /\bfrom "\.[^"]*(?<!\.ts|\.json|\.sql|\.proto|\.wasm|\.html|\.css)"/.test(text)),
+      paths(({ text }) => /\bfrom "\.[^"]*(?<!\.tsx?|\.json|\.sql|\.proto|\.wasm|\.html|\.css)"/.test(text)),
     ).toEqual([]);
   });
 });
