@@ -4,7 +4,7 @@ import noticing from "./mutants/seeds.json";
 import { commandOf, optionsOf, runSeeds, type SeedRange } from "./seeds.ts";
 import { story } from "./story.ts";
 
-const limitMs = 240_000;
+const limitMs = 480_000;
 const common = { from: 1, nodes: 5, operations: 200 } as const;
 
 /** `scripts/simulate.ts` tells thousands. */

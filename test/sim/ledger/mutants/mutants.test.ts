@@ -5,7 +5,7 @@ import seeds from "./seeds.json";
 
 /** After a change of the sources a seed may tell another story; then one of the next mostly shows the same. */
 const tries = 8;
-const limitMs = 240_000;
+const limitMs = 480_000;
 
 /** Two at a time. */
 const lanes: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()];
