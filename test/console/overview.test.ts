@@ -13,6 +13,12 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await using tab = await open(server.url);
     const { page } = tab;
     await page.getByText("There are no contexts yet").waitFor();
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.getByRole("button", { name: "Copy the command" }).press("Enter");
+    await page.getByText("Copied").waitFor();
+    expect(await page.evaluate<string>("navigator.clipboard.readText()")).toBe(
+      `curl -d '{"role":"user","content":"Hello"}' '${server.url}/v1/contexts/demo/entries?key=messages'`,
+    );
     const runs = Array.from({ length: 450 }, (_, index) => `runs/${1000 + index}`);
     const ids = [
       "agents/planner",
