@@ -7,6 +7,7 @@
 import { signal } from "@preact/signals";
 import { readFailure } from "../../src/client/failure.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
+import type { ValueCalls } from "../../src/client/value-calls.ts";
 import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
 import { basePath, isSavedCopy } from "./router.ts";
 
@@ -20,7 +21,10 @@ export const caller = signal<WhoAmIResponse | undefined>(undefined);
 export const tokenWanted = signal<string | undefined>(undefined);
 
 /** What src/console/smaller-client.ts leaves in the page. */
-type Client = Omit<LedgerClient, "groups" | "erase" | "compact" | "watchAll" | "membership"> & {
+type Client = Omit<
+  LedgerClient,
+  "groups" | "erase" | "compact" | "watchAll" | "membership" | keyof ValueCalls
+> & {
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };
 

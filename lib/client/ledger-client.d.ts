@@ -25,6 +25,7 @@ import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
 import type { Token } from "./token.js";
+import { type ValueCalls } from "./value-calls.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
 import { type AccessCalls } from "./access-calls.js";
@@ -102,7 +103,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient extends ErasureCalls {
+export interface LedgerClient extends ErasureCalls, ValueCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;

@@ -38,6 +38,7 @@ import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
+import { valueCalls } from "./value-calls.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
@@ -87,7 +88,7 @@ export function createLedgerClient(options) {
         const open = (request, signal) => contexts.watch(request, { signal });
         return watch(open, contextId, range, policy, history);
     };
-    return {
+    const calls = {
         append: async (contextId, ...given) => {
             const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
             const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
@@ -138,6 +139,7 @@ export function createLedgerClient(options) {
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
     };
+    return { ...calls, ...valueCalls(calls) };
 }
 async function* entriesOf(items) {
     for await (const item of items)

@@ -54,6 +54,7 @@ import { type RetryPolicy, withRetries } from "./retry.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
+import { valueCalls, type ValueCalls } from "./value-calls.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.ts";
@@ -140,7 +141,7 @@ export interface LoadOptions extends CallOptions {
   readonly allowUnverified?: boolean;
 }
 
-export interface LedgerClient extends ErasureCalls {
+export interface LedgerClient extends ErasureCalls, ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -236,7 +237,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     const open: OpenWatch = (request, signal) => contexts.watch(request, { signal });
     return watch(open, contextId, range, policy, history);
   };
-  return {
+  const calls: Omit<LedgerClient, keyof ValueCalls> = {
     append: async (contextId: string, ...given: AppendArguments) => {
       const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
       const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
@@ -292,6 +293,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
   };
+  return { ...calls, ...valueCalls(calls) };
 }
 
 async function* entriesOf(items: AsyncIterable<WatchItem>): AsyncGenerator<LedgerEntry, never> {

@@ -8,7 +8,7 @@
 const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
-  /src[\\/]client[\\/](?:group-calls|erasure-calls|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
 export const smallerClient: Bun.BunPlugin = {

@@ -1,0 +1,139 @@
+/**
+ * How a value that is too large for one entry is stored: its parts under a key of their own, then one entry with the caller's key
+ * that names them. Readers of that key therefore see the whole value or nothing.
+ *
+ * @module
+ */
+import { limits } from "../core/limits.js";
+import { typeName } from "../core/readable-payload.js";
+import { encodeUtf8, utf8Length } from "../core/utf8.js";
+import { checkAppend } from "../core/validate.js";
+import { payloadOf } from "./entry.js";
+import { entryMessage } from "./new-entry.js";
+import { randomId } from "./random-id.js";
+/** The `content-type` of an entry that holds a {@link PartList}. */
+export const partListType = "application/vnd.converge-ledger.parts+json";
+export const partsKeyPrefix = "parts:";
+const partBytes = 1024 * 1024;
+/** Leaves room for `#` and the number of a part. */
+const idempotencyKeyBytesMax = limits.idempotencyKeyBytesMax - 8;
+/**
+ * Yields the entries to append for one value, in order; the last has the value's key, and is the only one if the value fits. The
+ * same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key adds nothing.
+ */
+export async function* splitValue(value) {
+    const source = sourceOf(value.payload);
+    const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" });
+    const entry = {
+        ...rest,
+        key,
+        payload,
+        metadata: { ...typeOfBlob(value.payload), ...metadata },
+        idempotencyKey,
+    };
+    if (source === undefined && payload.length <= limits.payloadBytesMax)
+        return yield entry;
+    const hasKey = value.idempotencyKey === idempotencyKey;
+    const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
+    const listMetadata = { ...entry.metadata, [typeName]: partListType };
+    const held = [];
+    let [bytes, parts] = [0, 0];
+    for await (const piece of inParts(source ?? [payload])) {
+        held.push(piece);
+        bytes += piece.length;
+        if (bytes <= limits.payloadBytesMax)
+            continue;
+        if (parts === 0)
+            checkBeforeParts({ ...entry, metadata: listMetadata });
+        for (const part of held.splice(0)) {
+            parts += 1;
+            yield {
+                ...{ key: partsKey, payload: part, metadata: { part: String(parts) } },
+                idempotencyKey: `${idempotencyKey}#${parts}`,
+            };
+        }
+    }
+    if (parts === 0)
+        return yield { ...entry, payload: joinBytes(held) };
+    const list = { bytes, parts, partsKey, type: entry.metadata[typeName] };
+    yield { ...entry, payload: payloadOf(list).payload, metadata: listMetadata };
+}
+/** The server would refuse the last entry only after all parts are stored. */
+function checkBeforeParts({ key, metadata, idempotencyKey, receivedLamport = 0n }) {
+    const payload = new Uint8Array(0);
+    checkAppend({ key, payload, metadata: Object.entries(metadata), idempotencyKey, receivedLamport });
+    const bytes = utf8Length(idempotencyKey);
+    if (bytes > idempotencyKeyBytesMax)
+        throw new RangeError(`idempotencyKey has ${bytes} bytes: use at most ${idempotencyKeyBytesMax} for a value that is split`);
+}
+export function joinBytes(pieces) {
+    const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+    let at = 0;
+    for (const piece of pieces) {
+        joined.set(piece, at);
+        at += piece.length;
+    }
+    return joined;
+}
+function typeOfBlob(value) {
+    return value instanceof Blob && value.type !== "" ? { [typeName]: value.type } : {};
+}
+function sourceOf(value) {
+    if (typeof value !== "object" || value === null)
+        return undefined;
+    if (value instanceof Blob)
+        return chunksOf(value.stream());
+    if (value instanceof ReadableStream)
+        return chunksOf(value);
+    return Symbol.asyncIterator in value ? value : undefined;
+}
+/** Streams are not iterable in every browser. */
+async function* chunksOf(stream) {
+    const reader = stream.getReader();
+    try {
+        for (let next = await reader.read(); !next.done; next = await reader.read())
+            yield next.value;
+    }
+    finally {
+        await reader.cancel().catch(() => { });
+    }
+}
+/** Cuts between the characters of UTF-8, so that each part of a text is readable. */
+async function* inParts(source) {
+    const buffer = new Uint8Array(partBytes + 1);
+    let filled = 0;
+    for await (const chunk of bytesOf(source)) {
+        for (let at = 0; at < chunk.length;) {
+            const taken = chunk.subarray(at, at + buffer.length - filled);
+            buffer.set(taken, filled);
+            at += taken.length;
+            filled += taken.length;
+            if (filled < buffer.length)
+                break;
+            let end = partBytes;
+            while (end > partBytes - 3 && ((buffer[end] ?? 0) & 0xc0) === 0x80)
+                end -= 1;
+            yield buffer.slice(0, end);
+            buffer.copyWithin(0, end);
+            filled -= end;
+        }
+    }
+    if (filled > 0)
+        yield buffer.slice(0, filled);
+}
+async function* bytesOf(source) {
+    /** The first half of a surrogate pair at the end of a chunk of text. */
+    let half = "";
+    for await (const chunk of source) {
+        if (typeof chunk === "string") {
+            const text = half + chunk;
+            half = /[\ud800-\udbff]/.test(text.slice(-1)) ? text.slice(-1) : "";
+            yield encodeUtf8(text.slice(0, text.length - half.length));
+        }
+        else if (chunk instanceof Uint8Array)
+            yield chunk;
+        else
+            throw new TypeError(`the stream has a chunk of type ${typeof chunk}: give text or Uint8Array`);
+    }
+    yield encodeUtf8(half);
+}

@@ -1,0 +1,153 @@
+/**
+ * Values of any size: `put` splits what is too large for one entry, `read` joins it.
+ *
+ * @module
+ */
+import { defined } from "../core/defined.js";
+import { quote } from "../core/errors.js";
+import { limits } from "../core/limits.js";
+import { typeName } from "../core/readable-payload.js";
+import { decodeUtf8, utf8Length } from "../core/utf8.js";
+import { joinBytes, partListType, partsKeyPrefix, splitValue, } from "./split-value.js";
+export function valueCalls(ledger) {
+    return {
+        async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
+            if (payload === undefined)
+                throw new TypeError("undefined is no value: give text, bytes, JSON or a stream");
+            const value = { key, payload, ...defined({ metadata, idempotencyKey }) };
+            const [receipt] = await putBatch(ledger, contextId, [value], options);
+            if (receipt === undefined)
+                throw new Error("the answer has no receipt");
+            return receipt;
+        },
+        putBatch: (contextId, values, options = {}) => putBatch(ledger, contextId, values, options),
+        read: (contextId, entry, options = {}) => storedValue(() => piecesOf(ledger, contextId, entry, options)),
+        eraseValue: (contextId, entry, options = {}) => eraseValue(ledger, contextId, entry, options),
+    };
+}
+async function putBatch(ledger, contextId, values, options) {
+    const receipts = [];
+    const batch = [];
+    /** Where in the batch the last entry of each value is. */
+    const ends = new Set();
+    let batchBytes = 0;
+    const send = async () => {
+        const answer = await ledger.appendBatch(contextId, batch.splice(0), options);
+        receipts.push(...answer.receipts.filter((_, at) => ends.has(at)));
+        ends.clear();
+        batchBytes = 0;
+    };
+    for (const value of values) {
+        for await (const entry of splitValue(value)) {
+            const bytes = bytesOf(entry);
+            const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+            if (isFull && batch.length > 0)
+                await send();
+            batch.push(entry);
+            batchBytes += bytes;
+        }
+        ends.add(batch.length - 1);
+    }
+    if (batch.length > 0)
+        await send();
+    return receipts;
+}
+function bytesOf({ key, payload, metadata }) {
+    return payload.length + utf8Length(key + Object.entries(metadata).flat().join(""));
+}
+async function* piecesOf(ledger, contextId, given, options) {
+    const entry = await entryOf(ledger, contextId, given, options);
+    const name = `entry ${entry.sequence} of ${quote(contextId)}`;
+    if (entry.erased !== undefined)
+        throw new Error(`${name} was erased`);
+    const list = partListOf(entry);
+    if (list === undefined)
+        return yield entry.payload;
+    let [parts, bytes] = [0, 0];
+    for await (const part of ledger.get(contextId, { ...options, ...rangeOfParts(entry, list) })) {
+        if (part.metadata["part"] !== String(parts + 1) || parts === list.parts)
+            break;
+        parts += 1;
+        bytes += part.payload.length;
+        yield part.payload;
+    }
+    if (parts < list.parts)
+        throw new Error(`part ${parts + 1} of ${list.parts} of ${name} is erased or missing`);
+    if (bytes !== list.bytes)
+        throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
+}
+/** The parts go first: after a failure the entry still names those that are left. */
+async function eraseValue(ledger, contextId, given, options) {
+    const how = defined({ signal: options.signal });
+    const entry = await entryOf(ledger, contextId, given, how);
+    const list = partListOf(entry);
+    const ranges = [];
+    const add = ({ sequence }) => {
+        const last = ranges.at(-1);
+        if (last?.to === sequence - 1n)
+            last.to = sequence;
+        else
+            ranges.push({ from: sequence, to: sequence });
+    };
+    if (list !== undefined)
+        for await (const part of ledger.get(contextId, { ...how, ...rangeOfParts(entry, list) }))
+            add(part);
+    add(entry);
+    const pending = [];
+    for (const range of ranges)
+        pending.push(...(await ledger.erase(contextId, range, options)).pending);
+    return { pending };
+}
+function rangeOfParts({ sequence }, list) {
+    return { key: list.partsKey, before: sequence };
+}
+async function entryOf(ledger, contextId, given, options) {
+    if (typeof given === "object" && given?.payload instanceof Uint8Array)
+        return given;
+    if (typeof given === "object" || !Number.isSafeInteger(Number(given)) || given < 1)
+        throw new TypeError("give an entry that was read, or a sequence from 1 on");
+    const sequence = BigInt(given);
+    for await (const entry of ledger.get(contextId, { ...options, after: sequence - 1n, limit: 1 }))
+        if (entry.sequence === sequence)
+            return entry;
+    throw new RangeError(`${quote(contextId)} has no entry ${sequence}`);
+}
+/** Returns what an entry says about the parts of its value, or undefined if its payload is the value. */
+export function partListOf(entry) {
+    if (entry.metadata[typeName] !== partListType)
+        return undefined;
+    const { bytes, parts, partsKey, type } = entry.json() ?? {};
+    // With any other key, `eraseValue` would erase entries that are no parts.
+    const namesParts = typeof partsKey === "string" && partsKey.startsWith(partsKeyPrefix);
+    if (!namesParts || typeof bytes !== "number" || typeof parts !== "number")
+        throw new TypeError(`entry ${entry.sequence} has the type ${partListType}, but names no parts`);
+    return { bytes, parts, partsKey, type };
+}
+function storedValue(open) {
+    const bytes = async () => {
+        const pieces = [];
+        for await (const piece of open())
+            pieces.push(piece);
+        return (pieces.length === 1 ? pieces[0] : undefined) ?? joinBytes(pieces);
+    };
+    const text = async () => decodeUtf8(await bytes());
+    return {
+        ...{ [Symbol.asyncIterator]: open, bytes, text },
+        json: async () => JSON.parse(await text()),
+        stream() {
+            const pieces = open();
+            return new ReadableStream({
+                async pull(controller) {
+                    const next = await pieces.next();
+                    if (next.done)
+                        controller.close();
+                    else
+                        controller.enqueue(next.value);
+                },
+                async cancel() {
+                    await pieces.return();
+                },
+            });
+        },
+    };
+}

@@ -1,0 +1,191 @@
+/**
+ * Every check of what a client may append or name, in one place; the bounds are in `limits.ts`.
+ *
+ * @module
+ */
+import { refused } from "./reasons.js";
+import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.js";
+import { LedgerError, quote } from "./errors.js";
+import { lastResult } from "./last-result.js";
+import { limits } from "./limits.js";
+import { utf8Length } from "./utf8.js";
+const noneChecked = { metadata: [], bytes: 0 };
+/** Throws INVALID_ARGUMENT unless `id` can name a context. */
+export function checkContextId(id) {
+    checkName("context_id", id, limits.contextIdBytesMax);
+    if (id !== "." && id !== "..")
+        return;
+    throw refused("CONTEXT_ID_RESERVED", `context_id ${quote(id)} is reserved`, {
+        field: "context_id",
+        value: id,
+    });
+}
+/** Returns the input with sorted metadata. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED naming the field. */
+export function checkAppend(input) {
+    const { key, payload, receivedLamport, idempotencyKey } = input;
+    const keyBytes = checkName("key", key, limits.keyBytesMax);
+    if (payload.length > limits.payloadBytesMax)
+        throw payloadTooLarge(payload.length);
+    if (receivedLamport < 0n || receivedLamport > limits.lamportMax) {
+        throw refused("RECEIVED_LAMPORT_OUT_OF_RANGE", `received_lamport ${receivedLamport} is not between 0 and 2^62`, { field: "received_lamport", value: receivedLamport, limit: limits.lamportMax });
+    }
+    checkIdempotencyKey(idempotencyKey);
+    const { metadata, bytes } = checkMetadata(input.metadata);
+    return {
+        key,
+        payload,
+        metadata,
+        receivedLamport,
+        idempotencyKey,
+        bytes: payload.length + keyBytes + bytes,
+    };
+}
+/** Returns the input with its author, which does not count towards the limits of metadata. */
+export function withAuthor(input, author) {
+    if (author === undefined)
+        return input;
+    const { key, payload, receivedLamport, idempotencyKey } = input;
+    const added = authorMetadata(author);
+    const metadata = input.metadata.length === 0 ? added.metadata : sortMetadata([...input.metadata, ...added.metadata]);
+    return { key, payload, metadata, receivedLamport, idempotencyKey, bytes: input.bytes + added.bytes };
+}
+/** Entries that share their metadata share its encodings. */
+const authorMetadata = lastResult((author) => ({
+    metadata: [[authorMetadataName, author]],
+    bytes: authorMetadataName.length + utf8Length(author),
+}));
+/** Checks each input, and all as one batch. */
+export function checkInputs(inputs) {
+    if (inputs.length > limits.batchEntriesMax)
+        throw batchTooLong(inputs.length);
+    const checked = [];
+    for (const input of inputs)
+        checked.push(checkAppend(input));
+    checkBatch(checked);
+    return checked;
+}
+/** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */
+export function checkBatch(inputs) {
+    if (inputs.length === 0) {
+        throw refused("BATCH_EMPTY", "entries is empty", {
+            field: "entries",
+            value: 0,
+            limit: limits.batchEntriesMax,
+        });
+    }
+    if (inputs.length > limits.batchEntriesMax)
+        throw batchTooLong(inputs.length);
+    let bytes = 0;
+    for (const input of inputs)
+        bytes += input.bytes;
+    if (bytes > limits.batchBytesMax)
+        throw batchTooLarge(`holds ${bytes} bytes of payloads, keys and metadata`, bytes, limits.batchBytesMax);
+}
+/** Throws INVALID_ARGUMENT; empty means none. */
+export function checkIdempotencyKey(key) {
+    if (key !== "")
+        checkSize("idempotency_key", checkText("idempotency_key", key), limits.idempotencyKeyBytesMax);
+}
+/** Throws INVALID_ARGUMENT if no entry can have this key; empty is no filter. */
+export function checkKeyFilter(key) {
+    if (key !== "")
+        checkSize("key", checkText("key", key), limits.keyBytesMax);
+}
+/** Throws INVALID_ARGUMENT if `text` has lone surrogates; returns its size in UTF-8. */
+export function checkText(field, text) {
+    if (!text.isWellFormed()) {
+        throw refused("INVALID_UTF8", `${field} is not valid Unicode: it has a lone surrogate`, {
+            field,
+            remedy: "send text that can be written as UTF-8",
+        });
+    }
+    return utf8Length(text);
+}
+function checkName(field, text, bytesMax) {
+    return text.length <= bytesMax && isPrintableAscii(text)
+        ? text.length
+        : checkAnyName(field, text, bytesMax);
+}
+function isPrintableAscii(text) {
+    for (let i = 0; i < text.length; i += 1) {
+        const unit = text.charCodeAt(i);
+        if (unit < 0x20 || unit > 0x7e)
+            return false;
+    }
+    return text.length > 0;
+}
+function checkAnyName(field, text, bytesMax) {
+    if (text === "") {
+        throw new LedgerError("INVALID_ARGUMENT", `${field} is missing`, {
+            reason: `${field.toUpperCase()}_MISSING`,
+            field,
+            value: "",
+            limit: bytesMax,
+            remedy: `set ${field} to 1 to ${bytesMax} bytes of text`,
+        });
+    }
+    const bytes = checkText(field, text);
+    checkSize(field, bytes, bytesMax);
+    for (let i = 0; i < text.length; i += 1) {
+        const unit = text.charCodeAt(i);
+        if (unit >= 0x20 && (unit < 0x7f || unit > 0x9f))
+            continue;
+        throw new LedgerError("INVALID_ARGUMENT", `${field} has a control character, U+${unit.toString(16).padStart(4, "0").toUpperCase()}, at character ${i + 1}`, {
+            reason: `${field.toUpperCase()}_CONTROL_CHARACTER`,
+            field,
+            value: `U+${unit.toString(16).padStart(4, "0").toUpperCase()}`,
+            remedy: "remove U+0000 to U+001F and U+007F to U+009F",
+        });
+    }
+    return bytes;
+}
+function checkMetadata(pairs) {
+    if (Array.isArray(pairs) && pairs.length === 0)
+        return noneChecked;
+    const byName = new Map(pairs);
+    // Programs pass on the metadata of entries that they have read.
+    byName.delete(saltMetadataName);
+    if (byName.size === 0)
+        return noneChecked;
+    if (byName.size > limits.metadataPairsMax)
+        throw tooManyPairs(byName.size);
+    let bytes = 0;
+    for (const [name, value] of byName) {
+        if (name.startsWith("converge-ledger/")) {
+            throw refused("METADATA_NAME_RESERVED", `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`, { field: "metadata", value: name.slice(0, 128) });
+        }
+        bytes += checkText("metadata", name) + checkText("metadata", value);
+    }
+    checkSize("metadata", bytes, limits.metadataBytesMax);
+    return { metadata: sortMetadata(byName), bytes };
+}
+function checkSize(field, bytes, bytesMax) {
+    if (bytes <= bytesMax)
+        return;
+    throw new LedgerError("INVALID_ARGUMENT", `${field} is ${bytes} bytes, more than ${bytesMax}`, {
+        reason: `${field.toUpperCase()}_TOO_LONG`,
+        field,
+        value: bytes,
+        limit: bytesMax,
+        remedy: "shorten it, or put the data into the payload",
+    });
+}
+/** Returns the refusal of a payload with too many bytes. */
+export function payloadTooLarge(bytes) {
+    return refused("PAYLOAD_TOO_LARGE", `Payload exceeds maximum allowed size: ${bytes} bytes, more than ${limits.payloadBytesMax}`, { field: "payload", value: bytes, limit: limits.payloadBytesMax });
+}
+/** Returns the refusal of a batch with too many entries. */
+export function batchTooLong(entries) {
+    return batchTooLarge(`has ${entries} entries`, entries, limits.batchEntriesMax);
+}
+/** Returns the refusal of metadata with too many pairs. */
+export function tooManyPairs(pairs) {
+    return refused("METADATA_TOO_MANY_PAIRS", `metadata has ${pairs} pairs, more than ${limits.metadataPairsMax}`, { field: "metadata", value: pairs, limit: limits.metadataPairsMax });
+}
+function batchTooLarge(what, value, limit) {
+    return refused("BATCH_TOO_LARGE", `the batch ${what}, more than ${limit}`, {
+        field: "entries",
+        value,
+        limit,
+    });
+}

@@ -1,0 +1,214 @@
+/**
+ * Values of any size: `put` splits what is too large for one entry, `read` joins it.
+ *
+ * @module
+ */
+
+import { defined } from "../core/defined.ts";
+import { quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import { typeName } from "../core/readable-payload.ts";
+import { decodeUtf8, utf8Length } from "../core/utf8.ts";
+import type { PendingNode } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import type { LedgerEntry } from "./entry.ts";
+import type { EraseOptions } from "./erasure-calls.ts";
+import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
+import {
+  joinBytes,
+  type NewValue,
+  type PartList,
+  partListType,
+  partsKeyPrefix,
+  type SplitEntry,
+  splitValue,
+  type Value,
+} from "./split-value.ts";
+
+export type Receipt = AppendBatchResponse["receipts"][number];
+
+/** An entry that was read, or its sequence. */
+export type ValueEntry = LedgerEntry | number | bigint;
+
+/** A value that is fetched while it is read. Each method, and each loop over it, reads it from the beginning. */
+export interface StoredValue extends AsyncIterable<Uint8Array> {
+  bytes(): Promise<Uint8Array>;
+  text(): Promise<string>;
+  json<T = unknown>(): Promise<T>;
+  stream(): ReadableStream<Uint8Array>;
+}
+
+export interface ErasedValue {
+  /** Nodes that may still have something of it. */
+  readonly pending: readonly PendingNode[];
+}
+
+export interface ValueCalls {
+  /** Like `append`, for a value of any size, also from a stream. The receipt is that of the entry with the key. */
+  put(contextId: string, key: string, value: Value, options?: EntryOptions): Promise<Receipt>;
+  /**
+   * Like `appendBatch`, for any number of values of any size, with one receipt for each. What fits in one batch is stored all or
+   * none. More is stored in order, so if the last value is there, all are.
+   */
+  putBatch(contextId: string, values: Iterable<NewValue>, options?: AppendOptions): Promise<Receipt[]>;
+  /** Returns the value of an entry: its payload, or its joined parts. Makes no call for a given entry that was not split. */
+  read(contextId: string, entry: ValueEntry, options?: CallOptions): StoredValue;
+  /** Erases an entry together with its parts. */
+  eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
+}
+
+type Calls = Pick<LedgerClient, "appendBatch" | "get" | "erase">;
+
+export function valueCalls(ledger: Calls): ValueCalls {
+  return {
+    async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
+      if (payload === undefined)
+        throw new TypeError("undefined is no value: give text, bytes, JSON or a stream");
+      const value = { key, payload, ...defined({ metadata, idempotencyKey }) };
+      const [receipt] = await putBatch(ledger, contextId, [value], options);
+      if (receipt === undefined) throw new Error("the answer has no receipt");
+      return receipt;
+    },
+    putBatch: (contextId, values, options = {}) => putBatch(ledger, contextId, values, options),
+    read: (contextId, entry, options = {}) => storedValue(() => piecesOf(ledger, contextId, entry, options)),
+    eraseValue: (contextId, entry, options = {}) => eraseValue(ledger, contextId, entry, options),
+  };
+}
+
+async function putBatch(
+  ledger: Calls,
+  contextId: string,
+  values: Iterable<NewValue>,
+  options: AppendOptions,
+): Promise<Receipt[]> {
+  const receipts: Receipt[] = [];
+  const batch: SplitEntry[] = [];
+  /** Where in the batch the last entry of each value is. */
+  const ends = new Set<number>();
+  let batchBytes = 0;
+  const send = async (): Promise<void> => {
+    const answer = await ledger.appendBatch(contextId, batch.splice(0), options);
+    receipts.push(...answer.receipts.filter((_, at) => ends.has(at)));
+    ends.clear();
+    batchBytes = 0;
+  };
+  for (const value of values) {
+    for await (const entry of splitValue(value)) {
+      const bytes = bytesOf(entry);
+      const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+      if (isFull && batch.length > 0) await send();
+      batch.push(entry);
+      batchBytes += bytes;
+    }
+    ends.add(batch.length - 1);
+  }
+  if (batch.length > 0) await send();
+  return receipts;
+}
+
+function bytesOf({ key, payload, metadata }: SplitEntry): number {
+  return payload.length + utf8Length(key + Object.entries(metadata).flat().join(""));
+}
+
+async function* piecesOf(
+  ledger: Calls,
+  contextId: string,
+  given: ValueEntry,
+  options: CallOptions,
+): AsyncGenerator<Uint8Array, void> {
+  const entry = await entryOf(ledger, contextId, given, options);
+  const name = `entry ${entry.sequence} of ${quote(contextId)}`;
+  if (entry.erased !== undefined) throw new Error(`${name} was erased`);
+  const list = partListOf(entry);
+  if (list === undefined) return yield entry.payload;
+  let [parts, bytes] = [0, 0];
+  for await (const part of ledger.get(contextId, { ...options, ...rangeOfParts(entry, list) })) {
+    if (part.metadata["part"] !== String(parts + 1) || parts === list.parts) break;
+    parts += 1;
+    bytes += part.payload.length;
+    yield part.payload;
+  }
+  if (parts < list.parts)
+    throw new Error(`part ${parts + 1} of ${list.parts} of ${name} is erased or missing`);
+  if (bytes !== list.bytes) throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
+}
+
+/** The parts go first: after a failure the entry still names those that are left. */
+async function eraseValue(
+  ledger: Calls,
+  contextId: string,
+  given: ValueEntry,
+  options: EraseOptions,
+): Promise<ErasedValue> {
+  const how = defined({ signal: options.signal });
+  const entry = await entryOf(ledger, contextId, given, how);
+  const list = partListOf(entry);
+  const ranges: { from: bigint; to: bigint }[] = [];
+  const add = ({ sequence }: LedgerEntry): void => {
+    const last = ranges.at(-1);
+    if (last?.to === sequence - 1n) last.to = sequence;
+    else ranges.push({ from: sequence, to: sequence });
+  };
+  if (list !== undefined)
+    for await (const part of ledger.get(contextId, { ...how, ...rangeOfParts(entry, list) })) add(part);
+  add(entry);
+  const pending: PendingNode[] = [];
+  for (const range of ranges) pending.push(...(await ledger.erase(contextId, range, options)).pending);
+  return { pending };
+}
+
+function rangeOfParts({ sequence }: LedgerEntry, list: PartList): { key: string; before: bigint } {
+  return { key: list.partsKey, before: sequence };
+}
+
+async function entryOf(
+  ledger: Calls,
+  contextId: string,
+  given: ValueEntry,
+  options: CallOptions,
+): Promise<LedgerEntry> {
+  if (typeof given === "object" && given?.payload instanceof Uint8Array) return given;
+  if (typeof given === "object" || !Number.isSafeInteger(Number(given)) || given < 1)
+    throw new TypeError("give an entry that was read, or a sequence from 1 on");
+  const sequence = BigInt(given);
+  for await (const entry of ledger.get(contextId, { ...options, after: sequence - 1n, limit: 1 }))
+    if (entry.sequence === sequence) return entry;
+  throw new RangeError(`${quote(contextId)} has no entry ${sequence}`);
+}
+
+/** Returns what an entry says about the parts of its value, or undefined if its payload is the value. */
+export function partListOf(entry: LedgerEntry): PartList | undefined {
+  if (entry.metadata[typeName] !== partListType) return undefined;
+  const { bytes, parts, partsKey, type } = entry.json<Partial<PartList> | null>() ?? {};
+  // With any other key, `eraseValue` would erase entries that are no parts.
+  const namesParts = typeof partsKey === "string" && partsKey.startsWith(partsKeyPrefix);
+  if (!namesParts || typeof bytes !== "number" || typeof parts !== "number")
+    throw new TypeError(`entry ${entry.sequence} has the type ${partListType}, but names no parts`);
+  return { bytes, parts, partsKey, type };
+}
+
+function storedValue(open: () => AsyncGenerator<Uint8Array, void>): StoredValue {
+  const bytes = async (): Promise<Uint8Array> => {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of open()) pieces.push(piece);
+    return (pieces.length === 1 ? pieces[0] : undefined) ?? joinBytes(pieces);
+  };
+  const text = async (): Promise<string> => decodeUtf8(await bytes());
+  return {
+    ...{ [Symbol.asyncIterator]: open, bytes, text },
+    json: async <T>() => JSON.parse(await text()) as T,
+    stream() {
+      const pieces = open();
+      return new ReadableStream<Uint8Array>({
+        async pull(controller) {
+          const next = await pieces.next();
+          if (next.done) controller.close();
+          else controller.enqueue(next.value);
+        },
+        async cancel() {
+          await pieces.return();
+        },
+      });
+    },
+  };
+}
