@@ -6,11 +6,12 @@
  */
 
 import { checks } from "./steps/checks.ts";
-import { installDependencies } from "./steps/install.ts";
+import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun } from "./steps/run.ts";
 
 await installDependencies();
+await installFrameworks();
 await mustRun([bun, "scripts/wasm.ts"]);
 
 const results = await Promise.all(

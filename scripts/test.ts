@@ -6,7 +6,7 @@
  * @module
  */
 
-import { installDependencies } from "./steps/install.ts";
+import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun, run } from "./steps/run.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
@@ -22,6 +22,7 @@ else {
   await installDependencies();
   await mustRun([bun, "scripts/wasm.ts"]);
 }
+await installFrameworks();
 // Every file gets its own process state: files that share one have been seen to leak into each other.
 const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timings}`];
 using environment = testEnvironment();

@@ -9,7 +9,19 @@ import { capture, run } from "./run.ts";
 export async function installDependencies(): Promise<void> {
   const isFirst = !existsSync(`${projectRoot}/node_modules`);
   if (isFirst) console.error("installing packages");
-  const { exitCode, report } = await capture([bun, "install", "--frozen-lockfile"]);
+  await install(projectRoot);
+  if (isFirst) process.exit(await run([bun, ...process.argv.slice(1)]));
+}
+
+/** A package of its own with the frameworks that adapters are tested and measured with; a build needs none of them. */
+export const frameworksFolder = `${projectRoot}/test/adapters`;
+
+export async function installFrameworks(): Promise<void> {
+  await install(frameworksFolder);
+}
+
+async function install(cwd: string): Promise<void> {
+  const { exitCode, report } = await capture([bun, "install", "--frozen-lockfile"], { cwd });
   if (exitCode !== 0) {
     console.error(report);
     console.error(
@@ -17,5 +29,4 @@ export async function installDependencies(): Promise<void> {
     );
     process.exit(1);
   }
-  if (isFirst) process.exit(await run([bun, ...process.argv.slice(1)]));
 }

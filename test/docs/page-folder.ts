@@ -1,8 +1,8 @@
 import { mkdir, symlink } from "node:fs/promises";
 import { freePort } from "../../scripts/bench/run/free-port.ts";
-import { projectRoot } from "../../scripts/steps/project.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
+import { linkPackages } from "../support/linked-packages.ts";
 import { until, within } from "../support/until.ts";
 import type { CodeBlock } from "./code-blocks.ts";
 import { commandOf, scriptOf, startsServer } from "./block-script.ts";
@@ -20,11 +20,8 @@ export async function openPageFolder(): Promise<PageFolder> {
   const { path } = directory;
   const executable = await builtExecutable();
   await mkdir(`${path}/bin`);
-  await mkdir(`${path}/node_modules/.bin`, { recursive: true });
   await symlink(executable, `${path}/bin/converge-ledger`);
-  await symlink(projectRoot, `${path}/node_modules/converge-ledger`);
-  await symlink(`${projectRoot}/node_modules/@grpc`, `${path}/node_modules/@grpc`);
-  await symlink(`${projectRoot}/bin/converge-ledger.js`, `${path}/node_modules/.bin/converge-ledger`);
+  await linkPackages(path);
 
   const ports = { 8080: await freePort(), 50051: await freePort(), 7946: await freePort() };
   const env = {

@@ -86,6 +86,8 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: [...connect, "bun:sqlite", "node:"],
   },
   client: { mayUse: ["core", "hash", "proofs", "gen"], packages: [...connect, "@connectrpc/connect-web"] },
+  // Adapters use what the package exports, like any program.
+  adapters: { mayUse: ["client/index.ts"], packages: ["@langchain/"] },
   // The flags of serve and config are the table of settings, which itself uses core alone.
   cli: {
     mayUse: [

@@ -12,7 +12,7 @@ export interface SourceFile {
 export async function readSources(folder: string): Promise<SourceFile[]> {
   const files: SourceFile[] = [];
   for await (const path of new Bun.Glob(`${folder}/**/*.{ts,tsx}`).scan({ cwd: projectRoot })) {
-    if (path.startsWith("src/gen/")) continue;
+    if (path.startsWith("src/gen/") || path.includes("/node_modules/")) continue;
     const text = await Bun.file(`${projectRoot}/${path}`).text();
     files.push({ path, text, code: codeOf(text) });
   }
