@@ -12,6 +12,7 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { installFrameworks } from "./steps/install.ts";
 import { bun, projectRoot } from "./steps/project.ts";
 import { run } from "./steps/run.ts";
 
@@ -33,7 +34,8 @@ export function copyWithoutCluster(folder: string): void {
     ),
   );
   for (const path of kept) cpSync(join(projectRoot, path), join(folder, path), { recursive: true });
-  symlinkSync(join(projectRoot, "node_modules"), join(folder, "node_modules"));
+  for (const packages of ["node_modules", "test/adapters/node_modules"])
+    symlinkSync(join(projectRoot, packages), join(folder, packages));
   for (const path of kept) if (composition.test(path)) unplug(join(folder, path));
   for (const path of kept) {
     const isTest = /^test\/.*\.ts$/.test(path);
@@ -87,6 +89,7 @@ if (import.meta.main) {
   const folder = mkdtempSync(join(tmpdir(), "converge-ledger-alone-"));
   const tests = Bun.argv.slice(2);
   try {
+    await installFrameworks();
     copyWithoutCluster(folder);
     let exitCode = await run([bun, "check", "--no-script"], { cwd: folder });
     if (exitCode === 0) exitCode = await run([bun, "scripts/build.ts"], { cwd: folder });

@@ -1,11 +1,14 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
+import { LedgerError } from "../core/errors.js";
 import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.js";
 import { foreignAnswerOf, isFinal } from "./foreign-answer.js";
 import { hindranceOf } from "./hindrance.js";
 const domain = "converge-ledger";
 /** Returns what is known about anything a call threw. */
 export function readFailure(thrown) {
+    if (thrown instanceof LedgerError)
+        return ownRefusal(thrown);
     const error = ConnectError.from(thrown);
     const info = error.findDetails(ErrorInfoSchema).find((detail) => detail.domain === domain);
     const retryDelay = error.findDetails(RetryInfoSchema)[0]?.retryDelay;
@@ -28,6 +31,11 @@ export function readFailure(thrown) {
     const transient = error.code === Code.Unavailable || retryDelay !== undefined;
     const known = defined({ field, value, limit, remedy, sequence });
     return { ...common, transient, reason: info.reason, ...known };
+}
+/** What the client refused by itself, without a call. */
+function ownRefusal({ code, message, facts: { reason, field, value, limit, remedy } }) {
+    const known = defined({ field, value: value?.toString(), limit: limit?.toString(), remedy });
+    return { code, reason, message, retryAfterMs: 0, transient: false, ...known };
 }
 /**
  * The codes that transports and proxies use for connections that fail or break. A ledger's own

@@ -1,5 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
+import { LedgerError } from "../core/errors.ts";
 import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.ts";
 import { foreignAnswerOf, isFinal } from "./foreign-answer.ts";
 import { hindranceOf } from "./hindrance.ts";
@@ -30,6 +31,7 @@ const domain = "converge-ledger";
 
 /** Returns what is known about anything a call threw. */
 export function readFailure(thrown: unknown): Failure {
+  if (thrown instanceof LedgerError) return ownRefusal(thrown);
   const error = ConnectError.from(thrown);
   const info = error.findDetails(ErrorInfoSchema).find((detail) => detail.domain === domain);
   const retryDelay = error.findDetails(RetryInfoSchema)[0]?.retryDelay;
@@ -53,6 +55,12 @@ export function readFailure(thrown: unknown): Failure {
   const transient = error.code === Code.Unavailable || retryDelay !== undefined;
   const known = defined({ field, value, limit, remedy, sequence });
   return { ...common, transient, reason: info.reason, ...known };
+}
+
+/** What the client refused by itself, without a call. */
+function ownRefusal({ code, message, facts: { reason, field, value, limit, remedy } }: LedgerError): Failure {
+  const known = defined({ field, value: value?.toString(), limit: limit?.toString(), remedy });
+  return { code, reason, message, retryAfterMs: 0, transient: false, ...known };
 }
 
 /**
