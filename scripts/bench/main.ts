@@ -19,6 +19,7 @@ import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
+import { otel } from "./rows/otel.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
 import { appendWithToken } from "./rows/append-with-token.ts";
@@ -51,6 +52,7 @@ const rows: readonly Row[] = [
   appendGrpc,
   appendStream,
   appendHttp,
+  otel,
   sequential,
   getTail,
   getNewest,

@@ -117,6 +117,9 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
+  [/^\/v1\/(?:traces|logs)$/, onEach("append")],
+  // It only says that metrics are not stored.
+  [/^\/v1\/metrics$/, anyCaller],
   [/^\/metrics$/, operate],
   // The page has no data, and asks for the token itself.
   [/^\/console(?:$|\/)/, open],

@@ -171,6 +171,21 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
   return result.case === "error" ? (result.value.code === 7 ? "SCOPE_MISSING" : result.value.message) : "OK";
 }
 
+test.each(["traces", "logs"])("POST /v1/%s needs append for its contexts", async (signal) => {
+  const records = [{ traceId: "1".repeat(32), spanId: "1".repeat(16) }];
+  const body = JSON.stringify({
+    resourceSpans: [{ scopeSpans: [{ spans: records }] }],
+    resourceLogs: [{ scopeLogs: [{ logRecords: records }] }],
+  });
+  const statusFor = async (token: string): Promise<number> => {
+    const headers = { ...bearer(token), "content-type": "application/json" };
+    return (await fetch(`${server.url}/v1/${signal}`, { method: "POST", headers, body })).status;
+  };
+  for (const [token] of cases.get("public") ?? []) expect(await statusFor(token)).toBe(401);
+  expect(await statusFor(await server.issue("read:*", "append:otel/traces/*"))).toBe(403);
+  expect(await statusFor(await server.issue("append:otel/*"))).toBe(200);
+});
+
 test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
   "%s needs %s",
   async (request, need) => {

@@ -59,10 +59,15 @@ const rules: Readonly<Record<string, Rule>> = {
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
   quotas: { mayUse: ["core", "access", "ledger", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
+  otel: {
+    mayUse: ["core", "access", "ledger", "rpc", "client/split-value.ts", "system/in-lanes.ts"],
+    packages: ["@bufbuild/protobuf/", "node:"],
+  },
   console: { mayUse: none, packages: none },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
+      "otel/receive.ts",
       "http2",
       "console",
       "core",

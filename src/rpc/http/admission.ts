@@ -9,6 +9,7 @@ import type { Credentials } from "../../access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
+import { otlpPath, otlpRefusal } from "./rest/otlp.ts";
 import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
@@ -29,6 +30,7 @@ export class RequestCredentials implements Credentials {
 
 /** Answers a request that the gate has refused, in its protocol. */
 export function refuseCaller(request: Request, error: unknown): Response {
+  if (otlpPath.test(rawPath(request.url))) return otlpRefusal(request, error);
   if (rawPath(request.url).startsWith("/v1/")) return problem(error);
   return refusal(request, codeToHttpStatus(toConnectError(error).code), error);
 }

@@ -72,7 +72,7 @@ function metadataOf(headers: Headers): [string, string][] {
 }
 
 /** Returns the text of a header, whose characters are bytes: mostly of UTF-8. */
-function textOf(header: string): string {
+export function textOf(header: string): string {
   if (/^[\x20-\x7e]*$/.test(header)) return header;
   try {
     return decodeUtf8(Buffer.from(header, "latin1"));

@@ -6,6 +6,7 @@
  */
 
 import { limits } from "../../../core/limits.ts";
+import { prefixHeader } from "./otlp.ts";
 import type { QueryParameter } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 
@@ -116,6 +117,7 @@ export function openApi(routes: readonly Route[], version: string): Json {
   const paths: Record<string, Record<string, Json>> = {};
   for (const route of routes)
     paths[route.template] = { ...paths[route.template], [route.method.toLowerCase()]: operationOf(route) };
+  for (const signal of ["Traces", "Logs"]) paths[`/v1/${signal.toLowerCase()}`] = { post: exportOf(signal) };
   return {
     openapi: "3.1.0",
     info: {
@@ -153,6 +155,22 @@ function operationOf({ name, template, summary, description, parameters, body, a
         description: "The request was refused: reason, field and remedy say why.",
         content: { "application/problem+json": { schema: ref("Problem") } },
       },
+    },
+  };
+}
+
+function exportOf(signal: string): Json {
+  const content = contentOf({ "application/json": undefined });
+  const description = "What the ids of the contexts begin with.";
+  return {
+    operationId: `export${signal}`,
+    summary: `Store OpenTelemetry ${signal.toLowerCase()} (OTLP/HTTP)`,
+    description: "A request in protobuf is answered in protobuf.",
+    parameters: [{ name: prefixHeader, in: "header", schema: { ...text, default: "otel/" }, description }],
+    requestBody: { required: true, content: { ...content, "application/x-protobuf": {} } },
+    responses: {
+      200: { description: "The records are on disk, except those that partialSuccess counts.", content },
+      "4XX": { description: "The request was refused: a google.rpc.Status says why.", content },
     },
   };
 }

@@ -24,6 +24,7 @@ import {
   readParameters,
 } from "./parameters.ts";
 import { openApi, type SchemaName } from "./openapi.ts";
+import { otlpPath, otlpRefusal } from "./otlp.ts";
 import { jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
   contextsParameters,
@@ -172,6 +173,7 @@ export function createRest(parts: RestParts): Rest {
     if (method === "GET" && path === "/") return Promise.resolve(frontPage(request));
     if (method === "GET" && path === "/v1/openapi.json")
       return Promise.resolve(jsonAnswer(openApi(routes, parts.version ?? "0.0.0")));
+    if (otlpPath.test(path)) return answerExport(parts, request, path, pass);
     const known = matchers.filter(({ pattern }) => pattern.test(path));
     const found = known.find(({ route }) => route.method === method);
     if (known.length === 0) return path.startsWith("/v1/") ? refusePath(path) : undefined;
@@ -203,6 +205,20 @@ export function createRest(parts: RestParts): Rest {
         parts.metrics.operation(route.operation, "http", code, (performance.now() - startMs) / 1000);
       }
     }
+  }
+}
+
+async function answerExport(parts: RestParts, request: Request, path: string, pass: Pass): Promise<Response> {
+  const startMs = performance.now();
+  let code: CallCode = "OK";
+  try {
+    refuseForeignPage(request, parts.corsOrigins);
+    return await (await import("../../../otel/receive.ts")).receive(request, path, pass);
+  } catch (error) {
+    code = callCode(toConnectError(error));
+    return otlpRefusal(request, error);
+  } finally {
+    parts.metrics.operation("AppendBatch", "http", code, (performance.now() - startMs) / 1000);
   }
 }
 

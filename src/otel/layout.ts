@@ -1,0 +1,162 @@
+/**
+ * Which entries a request becomes, and in which contexts. A record alone decides where it goes, so every server agrees.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import { encodeUtf8, utf8Length } from "../core/utf8.ts";
+import { type Message, stepBytes, type Steps, tooLarge } from "./message.ts";
+import type { Outcome } from "./outcome.ts";
+import type { Signal } from "./schema.ts";
+
+export interface Item {
+  readonly key: Signal["key"] | "trace";
+  readonly payload: Uint8Array;
+  /** What its idempotency key is made of: ids and times, never contents. Empty for a log record without a time. */
+  readonly stamp: string;
+}
+
+/** What goes to one context. */
+export interface Destination {
+  readonly contextId: string;
+  readonly items: Item[];
+  /** Empty unless it is the context of a trace. */
+  readonly traceId: string;
+  /** The contexts of the services and conversations that took part in the trace. */
+  readonly listedIn: Set<string>;
+}
+
+interface Decoded {
+  readonly traceId?: string;
+  readonly spanId?: string;
+  readonly timeUnixNano?: string;
+  readonly observedTimeUnixNano?: string;
+  readonly attributes?: Message;
+}
+
+/** What the records of one scope share. */
+interface Source {
+  readonly service: string;
+  readonly conversation: string | undefined;
+  /** The last fields of each payload, and its closing brace. */
+  readonly ending: string;
+}
+
+const conversationId = "gen_ai.conversation.id";
+const segmentBytesMax = 256;
+
+/** Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. */
+export function* layOut(
+  request: Message,
+  signal: Signal,
+  prefix: string,
+  outcome: Outcome,
+): Steps<Destination[]> {
+  const destinations = new Map<string, Destination>();
+  let [bytes, told] = [0, 0];
+  for (const [record, source] of recordsOf(request, signal)) {
+    const problem = signal.key === "span" ? problemOf(record) : undefined;
+    if (problem !== undefined) {
+      outcome.reject(1, problem);
+      continue;
+    }
+    const fields = JSON.stringify(record).slice(1, -1);
+    const payload = encodeUtf8(`{${fields}${fields && ","}${source.ending}`);
+    bytes += payload.length;
+    if (bytes > limits.otlpStoredBytesMax)
+      throw tooLarge(
+        limits.otlpStoredBytesMax,
+        "bytes as entries, each of which repeats its resource and scope",
+      );
+
+    const service = prefix + source.service;
+    const conversation = segmentOf(record.attributes?.[conversationId]) ?? source.conversation;
+    const own = conversation === undefined ? service : `${service}/${conversation}`;
+    const traceId = validId(record.traceId, 32);
+    const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
+    const destination: Destination = destinations.get(contextId) ?? {
+      contextId,
+      traceId,
+      items: [],
+      listedIn: new Set(),
+    };
+    destinations.set(contextId, destination);
+    destination.items.push({ key: signal.key, payload, stamp: stampOf(record, signal) });
+    if (traceId !== "") destination.listedIn.add(service).add(own);
+
+    if (bytes - told < stepBytes) continue;
+    yield bytes - told;
+    told = bytes;
+  }
+  return [...destinations.values()];
+}
+
+/** Returns the entries that name traces in the contexts of their services and conversations. */
+export function listingsOf(stored: readonly Destination[]): Destination[] {
+  const lists = new Map<string, Item[]>();
+  for (const { contextId, traceId, listedIn } of stored) {
+    const payload = encodeUtf8(JSON.stringify({ context: contextId, traceId }));
+    for (const list of listedIn) {
+      if (!lists.has(list)) lists.set(list, []);
+      lists.get(list)?.push({ key: "trace", payload, stamp: traceId });
+    }
+  }
+  return Array.from(lists, ([contextId, items]) => ({ contextId, items, traceId: "", listedIn: new Set() }));
+}
+
+function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, Source]> {
+  const [resources, scopes, records] = lists;
+  const having = (list: unknown, name: string): Message[] =>
+    ((list ?? []) as Message[]).filter((item) => name in item);
+  for (const ofResource of having(request[resources], scopes)) {
+    const filled = having(ofResource[scopes], records);
+    if (filled.length === 0) continue;
+    const { attributes } = (ofResource["resource"] ?? {}) as Decoded;
+    const name = segmentOf(attributes?.["service.name"]) ?? "unknown_service";
+    // Its conversations would be among the traces.
+    const service = name === "traces" ? "%74races" : name;
+    const conversation = segmentOf(attributes?.[conversationId]);
+    const resource = fieldWithSchema(ofResource, "resource");
+    for (const ofScope of filled) {
+      const source = { service, conversation, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
+      for (const record of ofScope[records] as Decoded[]) yield [record, source];
+    }
+  }
+}
+
+function fieldWithSchema(parent: Message, name: string): string {
+  return `"${name}":${JSON.stringify({ ...(parent[name] as Message | undefined), schemaUrl: parent["schemaUrl"] })}`;
+}
+
+function problemOf({ traceId = "", spanId = "" }: Decoded): string | undefined {
+  const rule = "hexadecimal digits, not all zero";
+  if (validId(traceId, 32) === "") return `traceId ${quote(traceId)} must be 32 ${rule}`;
+  return validId(spanId, 16) === "" ? `spanId ${quote(spanId)} must be 16 ${rule}` : undefined;
+}
+
+function validId(id: string | undefined, digits: number): string {
+  return id?.length === digits && /^(?!0+$)[\da-f]+$/.test(id) ? id : "";
+}
+
+function stampOf(record: Decoded, { key }: Signal): string {
+  const { traceId, spanId, timeUnixNano = "", observedTimeUnixNano = "" } = record;
+  if (key === "span") return `${traceId}-${spanId}`;
+  return timeUnixNano || observedTimeUnixNano
+    ? `${timeUnixNano}-${observedTimeUnixNano}-${validId(spanId, 16)}`
+    : "";
+}
+
+/** Returns a name as a part of a context id. Different names never give the same part. */
+function segmentOf(value: unknown): string | undefined {
+  const name = typeof value === "number" ? String(value) : value;
+  if (typeof name !== "string" || name === "") return undefined;
+  const escaped = name
+    .slice(0, segmentBytesMax + 1)
+    .replace(/[%/\p{Cc}]/gu, encodeURIComponent)
+    .replaceAll("*", "%2A");
+  if (utf8Length(escaped) <= segmentBytesMax) return escaped;
+  return `${escaped.slice(0, 48).toWellFormed()}%~${createHash("sha256").update(name).digest("hex")}`;
+}

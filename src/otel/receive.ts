@@ -1,0 +1,87 @@
+/**
+ * Answers the export requests of OpenTelemetry. Loaded with the first of them.
+ *
+ * @module
+ */
+
+import type { Pass } from "../access/pass.ts";
+import { onContext } from "../access/scopes.ts";
+import { quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import { refused } from "../core/reasons.ts";
+import { utf8Length } from "../core/utf8.ts";
+import { checkContextId } from "../core/validate.ts";
+import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
+import { methodWrong } from "../rpc/http/refusals.ts";
+import { textOf } from "../rpc/http/rest/append.ts";
+import { otlpEncoding, prefixHeader } from "../rpc/http/rest/otlp.ts";
+import { nextTurn } from "../rpc/large/large-message.ts";
+import { readBody } from "./body.ts";
+import { Delivery } from "./delivery.ts";
+import { fromJson } from "./from-json.ts";
+import { fromProtobuf } from "./from-protobuf.ts";
+import { layOut } from "./layout.ts";
+import type { Steps } from "./message.ts";
+import { Outcome } from "./outcome.ts";
+import { logs, traces } from "./schema.ts";
+
+/** Apart from the budget of other requests, so that telemetry cannot crowd them out. */
+const budget = new ByteBudget(limits.otlpHeldBytesMax, "OpenTelemetry requests");
+
+/** Throws what is to be answered with a Status. */
+export async function receive(request: Request, path: string, pass: Pass): Promise<Response> {
+  if (path === "/v1/metrics")
+    throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
+      remedy:
+        "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
+    });
+  if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
+  const signal = path === "/v1/logs" ? logs : traces;
+  const decode = decoderOf(request);
+  const prefix = prefixOf(request);
+  const outcome = new Outcome();
+  using account = budget.open();
+  const body = await readBody(request, account);
+  const message = await inTurns(decode(body, signal.request), account);
+  const [resources] = signal.lists;
+  if (!(resources in message) && body.length > 64)
+    outcome.reject(0, `nothing was stored, because the request has no ${resources}; check the path`);
+  const destinations = await inTurns(layOut(message, signal, prefix, outcome), account);
+  for (const { contextId, listedIn } of destinations)
+    for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
+  await new Delivery(pass.ledger, outcome, request.signal).deliver(destinations);
+  return outcome.answer(request, signal);
+}
+
+function decoderOf(request: Request): typeof fromJson {
+  const encoding = otlpEncoding(request);
+  if (encoding !== undefined) return encoding === "json" ? fromJson : fromProtobuf;
+  const type = request.headers.get("content-type") ?? "";
+  throw refused("CONTENT_TYPE_WRONG", `the content-type ${quote(type)} is not one of OTLP`, {
+    field: "content-type",
+    value: type.slice(0, 64),
+    remedy: "send application/x-protobuf or application/json",
+  });
+}
+
+function prefixOf({ headers }: Request): string {
+  const given = textOf(headers.get(prefixHeader) || "otel/");
+  const prefix = given.endsWith("/") ? given : `${given}/`;
+  const [value, limit] = [utf8Length(prefix), limits.otlpPrefixBytesMax];
+  if (value > limit)
+    throw refused("PARAMETER_INVALID", `${prefixHeader} has ${value} bytes, more than ${limit}`, {
+      ...{ field: prefixHeader, value, limit },
+      remedy: "choose a shorter prefix",
+    });
+  checkContextId(prefix);
+  return prefix;
+}
+
+async function inTurns<Result>(steps: Steps<Result>, account: ByteAccount): Promise<Result> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    account.add(step.value);
+    await nextTurn();
+  }
+}
