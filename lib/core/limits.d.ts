@@ -37,6 +37,17 @@ export declare const limits: {
     readonly batchEntriesMax: 1000;
     /** Payloads, keys and metadata of one AppendBatch together. */
     readonly batchBytesMax: number;
+    /** Of one OpenTelemetry request: spans or log records, values of all fields, and levels of messages. */
+    readonly otlpRecordsMax: 20000;
+    readonly otlpValuesMax: 2000000;
+    readonly otlpDepthMax: 100;
+    /** The payloads that it becomes. */
+    readonly otlpStoredBytesMax: number;
+    readonly otlpPrefixBytesMax: 256;
+    /** All such requests that are under way, as they were sent, decoded, and as payloads. */
+    readonly otlpHeldBytesMax: number;
+    /** Idempotency keys that are tried for log records whose times other records have too. */
+    readonly otlpKeyVariantsMax: 64;
     readonly sequenceMax: number;
     readonly lamportMax: bigint;
     /** How far received_lamport may be above a context's clock. */

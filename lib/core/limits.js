@@ -39,6 +39,17 @@ export const limits = {
     batchEntriesMax: 1000,
     /** Payloads, keys and metadata of one AppendBatch together. */
     batchBytesMax: 8 * MiB,
+    /** Of one OpenTelemetry request: spans or log records, values of all fields, and levels of messages. */
+    otlpRecordsMax: 20_000,
+    otlpValuesMax: 2_000_000,
+    otlpDepthMax: 100,
+    /** The payloads that it becomes. */
+    otlpStoredBytesMax: 64 * MiB,
+    otlpPrefixBytesMax: 256,
+    /** All such requests that are under way, as they were sent, decoded, and as payloads. */
+    otlpHeldBytesMax: 192 * MiB,
+    /** Idempotency keys that are tried for log records whose times other records have too. */
+    otlpKeyVariantsMax: 64,
     sequenceMax: Number.MAX_SAFE_INTEGER,
     lamportMax: 2n ** 62n,
     /** How far received_lamport may be above a context's clock. */

@@ -1,7 +1,7 @@
 /** Whatever comes as OTLP is decoded to entries in JSON, or refused. */
 
 import { expect, test } from "bun:test";
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
@@ -33,10 +33,29 @@ function asJson(time: bigint, value: bigint): Uint8Array {
 }
 
 function asProtobuf(time: bigint, value: bigint): Uint8Array {
-  const writer = new BinaryWriter().tag(1, 2).fork().tag(2, 2).fork().tag(2, 2).fork();
-  writer.tag(1, 1).fixed64(time).tag(2, 0).int32(9).tag(99, 3).tag(2, 0).int32(1).tag(99, 4);
-  writer.tag(5, 2).fork().tag(7, 2).bytes(Uint8Array.of(0xfb)).join();
-  writer.tag(6, 2).fork().tag(1, 2).string("__proto__").tag(2, 2).fork().tag(3, 0).int64(value).join().join();
+  const { Varint, Bit64, LengthDelimited: Sized, StartGroup, EndGroup } = WireType;
+  const writer = new BinaryWriter().tag(1, Sized).fork().tag(2, Sized).fork().tag(2, Sized).fork();
+  writer
+    .tag(1, Bit64)
+    .fixed64(time)
+    .tag(2, Varint)
+    .int32(9)
+    .tag(99, StartGroup)
+    .tag(2, Varint)
+    .int32(1)
+    .tag(99, EndGroup);
+  writer.tag(5, Sized).fork().tag(7, Sized).bytes(Uint8Array.of(0xfb)).join();
+  writer
+    .tag(6, Sized)
+    .fork()
+    .tag(1, Sized)
+    .string("__proto__")
+    .tag(2, Sized)
+    .fork()
+    .tag(3, Varint)
+    .int64(value)
+    .join()
+    .join();
   return writer.join().join().join().finish();
 }
 
