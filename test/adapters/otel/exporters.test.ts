@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { ROOT_CONTEXT, trace } from "@opentelemetry/api";
+import { ROOT_CONTEXT, SpanStatusCode, trace } from "@opentelemetry/api";
 import { OTLPLogExporter as JsonLogs } from "@opentelemetry/exporter-logs-otlp-http";
 import { OTLPLogExporter as ProtoLogs } from "@opentelemetry/exporter-logs-otlp-proto";
 import { OTLPTraceExporter as JsonSpans } from "@opentelemetry/exporter-trace-otlp-http";
@@ -51,13 +51,12 @@ function record(bodies: readonly unknown[]): Recorded {
     { attributes, links: [{ context: root.spanContext(), attributes }] },
     context,
   );
-  child.addEvent("retry", attributes).setStatus({ code: 2, message: "late" }).end();
+  child.addEvent("retry", attributes).setStatus({ code: SpanStatusCode.ERROR, message: "late" }).end();
   root.end();
   for (const body of bodies)
     logger.emit({
-      body: body as string,
+      body,
       context,
-      severityNumber: 9,
       severityText: "INFO",
       eventName: "said",
     });
