@@ -7,7 +7,12 @@ import { capture } from "./run.ts";
 export const libFolder = `${projectRoot}/lib`;
 
 /** What the package exports; the rest follows from their imports. */
-const entries = ["client/index.ts", "client/verified.ts"];
+const entries = [
+  "client/index.ts",
+  "client/verified.ts",
+  "adapters/ai-sdk/index.ts",
+  "adapters/claude-agent/index.ts",
+];
 
 const options = {
   target: "ES2022",

@@ -1,5 +1,8 @@
 import { type LedgerClient, readFailure } from "../client/index.ts";
 
+/** The key of the entries that record erasures. */
+export const erasureKey = "converge-ledger/erasure";
+
 /**
  * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
  * recorded. A second call asks the nodes again.

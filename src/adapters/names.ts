@@ -39,3 +39,11 @@ export function idOf(name: string): string | undefined {
     return undefined;
   }
 }
+
+/** Like `nameOf`. Throws a TypeError that names the field if the id is missing or empty. */
+export async function requiredNameOf(field: string, id: unknown): Promise<string> {
+  if (typeof id === "string" && id !== "") return await nameOf(id);
+  throw new TypeError(
+    `${field} is ${id === "" ? "empty" : `of type ${typeof id}`}: give text of at least one character`,
+  );
+}

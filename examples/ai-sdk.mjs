@@ -1,0 +1,67 @@
+// The routes of a chat whose answers survive a reload, and the SDK's client that calls them. It needs no API key.
+//
+//   npm install converge-ledger ai
+//   npx converge-ledger serve        in one terminal
+//   node ai-sdk.mjs                  in another
+import { createUIMessageStream, createUIMessageStreamResponse, DefaultChatTransport } from "ai";
+import { createResumableStreamContext } from "converge-ledger/ai-sdk";
+
+const streams = createResumableStreamContext({
+  url: process.env.LEDGER_URL ?? "http://127.0.0.1:8080",
+  token: process.env.CONVERGE_LEDGER_TOKEN, // if the server asks for one
+});
+
+// POST /api/chat
+async function POST(request) {
+  const { id } = await request.json();
+  const generation = new AbortController(); // aborted by streams.stopStream(id), from any process
+  return createUIMessageStreamResponse({
+    stream: answer(generation.signal),
+    consumeSseStream: streams.record(id, generation),
+  });
+}
+
+// GET /api/chat/ID/stream
+function GET(request) {
+  const { pathname, searchParams } = new URL(request.url);
+  const id = decodeURIComponent(pathname.split("/").at(-2));
+  return streams.resumeResponse(id, { lastMessageId: searchParams.get("last") });
+}
+
+// Yours would call streamText({ model, messages, abortSignal }) and toUIMessageStream.
+function answer(abortSignal) {
+  return createUIMessageStream({
+    async execute({ writer }) {
+      writer.write({ type: "start" });
+      writer.write({ type: "text-start", id: "text" });
+      for (const delta of "Ferns like shade, damp soil and a little patience.".split(/(?= )/)) {
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        if (abortSignal.aborted) return;
+        writer.write({ type: "text-delta", id: "text", delta });
+      }
+      writer.write({ type: "text-end", id: "text" });
+    },
+  });
+}
+
+// The page. useChat({ id, transport, resume: true }) makes these calls.
+const chatId = crypto.randomUUID();
+const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "What do ferns like?" }] }];
+const transport = new DefaultChatTransport({
+  api: "http://localhost/api/chat",
+  fetch: (url, init) => ({ GET, POST })[init.method](new Request(url, init)), // in place of a web server
+  prepareReconnectToStreamRequest: ({ api, id }) => ({
+    api: `${api}/${id}/stream?last=${messages.at(-1).id}`,
+  }),
+});
+
+let text = "";
+for await (const { delta = "" } of await transport.sendMessages({ chatId, messages })) {
+  text += delta;
+  if (text.includes(",") && (await streams.hasExistingStream(chatId))) break;
+}
+console.log(`before the reload: ${text}`);
+
+text = "";
+for await (const { delta = "" } of await transport.reconnectToStream({ chatId })) text += delta;
+console.log(`after the reload: ${text}`);

@@ -1,0 +1,17 @@
+/** The last event of every stream of the AI SDK. */
+export const doneEvent = "data: [DONE]\n\n";
+export function textOf(chunk) {
+    return typeof chunk === "string" ? chunk : `data: ${JSON.stringify(chunk)}\n\n`;
+}
+/** `textOf` gives exactly this text back. */
+export function chunkOf(text) {
+    if (!text.startsWith("data: {"))
+        return text;
+    try {
+        const event = JSON.parse(text.slice("data: ".length));
+        return textOf(event) === text ? event : text;
+    }
+    catch {
+        return text;
+    }
+}

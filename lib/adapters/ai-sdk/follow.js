@@ -1,0 +1,76 @@
+/**
+ * Reads a stream from its start, and follows it to its end or the death of its producer.
+ *
+ * @module
+ */
+import { readFailure } from "../../client/index.js";
+import { atMost } from "./at-most.js";
+import { doneEvent } from "./chunks.js";
+import { changeIn, chunksKey } from "./stream-log.js";
+/** After an outage of the ledger, a producer needs this long at most to try again. */
+const reconnectMs = 2500;
+/** Yields the batches of a stream, the empty ones too, and returns how it ended. */
+export async function* follow(log, stream, signal) {
+    let producer = stream.start;
+    let count = 0;
+    let ifSilent = "interrupted";
+    const entries = stream.state === "running"
+        ? liveEntries(log, stream, () => log.change(stream, ifSilent), signal)
+        : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n });
+    for await (const entry of entries) {
+        const change = changeIn(entry, stream);
+        if (change === "running")
+            [producer, count] = [entry.sequence, 0];
+        else if (change === "interrupted" && entry.sequence < stream.since)
+            producer = undefined;
+        else if (change !== undefined)
+            return change;
+        if (entry.key !== chunksKey || entry.metadata["producer"] !== String(producer))
+            continue;
+        count += 1;
+        if (entry.metadata["batch"] !== String(count))
+            return "deleted";
+        const batch = await log.ledger.read(log.contextId, entry).json();
+        if (batch.at(-1) === doneEvent)
+            ifSilent = "finished";
+        yield batch;
+    }
+    return ifSilent;
+}
+/** Yields entries as they arrive. After a silence it calls `giveUp`, and ends unless that has added an entry. */
+async function* liveEntries(log, { start, silenceMs }, giveUp, signal) {
+    const left = new AbortController();
+    signal?.addEventListener("abort", () => left.abort());
+    const items = log.ledger.watch(log.contextId, { after: start, signal: left.signal });
+    let seen = start;
+    // Waits while the ledger is away: its silence is not the producer's.
+    const hasMore = async () => (await log.latestSequence()) > seen;
+    try {
+        for (let next = items.next();;) {
+            const item = (await atMost(silenceMs, next))?.value;
+            if (item === undefined) {
+                if ((await hasMore()) || (await atMost(Math.min(silenceMs, reconnectMs), next)) || (await hasMore()))
+                    continue;
+                await giveUp().catch(unlessRefused);
+                if (await hasMore())
+                    continue;
+                return;
+            }
+            if (item.kind === "entry") {
+                seen = item.entry.sequence;
+                yield item.entry;
+            }
+            else if (item.kind !== "caught-up")
+                return;
+            next = items.next();
+        }
+    }
+    finally {
+        left.abort();
+    }
+}
+/** A reader that may not write still ends its own stream. */
+function unlessRefused(error) {
+    if (!["PERMISSION_DENIED", "RESOURCE_EXHAUSTED"].includes(readFailure(error).code))
+        throw error;
+}

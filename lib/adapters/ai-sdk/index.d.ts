@@ -1,0 +1,45 @@
+/**
+ * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
+ *
+ * @module
+ */
+import { type AdapterOptions } from "../connect.js";
+import type { Chunk } from "./chunks.js";
+import { type MakeStream } from "./produce.js";
+export type { Chunk, MakeStream };
+export type ResumableStreamOptions = AdapterOptions & {
+    /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */
+    readonly waitUntil?: ((stored: Promise<unknown>) => void) | null;
+    /** After this long without a sign of life a producer counts as dead: 15,000 unless given. */
+    readonly silenceMs?: number;
+    /** Told when a stream fails or cannot be stored: `console.error` unless given. */
+    readonly onError?: (error: unknown) => void;
+};
+type Text = ReadableStream<string>;
+/** An id names one stream at a time, the newest. So the id of a chat can be used for all its answers. */
+export interface ResumableStreamContext {
+    /** Returns a function for the SDK's option `consumeSseStream`. `generation` is aborted when the stream is not wanted any more. */
+    record(id: string, generation?: AbortController): (sse: {
+        stream: Text;
+    }) => Promise<void>;
+    /** Answers the SDK's request to resume. An answer that has ended is replayed if `lastMessageId`, the page's, is not its id. */
+    resumeResponse(id: string, options?: {
+        readonly lastMessageId?: string | null | undefined;
+    }): Promise<Response>;
+    /** Ends a running or interrupted stream, from any process. Returns false if there was none. */
+    stopStream(id: string): Promise<boolean>;
+    /** Adds the rest to an interrupted stream. Of several callers one gets true, and only its `makeRest` is called. */
+    continueStream(id: string, makeRest: (stored: Chunk[], signal: AbortSignal) => Text | Promise<Text>): Promise<boolean>;
+    /** Erases all streams of an id. */
+    deleteStreams(id: string): Promise<void>;
+    /** Returns the id of the context, to watch or prove it. */
+    contextOf(id: string): Promise<string>;
+    /** Starts a stream. It is stored whether or not the returned copy is read. */
+    createNewResumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text>;
+    /** Returns null if the stream has ended, and undefined if there is none. */
+    resumeExistingStream(id: string, skipCharacters?: number): Promise<Text | null | undefined>;
+    /** Resumes the stream, or starts it if there is none. Returns null if it has ended. */
+    resumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text | null>;
+    hasExistingStream(id: string): Promise<true | "DONE" | null>;
+}
+export declare function createResumableStreamContext(options: ResumableStreamOptions): ResumableStreamContext;

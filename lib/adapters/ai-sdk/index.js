@@ -1,0 +1,137 @@
+/**
+ * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
+ *
+ * @module
+ */
+import { connect } from "../connect.js";
+import { eraseContexts } from "../erase.js";
+import { requiredNameOf } from "../names.js";
+import { follow } from "./follow.js";
+import { produce } from "./produce.js";
+import { replay } from "./replay.js";
+import { chunksKey, StreamLog } from "./stream-log.js";
+const headers = {
+    "content-type": "text/event-stream",
+    "cache-control": "no-cache",
+    "x-vercel-ai-ui-message-stream": "v1",
+    "x-accel-buffering": "no",
+};
+export function createResumableStreamContext(options) {
+    const ledger = connect(options);
+    // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
+    const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
+    checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+    const contextOf = async (id) => prefix + (await requiredNameOf("id", id));
+    const open = async (id, skipCharacters = 0) => {
+        checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
+        return new StreamLog(ledger, await contextOf(id));
+    };
+    const run = (log, stream, makeStream, skipCharacters) => {
+        const stored = produce(log, stream, makeStream, onError);
+        waitUntil?.(stored);
+        return replay(log, stream, { skipCharacters });
+    };
+    const record = async (id, source, generation) => {
+        const makeStream = (signal) => {
+            signal.addEventListener("abort", () => generation?.abort());
+            return source;
+        };
+        try {
+            const log = await open(id);
+            await produce(log, await log.start(silenceMs), makeStream, onError);
+        }
+        catch (error) {
+            onError(error);
+            await source.pipeTo(new WritableStream()).catch(onError);
+        }
+    };
+    return {
+        contextOf,
+        record: (id, generation) => ({ stream }) => {
+            const stored = record(id, stream, generation);
+            waitUntil?.(stored);
+            return stored;
+        },
+        resumeResponse: async (id, { lastMessageId } = {}) => await respond(await open(id), lastMessageId ?? undefined),
+        stopStream: async (id) => await stop(await open(id)),
+        async continueStream(id, makeRest) {
+            const log = await open(id);
+            const stream = await log.current();
+            if (stream?.state !== "interrupted")
+                return false;
+            const batches = [];
+            for await (const batch of follow(log, stream))
+                batches.push(batch);
+            const continued = await log.change(stream, "running");
+            if (continued !== undefined)
+                run(log, continued, (signal) => makeRest(batches.flat(), signal));
+            return continued !== undefined;
+        },
+        deleteStreams: async (id) => await erase(await open(id)),
+        async createNewResumableStream(id, makeStream, skipCharacters) {
+            const log = await open(id, skipCharacters);
+            return run(log, await log.start(silenceMs), makeStream, skipCharacters);
+        },
+        resumeExistingStream: async (id, skipCharacters) => await resume(await open(id, skipCharacters), skipCharacters),
+        async resumableStream(id, makeStream, skipCharacters) {
+            const log = await open(id, skipCharacters);
+            const stream = await log.startFirst(silenceMs);
+            if (stream !== undefined)
+                return run(log, stream, makeStream, skipCharacters);
+            return (await resume(log, skipCharacters)) ?? null;
+        },
+        async hasExistingStream(id) {
+            const stream = await (await open(id)).current();
+            return stream === undefined ? null : isOpen(stream) || "DONE";
+        },
+    };
+}
+/** The application had no chance to save an interrupted answer, so readers still need it. */
+function isOpen({ state }) {
+    return state === "running" || state === "interrupted";
+}
+async function resume(log, skipCharacters) {
+    const stream = await log.current();
+    return stream && (isOpen(stream) ? replay(log, stream, { skipCharacters }) : null);
+}
+async function respond(log, lastMessageId) {
+    const stream = await log.current();
+    if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, lastMessageId))))
+        return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
+    const text = replay(log, stream, { keepAlive: ":\n\n" });
+    return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
+}
+/** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
+async function isMissed(log, stream, lastMessageId) {
+    if (lastMessageId === undefined)
+        return false;
+    for await (const batch of follow(log, stream))
+        for (const chunk of batch)
+            if (typeof chunk !== "string" && chunk["type"] === "start" && chunk["messageId"] !== undefined)
+                return chunk["messageId"] !== lastMessageId;
+    return false;
+}
+async function stop(log) {
+    for (let stream = await log.current(); stream !== undefined && isOpen(stream);) {
+        if ((await log.change(stream, "stopped")) !== undefined)
+            return true;
+        const changed = await log.current();
+        stream = changed?.start === stream.start && changed.since > stream.since ? changed : undefined;
+    }
+    return false;
+}
+async function erase(log) {
+    const eraseAll = () => eraseContexts(log.ledger, [log.contextId], "stream deleted");
+    try {
+        await eraseAll();
+    }
+    finally {
+        // A batch can arrive between the last erased entry and the record, where its producer does not notice the erasure.
+        if ((await log.newest(chunksKey)) !== undefined && (await log.current()) === undefined)
+            await eraseAll();
+    }
+}
+function checkWhole(field, value, min, max) {
+    if (!Number.isInteger(value) || value < min || value > max)
+        throw new RangeError(`${field} is ${value}: give a whole number from ${min} to ${max}`);
+}

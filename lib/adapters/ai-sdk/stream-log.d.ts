@@ -1,0 +1,37 @@
+/**
+ * The streams of one id, in one context. The newest `start` entry is the current stream. Its state changes by entries whose
+ * idempotency key names the state that they follow, so of several processes that change a state, one succeeds.
+ *
+ * @module
+ */
+import { type LedgerClient, type LedgerEntry } from "../../client/index.js";
+export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
+/** A state, or what has happened to the stream as a whole. */
+export type Change = State | "replaced" | "deleted";
+export interface Stream {
+    /** The sequence of its `start` entry. */
+    readonly start: bigint;
+    readonly state: State;
+    /** The sequence of the entry that set the state. While the stream runs, it names the producer. */
+    readonly since: bigint;
+    /** After this long without an entry the producer counts as dead. */
+    readonly silenceMs: number;
+}
+export declare const chunksKey = "chunks";
+/** Returns what an entry after its start means for a stream, if anything. */
+export declare function changeIn(entry: LedgerEntry, { start }: Stream): Change | undefined;
+export declare class StreamLog {
+    #private;
+    readonly ledger: LedgerClient;
+    readonly contextId: string;
+    constructor(ledger: LedgerClient, contextId: string);
+    newest(key?: string): Promise<LedgerEntry | undefined>;
+    latestSequence(): Promise<bigint>;
+    current(): Promise<Stream | undefined>;
+    /** Starts a stream that replaces the current one. */
+    start(silenceMs: number): Promise<Stream>;
+    /** Starts a stream unless there is one. */
+    startFirst(silenceMs: number): Promise<Stream | undefined>;
+    /** Returns undefined if another change came first. */
+    change(stream: Stream, state: State): Promise<Stream | undefined>;
+}

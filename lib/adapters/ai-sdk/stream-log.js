@@ -1,0 +1,80 @@
+/**
+ * The streams of one id, in one context. The newest `start` entry is the current stream. Its state changes by entries whose
+ * idempotency key names the state that they follow, so of several processes that change a state, one succeeds.
+ *
+ * @module
+ */
+import { readFailure } from "../../client/index.js";
+import { erasureKey } from "../erase.js";
+const startKey = "start";
+export const chunksKey = "chunks";
+const stateKeyOf = (start) => `state:${start}`;
+/** Returns what an entry after its start means for a stream, if anything. */
+export function changeIn(entry, { start }) {
+    if (entry.key === startKey)
+        return "replaced";
+    if (entry.key === stateKeyOf(start))
+        return entry.json().state;
+    if (entry.key !== erasureKey)
+        return undefined;
+    const { from, to } = entry.json();
+    return from <= start && start <= to ? "deleted" : undefined;
+}
+export class StreamLog {
+    ledger;
+    contextId;
+    constructor(ledger, contextId) {
+        this.ledger = ledger;
+        this.contextId = contextId;
+    }
+    async newest(key = "") {
+        return (await this.ledger.last(this.contextId, { key, limit: 1 }))[0];
+    }
+    async latestSequence() {
+        return (await this.newest())?.sequence ?? 0n;
+    }
+    async current() {
+        const start = await this.newest(startKey);
+        if (start === undefined)
+            return undefined;
+        const stream = started(start.sequence, start.json().silenceMs);
+        const changed = await this.newest(stateKeyOf(stream.start));
+        if (changed === undefined)
+            return stream;
+        return { ...stream, state: changed.json().state, since: changed.sequence };
+    }
+    /** Starts a stream that replaces the current one. */
+    async start(silenceMs) {
+        const { entry } = await this.ledger.append(this.contextId, startKey, { silenceMs });
+        return started(entry.sequence, silenceMs);
+    }
+    /** Starts a stream unless there is one. */
+    async startFirst(silenceMs) {
+        const latest = await this.latestSequence();
+        if ((await this.newest(startKey)) !== undefined)
+            return undefined;
+        const start = await this.#claim(`first:${latest}`, startKey, { silenceMs });
+        return start === undefined ? undefined : started(start, silenceMs);
+    }
+    /** Returns undefined if another change came first. */
+    async change(stream, state) {
+        const since = await this.#claim(`after:${stream.since}`, stateKeyOf(stream.start), { state });
+        return since === undefined ? undefined : { ...stream, state, since };
+    }
+    async #claim(idempotencyKey, key, payload) {
+        // Tells a retry of this call from the call of another process.
+        const metadata = { claim: crypto.randomUUID() };
+        try {
+            const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
+            return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
+        }
+        catch (error) {
+            if (readFailure(error).reason === "IDEMPOTENCY_KEY_REUSED")
+                return undefined;
+            throw error;
+        }
+    }
+}
+function started(start, silenceMs) {
+    return { start, state: "running", since: start, silenceMs };
+}

@@ -1,0 +1,25 @@
+/**
+ * What `converge-ledger/claude-agent` exports: a session store for the Claude Agent SDK.
+ *
+ * @module
+ */
+import { type AdapterOptions } from "../connect.js";
+import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.js";
+export type LedgerSessionStoreOptions = AdapterOptions & {
+    /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
+    readonly foldSessionSummary?: FoldSummary;
+};
+export declare class LedgerSessionStore {
+    #private;
+    /** Defined if the options have `foldSessionSummary`. */
+    readonly listSessionSummaries?: (projectKey: string) => Promise<SessionSummary[]>;
+    constructor(options: LedgerSessionStoreOptions);
+    /** Returns the id of the context of a transcript, to watch or prove it. */
+    contextOf({ projectKey, sessionId, subpath }: SessionKey): Promise<string>;
+    append(key: SessionKey, entries: readonly SessionEntry[]): Promise<void>;
+    load(key: SessionKey): Promise<SessionEntry[] | null>;
+    listSessions(projectKey: string): Promise<ListedSession[]>;
+    listSubkeys({ projectKey, sessionId }: SessionKey): Promise<string[]>;
+    /** Erases a transcript; without `subpath`, those of the session's subagents too. */
+    delete(key: SessionKey): Promise<void>;
+}

@@ -1,0 +1,125 @@
+/**
+ * What `converge-ledger/claude-agent` exports: a session store for the Claude Agent SDK.
+ *
+ * @module
+ */
+import { connect } from "../connect.js";
+import { eraseContexts } from "../erase.js";
+import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
+import { Summaries } from "./summaries.js";
+import { appendLines, isLine } from "./transcript.js";
+const summariesAtOnce = 16;
+export class LedgerSessionStore {
+    /** Defined if the options have `foldSessionSummary`. */
+    listSessionSummaries;
+    #ledger;
+    #prefix;
+    #summaries;
+    /** The last write of each session that has writes under way. */
+    #writes = new Map();
+    constructor(options) {
+        this.#ledger = connect(options);
+        this.#prefix = options.prefix ?? "claude/";
+        if (options.foldSessionSummary === undefined)
+            return;
+        const summaries = new Summaries(this.#ledger, options.foldSessionSummary);
+        this.#summaries = summaries;
+        this.listSessionSummaries = (projectKey) => this.#listSummaries(summaries, projectKey);
+    }
+    /** Returns the id of the context of a transcript, to watch or prove it. */
+    async contextOf({ projectKey, sessionId, subpath }) {
+        const session = `${await this.#projectOf(projectKey)}/${await requiredNameOf("sessionId", sessionId)}`;
+        return subpath === undefined ? session : `${session}/${await requiredNameOf("subpath", subpath)}`;
+    }
+    async append(key, entries) {
+        const lines = [...entries];
+        if (lines.length === 0)
+            return;
+        await this.#inOrder(key, async () => {
+            const contextId = await this.contextOf(key);
+            const id = key.subpath ?? key.sessionId;
+            const name = encodeName(id);
+            const receipts = await appendLines(this.#ledger, contextId, lines, name === (await nameOf(id)) ? {} : { name });
+            // The lines are stored. Without this summary a list only reads more of them.
+            if (key.subpath === undefined)
+                await this.#summaries?.update(contextId, key, receipts).catch(() => { });
+        });
+    }
+    async load(key) {
+        const contextId = await this.contextOf(key);
+        const lines = [];
+        for await (const entry of this.#ledger.get(contextId))
+            if (isLine(entry))
+                lines.push(await this.#ledger.read(contextId, entry).json());
+        return lines.length === 0 ? null : lines;
+    }
+    async listSessions(projectKey) {
+        const sessions = await this.#below(await this.#projectOf(projectKey));
+        return sessions.map(({ id, mtime }) => ({ sessionId: id, mtime }));
+    }
+    async listSubkeys({ projectKey, sessionId }) {
+        return (await this.#below(await this.contextOf({ projectKey, sessionId }))).map(({ id }) => id);
+    }
+    /** Erases a transcript; without `subpath`, those of the session's subagents too. */
+    async delete(key) {
+        await this.#inOrder(key, async () => {
+            const own = await this.contextOf(key);
+            const subagents = [];
+            const unanswered = [];
+            const below = { prefix: `${own}/`, onUnanswered: (nodes) => unanswered.push(...nodes) };
+            if (key.subpath === undefined)
+                for await (const { contextId } of this.#ledger.list(below))
+                    subagents.push(contextId);
+            await eraseContexts(this.#ledger, [...subagents, own], "session deleted");
+            if (unanswered.length > 0)
+                throw new Error(`${unanswered.join(", ")} did not answer, and may have transcripts of subagents: delete the session again later`);
+        });
+    }
+    async #projectOf(projectKey) {
+        return this.#prefix + (await requiredNameOf("projectKey", projectKey));
+    }
+    /** Lists the sessions of a project, or the subpaths of a session. */
+    async #below(parent) {
+        const found = [];
+        for await (const { contextId, lastAppendedAtNs } of this.#ledger.list({ prefix: `${parent}/` })) {
+            const name = contextId.slice(parent.length + 1);
+            const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId)));
+            if (id !== undefined)
+                found.push({ id, mtime: Number(lastAppendedAtNs / 1000000n) });
+        }
+        return found;
+    }
+    /** A name that was cut is whole in the metadata of each line. */
+    async #longIdIn(contextId) {
+        for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true }))
+            if (metadata["name"] !== undefined)
+                return idOf(metadata["name"]);
+        return undefined;
+    }
+    async #listSummaries(summaries, projectKey) {
+        const sessions = (await this.listSessions(projectKey)).values();
+        const found = [];
+        const readSome = async () => {
+            for (const { sessionId, mtime } of sessions) {
+                const key = { projectKey, sessionId };
+                const { data } = await summaries.read(await this.contextOf(key), key);
+                if (data !== undefined)
+                    found.push({ sessionId, mtime, data });
+            }
+        };
+        await Promise.all(Array.from({ length: summariesAtOnce }, readSome));
+        return found;
+    }
+    async #inOrder({ projectKey, sessionId }, write) {
+        const session = JSON.stringify([projectKey, sessionId]);
+        const written = this.#writes.get(session)?.then(write, write) ?? write();
+        this.#writes.set(session, written);
+        try {
+            await written;
+        }
+        finally {
+            if (this.#writes.get(session) === written)
+                this.#writes.delete(session);
+        }
+    }
+}

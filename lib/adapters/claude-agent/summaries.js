@@ -1,0 +1,38 @@
+import { erasureKey } from "../erase.js";
+import { isLine } from "./transcript.js";
+const summaryKey = "summary";
+const entriesPerSummary = 16n;
+/** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
+export class Summaries {
+    #ledger;
+    #fold;
+    constructor(ledger, fold) {
+        this.#ledger = ledger;
+        this.#fold = fold;
+    }
+    async read(contextId, key) {
+        const [entry] = await this.#ledger.last(contextId, { key: summaryKey, limit: 1 });
+        const stored = entry && (await this.#ledger.read(contextId, entry).json());
+        return await this.#foldAfter(contextId, key, stored ?? { through: 0 });
+    }
+    /** Stores a summary if one is due after these lines. */
+    async update(contextId, key, appended) {
+        if (!appended.some(({ sequence, duplicate }) => !duplicate && sequence % entriesPerSummary === 0n))
+            return;
+        await this.#ledger.put(contextId, summaryKey, JSON.stringify(await this.read(contextId, key)));
+    }
+    async #foldAfter(contextId, key, known) {
+        let { through, data } = known;
+        for await (const entry of this.#ledger.get(contextId, { after: BigInt(through) })) {
+            // The known summary may quote what was erased.
+            if (entry.key === erasureKey && known.through > 0)
+                return await this.#foldAfter(contextId, key, { through: 0 });
+            through = Number(entry.sequence);
+            if (!isLine(entry))
+                continue;
+            const line = await this.#ledger.read(contextId, entry).json();
+            ({ data } = this.#fold(data && { sessionId: key.sessionId, mtime: 0, data }, key, [line]));
+        }
+        return { through, data };
+    }
+}

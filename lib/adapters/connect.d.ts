@@ -1,0 +1,9 @@
+import { type LedgerClient, type LedgerClientOptions } from "../client/index.js";
+/** Where an adapter stores: the options of a client, or a client that the program has already. */
+export type AdapterOptions = (LedgerClientOptions | {
+    readonly client: LedgerClient;
+}) & {
+    /** What the ids of the adapter's contexts begin with. */
+    readonly prefix?: string;
+};
+export declare function connect(options: AdapterOptions): LedgerClient;

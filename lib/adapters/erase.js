@@ -1,0 +1,23 @@
+import { readFailure } from "../client/index.js";
+/** The key of the entries that record erasures. */
+export const erasureKey = "converge-ledger/erasure";
+/**
+ * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
+ * recorded. A second call asks the nodes again.
+ */
+export async function eraseContexts(ledger, contextIds, reason) {
+    const unconfirmed = [];
+    for (const contextId of contextIds) {
+        try {
+            const { pending } = await ledger.erase(contextId, "all", { reason });
+            for (const { node, why } of pending)
+                unconfirmed.push(`${JSON.stringify(contextId)} on ${node || "the server"} (${why})`);
+        }
+        catch (error) {
+            if (readFailure(error).reason !== "CONTEXT_NOT_FOUND")
+                throw error;
+        }
+    }
+    if (unconfirmed.length > 0)
+        throw new Error(`the erasure is recorded, but not confirmed for ${unconfirmed.join(", ")}; it continues by itself: delete again to see whether it has finished`);
+}

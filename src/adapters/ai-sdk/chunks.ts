@@ -1,0 +1,20 @@
+/** A piece of a stream as it is stored: the JSON object of a server-sent event, or any other text unchanged. */
+export type Chunk = string | Readonly<Record<string, unknown>>;
+
+/** The last event of every stream of the AI SDK. */
+export const doneEvent = "data: [DONE]\n\n";
+
+export function textOf(chunk: Chunk): string {
+  return typeof chunk === "string" ? chunk : `data: ${JSON.stringify(chunk)}\n\n`;
+}
+
+/** `textOf` gives exactly this text back. */
+export function chunkOf(text: string): Chunk {
+  if (!text.startsWith("data: {")) return text;
+  try {
+    const event = JSON.parse(text.slice("data: ".length)) as Chunk;
+    return textOf(event) === text ? event : text;
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
+ *
+ * @module
+ */
+
+import { type AdapterOptions, connect } from "../connect.ts";
+import { eraseContexts } from "../erase.ts";
+import { requiredNameOf } from "../names.ts";
+import type { Chunk } from "./chunks.ts";
+import { follow } from "./follow.ts";
+import { type MakeStream, produce } from "./produce.ts";
+import { replay } from "./replay.ts";
+import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
+
+export type { Chunk, MakeStream };
+
+export type ResumableStreamOptions = AdapterOptions & {
+  /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */
+  readonly waitUntil?: ((stored: Promise<unknown>) => void) | null;
+  /** After this long without a sign of life a producer counts as dead: 15,000 unless given. */
+  readonly silenceMs?: number;
+  /** Told when a stream fails or cannot be stored: `console.error` unless given. */
+  readonly onError?: (error: unknown) => void;
+};
+
+type Text = ReadableStream<string>;
+
+/** An id names one stream at a time, the newest. So the id of a chat can be used for all its answers. */
+export interface ResumableStreamContext {
+  /** Returns a function for the SDK's option `consumeSseStream`. `generation` is aborted when the stream is not wanted any more. */
+  record(id: string, generation?: AbortController): (sse: { stream: Text }) => Promise<void>;
+  /** Answers the SDK's request to resume. An answer that has ended is replayed if `lastMessageId`, the page's, is not its id. */
+  resumeResponse(
+    id: string,
+    options?: { readonly lastMessageId?: string | null | undefined },
+  ): Promise<Response>;
+  /** Ends a running or interrupted stream, from any process. Returns false if there was none. */
+  stopStream(id: string): Promise<boolean>;
+  /** Adds the rest to an interrupted stream. Of several callers one gets true, and only its `makeRest` is called. */
+  continueStream(
+    id: string,
+    makeRest: (stored: Chunk[], signal: AbortSignal) => Text | Promise<Text>,
+  ): Promise<boolean>;
+  /** Erases all streams of an id. */
+  deleteStreams(id: string): Promise<void>;
+  /** Returns the id of the context, to watch or prove it. */
+  contextOf(id: string): Promise<string>;
+  /** Starts a stream. It is stored whether or not the returned copy is read. */
+  createNewResumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text>;
+  /** Returns null if the stream has ended, and undefined if there is none. */
+  resumeExistingStream(id: string, skipCharacters?: number): Promise<Text | null | undefined>;
+  /** Resumes the stream, or starts it if there is none. Returns null if it has ended. */
+  resumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text | null>;
+  hasExistingStream(id: string): Promise<true | "DONE" | null>;
+}
+
+const headers = {
+  "content-type": "text/event-stream",
+  "cache-control": "no-cache",
+  "x-vercel-ai-ui-message-stream": "v1",
+  "x-accel-buffering": "no",
+};
+
+export function createResumableStreamContext(options: ResumableStreamOptions): ResumableStreamContext {
+  const ledger = connect(options);
+  // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
+  const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
+  checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+  const contextOf = async (id: string): Promise<string> => prefix + (await requiredNameOf("id", id));
+  const open = async (id: string, skipCharacters = 0): Promise<StreamLog> => {
+    checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
+    return new StreamLog(ledger, await contextOf(id));
+  };
+  const run = (log: StreamLog, stream: Stream, makeStream: MakeStream, skipCharacters?: number): Text => {
+    const stored = produce(log, stream, makeStream, onError);
+    waitUntil?.(stored);
+    return replay(log, stream, { skipCharacters });
+  };
+  const record = async (id: string, source: Text, generation: AbortController | undefined): Promise<void> => {
+    const makeStream: MakeStream = (signal) => {
+      signal.addEventListener("abort", () => generation?.abort());
+      return source;
+    };
+    try {
+      const log = await open(id);
+      await produce(log, await log.start(silenceMs), makeStream, onError);
+    } catch (error) {
+      onError(error);
+      await source.pipeTo(new WritableStream()).catch(onError);
+    }
+  };
+  return {
+    contextOf,
+    record:
+      (id, generation) =>
+      ({ stream }) => {
+        const stored = record(id, stream, generation);
+        waitUntil?.(stored);
+        return stored;
+      },
+    resumeResponse: async (id, { lastMessageId } = {}) =>
+      await respond(await open(id), lastMessageId ?? undefined),
+    stopStream: async (id) => await stop(await open(id)),
+    async continueStream(id, makeRest) {
+      const log = await open(id);
+      const stream = await log.current();
+      if (stream?.state !== "interrupted") return false;
+      const batches: Chunk[][] = [];
+      for await (const batch of follow(log, stream)) batches.push(batch);
+      const continued = await log.change(stream, "running");
+      if (continued !== undefined) run(log, continued, (signal) => makeRest(batches.flat(), signal));
+      return continued !== undefined;
+    },
+    deleteStreams: async (id) => await erase(await open(id)),
+    async createNewResumableStream(id, makeStream, skipCharacters) {
+      const log = await open(id, skipCharacters);
+      return run(log, await log.start(silenceMs), makeStream, skipCharacters);
+    },
+    resumeExistingStream: async (id, skipCharacters) =>
+      await resume(await open(id, skipCharacters), skipCharacters),
+    async resumableStream(id, makeStream, skipCharacters) {
+      const log = await open(id, skipCharacters);
+      const stream = await log.startFirst(silenceMs);
+      if (stream !== undefined) return run(log, stream, makeStream, skipCharacters);
+      return (await resume(log, skipCharacters)) ?? null;
+    },
+    async hasExistingStream(id) {
+      const stream = await (await open(id)).current();
+      return stream === undefined ? null : isOpen(stream) || "DONE";
+    },
+  };
+}
+
+/** The application had no chance to save an interrupted answer, so readers still need it. */
+function isOpen({ state }: Stream): boolean {
+  return state === "running" || state === "interrupted";
+}
+
+async function resume(log: StreamLog, skipCharacters: number | undefined): Promise<Text | null | undefined> {
+  const stream = await log.current();
+  return stream && (isOpen(stream) ? replay(log, stream, { skipCharacters }) : null);
+}
+
+async function respond(log: StreamLog, lastMessageId: string | undefined): Promise<Response> {
+  const stream = await log.current();
+  if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, lastMessageId))))
+    return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
+  const text = replay(log, stream, { keepAlive: ":\n\n" });
+  return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
+}
+
+/** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
+async function isMissed(log: StreamLog, stream: Stream, lastMessageId: string | undefined): Promise<boolean> {
+  if (lastMessageId === undefined) return false;
+  for await (const batch of follow(log, stream))
+    for (const chunk of batch)
+      if (typeof chunk !== "string" && chunk["type"] === "start" && chunk["messageId"] !== undefined)
+        return chunk["messageId"] !== lastMessageId;
+  return false;
+}
+
+async function stop(log: StreamLog): Promise<boolean> {
+  for (let stream = await log.current(); stream !== undefined && isOpen(stream);) {
+    if ((await log.change(stream, "stopped")) !== undefined) return true;
+    const changed = await log.current();
+    stream = changed?.start === stream.start && changed.since > stream.since ? changed : undefined;
+  }
+  return false;
+}
+
+async function erase(log: StreamLog): Promise<void> {
+  const eraseAll = (): Promise<void> => eraseContexts(log.ledger, [log.contextId], "stream deleted");
+  try {
+    await eraseAll();
+  } finally {
+    // A batch can arrive between the last erased entry and the record, where its producer does not notice the erasure.
+    if ((await log.newest(chunksKey)) !== undefined && (await log.current()) === undefined) await eraseAll();
+  }
+}
+
+function checkWhole(field: string, value: number, min: number, max: number): void {
+  if (!Number.isInteger(value) || value < min || value > max)
+    throw new RangeError(`${field} is ${value}: give a whole number from ${min} to ${max}`);
+}

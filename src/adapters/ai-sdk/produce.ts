@@ -1,0 +1,80 @@
+/**
+ * Stores a stream while it is produced. The producer needs no watch: a gap between the sequences of its own entries shows that
+ * another process has written, perhaps to stop it.
+ *
+ * @module
+ */
+
+import { batchesOf } from "./batches.ts";
+import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from "./stream-log.ts";
+
+/** `signal` aborts when the stream is stopped, replaced, deleted or given up by its readers. */
+export type MakeStream = (signal: AbortSignal) => ReadableStream<string> | Promise<ReadableStream<string>>;
+
+const heartbeatsPerSilence = 5;
+
+/** Resolves when the source has ended or is cancelled. */
+export async function produce(
+  log: StreamLog,
+  stream: Stream,
+  makeStream: MakeStream,
+  onError: (error: unknown) => void,
+): Promise<void> {
+  const unwanted = new AbortController();
+  // Heartbeats begin while the application still prepares its stream.
+  const source = (async () => (await makeStream(unwanted.signal)).getReader())();
+  const read = async () => await (await source).read();
+  const stop = (): void => {
+    unwanted.abort();
+    // Cancelling one branch of a tee settles only when the other has ended.
+    source.then((reader) => reader.cancel()).catch(() => {});
+  };
+  try {
+    await store(log, stream, batchesOf(read, stream.silenceMs / heartbeatsPerSilence), stop);
+  } catch (error) {
+    onError(error);
+    // The application saves its answer when the source has been read to its end.
+    const drain = async (): Promise<void> => {
+      while (!(await read()).done);
+    };
+    await Promise.allSettled([unwanted.signal.aborted || log.change(stream, "failed"), drain()]);
+  }
+}
+
+async function store(
+  log: StreamLog,
+  stream: Stream,
+  batches: ReturnType<typeof batchesOf>,
+  stop: () => void,
+): Promise<void> {
+  const { ledger, contextId } = log;
+  // A producer that continues a stream has not seen what came before its claim.
+  if (stream.since > stream.start && (await log.current())?.since !== stream.since) return stop();
+  let [after, count] = [stream.since, 0];
+  for await (const batch of batches) {
+    count += 1;
+    const metadata = { producer: String(stream.since), batch: String(count) };
+    const { sequence } = await ledger.put(contextId, chunksKey, JSON.stringify(batch), { metadata });
+    const changes: Change[] = [];
+    if (sequence > after + 1n)
+      for await (const entry of ledger.get(contextId, { after, before: sequence })) {
+        const change = changeIn(entry, stream);
+        if (change !== undefined) changes.push(change);
+      }
+    after = sequence;
+    if (changes.length === 0) continue;
+    stop();
+    if (changes.includes("deleted")) await eraseLate(log, sequence);
+    return;
+  }
+  await log.change(stream, "finished");
+}
+
+/** Erases the batch that was stored after its stream was deleted. */
+async function eraseLate({ ledger, contextId }: StreamLog, sequence: bigint): Promise<void> {
+  const { pending } = await ledger.eraseValue(contextId, sequence, { reason: "stream deleted" });
+  if (pending.length > 0)
+    throw new Error(
+      `the erasure of ${contextId}@${sequence} is recorded, but not confirmed by ${pending.length} nodes`,
+    );
+}

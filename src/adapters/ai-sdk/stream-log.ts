@@ -1,0 +1,105 @@
+/**
+ * The streams of one id, in one context. The newest `start` entry is the current stream. Its state changes by entries whose
+ * idempotency key names the state that they follow, so of several processes that change a state, one succeeds.
+ *
+ * @module
+ */
+
+import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
+import { erasureKey } from "../erase.ts";
+
+export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
+
+/** A state, or what has happened to the stream as a whole. */
+export type Change = State | "replaced" | "deleted";
+
+export interface Stream {
+  /** The sequence of its `start` entry. */
+  readonly start: bigint;
+  readonly state: State;
+  /** The sequence of the entry that set the state. While the stream runs, it names the producer. */
+  readonly since: bigint;
+  /** After this long without an entry the producer counts as dead. */
+  readonly silenceMs: number;
+}
+
+const startKey = "start";
+export const chunksKey = "chunks";
+
+const stateKeyOf = (start: bigint): string => `state:${start}`;
+
+/** Returns what an entry after its start means for a stream, if anything. */
+export function changeIn(entry: LedgerEntry, { start }: Stream): Change | undefined {
+  if (entry.key === startKey) return "replaced";
+  if (entry.key === stateKeyOf(start)) return entry.json<Pick<Stream, "state">>().state;
+  if (entry.key !== erasureKey) return undefined;
+  const { from, to } = entry.json<{ from: number; to: number }>();
+  return from <= start && start <= to ? "deleted" : undefined;
+}
+
+export class StreamLog {
+  readonly ledger: LedgerClient;
+  readonly contextId: string;
+
+  constructor(ledger: LedgerClient, contextId: string) {
+    this.ledger = ledger;
+    this.contextId = contextId;
+  }
+
+  async newest(key = ""): Promise<LedgerEntry | undefined> {
+    return (await this.ledger.last(this.contextId, { key, limit: 1 }))[0];
+  }
+
+  async latestSequence(): Promise<bigint> {
+    return (await this.newest())?.sequence ?? 0n;
+  }
+
+  async current(): Promise<Stream | undefined> {
+    const start = await this.newest(startKey);
+    if (start === undefined) return undefined;
+    const stream = started(start.sequence, start.json<Pick<Stream, "silenceMs">>().silenceMs);
+    const changed = await this.newest(stateKeyOf(stream.start));
+    if (changed === undefined) return stream;
+    return { ...stream, state: changed.json<Pick<Stream, "state">>().state, since: changed.sequence };
+  }
+
+  /** Starts a stream that replaces the current one. */
+  async start(silenceMs: number): Promise<Stream> {
+    const { entry } = await this.ledger.append(this.contextId, startKey, { silenceMs });
+    return started(entry.sequence, silenceMs);
+  }
+
+  /** Starts a stream unless there is one. */
+  async startFirst(silenceMs: number): Promise<Stream | undefined> {
+    const latest = await this.latestSequence();
+    if ((await this.newest(startKey)) !== undefined) return undefined;
+    const start = await this.#claim(`first:${latest}`, startKey, { silenceMs });
+    return start === undefined ? undefined : started(start, silenceMs);
+  }
+
+  /** Returns undefined if another change came first. */
+  async change(stream: Stream, state: State): Promise<Stream | undefined> {
+    const since = await this.#claim(`after:${stream.since}`, stateKeyOf(stream.start), { state });
+    return since === undefined ? undefined : { ...stream, state, since };
+  }
+
+  async #claim(
+    idempotencyKey: string,
+    key: string,
+    payload: Record<string, string | number>,
+  ): Promise<bigint | undefined> {
+    // Tells a retry of this call from the call of another process.
+    const metadata = { claim: crypto.randomUUID() };
+    try {
+      const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
+      return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
+    } catch (error) {
+      if (readFailure(error).reason === "IDEMPOTENCY_KEY_REUSED") return undefined;
+      throw error;
+    }
+  }
+}
+
+function started(start: bigint, silenceMs: number): Stream {
+  return { start, state: "running", since: start, silenceMs };
+}

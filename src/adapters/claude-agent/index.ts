@@ -1,0 +1,144 @@
+/**
+ * What `converge-ledger/claude-agent` exports: a session store for the Claude Agent SDK.
+ *
+ * @module
+ */
+
+import type { LedgerClient, ListOptions } from "../../client/index.ts";
+import { type AdapterOptions, connect } from "../connect.ts";
+import { eraseContexts } from "../erase.ts";
+import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
+import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
+import { Summaries } from "./summaries.ts";
+import { appendLines, isLine } from "./transcript.ts";
+
+export type LedgerSessionStoreOptions = AdapterOptions & {
+  /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
+  readonly foldSessionSummary?: FoldSummary;
+};
+
+const summariesAtOnce = 16;
+
+export class LedgerSessionStore {
+  /** Defined if the options have `foldSessionSummary`. */
+  readonly listSessionSummaries?: (projectKey: string) => Promise<SessionSummary[]>;
+  readonly #ledger: LedgerClient;
+  readonly #prefix: string;
+  readonly #summaries: Summaries | undefined;
+  /** The last write of each session that has writes under way. */
+  readonly #writes = new Map<string, Promise<void>>();
+
+  constructor(options: LedgerSessionStoreOptions) {
+    this.#ledger = connect(options);
+    this.#prefix = options.prefix ?? "claude/";
+    if (options.foldSessionSummary === undefined) return;
+    const summaries = new Summaries(this.#ledger, options.foldSessionSummary);
+    this.#summaries = summaries;
+    this.listSessionSummaries = (projectKey) => this.#listSummaries(summaries, projectKey);
+  }
+
+  /** Returns the id of the context of a transcript, to watch or prove it. */
+  async contextOf({ projectKey, sessionId, subpath }: SessionKey): Promise<string> {
+    const session = `${await this.#projectOf(projectKey)}/${await requiredNameOf("sessionId", sessionId)}`;
+    return subpath === undefined ? session : `${session}/${await requiredNameOf("subpath", subpath)}`;
+  }
+
+  async append(key: SessionKey, entries: readonly SessionEntry[]): Promise<void> {
+    const lines = [...entries];
+    if (lines.length === 0) return;
+    await this.#inOrder(key, async () => {
+      const contextId = await this.contextOf(key);
+      const id = key.subpath ?? key.sessionId;
+      const name = encodeName(id);
+      const receipts = await appendLines(
+        this.#ledger,
+        contextId,
+        lines,
+        name === (await nameOf(id)) ? {} : { name },
+      );
+      // The lines are stored. Without this summary a list only reads more of them.
+      if (key.subpath === undefined) await this.#summaries?.update(contextId, key, receipts).catch(() => {});
+    });
+  }
+
+  async load(key: SessionKey): Promise<SessionEntry[] | null> {
+    const contextId = await this.contextOf(key);
+    const lines: SessionEntry[] = [];
+    for await (const entry of this.#ledger.get(contextId))
+      if (isLine(entry)) lines.push(await this.#ledger.read(contextId, entry).json<SessionEntry>());
+    return lines.length === 0 ? null : lines;
+  }
+
+  async listSessions(projectKey: string): Promise<ListedSession[]> {
+    const sessions = await this.#below(await this.#projectOf(projectKey));
+    return sessions.map(({ id, mtime }) => ({ sessionId: id, mtime }));
+  }
+
+  async listSubkeys({ projectKey, sessionId }: SessionKey): Promise<string[]> {
+    return (await this.#below(await this.contextOf({ projectKey, sessionId }))).map(({ id }) => id);
+  }
+
+  /** Erases a transcript; without `subpath`, those of the session's subagents too. */
+  async delete(key: SessionKey): Promise<void> {
+    await this.#inOrder(key, async () => {
+      const own = await this.contextOf(key);
+      const subagents: string[] = [];
+      const unanswered: string[] = [];
+      const below: ListOptions = { prefix: `${own}/`, onUnanswered: (nodes) => unanswered.push(...nodes) };
+      if (key.subpath === undefined)
+        for await (const { contextId } of this.#ledger.list(below)) subagents.push(contextId);
+      await eraseContexts(this.#ledger, [...subagents, own], "session deleted");
+      if (unanswered.length > 0)
+        throw new Error(
+          `${unanswered.join(", ")} did not answer, and may have transcripts of subagents: delete the session again later`,
+        );
+    });
+  }
+
+  async #projectOf(projectKey: string): Promise<string> {
+    return this.#prefix + (await requiredNameOf("projectKey", projectKey));
+  }
+
+  /** Lists the sessions of a project, or the subpaths of a session. */
+  async #below(parent: string): Promise<{ id: string; mtime: number }[]> {
+    const found = [];
+    for await (const { contextId, lastAppendedAtNs } of this.#ledger.list({ prefix: `${parent}/` })) {
+      const name = contextId.slice(parent.length + 1);
+      const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId)));
+      if (id !== undefined) found.push({ id, mtime: Number(lastAppendedAtNs / 1_000_000n) });
+    }
+    return found;
+  }
+
+  /** A name that was cut is whole in the metadata of each line. */
+  async #longIdIn(contextId: string): Promise<string | undefined> {
+    for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true }))
+      if (metadata["name"] !== undefined) return idOf(metadata["name"]);
+    return undefined;
+  }
+
+  async #listSummaries(summaries: Summaries, projectKey: string): Promise<SessionSummary[]> {
+    const sessions = (await this.listSessions(projectKey)).values();
+    const found: SessionSummary[] = [];
+    const readSome = async (): Promise<void> => {
+      for (const { sessionId, mtime } of sessions) {
+        const key = { projectKey, sessionId };
+        const { data } = await summaries.read(await this.contextOf(key), key);
+        if (data !== undefined) found.push({ sessionId, mtime, data });
+      }
+    };
+    await Promise.all(Array.from({ length: summariesAtOnce }, readSome));
+    return found;
+  }
+
+  async #inOrder({ projectKey, sessionId }: SessionKey, write: () => Promise<void>): Promise<void> {
+    const session = JSON.stringify([projectKey, sessionId]);
+    const written = this.#writes.get(session)?.then(write, write) ?? write();
+    this.#writes.set(session, written);
+    try {
+      await written;
+    } finally {
+      if (this.#writes.get(session) === written) this.#writes.delete(session);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+import type { LedgerClient, Receipt } from "../../client/index.ts";
+import { erasureKey } from "../erase.ts";
+import type { FoldSummary, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
+import { isLine } from "./transcript.ts";
+
+/** The summary of all lines up to a sequence. It is true whichever writer stores it, so writers need no lock. */
+interface Folded {
+  readonly through: number;
+  readonly data?: SessionSummary["data"] | undefined;
+}
+
+const summaryKey = "summary";
+const entriesPerSummary = 16n;
+
+/** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
+export class Summaries {
+  readonly #ledger: LedgerClient;
+  readonly #fold: FoldSummary;
+
+  constructor(ledger: LedgerClient, fold: FoldSummary) {
+    this.#ledger = ledger;
+    this.#fold = fold;
+  }
+
+  async read(contextId: string, key: SessionKey): Promise<Folded> {
+    const [entry] = await this.#ledger.last(contextId, { key: summaryKey, limit: 1 });
+    const stored = entry && (await this.#ledger.read(contextId, entry).json<Folded>());
+    return await this.#foldAfter(contextId, key, stored ?? { through: 0 });
+  }
+
+  /** Stores a summary if one is due after these lines. */
+  async update(contextId: string, key: SessionKey, appended: readonly Receipt[]): Promise<void> {
+    if (!appended.some(({ sequence, duplicate }) => !duplicate && sequence % entriesPerSummary === 0n))
+      return;
+    await this.#ledger.put(contextId, summaryKey, JSON.stringify(await this.read(contextId, key)));
+  }
+
+  async #foldAfter(contextId: string, key: SessionKey, known: Folded): Promise<Folded> {
+    let { through, data } = known;
+    for await (const entry of this.#ledger.get(contextId, { after: BigInt(through) })) {
+      // The known summary may quote what was erased.
+      if (entry.key === erasureKey && known.through > 0)
+        return await this.#foldAfter(contextId, key, { through: 0 });
+      through = Number(entry.sequence);
+      if (!isLine(entry)) continue;
+      const line = await this.#ledger.read(contextId, entry).json<SessionEntry>();
+      ({ data } = this.#fold(data && { sessionId: key.sessionId, mtime: 0, data }, key, [line]));
+    }
+    return { through, data };
+  }
+}

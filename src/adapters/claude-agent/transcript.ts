@@ -1,0 +1,86 @@
+/**
+ * One transcript in one context: an entry for each line.
+ *
+ * @module
+ */
+
+import {
+  type LedgerClient,
+  type LedgerEntry,
+  type NewValue,
+  readFailure,
+  type Receipt,
+} from "../../client/index.ts";
+import { nameOf } from "../names.ts";
+import type { SessionEntry } from "./contract.ts";
+
+/** Marks the entries that are lines. */
+const lineKeyPrefix = "line:";
+/** Leaves room in an idempotency key for the generation and the number of a part. */
+const uuidLengthMax = 96;
+
+/** The ids of lines without a uuid whose append has failed. The SDK retries with the same objects. */
+const retriedIds = new WeakMap<SessionEntry, string>();
+
+export function isLine({ key }: LedgerEntry): boolean {
+  return key.startsWith(lineKeyPrefix);
+}
+
+/** Appends the lines whose uuid the transcript does not have yet, and those without one. */
+export async function appendLines(
+  ledger: LedgerClient,
+  contextId: string,
+  lines: readonly SessionEntry[],
+  metadata: Record<string, string>,
+): Promise<Receipt[]> {
+  const generation = await generationOf(ledger, contextId);
+  const drawnIds = new Map<SessionEntry, string>();
+  const draw = (line: SessionEntry): string => {
+    const id = drawnIds.get(line) ?? retriedIds.get(line) ?? crypto.randomUUID();
+    drawnIds.set(line, id);
+    retriedIds.delete(line);
+    return id;
+  };
+  const values = new Map<string, NewValue>();
+  for (const [at, line] of lines.entries()) {
+    const { type, uuid } = line;
+    const id =
+      typeof uuid === "string" && uuid !== "" ? await nameOf(uuid, uuidLengthMax) : `${draw(line)}:${at}`;
+    const key = lineKeyPrefix + (typeof type === "string" ? await nameOf(type) : "");
+    if (!values.has(id))
+      values.set(id, { key, payload: JSON.stringify(line), metadata, idempotencyKey: `${generation}:${id}` });
+  }
+  try {
+    return await putNew(ledger, contextId, [...values.values()]);
+  } catch (error) {
+    for (const [line, id] of drawnIds) retriedIds.set(line, id);
+    throw error;
+  }
+}
+
+/** Idempotency keys stay used after an erasure, so a transcript that is stored again needs other ones. */
+async function generationOf(ledger: LedgerClient, contextId: string): Promise<bigint> {
+  try {
+    return (await ledger.describe(contextId)).wholeErasureSequence ?? 0n;
+  } catch (error) {
+    if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return 0n;
+    throw error;
+  }
+}
+
+/** The ledger refuses a whole batch if one uuid is stored with other contents. Halving finds that line and leaves it out. */
+async function putNew(
+  ledger: LedgerClient,
+  contextId: string,
+  values: readonly NewValue[],
+): Promise<Receipt[]> {
+  try {
+    return await ledger.putBatch(contextId, values);
+  } catch (error) {
+    if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+    if (values.length === 1) return [];
+    const half = values.length >> 1;
+    const first = await putNew(ledger, contextId, values.slice(0, half));
+    return [...first, ...(await putNew(ledger, contextId, values.slice(half)))];
+  }
+}

@@ -1,0 +1,135 @@
+import { afterAll, describe, expect, test } from "bun:test";
+import * as sdk from "@anthropic-ai/claude-agent-sdk";
+import { runSessionStoreConformance } from "@anthropic-ai/claude-agent-sdk/testing";
+import { LedgerSessionStore } from "../../../src/adapters/claude-agent/index.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { startServerProcess } from "../../support/server-process.ts";
+
+const server = await startServerProcess();
+afterAll(() => server[Symbol.asyncDispose]());
+const ledger = createLedgerClient({ url: server.url });
+
+const newPrefix = () => `${crypto.randomUUID()}/`;
+const newStore = (prefix = newPrefix(), client = ledger) =>
+  new LedgerSessionStore({
+    client,
+    prefix,
+    foldSessionSummary: sdk.foldSessionSummary,
+  }) satisfies sdk.SessionStore;
+const dir = "/garden";
+const sessionId = crypto.randomUUID();
+const key = { projectKey: "-garden", sessionId };
+
+function conversation(length: number): sdk.SessionStoreEntry[] {
+  const uuids = Array.from({ length }, () => crypto.randomUUID());
+  return uuids.map((uuid, at) => {
+    const type = at % 2 === 0 ? "user" : "assistant";
+    const message = { role: type, content: `message ${at}` };
+    return {
+      type,
+      uuid,
+      parentUuid: uuids[at - 1] ?? null,
+      sessionId,
+      timestamp: new Date(at).toISOString(),
+      message,
+    };
+  });
+}
+
+describe("the SDK's conformance tests", () => runSessionStoreConformance(() => newStore(), { test }));
+
+test.each(["with", "without"])("the SDK's session functions work %s summaries", async (mode) => {
+  const sessionStore = mode === "with" ? newStore() : new LedgerSessionStore({ url: server.url });
+  const options = { sessionStore, dir };
+  const subagent = { ...key, subpath: "subagents/agent-a1" };
+  await sessionStore.append(key, conversation(40));
+  await sessionStore.append(subagent, conversation(2));
+  await sdk.renameSession(sessionId, "Ferns", options);
+  await sdk.tagSession(sessionId, "green", options);
+  expect(await sdk.listSessions(options)).toMatchObject([
+    { sessionId, customTitle: "Ferns", tag: "green", firstPrompt: "message 0" },
+  ]);
+  expect(await sdk.listSubagents(sessionId, options)).toEqual(["a1"]);
+  expect(await sdk.getSubagentMessages(sessionId, "a1", options)).toHaveLength(2);
+  const fork = await sdk.forkSession(sessionId, options);
+  await sdk.deleteSession(sessionId, options);
+  expect(await sdk.listSessions(options)).toMatchObject([{ sessionId: fork.sessionId }]);
+  expect(await sdk.getSessionMessages(fork.sessionId, options)).toHaveLength(40);
+  for (const erased of [key, subagent]) {
+    const entries = await Array.fromAsync(ledger.get(await sessionStore.contextOf(erased)));
+    expect(entries.filter((entry) => !entry.erased)).toMatchObject([{ key: "converge-ledger/erasure" }]);
+  }
+});
+
+test("a uuid is stored once, and again after another process has deleted the session", async () => {
+  const prefix = newPrefix();
+  const [one, other, lines] = [newStore(prefix), newStore(prefix), conversation(9)];
+  for (let round = 0; round < 3; round += 1) {
+    await Promise.all([one.append(key, lines.slice(0, 5)), other.append(key, lines.slice(0, 5))]);
+    await one.append(key, [
+      ...lines.map((line, at) => (at === 2 ? { ...line, changed: true } : line)),
+      ...lines,
+    ]);
+    expect(await other.load(key)).toEqual(lines);
+    await other.delete(key);
+    expect(await one.load(key)).toBeNull();
+  }
+});
+
+test("a line without a uuid is added each time, except by a retry", async () => {
+  let lost = 2;
+  const store = newStore(newPrefix(), {
+    ...ledger,
+    async putBatch(...given) {
+      const receipts = await ledger.putBatch(...given);
+      if (lost-- > 0) throw new Error("the answer was lost");
+      return receipts;
+    },
+  });
+  const line = { type: "tag" };
+  const attempts = await Promise.allSettled([1, 2, 3].map(() => store.append(key, [line, line])));
+  expect(attempts.map(({ status }) => status)).toEqual(["rejected", "rejected", "fulfilled"]);
+  expect(await store.load(key)).toHaveLength(2);
+  await store.append(key, [line]);
+  expect(await store.load(key)).toHaveLength(3);
+});
+
+test("appends of any size keep the order of their calls", async () => {
+  const store = newStore();
+  const large = [{ type: "image", uuid: "u".repeat(300), data: "é".repeat(3_000_000) }];
+  const batches = [large, conversation(1100), conversation(1)];
+  await Promise.all([...batches, large].map((lines) => store.append(key, lines)));
+  expect(await store.load(key)).toEqual(batches.flat());
+});
+
+test("odd and long ids stay apart and are listed as they were given", async () => {
+  const store = newStore();
+  const ids = ["a", "a/a", "a%2Fa", "..", "\n\uD800", `${"é".repeat(900)}1`, `${"é".repeat(900)}2`];
+  for (const id of ids) {
+    await store.append({ ...key, sessionId: id }, [{ type: id }]);
+    await store.append({ ...key, sessionId: "a", subpath: id }, [{ type: id }]);
+  }
+  expect((await store.listSessions(key.projectKey)).map((each) => each.sessionId).toSorted()).toEqual(
+    ids.toSorted(),
+  );
+  expect((await store.listSubkeys({ ...key, sessionId: "a" })).toSorted()).toEqual(ids.toSorted());
+  await expect(store.delete({ ...key, subpath: "" })).rejects.toThrow("subpath is empty");
+});
+
+test("a list reads only the end of a transcript, and forgets what was erased", async () => {
+  let reads = 0;
+  const sessionStore = newStore(newPrefix(), {
+    ...ledger,
+    read(...given) {
+      reads += 1;
+      return ledger.read(...given);
+    },
+  });
+  const lines = conversation(300);
+  while (lines.length > 0) await sessionStore.append(key, lines.splice(0, 7));
+  reads = 0;
+  expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 0" }]);
+  expect(reads).toBeLessThanOrEqual(16);
+  await ledger.erase(await sessionStore.contextOf(key), 1);
+  expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 2" }]);
+});
