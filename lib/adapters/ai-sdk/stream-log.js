@@ -6,6 +6,7 @@
  */
 import { readFailure } from "../../client/index.js";
 import { erasureKey } from "../erase.js";
+const commitMsMax = 30_000;
 const startKey = "start";
 export const chunksKey = "chunks";
 const stateKeyOf = (start) => `state:${start}`;
@@ -53,15 +54,16 @@ export class StreamLog {
         const latest = await this.latestSequence();
         if ((await this.newest(startKey)) !== undefined)
             return undefined;
-        const start = await this.#claim(`first:${latest}`, startKey, { silenceMs });
+        const start = await this.#claim(latest, startKey, { silenceMs });
         return start === undefined ? undefined : started(start, silenceMs);
     }
     /** Returns undefined if another change came first. */
     async change(stream, state) {
-        const since = await this.#claim(`after:${stream.since}`, stateKeyOf(stream.start), { state });
+        const since = await this.#claim(stream.since, stateKeyOf(stream.start), { state });
         return since === undefined ? undefined : { ...stream, state, since };
     }
-    async #claim(idempotencyKey, key, payload) {
+    async #claim(after, key, payload) {
+        const idempotencyKey = `${key}:after:${after}`;
         // Tells a retry of this call from the call of another process.
         const metadata = { claim: crypto.randomUUID() };
         try {
@@ -69,10 +71,15 @@ export class StreamLog {
             return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
         }
         catch (error) {
-            if (readFailure(error).reason === "IDEMPOTENCY_KEY_REUSED")
-                return undefined;
-            throw error;
+            if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED")
+                throw error;
         }
+        // A claim is refused as soon as the other one is queued, which may be before it can be read.
+        const signal = AbortSignal.timeout(commitMsMax);
+        for await (const { kind } of this.ledger.watch(this.contextId, { key, after, signal }))
+            if (kind === "entry")
+                break;
+        return undefined;
     }
 }
 function started(start, silenceMs) {

@@ -23,6 +23,7 @@ export interface Stream {
   readonly silenceMs: number;
 }
 
+const commitMsMax = 30_000;
 const startKey = "start";
 export const chunksKey = "chunks";
 
@@ -73,30 +74,35 @@ export class StreamLog {
   async startFirst(silenceMs: number): Promise<Stream | undefined> {
     const latest = await this.latestSequence();
     if ((await this.newest(startKey)) !== undefined) return undefined;
-    const start = await this.#claim(`first:${latest}`, startKey, { silenceMs });
+    const start = await this.#claim(latest, startKey, { silenceMs });
     return start === undefined ? undefined : started(start, silenceMs);
   }
 
   /** Returns undefined if another change came first. */
   async change(stream: Stream, state: State): Promise<Stream | undefined> {
-    const since = await this.#claim(`after:${stream.since}`, stateKeyOf(stream.start), { state });
+    const since = await this.#claim(stream.since, stateKeyOf(stream.start), { state });
     return since === undefined ? undefined : { ...stream, state, since };
   }
 
   async #claim(
-    idempotencyKey: string,
+    after: bigint,
     key: string,
     payload: Record<string, string | number>,
   ): Promise<bigint | undefined> {
+    const idempotencyKey = `${key}:after:${after}`;
     // Tells a retry of this call from the call of another process.
     const metadata = { claim: crypto.randomUUID() };
     try {
       const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
       return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
     } catch (error) {
-      if (readFailure(error).reason === "IDEMPOTENCY_KEY_REUSED") return undefined;
-      throw error;
+      if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
     }
+    // A claim is refused as soon as the other one is queued, which may be before it can be read.
+    const signal = AbortSignal.timeout(commitMsMax);
+    for await (const { kind } of this.ledger.watch(this.contextId, { key, after, signal }))
+      if (kind === "entry") break;
+    return undefined;
   }
 }
 
