@@ -6,7 +6,6 @@
  */
 import { readFailure } from "../../client/index.js";
 import { erasureKey } from "../erase.js";
-const commitMsMax = 30_000;
 const startKey = "start";
 export const chunksKey = "chunks";
 const stateKeyOf = (start) => `state:${start}`;
@@ -71,15 +70,13 @@ export class StreamLog {
             return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
         }
         catch (error) {
-            if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED")
+            const { reason, sequence = "0" } = readFailure(error);
+            if (reason !== "IDEMPOTENCY_KEY_REUSED")
                 throw error;
+            // A claim is refused as soon as the other one is queued, which may be before it can be read.
+            await this.ledger.last(this.contextId, { key, limit: 1, minSequence: BigInt(sequence) });
+            return undefined;
         }
-        // A claim is refused as soon as the other one is queued, which may be before it can be read.
-        const signal = AbortSignal.timeout(commitMsMax);
-        for await (const { kind } of this.ledger.watch(this.contextId, { key, after, signal }))
-            if (kind === "entry")
-                break;
-        return undefined;
     }
 }
 function started(start, silenceMs) {

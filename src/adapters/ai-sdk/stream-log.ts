@@ -23,7 +23,6 @@ export interface Stream {
   readonly silenceMs: number;
 }
 
-const commitMsMax = 30_000;
 const startKey = "start";
 export const chunksKey = "chunks";
 
@@ -96,13 +95,12 @@ export class StreamLog {
       const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
       return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;
     } catch (error) {
-      if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      const { reason, sequence = "0" } = readFailure(error);
+      if (reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      // A claim is refused as soon as the other one is queued, which may be before it can be read.
+      await this.ledger.last(this.contextId, { key, limit: 1, minSequence: BigInt(sequence) });
+      return undefined;
     }
-    // A claim is refused as soon as the other one is queued, which may be before it can be read.
-    const signal = AbortSignal.timeout(commitMsMax);
-    for await (const { kind } of this.ledger.watch(this.contextId, { key, after, signal }))
-      if (kind === "entry") break;
-    return undefined;
   }
 }
 
