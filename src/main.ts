@@ -15,12 +15,14 @@ import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
 import { withoutPassword } from "./core/postgres-url.ts";
 import type { OpenStore } from "./ledger/store-port.ts";
+import type { LocalMemory } from "./mcp/local-memory.ts";
 import { NoticeBoard } from "./server/notice-board.ts";
-import type { Server } from "./server/server.ts";
+import type { Server, ServerOptions } from "./server/server.ts";
 import type { Postgres, PostgresOptions } from "./store/postgres/postgres-store.ts";
 import { openSqliteStore } from "./store/sqlite-store.ts";
 import type { Within } from "./supervisor/spec.ts";
 import { createLog, lineOutput, logStyle } from "./system/log.ts";
+import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
 
 const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
@@ -33,6 +35,7 @@ function tools(): Tools {
   const loadHasher = async (): Promise<Hasher> => await (await import("./hash/load-hasher.ts")).loadHasher();
   return {
     serve,
+    localMemory,
     loadHasher,
     async *verifyData(directory) {
       const { verifyData } = await import("./damage/verify-data.ts");
@@ -88,6 +91,36 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
   for (const warning of warnings) log.warn(warning);
   const within = endOnMistakes(log);
   const hangUps = hasTerminal() ? undefined : listenForHangUps(log);
+  let server: Server;
+  try {
+    server = await start({ config, log, within, print: (text) => process.stdout.write(text) });
+  } catch (error) {
+    const why = (await import("./server/start-failure.ts")).startFailure(error);
+    if (why === undefined) throw error;
+    log.error(`cannot start: ${why}`);
+    return 1;
+  }
+  hangUps?.answer(() => server.reload());
+  await announce(config, server);
+  return await ended(server, log, hangUps);
+}
+
+async function localMemory(): Promise<LocalMemory> {
+  const [{ LocalMemory }, { memoryConfig }] = await Promise.all([
+    import("./mcp/local-memory.ts"),
+    import("./server/memory-server.ts"),
+  ]);
+  const config = memoryConfig(memoryDirectory());
+  const log = createProcessLog(config);
+  const within = endOnMistakes(log);
+  return new LocalMemory(config.data, () => start({ config, log, within, isLocalMemory: true }));
+}
+
+/** Opens the storage, and starts a server on it. */
+async function start(
+  options: Pick<ServerOptions, "config" | "log" | "within" | "print" | "isLocalMemory">,
+): Promise<Server> {
+  const { config, log } = options;
   const notices = new NoticeBoard(log, () => performance.now());
   let wasOpen = false;
   const postgres = await postgresOf(config, { mayCreate: true, notices, log });
@@ -107,36 +140,23 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
   // With TLS it waits, so that a certificate that cannot be used leaves no directory behind.
   let early = config.tlsCert === undefined ? openStore() : undefined;
   early?.catch(() => {});
-  const [{ startServer }, { startFailure }] = await Promise.all([
-    import("./server/server.ts"),
-    import("./server/start-failure.ts"),
-  ]);
-  let server: Server;
-  try {
-    server = await startServer({
-      config,
-      log,
-      build: { version: buildInfo.version, runtime: `bun ${Bun.version}` },
-      openStore() {
-        const opening = early ?? openStore();
-        early = undefined;
-        return opening;
-      },
-      postgres,
-      process,
-      notices,
-      within,
-      print: (text) => process.stdout.write(text),
-    });
-  } catch (error) {
-    const why = startFailure(error);
-    if (why === undefined) throw error;
-    log.error(`cannot start: ${why}`);
-    return 1;
-  }
-  hangUps?.answer(() => server.reload());
-  await announce(config, server);
-  return await ended(server, log, hangUps);
+  // Processes compete for the local memory, and those that lose need no server.
+  if (options.isLocalMemory) await early;
+  const { startServer } = await import("./server/server.ts");
+  const server = await startServer({
+    ...options,
+    build: { version: buildInfo.version, runtime: `bun ${Bun.version}` },
+    openStore() {
+      const opening = early ?? openStore();
+      early = undefined;
+      return opening;
+    },
+    postgres,
+    process,
+    notices,
+  });
+  if (postgres !== undefined || !isMemoryDirectory(config.data)) return server;
+  return await (await import("./server/memory-server.ts")).published(server, config);
 }
 
 /** Gives errors that nobody catches to the part of the server in which they happen; others are mistakes that end the process. */

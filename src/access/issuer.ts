@@ -94,12 +94,16 @@ export class Issuer {
   async issueFirst(made: TokenText): Promise<boolean> {
     const { register, ledger } = this.#parts;
     await register.refresh();
-    if (register.firstId === undefined)
-      await this.#record(made, { name: "admin", scopes: allScopes, expiresAtMs: undefined }, serverAuthor);
+    if (register.firstId === undefined) await this.issueAdmin(made);
     if (register.firstId === made.id) return true;
     if (register.tokens.has(made.id))
       await appendRecord(ledger, "revoked", { id: made.id, at: undefined }, serverAuthor);
     return false;
+  }
+
+  /** Issues a token with all scopes in the name of the server. */
+  async issueAdmin(made: TokenText): Promise<void> {
+    await this.#record(made, { name: "admin", scopes: allScopes, expiresAtMs: undefined }, serverAuthor);
   }
 
   /** Returns the tokens after an id that are no wider than the caller: the scopes of others name their contexts. */

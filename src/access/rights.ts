@@ -120,6 +120,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/(?:traces|logs)$/, onEach("append")],
   // It only says that metrics are not stored.
   [/^\/v1\/metrics$/, anyCaller],
+  // Its tools call the methods above with the pass of their caller.
+  [/^\/mcp$/, anyCaller],
   [/^\/metrics$/, operate],
   // The page has no data, and asks for the token itself.
   [/^\/console(?:$|\/)/, open],

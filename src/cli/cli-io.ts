@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { encodeUtf8 } from "../core/utf8.ts";
+import type { LocalMemory } from "../mcp/local-memory.ts";
 
 /** Where a command's output goes. */
 export interface Sink {
@@ -14,6 +15,8 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The command line as bytes, if some of it is not UTF-8 and has lost characters as text. */
   readonly rawArguments?: readonly Uint8Array[] | undefined;
+  /** Set if commands call the local memory in place of the server that their settings name. */
+  readonly memory?: LocalMemory;
   readonly stdin: {
     readonly isTerminal: boolean;
     /** Yields everything, unchanged. */

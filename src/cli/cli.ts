@@ -125,6 +125,8 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   leave: async () => (await import("./commands/leave.ts")).leaveCommand,
   keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
   token: async () => (await import("./commands/token.ts")).tokenCommand,
+  mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
+  memory: async () => (await import("./commands/memory.ts")).memoryCommand.bind(undefined, runCli),
   config: async () => (await import("./commands/config.ts")).configCommand,
   proto: async () => (await import("./commands/proto.ts")).protoCommand,
   completion: async () => (await import("./commands/completion.ts")).completionCommand,
@@ -146,5 +148,7 @@ async function createProgram(
   const loading = Object.entries(commands).map(([key, load]) => (isEnough && key !== name ? [] : [load()]));
   for (const make of await Promise.all(loading.flat())) program.addCommand(make(io, tools, program));
   for (const command of [program, ...program.commands]) command.exitOverride().configureOutput(output);
+  // What follows `memory` belongs to the command that it runs.
+  if (name === "memory") program.enablePositionalOptions().commands[0]?.passThroughOptions();
   return program;
 }

@@ -12,11 +12,12 @@ import { type ClientConfig, ConfigError, isLoopbackHost, type Resolved, tokenVar
 import { bearerText } from "../core/bearer-text.ts";
 import { asError, quote } from "../core/errors.ts";
 import { asWritten } from "../core/text-file.ts";
+import type { LocalMemory } from "../mcp/local-memory.ts";
 import { adminPort } from "../system/admin-port.ts";
 import { fileStamp, whyUnreadable } from "../system/file-access.ts";
 import { keyFileText } from "../system/replace-file.ts";
 import type { CliIo } from "./cli-io.ts";
-import { proxyVariable } from "./errors.ts";
+import { proxyVariable, UsageError } from "./errors.ts";
 
 export interface Credentials {
   /** The token as it is now; empty for none. */
@@ -44,6 +45,29 @@ export async function loadCredentials(io: CliIo, settings: Resolved<"client">): 
       return fetch(input, { ...init, headers, tls: tls() });
     },
   };
+}
+
+/** Returns how to call the local memory, and starts its server if there is none. */
+export async function memoryTarget(
+  memory: LocalMemory,
+  { config, settings }: Resolved<"client">,
+): Promise<{ url: string; credentials: Credentials }> {
+  const misfit = settings.find(
+    ({ field, from }) => ["url", "tokenFile"].includes(field.name) && from === "flag",
+  );
+  if (misfit !== undefined)
+    throw new UsageError(
+      `${misfit.field.flag} does not apply to the local memory, which has its own address and token`,
+    );
+  const tls = await findTls(config);
+  const url = await memory.address();
+  const credentials: Credentials = {
+    token: () => memory.tokenFor(url),
+    hint: `the token came from ${memory.tokenFile}`,
+    tls,
+    fetch: (input, init) => memory.fetch(input, { ...init, tls: tls() }),
+  };
+  return { url, credentials };
 }
 
 function findToken(

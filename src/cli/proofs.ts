@@ -4,16 +4,14 @@
  * @module
  */
 
-import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
+import type { ProvenEvidence } from "../client/evidence.ts";
 import { readCheckpoint } from "../client/growth.ts";
-import type { LogChoice } from "../client/integrity-calls.ts";
+import { entryEvidence, evidenceOf } from "../client/make-evidence.ts";
 import { defined } from "../core/defined.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { verifyConsistency } from "../proofs/merkle/consistency-proof.ts";
-import { formatEvidence } from "../proofs/tlog/evidence.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { ProofChoice } from "./commands/prove.ts";
 import type { WrittenText } from "./output.ts";
@@ -51,17 +49,9 @@ async function proveEntry(
   hasher: Hasher,
   { contextId, sequence: asked }: Extract<ProofChoice, { kind: "entry" }>,
 ): Promise<WrittenText> {
-  const { client, signal } = session;
-  const sequence = asked ?? (await client.describe(contextId, { signal })).latestSequence;
-  const answer = await client.integrity.proveInclusion(contextId, { sequence, checkpoint: true }, { signal });
-  const { text, proven } = await evidenceOf(session, hasher, { contextId }, answer);
-  const { subject, checkpoint } = proven;
-  if (
-    subject.kind !== "entry" ||
-    subject.record.contextId !== contextId ||
-    BigInt(subject.record.sequence) !== sequence
-  )
-    throw new Error(`the server proved something else than entry ${sequence}; nothing was written`);
+  const { text, proven } = await entryEvidence(session, hasher, contextId, asked);
+  const { checkpoint } = proven;
+  const sequence = proven.index + 1;
   const summary = `entry ${sequence} of ${checkpoint.size}, root ${checkpoint.size}:${hex(checkpoint.root)}`;
   const facts = { contextId, sequence: String(sequence), ...signedFacts(proven) };
   return { text, summary, facts, field: "evidence" };
@@ -78,24 +68,6 @@ async function proveContext(session: Session, hasher: Hasher, contextId: string)
   const summary = `context of ${size} entries with root ${size}:${hex(root)}, in the log of logs of size ${checkpoint.size}`;
   const state = { contextId, contextSize: String(size), contextRoot: root.toBase64() };
   return { text, summary, facts: { ...state, ...signedFacts(proven) }, field: "evidence" };
-}
-
-/** Makes an evidence file of an answer and verifies it with the keys that the server names. */
-async function evidenceOf(
-  { client, signal }: Session,
-  hasher: Hasher,
-  log: LogChoice,
-  { proof, record, checkpoint }: Pick<ProveInclusionResponse, "proof" | "record" | "checkpoint">,
-): Promise<{ text: string; proven: ProvenEvidence }> {
-  if (proof === undefined || checkpoint === "")
-    throw new Error("the server's answer has no proof or no checkpoint");
-  const index = Number(proof.leafIndex);
-  if (!Number.isSafeInteger(index))
-    throw new Error(`the server's answer has an impossible index, ${proof.leafIndex}`);
-  const text = formatEvidence({ record, index, hashes: proof.hashes, checkpoint });
-  const { verifierKeys: keys } = await client.integrity.verifierKeys(log, { signal });
-  const proven = await verifyEvidence(text, { keys, hasher: hasher });
-  return { text, proven };
 }
 
 function signedFacts({ checkpoint, signers }: ProvenEvidence): object {

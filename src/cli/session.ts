@@ -62,11 +62,12 @@ export interface Target extends Pick<Session, "url" | "credentials"> {
 /** Reads the settings of a command, and the files that they name. */
 export async function loadTarget(io: CliIo, options: SessionOptions): Promise<Target> {
   const settings = await loadSettings(io, "client", options);
-  const { loadCredentials } = await import("./credentials.ts");
+  const { loadCredentials, memoryTarget } = await import("./credentials.ts");
   const isDefault = settings.settings.some(
     ({ field, from }) => field.name === "timeoutMs" && from === "default",
   );
   const timeoutMs = options.takesLong && isDefault ? 3_600_000 : settings.config.timeoutMs;
+  if (io.memory !== undefined) return { timeoutMs, ...(await memoryTarget(io.memory, settings)) };
   return { ...settings.config, timeoutMs, credentials: await loadCredentials(io, settings) };
 }
 

@@ -2,6 +2,7 @@ import type { BackupTools } from "../backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../config.ts";
 import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
+import type { LocalMemory } from "../mcp/local-memory.ts";
 import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../proofs/integrity.ts";
 
 /** What commands use of the rest of the program; the entry file hands it in. */
@@ -9,6 +10,8 @@ export interface Tools {
   /** Runs a server until it is told to stop, and returns the exit code. */
   serve(settings: Resolved<"server">): Promise<number>;
   loadHasher(): Promise<Hasher>;
+  /** Returns the ledger in `~/.converge-ledger`, whose server this process runs if no other does. */
+  localMemory(): Promise<LocalMemory>;
   /**
    * Hashes everything in the data directory of a stopped node anew, and writes nothing there. `result` comes last.
    * Throws an Error that says why if the directory cannot be read or is in use.

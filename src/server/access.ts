@@ -22,6 +22,8 @@ interface AccessParts extends Pick<GateParts, "ledger" | "writesOf">, Omit<Regis
   readonly config: ServerConfig;
   readonly log: Log;
   readonly sources?: CallerSources;
+  /** If `admin.token` is missing, a new token is issued for it. */
+  readonly needsTokenFile?: boolean;
   readonly olderServers: () => Promise<readonly string[]>;
 }
 
@@ -37,6 +39,7 @@ export interface Access {
 }
 
 const startMs = 2000;
+const tokenFileMs = 15_000;
 const retryMs = 250;
 const quietAttempts = 4;
 
@@ -72,7 +75,7 @@ export function createAccess(parts: AccessParts): Access {
           "anyone who reaches the proxy of --allow-host may do everything; give --auth always to require tokens",
         );
       const late = Promise.withResolvers<void>();
-      const cancel = clock.after(startMs, late.resolve);
+      const cancel = clock.after(parts.needsTokenFile ? tokenFileMs : startMs, late.resolve);
       await Promise.race([prepare(print), late.promise]);
       cancel();
     },
@@ -88,6 +91,11 @@ export function createAccess(parts: AccessParts): Access {
           const text = keepFirstToken(made.text, config.data, log);
           print?.(text);
           warnOfEarlierTokens();
+        }
+        if (parts.needsTokenFile && !existsSync(join(config.data, "admin.token"))) {
+          const another = newToken();
+          await issuer.issueAdmin(another);
+          keepFirstToken(another.text, config.data, log);
         }
         return notices.clear("tokens");
       } catch (error) {

@@ -58,6 +58,8 @@ export interface ServerOptions {
   readonly notices: NoticeBoard;
   /** Shows what must not be in the log: the first token. */
   readonly print?: (text: string) => void;
+  /** Set if no person runs this server: it has `admin.token` before it is started, a new one if that was lost. */
+  readonly isLocalMemory?: boolean;
   /** Lets parts learn of errors that nobody catches. */
   readonly within?: Within;
 }
@@ -195,6 +197,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     olderServers: () => ledger.erasures.olderServers(),
     sources,
     writesOf: tenants.writesOf,
+    needsTokenFile: options.isLocalMemory ?? false,
     config,
     ledger: extension?.ledger ?? ledger,
   });

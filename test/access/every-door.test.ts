@@ -15,6 +15,7 @@ import type { AppendStreamResponse } from "../../src/gen/converge/ledger/v1/ledg
 import { Health } from "../../src/gen/grpc/health/v1/health_pb.ts";
 import { createHttpApp } from "../../src/rpc/http/app.ts";
 import { routes } from "../../src/rpc/http/rest/routes.ts";
+import { mcpTypes } from "../support/mcp-call.ts";
 import { until } from "../support/until.ts";
 import {
   answers,
@@ -47,6 +48,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /console/*": { "GET /console/c/any": "public" },
   "GET /readyz": { "GET /readyz": "public", "GET /readyz?verbose": "operate" },
   "GET /metrics": { "GET /metrics": "operate", "HEAD /metrics": "operate" },
+  "ALL /mcp": { "POST /mcp": "caller" },
   "ALL /v1/session": { "POST /v1/session": "caller", "DELETE /v1/session": "caller" },
   "ALL /v1/*": { "GET /v1/openapi.json": "caller", "GET /v1/contexts/c/watch": "read:c" },
   "GET /tlog/*": {
@@ -196,7 +198,11 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         // The front page is not served to other pages.
         if (path === "/" && origin !== null) continue;
         const headers = { ...bearer(token), ...(origin && { origin }) };
-        const answer = await fetch(`${server.url}${path}`, { method, headers });
+        const ping = path === "/mcp" && {
+          body: '{"jsonrpc":"2.0","id":1,"method":"ping"}',
+          headers: { ...headers, ...mcpTypes },
+        };
+        const answer = await fetch(`${server.url}${path}`, { method, headers, ...ping });
         await answer.body?.cancel();
         expect(answer.ok ? 200 : answer.status).toBe({ allowed: 200, SCOPE_MISSING: 403 }[expected] ?? 401);
         expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);

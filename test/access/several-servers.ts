@@ -1,4 +1,5 @@
 import { expect } from "bun:test";
+import { callTool } from "../support/mcp-call.ts";
 import type { ServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 import { bearer, clientOf, idOf, outcome, printedTokens } from "./guarded-server.ts";
@@ -20,6 +21,12 @@ export async function expectSharedTokens(servers: readonly ServerProcess[]): Pro
       await fetch(`${issuer.url}/v1/contexts/${contextId}/entries`, { headers: bearer(token) })
     ).text();
     expect(stored.match(/"converge-ledger\/by":"agent /g)).toHaveLength(2 * servers.length);
+    const context = `${contextId}/mcp`;
+    const follows = servers.map(({ url }) => callTool({ url, token }, "follow", { context, after: 0 }));
+    await callTool({ url: issuer.url, token }, "remember", { context, text: "over MCP" });
+    for (const heard of await Promise.all(follows)) expect(heard).toMatch(/"agent .*over MCP/);
+    for (const { url } of servers)
+      expect(await callTool({ url, token }, "prove", { context })).toContain('"verified":true');
     const watches = await Promise.all(
       servers.map(({ url }) => fetch(`${url}/v1/contexts/${contextId}/watch?ticket=${ticket}`)),
     );

@@ -5,6 +5,7 @@ import { loadHasher } from "../../src/hash/load-hasher.ts";
 export const clientTools: Tools = {
   serve: () => Promise.reject(new Error("serve was called")),
   loadHasher,
+  localMemory: () => Promise.reject(new Error("localMemory was called")),
   verifyData: () => {
     throw new Error("verifyData was called");
   },

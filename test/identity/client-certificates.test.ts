@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { readFailure } from "../../src/client/index.ts";
 import { ContextService } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { callTool } from "../support/mcp-call.ts";
 import { canSign } from "../support/self-signed.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
@@ -88,6 +89,16 @@ describe.skipIf(!canSign)("client certificates (needs openssl)", () => {
     [undefined, "a", "TOKEN_MISSING"],
   ])("%p appends to %s: %s", async (name, contextId, expected) => {
     expect(await append(clients(name), contextId)).toBe(expected);
+  });
+
+  test("MCP tools have the scopes and the name of the certificate", async () => {
+    const host = {
+      url: server.url,
+      tls: { ca: text("ca"), cert: text("planner"), key: text("planner.key") },
+    };
+    await callTool(host, "remember", { context: "a-mcp", text: "hello" });
+    expect(await callTool(host, "recall", { context: "a-mcp" })).toMatch(/cert:.*CN=planner/);
+    expect(await callTool(host, "recall", { context: "b" })).toStartWith("SCOPE_MISSING");
   });
 
   test("a token counts in the place of any certificate", async () => {

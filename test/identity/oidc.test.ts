@@ -4,6 +4,7 @@ import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
 import { Oidc } from "../../src/identity/oidc.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
+import { callTool } from "../support/mcp-call.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { silentLog } from "../support/silent-log.ts";
 import { patienceMs, until } from "../support/until.ts";
@@ -125,6 +126,8 @@ test("a server starts without its issuer; scopes and limits hold, and a watch ou
   published = [first];
   const client = createLedgerClient({ url: server.url, token: () => sign({ jti: crypto.randomUUID() }) });
   await client.append("a", "k", "1");
+  const host = { url: server.url, token: await sign() };
+  expect(await callTool(host, "recall", { context: "a" })).toContain("oidc:planner");
   expect(await client.append("b", "k", "1").catch(readFailure)).toMatchObject({ reason: "SCOPE_MISSING" });
   let asked = 0;
   const token = () => sign(asked++ === 0 ? { exp: Date.now() / 1000 + 5 } : {});
@@ -136,4 +139,5 @@ test("a server starts without its issuer; scopes and limits hold, and a watch ou
   expect((await next).value.sequence).toBe(2n);
   await entries.return(undefined as never);
   expect(await client.append("a", "k", "3").catch(readFailure)).toMatchObject({ reason: "QUOTA_EXCEEDED" });
+  expect(await callTool(host, "remember", { context: "a", text: "3" })).toStartWith("QUOTA_EXCEEDED");
 });

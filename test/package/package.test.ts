@@ -13,6 +13,7 @@ import { capture } from "../../scripts/steps/run.ts";
 import { openLoopbackNetwork } from "../../scripts/trials/world/loopback-network.ts";
 import { runInChromium, runtimes } from "../client/verified-runtimes.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { toolMessage } from "../support/mcp-call.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { copyProject, install, type Installed, packProject } from "./installed.ts";
 import { type Program, start } from "./programs.ts";
@@ -73,6 +74,16 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       import("converge-ledger/src/client/ledger-client.ts").then((old) =>
         console.log(old.createLedgerClient === createLedgerClient, typeof createVerifiedClient));`;
     expect(await installed.run("node", "--eval", program)).toBe("true function\n");
+  });
+
+  test("npx converge-ledger mcp remembers in the home directory", async () => {
+    const input = Buffer.from(toolMessage("remember", { text: "packed" }));
+    const answer: unknown = await Bun.$`npx converge-ledger mcp < ${input}`
+      .cwd(installed.folder)
+      .env(installed.env)
+      .json();
+    expect(answer).toHaveProperty("result");
+    expect(await installed.run("npx", "converge-ledger", "memory", "get", "memory")).toContain("packed");
   });
 
   test("an agent goes on through a restart of the server, and remembers through its own", async () => {

@@ -63,11 +63,21 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "access", "ledger", "rpc", "client/split-value.ts", "system/in-lanes.ts"],
     packages: ["@bufbuild/protobuf/", "node:"],
   },
+  // Tools reach the ledger through its client alone.
+  mcp: {
+    mayUse: [
+      ...["core", "client", "gen", "hash", ...files],
+      ...["rpc/byte-budget.ts", "rpc/connect-error.ts", "rpc/large/large-message.ts"],
+      ...["store/data-directory.ts", "store/directory-lock.ts", "store/sqlite-failure.ts"],
+    ],
+    packages: ["@modelcontextprotocol/", "node:"],
+  },
   console: { mayUse: none, packages: none },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
       "otel/receive.ts",
+      "mcp/http.ts",
       "http2",
       "console",
       "core",
@@ -106,6 +116,8 @@ const rules: Readonly<Record<string, Rule>> = {
       "copy/copy-ledger.ts",
       "access/scopes.ts",
       "backup/backup-tools.ts",
+      "mcp/local-memory.ts",
+      "mcp/stdio.ts",
       ...files,
     ],
     // proto/ is the project's own folder: the executable carries the text of its files.
@@ -114,7 +126,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
-      ...["identity", "quotas"],
+      ...["identity", "quotas", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],

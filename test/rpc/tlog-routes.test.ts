@@ -19,6 +19,7 @@ function appOver(corsOrigins: readonly string[] = []) {
     renderMetrics: async () => "",
     metricsContentType: "text/plain",
     corsOrigins,
+    shutdown: { draining: new AbortController().signal, over: new AbortController().signal },
     keepOpen: () => {},
     rest: () => undefined,
   });

@@ -9,13 +9,16 @@ import { cors as connectCors } from "@connectrpc/connect";
 import type { Log } from "../../core/log.ts";
 import { withoutEndlessDeadline } from "../connect-error.ts";
 import { type Check, isReady, type Readiness } from "../health-service.ts";
-import { allOf, type ReceivedBody } from "./received-body.ts";
+import { afterBody, allOf, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
-import { rawPath, inWords, refuseGrpc, refusePath } from "./refusals.ts";
+import { rawPath, inWords, methodWrong, refuseGrpc, refusePath } from "./refusals.ts";
+import { problem } from "./rest/answers.ts";
+import { refuseForeignPage } from "./rest/append.ts";
 import { type Rest, toConsole } from "./rest/routes.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
+import type { Shutdown } from "../shutdown.ts";
 import { serveTlog } from "./tlog-routes.ts";
 import type { Pass } from "../../access/pass.ts";
 import { onAll } from "../../access/scopes.ts";
@@ -37,6 +40,9 @@ export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   readonly keepOpen: (request: Request) => void;
   /** Returns where gRPC is served, if that is known. */
   readonly grpcPort?: () => number;
+  readonly shutdown: Shutdown;
+  /** Of the program. */
+  readonly version?: string;
 }
 
 /** Ids may have slashes, encoded or as they are. */
@@ -90,6 +96,9 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
   app.get("/console", toConsole);
   app.get("/console/*", async ({ req }) => (await import("../../console/serve-page.ts")).servePage(req.raw));
   app.all(sessionPath, ({ req, env }) => answerSession(req.raw, env.pass));
+  app.all("/mcp", async ({ req, env }) =>
+    afterBody(req.raw, await serveMcp(parts, req.raw, env.pass).catch(problem)),
+  );
   app.all("/v1/*", (context) => {
     const request = context.req.raw;
     const path = rawPath(request.url);
@@ -119,6 +128,25 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
   });
   app.notFound((context) => refusePath(context.req.raw));
   return app;
+}
+
+async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Promise<Response> {
+  refuseForeignPage(request, parts.corsOrigins);
+  if (request.method !== "POST") {
+    const refusal = problem(methodWrong(request.method, "connect an MCP client with Streamable HTTP"));
+    refusal.headers.set("allow", "POST");
+    return refusal;
+  }
+  const { answerMcp } = await import("../../mcp/http.ts");
+  return await answerMcp(request, {
+    version: parts.version ?? "0.0.0",
+    stopping: parts.shutdown.draining,
+    callerId: pass.caller.id,
+    async callLedger(call) {
+      const handler = parts.handlers.get(rawPath(call.url));
+      return handler === undefined ? refusePath(call) : await serveRpc(handler, call, pass, undefined);
+    },
+  });
 }
 
 /** Answers a call by its universal handler; `body` is what was read of the request's body before, if anything. */
@@ -207,7 +235,14 @@ function corsFor(origins: readonly string[]): ReturnType<typeof cors> {
     allowMethods: [...connectCors.allowedMethods],
     // Those that a page asks for: logins, traces and proxies have headers of their own, and the origin is trusted.
     allowHeaders: [],
-    exposeHeaders: [...connectCors.exposedHeaders, "ETag", "Retry-After", "Warning", "WWW-Authenticate"],
+    exposeHeaders: [
+      ...connectCors.exposedHeaders,
+      "ETag",
+      "Mcp-Session-Id",
+      "Retry-After",
+      "Warning",
+      "WWW-Authenticate",
+    ],
     maxAge: 7200,
   });
 }

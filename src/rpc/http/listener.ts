@@ -36,8 +36,6 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly log: Log;
   readonly notices: Notices;
-  /** Of the program. */
-  readonly version?: string;
 }
 
 /** Calls that are told that they are cut have this long to carry it to their clients. */

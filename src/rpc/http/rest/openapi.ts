@@ -118,6 +118,7 @@ export function openApi(routes: readonly Route[], version: string): Json {
   for (const route of routes)
     paths[route.template] = { ...paths[route.template], [route.method.toLowerCase()]: operationOf(route) };
   for (const signal of ["Traces", "Logs"]) paths[`/v1/${signal.toLowerCase()}`] = { post: exportOf(signal) };
+  paths["/mcp"] = { post: mcpOperation() };
   return {
     openapi: "3.1.0",
     info: {
@@ -171,6 +172,20 @@ function exportOf(signal: string): Json {
     responses: {
       200: { description: "The records are on disk, except those that partialSuccess counts.", content },
       "4XX": { description: "The request was refused: a google.rpc.Status says why.", content },
+    },
+  };
+}
+
+function mcpOperation(): Json {
+  const content = contentOf({ "application/json": undefined });
+  return {
+    operationId: "mcp",
+    summary: "Send one message of the Model Context Protocol (Streamable HTTP)",
+    requestBody: { required: true, content },
+    responses: {
+      200: { description: "The JSON-RPC response.", content: { ...content, "text/event-stream": {} } },
+      202: { description: "The notification was accepted." },
+      "4XX": { description: "The message or its caller was refused." },
     },
   };
 }

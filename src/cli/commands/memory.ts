@@ -1,0 +1,44 @@
+import { Command } from "commander";
+import type { LocalMemory } from "../../mcp/local-memory.ts";
+import type { CliIo } from "../cli-io.ts";
+import { Ended, interruptedExitCode } from "../errors.ts";
+import type { Tools } from "../tools.ts";
+
+const examples = `
+Examples:
+  converge-ledger memory
+  converge-ledger memory ls
+  converge-ledger memory tail memory -f
+
+Without a command it prints the address of the console, and keeps the memory open until Ctrl-C.`;
+
+type Run = (args: readonly string[], io: CliIo, tools: Tools) => Promise<number>;
+
+/** `memory [COMMAND]`: runs another command, with `run`, on the ledger that `mcp` uses by default. */
+export function memoryCommand(run: Run, io: CliIo, tools: Tools): Command {
+  return new Command("memory")
+    .description("run a command on the local memory of mcp, or open its console")
+    .argument("[COMMAND...]", "a command that talks to a server, with its arguments")
+    .addHelpText("after", examples)
+    .action(async (args: string[]) => {
+      await using memory = await tools.localMemory();
+      const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
+      const exitCode = await (args.length === 0
+        ? keepOpen(io, memory)
+        : run(args, { ...io, env, memory }, tools));
+      if (exitCode !== 0) throw new Ended(exitCode);
+    });
+}
+
+/** The address changes when another process takes the memory over. */
+async function keepOpen(io: CliIo, memory: LocalMemory): Promise<number> {
+  const interrupt = new AbortController();
+  io.onInterrupt(() => interrupt.abort());
+  await io.stderr.write(`sign in with the token in ${memory.tokenFile}; Ctrl-C ends\n`);
+  for (let shown = ""; !interrupt.signal.aborted; await Bun.sleep(250)) {
+    const url = await memory.address();
+    if (url !== shown) await io.stdout.write(`${url}/console/\n`);
+    shown = url;
+  }
+  return interruptedExitCode;
+}

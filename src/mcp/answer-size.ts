@@ -1,0 +1,40 @@
+/**
+ * How large the answers of tools are. Hosts refuse or cut long ones, and models pay for every byte.
+ *
+ * @module
+ */
+
+import { limits } from "../core/limits.ts";
+import { utf8Length, withoutControls } from "../core/utf8.ts";
+
+/** Leaves room for a cursor, a note, the address of a resource and the envelope of the protocol. */
+export const contentBytesMax = limits.mcpAnswerBytesMax - 8000;
+
+/** Stored text is always inside a string of JSON, so it cannot pose as another entry. */
+export function answerText(value: unknown): string {
+  return withoutControls(JSON.stringify(value));
+}
+
+/** Returns what a value adds to a message, in which it is escaped a second time. */
+export function sentBytes(value: unknown): number {
+  return utf8Length(JSON.stringify(answerText(value)));
+}
+
+/** The items of one answer. */
+export class Page<Item> {
+  readonly items: Item[] = [];
+  readonly #itemsMax: number;
+  #bytes = 0;
+
+  constructor(itemsMax: number) {
+    this.#itemsMax = itemsMax;
+  }
+
+  /** Returns false if the page is full. */
+  add(item: Item): boolean {
+    this.#bytes += sentBytes(item);
+    if (this.items.length === this.#itemsMax || this.#bytes > contentBytesMax) return false;
+    this.items.push(item);
+    return true;
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * `POST /mcp`. Each request stands alone, so any server of a ledger can answer it. Loaded with the first one.
+ *
+ * @module
+ */
+
+import {
+  createMcpHandler,
+  isInitializeRequest,
+  type JSONRPCMessage,
+  type RequestId,
+} from "@modelcontextprotocol/server";
+import { createLedgerClient, type LedgerClient } from "../client/index.ts";
+import { limits } from "../core/limits.ts";
+import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
+import { toConnectError } from "../rpc/connect-error.ts";
+import { nextTurn } from "../rpc/large/large-message.ts";
+import { cancelledBy, idOf, readMessage, replacementOf } from "./messages.ts";
+import { createMcpServer, type McpParts } from "./server.ts";
+
+export interface McpHttpParts extends Omit<McpParts, "client"> {
+  readonly callerId: string;
+  /** Answers a call of the ledger's API inside this process, as the caller of the MCP request. */
+  readonly callLedger: (request: Request) => Promise<Response>;
+}
+
+/** Apart from the budget of other requests, so that these cannot crowd them out. */
+const budget = new ByteBudget(limits.mcpHeldBytesMax, "MCP requests");
+/** What a request holds besides its body and the entries that it reads. */
+const requestBytes = 64 * 1024;
+/** Clients of 2025 cancel with a second request. Their session id has no state: it only tells whose request is meant. */
+const sessionHeader = "mcp-session-id";
+const cancellable = new Map<string, AbortController>();
+
+/** Throws LedgerError if the server holds too much. */
+export async function answerMcp(request: Request, parts: McpHttpParts): Promise<Response> {
+  using account = budget.open();
+  const body = await readBody(request, account);
+  const received = readMessage(body);
+  if ("refusal" in received)
+    return refusal(received.refusal, body.length > limits.mcpMessageBytesMax ? 413 : 400);
+  account.add(requestBytes);
+  const { message } = received;
+  const { headers } = request;
+  const session = headers.get(sessionHeader) ?? crypto.randomUUID();
+  const nameOf = (id: RequestId | undefined): string => JSON.stringify([parts.callerId, session, id]);
+  cancellable.get(nameOf(cancelledBy(message)))?.abort();
+  const cancel = new AbortController();
+  if ("id" in message) cancellable.set(nameOf(message.id), cancel);
+  try {
+    const signal = AbortSignal.any([request.signal, cancel.signal]);
+    const read = new Request("http://localhost/mcp", { method: "POST", headers, signal });
+    const answer = await exchange(read, message, { ...parts, client: innerClient(parts, account, signal) });
+    if (isInitializeRequest(message)) answer.headers.set(sessionHeader, session);
+    return answer;
+  } finally {
+    cancellable.delete(nameOf(idOf(message)));
+    cancel.abort();
+  }
+}
+
+async function exchange(request: Request, message: JSONRPCMessage, parts: McpParts): Promise<Response> {
+  const handler = createMcpHandler(() => createMcpServer(parts), { keepAliveMs: 0 });
+  const answer = await handler.fetch(request, { parsedBody: message });
+  const text = await answer.text();
+  const replacement = replacementOf(text, idOf(message));
+  return replacement === undefined ? new Response(text, answer) : refusal(replacement, answer.status);
+}
+
+/** Stops reading once the body is too long. */
+async function readBody({ body }: Request, account: ByteAccount): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  let length = 0;
+  for await (const piece of body?.values({ preventCancel: true }) ?? []) {
+    account.add(piece.length);
+    pieces.push(piece);
+    length += piece.length;
+    if (length > limits.mcpMessageBytesMax) break;
+  }
+  return Buffer.concat(pieces);
+}
+
+/** Tools make one call at a time, so `account` counts the answer to the latest. */
+function innerClient({ callLedger }: McpHttpParts, account: ByteAccount, over: AbortSignal): LedgerClient {
+  let held = 0;
+  const transform = (piece: Uint8Array, out: TransformStreamDefaultController<Uint8Array>): void => {
+    over.throwIfAborted();
+    held += piece.length;
+    try {
+      account.add(piece.length);
+    } catch (error) {
+      throw toConnectError(error);
+    }
+    out.enqueue(piece);
+  };
+  return createLedgerClient({
+    url: "http://localhost",
+    retryMs: 10_000,
+    timeoutMs: 30_000,
+    onRetry() {},
+    async fetch(input, init) {
+      // Without a socket in between, a search would leave other callers no turn.
+      await nextTurn();
+      const signal = AbortSignal.any([over, init?.signal ?? over]);
+      signal.throwIfAborted();
+      account.add(-held);
+      held = 0;
+      const answer = await callLedger(new Request(input as string, { ...init, signal }));
+      return new Response(answer.body?.pipeThrough(new TransformStream({ transform }), { signal }), answer);
+    },
+  });
+}
+
+function refusal(text: string, status: number): Response {
+  return new Response(text, { status, headers: { "content-type": "application/json" } });
+}

@@ -1,0 +1,16 @@
+import { realpathSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+/** Returns the data directory of the local memory, which `mcp` uses without `--url`. */
+export function memoryDirectory(): string {
+  return join(homedir(), ".converge-ledger");
+}
+
+export function isMemoryDirectory(directory: string): boolean {
+  try {
+    return realpathSync(memoryDirectory()) === realpathSync(directory);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,151 @@
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { randomBytes } from "node:crypto";
+import { bearer, idOf, startGuarded } from "../../access/guarded-server.ts";
+import { callTool, mcpTypes, toolMessage } from "../../support/mcp-call.ts";
+import { patienceMs } from "../../support/until.ts";
+import { type Answer, untilWatchers } from "./hosts.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startGuarded("--limit", "small/* entries=1");
+afterAll(() => server[Symbol.asyncDispose]());
+const { url, admin, adminToken } = server;
+const asAdmin = { url, token: adminToken };
+const call = async (name: string, given: object) =>
+  JSON.parse(await callTool(asAdmin, name, given)) as Answer;
+
+async function pages(name: string, given: object): Promise<Answer[]> {
+  const page = await call(name, given);
+  return [page, ...(page.next ? await pages(name, { ...given, ...page.next }) : [])];
+}
+
+async function found(given: object): Promise<number[]> {
+  return (await pages("recall", given)).flatMap(({ entries }) => entries.map(({ sequence }) => sequence));
+}
+
+test("pages have every entry once, in both directions, however much escaping adds", async () => {
+  const all = Array.from({ length: 30 }, (_, at) => at + 1);
+  const entry = {
+    key: '"'.repeat(1024),
+    payload: '\u0001"'.repeat(3000),
+    metadata: { m: '"'.repeat(16_000) },
+  };
+  const context = '"'.repeat(1024);
+  await admin.appendBatch(
+    context,
+    all.map(() => entry),
+  );
+  expect(await found({ context, limit: 200 })).toEqual(all.toReversed());
+  expect(await found({ context, after: 0, limit: "2", key: null })).toEqual(all);
+  expect(await found({ context, sequence: 3 })).toEqual([3]);
+  expect((await call("prove", { context })).note).toContain("too long");
+});
+
+test("a search reads a bounded part, and shows the place of its words", async () => {
+  const context = "search";
+  await admin.append(context, "Drinks", `${"İé ".repeat(5000)}Grüner TEE (hot)`);
+  await admin.putBatch(
+    context,
+    Array.from({ length: 5100 }, () => ({ key: "k", payload: "tee" })),
+  );
+  const [first, second] = await pages("recall", { context, words: "tee GRÜN drinks (hot" });
+  expect(first).toMatchObject({ entries: [], next: { before: 102 } });
+  expect(second?.entries[0]?.text).toEndWith("Grüner TEE (hot)");
+  expect(await pages("recall", { context, key: "Drinks" })).toMatchObject([{ entries: [{ sequence: 1 }] }]);
+});
+
+test.each([
+  ["text", Buffer.from('\uFEFF😀"é\n'.repeat(9000)), 0],
+  ["bytes", randomBytes(60_000), 0],
+  ["a split value", Buffer.from("€".repeat(1_420_000)), 4_170_000],
+])("read_on leads through %s", async (context, value, offset) => {
+  const sequence = Number((await admin.put(context, "k", value)).sequence);
+  expect(await found({ context })).toEqual([sequence]);
+  const pieces: Buffer[] = [];
+  for (let next: object | undefined = { sequence, offset }; next !== undefined;) {
+    const {
+      entries: [entry],
+    }: Answer = await call("recall", { context, ...next });
+    pieces.push(entry?.base64 ? Buffer.from(entry.base64, "base64") : Buffer.from(entry?.text ?? ""));
+    next = entry?.read_on;
+  }
+  expect(Buffer.concat(pieces).equals(value.subarray(offset))).toBe(true);
+});
+
+test("a repeated write is stored once, and an erased one is not recalled", async () => {
+  const context = "erased";
+  const write = { context, text: "secret", idempotency_key: "once" };
+  expect(await call("remember", write)).toEqual(await call("remember", write));
+  await admin.erase(context, { from: 1n, to: 1n });
+  expect(await found({ context })).not.toContain(1);
+  expect((await call("recall", { context, sequence: 1 })).entries[0]).toHaveProperty("erased");
+});
+
+test("contexts come in pages, without those of the ledger itself", async () => {
+  const names = Array.from({ length: 12 }, (_, at) => `list/${at + 10}${"\\".repeat(1000)}`);
+  await Promise.all(names.map((name) => admin.append(name, "k", "")));
+  const listed = (await pages("contexts", {})).flatMap(({ contexts }) =>
+    contexts.map(({ context }) => context),
+  );
+  expect(listed.filter((name) => /^(list|converge-ledger)\//.test(name))).toEqual(names);
+});
+
+test.each([
+  ["remember", {}, "text is missing"],
+  ["remember", { text: { a: 1 } }, "give a string"],
+  ["remember", { text: "a", context: "c".repeat(50_000) }, "1024"],
+  ["recall", { query: "a" }, "use context, key, words"],
+  ["recall", { limit: 201 }, "from 1 to 200"],
+  ["recall", { sequence: 9 }, "has 0 entries"],
+  ["recall", { words: "a ".repeat(13) }, "at most 12"],
+  ["follow", { wait_seconds: 0 }, "Nothing new yet"],
+])("%s says what to do (%#)", async (name, given, expected) => {
+  expect(await callTool(asAdmin, name, given)).toContain(expected);
+});
+
+test.each([
+  [403, { origin: "https://page.example" }, toolMessage("recall", {})],
+  [421, { host: "page.example" }, toolMessage("recall", {})],
+  [415, { "content-type": "text/plain" }, toolMessage("recall", {})],
+  [413, {}, toolMessage("remember", { text: "a".repeat(10_000_000) })],
+  [400, {}, toolMessage("remember", { text: Array.from({ length: 3000 }) })],
+  [400, {}, "[]"],
+  [400, {}, "{"],
+  [
+    200,
+    {},
+    JSON.stringify({ jsonrpc: "2.0", id: 1, method: "resources/read", params: { uri: "a".repeat(99_000) } }),
+  ],
+])("a bad request gets %d and a short answer (%#)", async (status, more, body) => {
+  const answer = await fetch(`${url}/mcp`, {
+    method: "POST",
+    body,
+    headers: { ...mcpTypes, ...bearer(adminToken), ...more },
+  });
+  expect(answer.status).toBe(status);
+  expect((await answer.text()).length).toBeLessThan(1000);
+});
+
+test("calls have the scopes, name, quota and lifetime of their token", async () => {
+  const agent = { url, token: await server.issue("read:small/*", "append:small/*") };
+  const context = "small/a";
+  for (const name of ["recall", "follow", "prove"])
+    expect(await callTool(agent, name)).toStartWith("SCOPE_MISSING");
+  expect(await callTool(agent, "remember", { text: "a" })).toStartWith("SCOPE_MISSING");
+  await callTool(agent, "remember", { context, text: "a" });
+  expect(await callTool(agent, "remember", { context, text: "b" })).toStartWith("QUOTA_EXCEEDED");
+  expect(await callTool(agent, "recall", { context })).toContain(`agent (${idOf(agent.token)})`);
+  expect(JSON.parse(await callTool(agent, "contexts"))).toMatchObject({ contexts: [{ context }] });
+  const waiting = callTool(agent, "follow", { context, wait_seconds: 50 });
+  await untilWatchers(url, 1, bearer(adminToken));
+  await admin.access.revoke(idOf(agent.token));
+  expect(await waiting).toStartWith("TOKEN_REVOKED");
+});
+
+test("a server that stops answers a waiting follow with its cursor", async () => {
+  await using own = await startGuarded();
+  const waiting = callTool({ url: own.url, token: own.adminToken }, "follow", { wait_seconds: 50 });
+  await untilWatchers(own.url, 1, bearer(own.adminToken));
+  own.signal("SIGTERM");
+  expect(JSON.parse(await waiting)).toMatchObject({ entries: [], next: { after: 0 } });
+  expect(await own.exited).toBe(0);
+});
