@@ -48,6 +48,25 @@ export declare const limits: {
     readonly otlpHeldBytesMax: number;
     /** Idempotency keys that are tried for log records whose times other records have too. */
     readonly otlpKeyVariantsMax: 64;
+    /** Of one message of an MCP host: bytes, and JSON values. */
+    readonly mcpMessageBytesMax: number;
+    readonly mcpValuesMax: 2000;
+    /** Every MCP answer is shorter, as it is sent. */
+    readonly mcpAnswerBytesMax: 32000;
+    /** One search stops after this much, and says where to continue. */
+    readonly mcpScannedEntriesMax: 5000;
+    readonly mcpScannedBytesMax: number;
+    readonly mcpWordsMax: 12;
+    /** Reads of one caller that run at once; others wait. */
+    readonly mcpReadsMax: 4;
+    /** A split value is read from its beginning for every piece. */
+    readonly mcpOffsetMax: number;
+    /** Hosts and proxies commonly give up after a minute. */
+    readonly mcpWaitSecondsMax: 50;
+    /** Calls of one host that are under way; further input waits. */
+    readonly mcpStdioCallsMax: 64;
+    /** All requests to /mcp that are under way, with the entries that they have read. */
+    readonly mcpHeldBytesMax: number;
     readonly sequenceMax: number;
     readonly lamportMax: bigint;
     /** How far received_lamport may be above a context's clock. */

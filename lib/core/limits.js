@@ -50,6 +50,25 @@ export const limits = {
     otlpHeldBytesMax: 192 * MiB,
     /** Idempotency keys that are tried for log records whose times other records have too. */
     otlpKeyVariantsMax: 64,
+    /** Of one message of an MCP host: bytes, and JSON values. */
+    mcpMessageBytesMax: MiB,
+    mcpValuesMax: 2000,
+    /** Every MCP answer is shorter, as it is sent. */
+    mcpAnswerBytesMax: 32_000,
+    /** One search stops after this much, and says where to continue. */
+    mcpScannedEntriesMax: 5000,
+    mcpScannedBytesMax: 8 * MiB,
+    mcpWordsMax: 12,
+    /** Reads of one caller that run at once; others wait. */
+    mcpReadsMax: 4,
+    /** A split value is read from its beginning for every piece. */
+    mcpOffsetMax: 32 * MiB,
+    /** Hosts and proxies commonly give up after a minute. */
+    mcpWaitSecondsMax: 50,
+    /** Calls of one host that are under way; further input waits. */
+    mcpStdioCallsMax: 64,
+    /** All requests to /mcp that are under way, with the entries that they have read. */
+    mcpHeldBytesMax: 128 * MiB,
     sequenceMax: Number.MAX_SAFE_INTEGER,
     lamportMax: 2n ** 62n,
     /** How far received_lamport may be above a context's clock. */

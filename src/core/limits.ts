@@ -64,6 +64,8 @@ export const limits = {
   mcpScannedEntriesMax: 5000,
   mcpScannedBytesMax: 8 * MiB,
   mcpWordsMax: 12,
+  /** Reads of one caller that run at once; others wait. */
+  mcpReadsMax: 4,
   /** A split value is read from its beginning for every piece. */
   mcpOffsetMax: 32 * MiB,
   /** Hosts and proxies commonly give up after a minute. */

@@ -1,6 +1,6 @@
 import { readFailure, type WatchItem } from "../client/index.ts";
 import { scan, type Search } from "./scan.ts";
-import type { Call } from "./tool.ts";
+import { type Call, wrongArgument } from "./tool.ts";
 
 /** Returns the entries after a sequence, or after the newest, as soon as there are any; none if `waitMs` pass first. */
 export async function follow(call: Call, search: Search, waitMs: number): Promise<object> {
@@ -47,6 +47,12 @@ async function nextChange(
     for await (const item of client.watch(context, { key, after: BigInt(after), signal }))
       if (item.kind === "entry" || item.kind === "reset") return item;
   } catch (error) {
+    if (readFailure(error).reason === "SEQUENCE_ABOVE_HEAD")
+      throw wrongArgument(
+        "after",
+        `is ${after}, above the newest entry`,
+        "leave it out to wait for new entries",
+      );
     if (!signal.aborted) throw error;
   }
   return undefined;

@@ -10,6 +10,7 @@ import { limits } from "../core/limits.ts";
 import { utf8Of } from "../core/readable-payload.ts";
 import { utf8Length } from "../core/utf8.ts";
 import { Page } from "./answer-size.ts";
+import { readingTurn } from "./reading-turns.ts";
 import { listedEntry } from "./shown-entry.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
@@ -35,6 +36,7 @@ export async function scan(call: Call, search: Search): Promise<Found> {
   const words = folded(search.words ?? "").match(/\S+/g) ?? [];
   if (words.length > limits.mcpWordsMax)
     throw wrongArgument("words", `has ${words.length} words`, `give at most ${limits.mcpWordsMax}`);
+  using _ = await readingTurn(call);
   const page = new Page<object>(search.limit);
   const entries = page.items;
   let through: number | undefined;

@@ -11,6 +11,7 @@ import { readableMark } from "../core/erasure.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { type Excerpt, excerptOf } from "./excerpt.ts";
+import { readingTurn } from "./reading-turns.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
 /** Of the payload in a list, and of the metadata. */
@@ -34,11 +35,13 @@ export function listedEntry(entry: LedgerEntry, focus: number): object {
 
 /** Returns as much of one entry as an answer holds, from the byte `offset` of its value on. */
 export async function readEntry(
-  { client, signal }: Call,
+  call: Call,
   context: string,
   sequence: number,
   offset: number,
 ): Promise<object> {
+  using _ = await readingTurn(call);
+  const { client, signal } = call;
   const [entry] = await client.last(context, { before: BigInt(sequence) + 1n, limit: 1, signal });
   if (entry?.sequence !== BigInt(sequence))
     throw wrongArgument("sequence", `is ${sequence}`, `the context has ${entry?.sequence ?? 0} entries`);

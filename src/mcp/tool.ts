@@ -11,6 +11,8 @@ import { refused } from "../core/reasons.ts";
 
 export interface Call {
   readonly client: LedgerClient;
+  /** Set where one process has several callers. */
+  readonly callerId?: string;
   /** Fires when the caller cancels. */
   readonly signal: AbortSignal;
   /** Fires when the process stops: a tool that waits answers with what it has. */

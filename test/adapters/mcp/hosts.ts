@@ -3,7 +3,6 @@ import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { Client as OldClient } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport as OldStdio } from "@modelcontextprotocol/sdk/client/stdio.js";
 import { StreamableHTTPClientTransport as OldHttp } from "@modelcontextprotocol/sdk/client/streamableHttp.js";
-import type { Transport } from "@modelcontextprotocol/sdk/shared/transport.js";
 import { builtExecutable } from "../../support/built-executable.ts";
 import { until } from "../../support/until.ts";
 
@@ -44,7 +43,7 @@ export async function connect(
       : new Stdio({ command: await builtExecutable(), args: ["mcp"], env: to });
   const errors: Error[] = [];
   client.onerror = (error) => errors.push(error);
-  await (client as OldClient).connect(transport as Transport);
+  await (client as OldClient).connect(transport);
   return {
     client,
     errors,

@@ -1,5 +1,6 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { randomBytes } from "node:crypto";
+import { readingTurn } from "../../../src/mcp/reading-turns.ts";
 import { bearer, idOf, startGuarded } from "../../access/guarded-server.ts";
 import { callTool, mcpTypes, toolMessage } from "../../support/mcp-call.ts";
 import { patienceMs } from "../../support/until.ts";
@@ -71,6 +72,16 @@ test.each([
   expect(Buffer.concat(pieces).equals(value.subarray(offset))).toBe(true);
 });
 
+test("the fifth read of a caller waits, and those of others do not", async () => {
+  const busy = { callerId: "busy" };
+  const turns = await Promise.all([busy, busy, busy, busy].map(readingTurn));
+  const fifth = readingTurn(busy);
+  using _ = await readingTurn({ callerId: "other" });
+  expect(Bun.peek.status(fifth)).toBe("pending");
+  for (const turn of turns) turn[Symbol.dispose]();
+  (await fifth)[Symbol.dispose]();
+});
+
 test("a repeated write is stored once, and an erased one is not recalled", async () => {
   const context = "erased";
   const write = { context, text: "secret", idempotency_key: "once" };
@@ -97,6 +108,7 @@ test.each([
   ["recall", { limit: 201 }, "from 1 to 200"],
   ["recall", { sequence: 9 }, "has 0 entries"],
   ["recall", { words: "a ".repeat(13) }, "at most 12"],
+  ["follow", { after: 9 }, "leave it out"],
   ["follow", { wait_seconds: 0 }, "Nothing new yet"],
 ])("%s says what to do (%#)", async (name, given, expected) => {
   expect(await callTool(asAdmin, name, given)).toContain(expected);

@@ -183,7 +183,10 @@ function mcpOperation(): Json {
     summary: "Send one message of the Model Context Protocol (Streamable HTTP)",
     requestBody: { required: true, content },
     responses: {
-      200: { description: "The JSON-RPC response.", content: { ...content, "text/event-stream": {} } },
+      200: {
+        description: "The JSON-RPC response. Protocol revisions of 2025 get it as a server-sent event.",
+        content,
+      },
       202: { description: "The notification was accepted." },
       "4XX": { description: "The message or its caller was refused." },
     },
