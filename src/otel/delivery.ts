@@ -90,7 +90,10 @@ export class Delivery {
       await send();
     } catch (error) {
       if (!has(error, "RATE_LIMITED")) throw error;
-      await (this.#slowed = this.#slowed.then(() => this.#atRate(send)));
+      const turn = this.#slowed.then(() => this.#atRate(send));
+      // Its refusal says nothing about the appends that wait behind it.
+      this.#slowed = turn.catch(() => {});
+      await turn;
     }
   }
 

@@ -140,6 +140,22 @@ test("a total is final, a short wait is done, and a long one is told", async () 
   expect([status, Number(headers.get("retry-after")) > 5]).toEqual([429, true]);
 });
 
+test("a refusal after a wait for the rate concerns no other trace", async () => {
+  const paced = { "ledger-prefix": "paced/" };
+  const [large, changed, added] = [newId(), newId(), newId()];
+  const first = span(changed, "first");
+  await send("traces", spansOf("s", [first]), paced);
+  const batch = [
+    ...Array.from({ length: 260 }, () => span(large, "a")),
+    { ...first, name: "changed" },
+    span(added, "new"),
+  ];
+  expect(await told("traces", spansOf("s", batch), paced)).toMatchObject({
+    partialSuccess: { rejectedSpans: "1" },
+  });
+  expect(await stored(server.admin, `paced/traces/${added}`, "name")).toEqual(["new"]);
+});
+
 const empty = (length: number): object[] => Array.from({ length }, () => ({}));
 test.each<[string, number, () => Promise<Response>]>([
   ["OTEL_METRICS_EXPORTER=none", 404, () => send("metrics", "{}")],
