@@ -23,6 +23,8 @@ export async function produce(
   const unwanted = new AbortController();
   // Heartbeats begin while the application still prepares its stream.
   const source = (async () => (await makeStream(unwanted.signal)).getReader())();
+  // It may fail before the first read, which reports that.
+  source.catch(() => {});
   const read = async () => await (await source).read();
   const stop = (): void => {
     unwanted.abort();

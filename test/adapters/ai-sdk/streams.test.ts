@@ -3,6 +3,7 @@ import { cp } from "node:fs/promises";
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { doneEvent, textOf } from "../../../src/adapters/ai-sdk/chunks.ts";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
+import { StreamLog } from "../../../src/adapters/ai-sdk/stream-log.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
@@ -169,6 +170,23 @@ test("a producer sends heartbeats; once it is silent one caller continues, and i
   await until("it is finished", async () => (await streams.hasExistingStream("silent")) === "DONE");
   expect(withoutComments(await resumed("silent"))).toBe(start + delta("rest"));
   expect([given, signal.aborted]).toEqual([[[{ type: "start", messageId: "answer" }]], true]);
+});
+
+test("a continuation that throws at once fails its stream, and not the process", async () => {
+  const log = new StreamLog(ledger, "streams/throwing");
+  await log.change(await log.start(60_000), "interrupted");
+  const errors: unknown[] = [];
+  let ended: unknown;
+  const own = createResumableStreamContext({
+    client: ledger,
+    onError: (error) => errors.push(error),
+    waitUntil(promise) {
+      ended = promise;
+    },
+  });
+  expect(await own.continueStream("throwing", () => Promise.reject(new Error("no model")))).toBe(true);
+  await ended;
+  expect([errors, (await log.current())?.state]).toEqual([[new Error("no model")], "failed"]);
 });
 
 test("mistakes are refused by name", async () => {
