@@ -32,7 +32,19 @@ export class Summaries {
   async update(contextId: string, key: SessionKey, appended: readonly Receipt[]): Promise<void> {
     if (!appended.some(({ sequence, duplicate }) => !duplicate && sequence % entriesPerSummary === 0n))
       return;
-    await this.#ledger.put(contextId, summaryKey, JSON.stringify(await this.read(contextId, key)));
+    const folded = await this.read(contextId, key);
+    const { sequence } = await this.#ledger.put(contextId, summaryKey, JSON.stringify(folded));
+    const after = BigInt(folded.through);
+    if (sequence === after + 1n) return;
+    // Another process may have erased what the summary quotes, after it was read.
+    const erasures = await this.#ledger.last(contextId, {
+      key: erasureKey,
+      after,
+      before: sequence,
+      limit: 1,
+    });
+    if (erasures.length > 0)
+      await this.#ledger.eraseValue(contextId, sequence, { reason: "summary of erased lines" });
   }
 
   async #foldAfter(contextId: string, key: SessionKey, known: Folded): Promise<Folded> {

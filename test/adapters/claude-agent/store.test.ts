@@ -116,6 +116,21 @@ test("odd and long ids stay apart and are listed as they were given", async () =
   await expect(store.delete({ ...key, subpath: "" })).rejects.toThrow("subpath is empty");
 });
 
+test("a summary that arrives after another process has deleted its session is erased", async () => {
+  const prefix = newPrefix();
+  const store = newStore(prefix, {
+    ...ledger,
+    async put(...given) {
+      await newStore(prefix).delete(key);
+      return await ledger.put(...given);
+    },
+  });
+  await store.append(key, conversation(16));
+  const entries = await Array.fromAsync(ledger.get(await store.contextOf(key)));
+  expect(JSON.stringify(entries)).not.toContain("message 0");
+  expect(await sdk.listSessions({ sessionStore: store, dir })).toEqual([]);
+});
+
 test("a list reads only the end of a transcript, and forgets what was erased", async () => {
   let reads = 0;
   const sessionStore = newStore(newPrefix(), {
