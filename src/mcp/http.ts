@@ -60,6 +60,8 @@ export async function answerMcp(request: Request, parts: McpHttpParts): Promise<
 }
 
 async function exchange(request: Request, message: JSONRPCMessage, parts: McpParts): Promise<Response> {
+  // For clients of 2025 the SDK notices only a later abort. The tool would retry its calls, and keep its turn to read meanwhile.
+  if (request.signal.aborted) return new Response(null, { status: 499 });
   const handler = createMcpHandler(() => createMcpServer(parts), { keepAliveMs: 0 });
   const answer = await handler.fetch(request, { parsedBody: message });
   const text = await answer.text();

@@ -5,9 +5,9 @@
  */
 
 import type { LedgerEntry } from "../client/index.ts";
-import { partsKeyPrefix } from "../client/split-value.ts";
+import { partListType, partsKeyPrefix } from "../client/split-value.ts";
 import { limits } from "../core/limits.ts";
-import { utf8Of } from "../core/readable-payload.ts";
+import { typeName, utf8Of } from "../core/readable-payload.ts";
 import { utf8Length } from "../core/utf8.ts";
 import { Page } from "./answer-size.ts";
 import { readingTurn } from "./reading-turns.ts";
@@ -78,9 +78,9 @@ function isHidden({ erased, key, metadata }: LedgerEntry): boolean {
 }
 
 /** Returns the byte of the payload at which the first of the words stands; undefined unless key and payload have them all. */
-function firstMatch({ key, payload }: LedgerEntry, words: readonly string[]): number | undefined {
+function firstMatch({ key, payload, metadata }: LedgerEntry, words: readonly string[]): number | undefined {
   if (words.length === 0) return 0;
-  const text = utf8Of(payload) ?? "";
+  const text = metadata[typeName] === partListType ? "" : (utf8Of(payload) ?? "");
   const searched = folded(`${text} ${key}`);
   let first = Infinity;
   for (const word of words) {
@@ -90,7 +90,7 @@ function firstMatch({ key, payload }: LedgerEntry, words: readonly string[]): nu
   return first > text.length ? 0 : utf8Length(text.slice(0, first));
 }
 
-/** Keeps every character at its index: only İ gets longer in lower case. */
+/** Keeps every character at its index: only İ gets longer in lower case. Σ has two lower cases, by its place in a word. */
 function folded(text: string): string {
-  return text.replaceAll("İ", "i").toLowerCase();
+  return text.replaceAll("İ", "i").toLowerCase().replaceAll("ς", "σ");
 }

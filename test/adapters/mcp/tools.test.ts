@@ -1,5 +1,6 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { randomBytes } from "node:crypto";
+import { answerMcp } from "../../../src/mcp/http.ts";
 import { readingTurn } from "../../../src/mcp/reading-turns.ts";
 import { bearer, idOf, startGuarded } from "../../access/guarded-server.ts";
 import { callTool, mcpTypes, toolMessage } from "../../support/mcp-call.ts";
@@ -54,6 +55,15 @@ test("a search reads a bounded part, and shows the place of its words", async ()
   expect(await pages("recall", { context, key: "Drinks" })).toMatchObject([{ entries: [{ sequence: 1 }] }]);
 });
 
+test("a stem that ends with a sigma is found, and the part list of a split value is not searched", async () => {
+  const context = "stems";
+  await admin.append(context, "k", "οδόστρωμα");
+  const { sequence } = await admin.put(context, "large", "a".repeat(5_000_000));
+  expect(await found({ context, words: "ΟΔΌΣ" })).toEqual([1]);
+  expect(await found({ context, words: "bytes" })).toEqual([]);
+  expect(await found({ context, words: "large" })).toEqual([Number(sequence)]);
+});
+
 test.each([
   ["text", Buffer.from('\uFEFF😀"é\n'.repeat(9000)), 0],
   ["bytes", randomBytes(60_000), 0],
@@ -80,6 +90,17 @@ test("the fifth read of a caller waits, and those of others do not", async () =>
   expect(Bun.peek.status(fifth)).toBe("pending");
   for (const turn of turns) turn[Symbol.dispose]();
   (await fifth)[Symbol.dispose]();
+});
+
+test("a request whose client has already left runs no tool", async () => {
+  const init = { method: "POST", headers: mcpTypes, body: toolMessage("recall", {}) };
+  const answer = await answerMcp(new Request(`${url}/mcp`, { ...init, signal: AbortSignal.abort() }), {
+    version: "1",
+    callerId: "gone",
+    stopping: new AbortController().signal,
+    callLedger: () => Promise.reject(new Error("called")),
+  });
+  expect(answer.status).toBe(499);
 });
 
 test("a repeated write is stored once, and an erased one is not recalled", async () => {
