@@ -47,11 +47,13 @@ function answer(abortSignal) {
 // The page. useChat({ id, transport, resume: true }) makes these calls.
 const chatId = crypto.randomUUID();
 const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "What do ferns like?" }] }];
+// The last message that the page has whole, never a partial answer: see docs/ai-sdk.md for how onFinish moves it on.
+const lastWhole = messages.at(-1)?.id ?? "";
 const transport = new DefaultChatTransport({
   api: "http://localhost/api/chat",
   fetch: (url, init) => ({ GET, POST })[init.method](new Request(url, init)), // in place of a web server
   prepareReconnectToStreamRequest: ({ api, id }) => ({
-    api: `${api}/${id}/stream?last=${messages.at(-1).id}`,
+    api: `${api}/${id}/stream?last=${lastWhole}`,
   }),
 });
 

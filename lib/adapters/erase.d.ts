@@ -1,6 +1,8 @@
-import { type LedgerClient } from "../client/index.js";
+import { type LedgerClient, type LedgerEntry } from "../client/index.js";
 /** The key of the entries that record erasures. */
 export declare const erasureKey = "converge-ledger/erasure";
+/** Any client can use the key, but none can append this metadata. */
+export declare function isErasureRecord({ key, metadata }: LedgerEntry): boolean;
 /**
  * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
  * recorded. A second call asks the nodes again.

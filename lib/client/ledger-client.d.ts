@@ -93,6 +93,8 @@ export interface ListOptions extends CallOptions {
     readonly startAfter?: string;
     /** At most this many contexts; all unless given. */
     readonly limit?: number;
+    /** Also contexts that were erased as a whole. */
+    readonly withErased?: boolean;
     /** Called, at most once for each page, with the nodes that did not answer. Contexts stored only there are not listed. */
     readonly onUnanswered?: (nodes: readonly string[]) => void;
 }

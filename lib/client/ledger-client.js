@@ -155,10 +155,15 @@ function readAppend(given) {
     const { payload, metadata: type } = payloadOf(value);
     return [{ key, payload, metadata: { ...type, ...metadata }, idempotencyKey }, options];
 }
-async function* listPages({ prefix = "", startAfter = "", limit = Infinity, onUnanswered }, list) {
+async function* listPages({ prefix = "", startAfter = "", limit = Infinity, withErased = false, onUnanswered }, list) {
     let left = limit;
     while (left > 0) {
-        const page = await list({ prefix, startAfter, limit: Math.min(left, limits.listContextsMax) });
+        const page = await list({
+            prefix,
+            startAfter,
+            limit: Math.min(left, limits.listContextsMax),
+            withErased,
+        });
         if (page.unanswered.length > 0)
             onUnanswered?.(page.unanswered);
         yield* page.contexts;

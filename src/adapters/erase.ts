@@ -1,7 +1,12 @@
-import { type LedgerClient, readFailure } from "../client/index.ts";
+import { type LedgerClient, type LedgerEntry, readFailure } from "../client/index.ts";
 
 /** The key of the entries that record erasures. */
 export const erasureKey = "converge-ledger/erasure";
+
+/** Any client can use the key, but none can append this metadata. */
+export function isErasureRecord({ key, metadata }: LedgerEntry): boolean {
+  return key === erasureKey && metadata["converge-ledger/erases"] !== undefined;
+}
 
 /**
  * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are

@@ -129,6 +129,8 @@ export interface ListOptions extends CallOptions {
   readonly startAfter?: string;
   /** At most this many contexts; all unless given. */
   readonly limit?: number;
+  /** Also contexts that were erased as a whole. */
+  readonly withErased?: boolean;
   /** Called, at most once for each page, with the nodes that did not answer. Contexts stored only there are not listed. */
   readonly onUnanswered?: (nodes: readonly string[]) => void;
 }
@@ -317,12 +319,22 @@ function readAppend(given: AppendArguments): [NewEntry, AppendOptions] {
 }
 
 async function* listPages(
-  { prefix = "", startAfter = "", limit = Infinity, onUnanswered }: ListOptions,
-  list: (request: { prefix: string; startAfter: string; limit: number }) => Promise<ListContextsResponse>,
+  { prefix = "", startAfter = "", limit = Infinity, withErased = false, onUnanswered }: ListOptions,
+  list: (request: {
+    prefix: string;
+    startAfter: string;
+    limit: number;
+    withErased: boolean;
+  }) => Promise<ListContextsResponse>,
 ): AsyncGenerator<ContextInfo, void> {
   let left = limit;
   while (left > 0) {
-    const page = await list({ prefix, startAfter, limit: Math.min(left, limits.listContextsMax) });
+    const page = await list({
+      prefix,
+      startAfter,
+      limit: Math.min(left, limits.listContextsMax),
+      withErased,
+    });
     if (page.unanswered.length > 0) onUnanswered?.(page.unanswered);
     yield* page.contexts;
     const last = page.contexts.at(-1);

@@ -22,7 +22,7 @@ export interface ResumableStreamContext {
     record(id: string, generation?: AbortController): (sse: {
         stream: Text;
     }) => Promise<void>;
-    /** Answers the SDK's request to resume. An answer that has ended is replayed if `lastMessageId`, the page's, is not its id. */
+    /** Answers the SDK's request to resume. An answer that has ended is replayed unless its id is `lastMessageId`, the last that the page has whole. */
     resumeResponse(id: string, options?: {
         readonly lastMessageId?: string | null | undefined;
     }): Promise<Response>;

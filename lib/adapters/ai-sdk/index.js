@@ -5,6 +5,7 @@
  */
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
+import { InOrder } from "../in-order.js";
 import { requiredNameOf } from "../names.js";
 import { follow } from "./follow.js";
 import { produce } from "./produce.js";
@@ -21,10 +22,19 @@ export function createResumableStreamContext(options) {
     // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
     const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
     checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+    if ("keyPrefix" in options)
+        throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
     const contextOf = async (id) => prefix + (await requiredNameOf("id", id));
     const open = async (id, skipCharacters = 0) => {
         checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
         return new StreamLog(ledger, await contextOf(id));
+    };
+    // Retries after an outage land in any order, and a stop or a deletion must find the stream that was started before it.
+    const changes = new InOrder();
+    const inOrder = (id, change, skipCharacters) => changes.run(id, async () => await change(await open(id, skipCharacters)));
+    const openSettled = async (id, skipCharacters) => {
+        await changes.settled(id);
+        return await open(id, skipCharacters);
     };
     const run = (log, stream, makeStream, skipCharacters) => {
         const stored = produce(log, stream, makeStream, onError);
@@ -37,8 +47,8 @@ export function createResumableStreamContext(options) {
             return source;
         };
         try {
-            const log = await open(id);
-            await produce(log, await log.start(silenceMs), makeStream, onError);
+            const started = await inOrder(id, async (log) => ({ log, stream: await log.start(silenceMs) }));
+            await produce(started.log, started.stream, makeStream, onError);
         }
         catch (error) {
             onError(error);
@@ -52,10 +62,9 @@ export function createResumableStreamContext(options) {
             waitUntil?.(stored);
             return stored;
         },
-        resumeResponse: async (id, { lastMessageId } = {}) => await respond(await open(id), lastMessageId ?? undefined),
-        stopStream: async (id) => await stop(await open(id)),
-        async continueStream(id, makeRest) {
-            const log = await open(id);
+        resumeResponse: async (id, { lastMessageId } = {}) => await respond(await openSettled(id), lastMessageId ?? undefined),
+        stopStream: (id) => inOrder(id, stop),
+        continueStream: (id, makeRest) => inOrder(id, async (log) => {
             const stream = await log.current();
             if (stream?.state !== "interrupted")
                 return false;
@@ -66,22 +75,18 @@ export function createResumableStreamContext(options) {
             if (continued !== undefined)
                 run(log, continued, (signal) => makeRest(batches.flat(), signal));
             return continued !== undefined;
-        },
-        deleteStreams: async (id) => await erase(await open(id)),
-        async createNewResumableStream(id, makeStream, skipCharacters) {
-            const log = await open(id, skipCharacters);
-            return run(log, await log.start(silenceMs), makeStream, skipCharacters);
-        },
-        resumeExistingStream: async (id, skipCharacters) => await resume(await open(id, skipCharacters), skipCharacters),
-        async resumableStream(id, makeStream, skipCharacters) {
-            const log = await open(id, skipCharacters);
+        }),
+        deleteStreams: (id) => inOrder(id, erase),
+        createNewResumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => run(log, await log.start(silenceMs), makeStream, skipCharacters), skipCharacters),
+        resumeExistingStream: async (id, skipCharacters) => await resume(await openSettled(id, skipCharacters), skipCharacters),
+        resumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => {
             const stream = await log.startFirst(silenceMs);
             if (stream !== undefined)
                 return run(log, stream, makeStream, skipCharacters);
             return (await resume(log, skipCharacters)) ?? null;
-        },
+        }, skipCharacters),
         async hasExistingStream(id) {
-            const stream = await (await open(id)).current();
+            const stream = await (await openSettled(id)).current();
             return stream === undefined ? null : isOpen(stream) || "DONE";
         },
     };

@@ -5,7 +5,7 @@
  * @module
  */
 import { readFailure } from "../../client/index.js";
-import { erasureKey } from "../erase.js";
+import { isErasureRecord } from "../erase.js";
 const startKey = "start";
 export const chunksKey = "chunks";
 const stateKeyOf = (start) => `state:${start}`;
@@ -15,7 +15,7 @@ export function changeIn(entry, { start }) {
         return "replaced";
     if (entry.key === stateKeyOf(start))
         return entry.json().state;
-    if (entry.key !== erasureKey)
+    if (!isErasureRecord(entry))
         return undefined;
     const { from, to } = entry.json();
     return from <= start && start <= to ? "deleted" : undefined;

@@ -5,6 +5,7 @@
  */
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
+import { InOrder } from "../in-order.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { Summaries } from "./summaries.js";
 import { appendLines, isLine } from "./transcript.js";
@@ -15,8 +16,7 @@ export class LedgerSessionStore {
     #ledger;
     #prefix;
     #summaries;
-    /** The last write of each session that has writes under way. */
-    #writes = new Map();
+    #writes = new InOrder();
     constructor(options) {
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
@@ -66,7 +66,12 @@ export class LedgerSessionStore {
             const own = await this.contextOf(key);
             const subagents = [];
             const unanswered = [];
-            const below = { prefix: `${own}/`, onUnanswered: (nodes) => unanswered.push(...nodes) };
+            const below = {
+                prefix: `${own}/`,
+                // An earlier erasure may not be confirmed yet.
+                withErased: true,
+                onUnanswered: (nodes) => unanswered.push(...nodes),
+            };
             if (key.subpath === undefined)
                 for await (const { contextId } of this.#ledger.list(below))
                     subagents.push(contextId);
@@ -111,15 +116,6 @@ export class LedgerSessionStore {
         return found;
     }
     async #inOrder({ projectKey, sessionId }, write) {
-        const session = JSON.stringify([projectKey, sessionId]);
-        const written = this.#writes.get(session)?.then(write, write) ?? write();
-        this.#writes.set(session, written);
-        try {
-            await written;
-        }
-        finally {
-            if (this.#writes.get(session) === written)
-                this.#writes.delete(session);
-        }
+        await this.#writes.run(JSON.stringify([projectKey, sessionId]), write);
     }
 }

@@ -1,4 +1,4 @@
-import { erasureKey } from "../erase.js";
+import { erasureKey, isErasureRecord } from "../erase.js";
 import { isLine } from "./transcript.js";
 const summaryKey = "summary";
 const entriesPerSummary = 16n;
@@ -25,20 +25,18 @@ export class Summaries {
         if (sequence === after + 1n)
             return;
         // Another process may have erased what the summary quotes, after it was read.
-        const erasures = await this.#ledger.last(contextId, {
-            key: erasureKey,
-            after,
-            before: sequence,
-            limit: 1,
-        });
-        if (erasures.length > 0)
+        for await (const entry of this.#ledger.get(contextId, { key: erasureKey, after, before: sequence })) {
+            if (!isErasureRecord(entry))
+                continue;
             await this.#ledger.eraseValue(contextId, sequence, { reason: "summary of erased lines" });
+            return;
+        }
     }
     async #foldAfter(contextId, key, known) {
         let { through, data } = known;
         for await (const entry of this.#ledger.get(contextId, { after: BigInt(through) })) {
             // The known summary may quote what was erased.
-            if (entry.key === erasureKey && known.through > 0)
+            if (isErasureRecord(entry) && known.through > 0)
                 return await this.#foldAfter(contextId, key, { through: 0 });
             through = Number(entry.sequence);
             if (!isLine(entry))

@@ -6,6 +6,7 @@
 
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
+import { InOrder } from "../in-order.ts";
 import { requiredNameOf } from "../names.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
@@ -30,7 +31,7 @@ type Text = ReadableStream<string>;
 export interface ResumableStreamContext {
   /** Returns a function for the SDK's option `consumeSseStream`. `generation` is aborted when the stream is not wanted any more. */
   record(id: string, generation?: AbortController): (sse: { stream: Text }) => Promise<void>;
-  /** Answers the SDK's request to resume. An answer that has ended is replayed if `lastMessageId`, the page's, is not its id. */
+  /** Answers the SDK's request to resume. An answer that has ended is replayed unless its id is `lastMessageId`, the last that the page has whole. */
   resumeResponse(
     id: string,
     options?: { readonly lastMessageId?: string | null | undefined },
@@ -67,10 +68,23 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
   const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
   checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+  if ("keyPrefix" in options)
+    throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
   const contextOf = async (id: string): Promise<string> => prefix + (await requiredNameOf("id", id));
   const open = async (id: string, skipCharacters = 0): Promise<StreamLog> => {
     checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
     return new StreamLog(ledger, await contextOf(id));
+  };
+  // Retries after an outage land in any order, and a stop or a deletion must find the stream that was started before it.
+  const changes = new InOrder();
+  const inOrder = <T>(
+    id: string,
+    change: (log: StreamLog) => Promise<T>,
+    skipCharacters?: number,
+  ): Promise<T> => changes.run(id, async () => await change(await open(id, skipCharacters)));
+  const openSettled = async (id: string, skipCharacters?: number): Promise<StreamLog> => {
+    await changes.settled(id);
+    return await open(id, skipCharacters);
   };
   const run = (log: StreamLog, stream: Stream, makeStream: MakeStream, skipCharacters?: number): Text => {
     const stored = produce(log, stream, makeStream, onError);
@@ -83,8 +97,8 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
       return source;
     };
     try {
-      const log = await open(id);
-      await produce(log, await log.start(silenceMs), makeStream, onError);
+      const started = await inOrder(id, async (log) => ({ log, stream: await log.start(silenceMs) }));
+      await produce(started.log, started.stream, makeStream, onError);
     } catch (error) {
       onError(error);
       await source.pipeTo(new WritableStream()).catch(onError);
@@ -100,33 +114,39 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
         return stored;
       },
     resumeResponse: async (id, { lastMessageId } = {}) =>
-      await respond(await open(id), lastMessageId ?? undefined),
-    stopStream: async (id) => await stop(await open(id)),
-    async continueStream(id, makeRest) {
-      const log = await open(id);
-      const stream = await log.current();
-      if (stream?.state !== "interrupted") return false;
-      const batches: Chunk[][] = [];
-      for await (const batch of follow(log, stream)) batches.push(batch);
-      const continued = await log.change(stream, "running");
-      if (continued !== undefined) run(log, continued, (signal) => makeRest(batches.flat(), signal));
-      return continued !== undefined;
-    },
-    deleteStreams: async (id) => await erase(await open(id)),
-    async createNewResumableStream(id, makeStream, skipCharacters) {
-      const log = await open(id, skipCharacters);
-      return run(log, await log.start(silenceMs), makeStream, skipCharacters);
-    },
+      await respond(await openSettled(id), lastMessageId ?? undefined),
+    stopStream: (id) => inOrder(id, stop),
+    continueStream: (id, makeRest) =>
+      inOrder(id, async (log) => {
+        const stream = await log.current();
+        if (stream?.state !== "interrupted") return false;
+        const batches: Chunk[][] = [];
+        for await (const batch of follow(log, stream)) batches.push(batch);
+        const continued = await log.change(stream, "running");
+        if (continued !== undefined) run(log, continued, (signal) => makeRest(batches.flat(), signal));
+        return continued !== undefined;
+      }),
+    deleteStreams: (id) => inOrder(id, erase),
+    createNewResumableStream: (id, makeStream, skipCharacters) =>
+      inOrder(
+        id,
+        async (log) => run(log, await log.start(silenceMs), makeStream, skipCharacters),
+        skipCharacters,
+      ),
     resumeExistingStream: async (id, skipCharacters) =>
-      await resume(await open(id, skipCharacters), skipCharacters),
-    async resumableStream(id, makeStream, skipCharacters) {
-      const log = await open(id, skipCharacters);
-      const stream = await log.startFirst(silenceMs);
-      if (stream !== undefined) return run(log, stream, makeStream, skipCharacters);
-      return (await resume(log, skipCharacters)) ?? null;
-    },
+      await resume(await openSettled(id, skipCharacters), skipCharacters),
+    resumableStream: (id, makeStream, skipCharacters) =>
+      inOrder(
+        id,
+        async (log) => {
+          const stream = await log.startFirst(silenceMs);
+          if (stream !== undefined) return run(log, stream, makeStream, skipCharacters);
+          return (await resume(log, skipCharacters)) ?? null;
+        },
+        skipCharacters,
+      ),
     async hasExistingStream(id) {
-      const stream = await (await open(id)).current();
+      const stream = await (await openSettled(id)).current();
       return stream === undefined ? null : isOpen(stream) || "DONE";
     },
   };

@@ -6,7 +6,7 @@
  */
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
-import { erasureKey } from "../erase.ts";
+import { isErasureRecord } from "../erase.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 
@@ -32,7 +32,7 @@ const stateKeyOf = (start: bigint): string => `state:${start}`;
 export function changeIn(entry: LedgerEntry, { start }: Stream): Change | undefined {
   if (entry.key === startKey) return "replaced";
   if (entry.key === stateKeyOf(start)) return entry.json<Pick<Stream, "state">>().state;
-  if (entry.key !== erasureKey) return undefined;
+  if (!isErasureRecord(entry)) return undefined;
   const { from, to } = entry.json<{ from: number; to: number }>();
   return from <= start && start <= to ? "deleted" : undefined;
 }

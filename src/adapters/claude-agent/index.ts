@@ -7,6 +7,7 @@
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
+import { InOrder } from "../in-order.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
 import { Summaries } from "./summaries.ts";
@@ -25,8 +26,7 @@ export class LedgerSessionStore {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
   readonly #summaries: Summaries | undefined;
-  /** The last write of each session that has writes under way. */
-  readonly #writes = new Map<string, Promise<void>>();
+  readonly #writes = new InOrder();
 
   constructor(options: LedgerSessionStoreOptions) {
     this.#ledger = connect(options);
@@ -84,7 +84,12 @@ export class LedgerSessionStore {
       const own = await this.contextOf(key);
       const subagents: string[] = [];
       const unanswered: string[] = [];
-      const below: ListOptions = { prefix: `${own}/`, onUnanswered: (nodes) => unanswered.push(...nodes) };
+      const below: ListOptions = {
+        prefix: `${own}/`,
+        // An earlier erasure may not be confirmed yet.
+        withErased: true,
+        onUnanswered: (nodes) => unanswered.push(...nodes),
+      };
       if (key.subpath === undefined)
         for await (const { contextId } of this.#ledger.list(below)) subagents.push(contextId);
       await eraseContexts(this.#ledger, [...subagents, own], "session deleted");
@@ -132,13 +137,6 @@ export class LedgerSessionStore {
   }
 
   async #inOrder({ projectKey, sessionId }: SessionKey, write: () => Promise<void>): Promise<void> {
-    const session = JSON.stringify([projectKey, sessionId]);
-    const written = this.#writes.get(session)?.then(write, write) ?? write();
-    this.#writes.set(session, written);
-    try {
-      await written;
-    } finally {
-      if (this.#writes.get(session) === written) this.#writes.delete(session);
-    }
+    await this.#writes.run(JSON.stringify([projectKey, sessionId]), write);
   }
 }

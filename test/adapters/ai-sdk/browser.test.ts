@@ -91,3 +91,28 @@ test.skipIf(lacksChromium)(
     expect(await tab.page.evaluate<string[]>("errors")).toContain("The answer was interrupted.");
   },
 );
+
+test.skipIf(lacksChromium)(
+  "a page whose server is away until the answer has ended gets the rest (needs Chromium)",
+  async () => {
+    await using ledger = await startCliServer();
+    await using producer = await startApplication(ledger);
+    await using reader = await startApplication(ledger);
+    await using first = await open(producer.url);
+    await ask(first.page, ledger);
+    await producer.say("1");
+    await using second = await open(reader.url);
+    await shows(second.page, "streaming: 1");
+    await reader.kill();
+    await producer.say("2\n.");
+    await until("the answer has ended", async () =>
+      (await (await fetch(`${ledger.url}/v1/contexts/streams/chat/entries`)).text()).includes('"finished"'),
+    );
+    await using _ = await startApplication(ledger, { port: reader.port });
+    await shows(second.page, "ready: 12.");
+    // Now the page has it whole.
+    const answered = second.page.waitForResponse(/stream\?last=/);
+    await second.page.evaluate("chat.resumeStream()");
+    expect((await answered).status()).toBe(204);
+  },
+);

@@ -13,12 +13,16 @@ const state: ChatState<UIMessage> = {
   snapshot: (value) => structuredClone(value),
 };
 const errors: string[] = [];
+let lastWhole = state.messages.at(-1)?.id ?? "";
 const chat: Chat = new Chat({
   id: "chat",
   state,
   transport: new DefaultChatTransport({
-    prepareReconnectToStreamRequest: ({ api, id }) => ({ api: `${api}/${id}/stream?last=question` }),
+    prepareReconnectToStreamRequest: ({ api, id }) => ({ api: `${api}/${id}/stream?last=${lastWhole}` }),
   }),
+  onFinish({ message, isDisconnect, isAbort }) {
+    if (!isDisconnect && !isAbort) lastWhole = message.id;
+  },
   onError({ message }) {
     errors.push(message);
     setTimeout(() => {

@@ -129,6 +129,55 @@ test.each([
   expect(await all(await streams.createNewResumableStream(reason, () => streamOf(["next"])))).toBe("next");
 });
 
+/** A client whose first append is late, like a retry after an outage. */
+function withLateStart(): ReturnType<typeof createResumableStreamContext> {
+  let delayMs = 300;
+  const append = async (...given: Parameters<LedgerClient["append"]>) => {
+    const late = Bun.sleep(delayMs);
+    delayMs = 0;
+    await late;
+    return await ledger.append(...given);
+  };
+  return createResumableStreamContext({ client: { ...ledger, append } as LedgerClient });
+}
+
+test("the newest answer wins although the start of an older one is late", async () => {
+  const [own, generation] = [withLateStart(), new AbortController()];
+  const { readable, writable } = new TransformStream<string, string>();
+  const older = own.record("order")({ stream: streamOf([start, delta("old")]) });
+  const newer = own.record("order", generation)({ stream: readable });
+  await older;
+  await streamOf([start, delta("new")]).pipeTo(writable);
+  await newer;
+  expect([generation.signal.aborted, await resumed("order")]).toEqual([false, start + delta("new")]);
+});
+
+test.each([
+  ["deleteStreams", false],
+  ["stopStream", true],
+  ["hasExistingStream", true],
+] as const)("%s finds a stream whose start is not stored yet", async (call, result) => {
+  const [own, generation] = [withLateStart(), new AbortController()];
+  const { readable, writable } = new TransformStream<string, string>();
+  const ended = own.record(call, generation)({ stream: readable });
+  expect((await own[call](call)) === true).toBe(result);
+  await streamOf([start])
+    .pipeTo(writable)
+    .catch(() => {});
+  await ended;
+  expect(generation.signal.aborted).toBe(call !== "hasExistingStream");
+  expect((await stored(call)).length === 0).toBe(call === "deleteStreams");
+});
+
+test("an entry that only has the key of an erasure deletes nothing", async () => {
+  const { writer, ended, signal } = await begin("posing");
+  await ledger.append("streams/posing", "converge-ledger/erasure", { from: 1, to: 2 });
+  await writer.write(delta("1"));
+  await writer.close();
+  await ended;
+  expect([signal.aborted, await resumed("posing")]).toEqual([false, start + delta("1")]);
+});
+
 test("readers get what came before an error, but not its text", async () => {
   const { writer, ended, errors } = await begin("failing");
   await writer.write(delta("1"));
@@ -191,6 +240,7 @@ test("a continuation that throws at once fails its stream, and not the process",
 
 test("mistakes are refused by name", async () => {
   expect(() => createResumableStreamContext({ url, silenceMs: 5 })).toThrow("silenceMs is 5");
+  expect(() => createResumableStreamContext({ url, ...{ keyPrefix: "a" } })).toThrow("give prefix");
   await expect(streams.resumeResponse("")).rejects.toThrow("id is empty");
   await expect(streams.resumeExistingStream("a", -1)).rejects.toThrow("skipCharacters is -1");
 });

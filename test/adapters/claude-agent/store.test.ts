@@ -148,3 +148,33 @@ test("a list reads only the end of a transcript, and forgets what was erased", a
   await ledger.erase(await sessionStore.contextOf(key), 1);
   expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 2" }]);
 });
+
+test("a second delete asks again about a subagent whose erasure is not confirmed", async () => {
+  let isConfirmed = false;
+  const store = newStore(newPrefix(), {
+    ...ledger,
+    async erase(contextId, ...rest) {
+      const answer = await ledger.erase(contextId, ...rest);
+      if (!isConfirmed && contextId.endsWith("/agent"))
+        answer.pending.push({ $typeName: "converge.ledger.v1.PendingNode", node: "n-1", why: "no answer" });
+      return answer;
+    },
+  });
+  for (const each of [key, { ...key, subpath: "agent" }]) await store.append(each, conversation(1));
+  for (const _ of [1, 2]) await expect(store.delete(key)).rejects.toThrow("not confirmed");
+  isConfirmed = true;
+  await store.delete(key);
+  expect(await store.listSubkeys(key)).toEqual([]);
+});
+
+test("an entry that only has the key of an erasure costs no summary", async () => {
+  const store = newStore(newPrefix(), {
+    ...ledger,
+    async put(contextId, ...rest) {
+      await ledger.append(contextId, "converge-ledger/erasure", { from: 1, to: 16 });
+      return await ledger.put(contextId, ...rest);
+    },
+  });
+  await store.append(key, conversation(16));
+  expect(await ledger.last(await store.contextOf(key), { key: "summary" })).toHaveLength(1);
+});
