@@ -24,9 +24,11 @@ export function sentBytes(value: unknown): number {
 export class Page<Item> {
   readonly items: Item[] = [];
   readonly #itemsMax: number;
-  #bytes = 0;
+  #bytes: number;
 
-  constructor(itemsMax: number) {
+  /** `repeated` is what the answer has besides, in the arguments for the next page. */
+  constructor(itemsMax: number, repeated: object) {
+    this.#bytes = sentBytes(repeated);
     this.#itemsMax = itemsMax;
   }
 

@@ -12,7 +12,7 @@ export async function follow(call: Call, search: Search, waitMs: number): Promis
     for (;;) {
       const { entries, through, end } = await scan(call, { ...search, after });
       after = through ?? after;
-      const answer = { entries, next: { after } };
+      const answer = { entries, next: { ...search, after } };
       if (entries.length > 0 || end !== "complete") return answer;
       const change = await nextChange(waiting, search, after);
       if (change === undefined)
@@ -20,7 +20,7 @@ export async function follow(call: Call, search: Search, waitMs: number): Promis
       if (change.kind === "reset")
         return {
           entries,
-          next: { after: Number(change.sequence) },
+          next: { ...search, after: Number(change.sequence) },
           note: "Later entries were replaced, as by a restore. Call again with next.",
         };
     }

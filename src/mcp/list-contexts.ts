@@ -21,7 +21,7 @@ export async function listContexts<Item>(
   }: { prefix?: string | undefined; after: string | undefined; limit: number },
   show: (context: ContextInfo) => Item,
 ): Promise<Listed<Item>> {
-  const page = new Page<Item>(limit);
+  const page = new Page<Item>(limit, { prefix });
   let [cursor, count, isPartial] = [after, 0, false];
   const onUnanswered = (): void => {
     isPartial = true;

@@ -37,13 +37,13 @@ export async function scan(call: Call, search: Search): Promise<Found> {
   if (words.length > limits.mcpWordsMax)
     throw wrongArgument("words", `has ${words.length} words`, `give at most ${limits.mcpWordsMax}`);
   using _ = await readingTurn(call);
-  const page = new Page<object>(search.limit);
+  const page = new Page<object>(search.limit, search);
   const entries = page.items;
   let through: number | undefined;
   let [count, bytes] = [0, 0];
   for await (const entry of candidates(call, search)) {
     const focus = isHidden(entry) ? undefined : firstMatch(entry, words);
-    if (focus !== undefined && !page.add(listedEntry(entry, focus)))
+    if (focus !== undefined && !page.add(listedEntry(search.context, entry, focus)))
       return { entries, through, end: "page full" };
     through = Number(entry.sequence);
     count += 1;

@@ -21,16 +21,16 @@ const leadBytes = 200;
 const characterBytesMax = 4;
 
 /** A long payload is shown from shortly before the byte `focus`. */
-export function listedEntry(entry: LedgerEntry, focus: number): object {
+export function listedEntry(context: string, entry: LedgerEntry, focus: number): object {
   const { payload, metadata } = entry;
   const head = headOf(entry, previewBytes);
-  const unread = { ...head, read_on: { sequence: head.sequence, offset: 0 } };
+  const unread = { ...head, read_on: { context, sequence: head.sequence, offset: 0 } };
   if (metadata[typeName] === partListType) return unread;
   const first = excerptOf(payload, 0, previewBytes);
   const isShown = first.end === payload.length || focus + leadBytes < first.end;
   const excerpt = isShown ? first : excerptOf(payload, Math.max(0, focus - leadBytes), previewBytes);
   if ("base64" in excerpt.content) return { ...unread, binary: true, bytes: payload.length };
-  return withExcerpt(head, excerpt, payload.length);
+  return withExcerpt(context, head, excerpt, payload.length);
 }
 
 /** Returns as much of one entry as an answer holds, from the byte `offset` of its value on. */
@@ -49,11 +49,11 @@ export async function readEntry(
   const bytes = partListOf(entry)?.bytes ?? entry.payload.length;
   if (offset > bytes) throw wrongArgument("offset", `is ${offset}`, `the entry has ${bytes} bytes`);
   const head = headOf(entry, contentBytesMax / 2);
-  const room = contentBytesMax - sentBytes(head);
+  const room = contentBytesMax - sentBytes(head) - sentBytes(context);
   const from = Math.max(0, offset - characterBytesMax);
   const window = await slice(client.read(context, entry, { signal }), from, offset + room + 1);
   const { start, end, content } = excerptOf(window, offset - from, room);
-  return withExcerpt(head, { start: from + start, end: from + end, content }, bytes);
+  return withExcerpt(context, head, { start: from + start, end: from + end, content }, bytes);
 }
 
 async function slice(value: AsyncIterable<Uint8Array>, from: number, to: number): Promise<Uint8Array> {
@@ -82,11 +82,11 @@ function headOf({ sequence, time, key, metadata }: LedgerEntry, metadataRoom: nu
   };
 }
 
-function withExcerpt(head: Head, { start, end, content }: Excerpt, bytes: number): object {
+function withExcerpt(context: string, head: Head, { start, end, content }: Excerpt, bytes: number): object {
   return {
     ...head,
     ...(end - start < bytes && { bytes, offset: start }),
     ...content,
-    ...(end < bytes && { read_on: { sequence: head.sequence, offset: end } }),
+    ...(end < bytes && { read_on: { context, sequence: head.sequence, offset: end } }),
   };
 }

@@ -15,7 +15,7 @@ import { tellEndOf } from "./event-stream.ts";
 import { rawPath, inWords, methodWrong, refuseGrpc, refusePath } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
-import { type Rest, toConsole } from "./rest/routes.ts";
+import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
 import type { Shutdown } from "../shutdown.ts";
@@ -137,6 +137,7 @@ async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Prom
     refusal.headers.set("allow", "POST");
     return refusal;
   }
+  refusePacked(request, "send the message without content-encoding");
   const { answerMcp } = await import("../../mcp/http.ts");
   return await answerMcp(request, {
     version: parts.version ?? "0.0.0",

@@ -17,7 +17,7 @@ const call = async (name: string, given: object) =>
 
 async function pages(name: string, given: object): Promise<Answer[]> {
   const page = await call(name, given);
-  return [page, ...(page.next ? await pages(name, { ...given, ...page.next }) : [])];
+  return [page, ...(page.next ? await pages(name, page.next) : [])];
 }
 
 async function found(given: object): Promise<number[]> {
@@ -40,6 +40,22 @@ test("pages have every entry once, in both directions, however much escaping add
   expect(await found({ context, after: 0, limit: "2", key: null })).toEqual(all);
   expect(await found({ context, sequence: 3 })).toEqual([3]);
   expect((await call("prove", { context })).note).toContain("too long");
+});
+
+test("next and read_on need no other arguments", async () => {
+  const [context, key] = ["\\".repeat(1024), '"'.repeat(1024)];
+  for (const text of ["tea", "tea", "milk", "tea", "tea", "tea"])
+    for (const each of [key, "other"]) await admin.append(context, each, text.padEnd(3000));
+  expect(await found({ context, key, words: "tea", after: 1, before: 11, limit: 1 })).toEqual([3, 7, 9]);
+  expect(await found({ context, key, words: "tea" })).toEqual([11, 9, 7, 3, 1]);
+  const { entries, next = {} } = await call("follow", { context, key, after: 0, limit: 1 });
+  expect((await call("follow", next)).entries).toMatchObject([{ sequence: 3 }]);
+  expect((await call("recall", entries[0]?.read_on ?? {})).entries).toMatchObject([{ sequence: 1 }]);
+  for (const name of ["few/1", "few/2", "fez"]) await admin.append(name, "k", "");
+  expect(await pages("contexts", { prefix: "few/", limit: 1 })).toMatchObject([
+    { contexts: [{ context: "few/1" }] },
+    { contexts: [{ context: "few/2" }] },
+  ]);
 });
 
 test("a search reads a bounded part, and shows the place of its words", async () => {
@@ -72,10 +88,10 @@ test.each([
   const sequence = Number((await admin.put(context, "k", value)).sequence);
   expect(await found({ context })).toEqual([sequence]);
   const pieces: Buffer[] = [];
-  for (let next: object | undefined = { sequence, offset }; next !== undefined;) {
+  for (let next: object | undefined = { context, sequence, offset }; next !== undefined;) {
     const {
       entries: [entry],
-    }: Answer = await call("recall", { context, ...next });
+    }: Answer = await call("recall", next);
     pieces.push(entry?.base64 ? Buffer.from(entry.base64, "base64") : Buffer.from(entry?.text ?? ""));
     next = entry?.read_on;
   }
@@ -139,6 +155,7 @@ test.each([
   [403, { origin: "https://page.example" }, toolMessage("recall", {})],
   [421, { host: "page.example" }, toolMessage("recall", {})],
   [415, { "content-type": "text/plain" }, toolMessage("recall", {})],
+  [415, { "content-encoding": "gzip" }, Bun.gzipSync(toolMessage("recall", {}))],
   [413, {}, toolMessage("remember", { text: "a".repeat(10_000_000) })],
   [400, {}, toolMessage("remember", { text: Array.from({ length: 3000 }) })],
   [400, {}, "[]"],

@@ -148,12 +148,13 @@ async function append(asked: Asked): Promise<Response> {
 }
 
 /** Payloads are kept as they come, and nothing would tell readers that one is packed. */
-function refusePacked({ headers }: Request): void {
+export function refusePacked({ headers }: Request, remedy?: string): void {
   const encoding = headers.get("content-encoding") ?? "identity";
   if (encoding.toLowerCase() === "identity") return;
   throw refused("CONTENT_ENCODING_WRONG", `the body is encoded with ${quote(encoding)}`, {
     field: "content-encoding",
     value: encoding.slice(0, 64),
+    ...(remedy !== undefined && { remedy }),
   });
 }
 
