@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { typeName } from "../core/readable-payload.js";
 import { encodeUtf8, utf8Length } from "../core/utf8.js";
@@ -24,6 +25,9 @@ const idempotencyKeyBytesMax = limits.idempotencyKeyBytesMax - 8;
 export async function* splitValue(value) {
     const source = sourceOf(value.payload);
     const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" });
+    for (const [name, text] of Object.entries(metadata))
+        if (typeof text !== "string")
+            throw new TypeError(`metadata ${quote(name)} is of type ${typeof text}: give text`);
     const entry = {
         ...rest,
         key,

@@ -38,6 +38,11 @@ export interface ValueCalls {
 }
 type Calls = Pick<LedgerClient, "appendBatch" | "get" | "erase">;
 export declare function valueCalls(ledger: Calls): ValueCalls;
+/** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
+export declare function rangesOfValue(ledger: Calls, contextId: string, entry: LedgerEntry, how: CallOptions): Promise<{
+    from: bigint;
+    to: bigint;
+}[]>;
 /** Returns what an entry says about the parts of its value, or undefined if its payload is the value. */
 export declare function partListOf(entry: LedgerEntry): PartList | undefined;
 export {};

@@ -80,6 +80,13 @@ async function* piecesOf(ledger, contextId, given, options) {
 async function eraseValue(ledger, contextId, given, options) {
     const how = defined({ signal: options.signal });
     const entry = await entryOf(ledger, contextId, given, how);
+    const pending = [];
+    for (const range of await rangesOfValue(ledger, contextId, entry, how))
+        pending.push(...(await ledger.erase(contextId, range, options)).pending);
+    return { pending };
+}
+/** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
+export async function rangesOfValue(ledger, contextId, entry, how) {
     const list = partListOf(entry);
     const ranges = [];
     const add = ({ sequence }) => {
@@ -93,10 +100,7 @@ async function eraseValue(ledger, contextId, given, options) {
         for await (const part of ledger.get(contextId, { ...how, ...rangeOfParts(entry, list) }))
             add(part);
     add(entry);
-    const pending = [];
-    for (const range of ranges)
-        pending.push(...(await ledger.erase(contextId, range, options)).pending);
-    return { pending };
+    return ranges;
 }
 function rangeOfParts({ sequence }, list) {
     return { key: list.partsKey, before: sequence };

@@ -146,7 +146,7 @@ export declare const reasons: {
         readonly GROUP_NODE_TOO_SLOW: readonly ["announce them again", 1000];
         readonly GROUP_PAYLOAD_TOO_LARGE: "append it to the context, and send its sequence";
         readonly GROUP_STREAMS_TOO_MANY: readonly ["join at another node, or retry when others have ended", 1000];
-        readonly PAYLOAD_TOO_LARGE: "store the content elsewhere and append its address and hash, or split it";
+        readonly PAYLOAD_TOO_LARGE: "split it, as put of the TypeScript client does, or store it elsewhere and append its address and hash";
         readonly PEER_BUSY: readonly [null, 100];
         readonly PEER_MESSAGE_TOO_LARGE: null;
         readonly QUOTA_EXCEEDED: "waiting does not help: ask the operator for a higher limit";

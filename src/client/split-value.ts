@@ -5,6 +5,7 @@
  * @module
  */
 
+import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { encodeUtf8, utf8Length } from "../core/utf8.ts";
@@ -56,6 +57,9 @@ export async function* splitValue(value: NewValue): AsyncGenerator<SplitEntry, v
     idempotencyKey = "",
     ...rest
   } = entryMessage(source === undefined ? value : { ...value, payload: "" });
+  for (const [name, text] of Object.entries(metadata))
+    if (typeof text !== "string")
+      throw new TypeError(`metadata ${quote(name)} is of type ${typeof text}: give text`);
   const entry = {
     ...rest,
     key,

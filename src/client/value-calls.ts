@@ -142,6 +142,19 @@ async function eraseValue(
 ): Promise<ErasedValue> {
   const how = defined({ signal: options.signal });
   const entry = await entryOf(ledger, contextId, given, how);
+  const pending: PendingNode[] = [];
+  for (const range of await rangesOfValue(ledger, contextId, entry, how))
+    pending.push(...(await ledger.erase(contextId, range, options)).pending);
+  return { pending };
+}
+
+/** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
+export async function rangesOfValue(
+  ledger: Calls,
+  contextId: string,
+  entry: LedgerEntry,
+  how: CallOptions,
+): Promise<{ from: bigint; to: bigint }[]> {
   const list = partListOf(entry);
   const ranges: { from: bigint; to: bigint }[] = [];
   const add = ({ sequence }: LedgerEntry): void => {
@@ -152,9 +165,7 @@ async function eraseValue(
   if (list !== undefined)
     for await (const part of ledger.get(contextId, { ...how, ...rangeOfParts(entry, list) })) add(part);
   add(entry);
-  const pending: PendingNode[] = [];
-  for (const range of ranges) pending.push(...(await ledger.erase(contextId, range, options)).pending);
-  return { pending };
+  return ranges;
 }
 
 function rangeOfParts({ sequence }: LedgerEntry, list: PartList): { key: string; before: bigint } {

@@ -245,7 +245,7 @@ describe("load", () => {
 
 describe("append", () => {
   const tooLarge =
-    "Payload exceeds maximum allowed size: at least 4194305 bytes, more than 4194304; store the content elsewhere and append its address and hash, or split it";
+    "Payload exceeds maximum allowed size: at least 4194305 bytes, more than 4194304; split it, as put of the TypeScript client does, or store it elsewhere and append its address and hash";
 
   test.each([[4_194_305], [5_000_000]])(
     "refuses %p bytes from a file and from standard input alike",
@@ -262,7 +262,8 @@ describe("append", () => {
         message: tooLarge,
         field: "payload",
         limit: "4194304",
-        remedy: "store the content elsewhere and append its address and hash, or split it",
+        remedy:
+          "split it, as put of the TypeScript client does, or store it elsewhere and append its address and hash",
       });
     },
   );

@@ -123,6 +123,16 @@ test("putBatch takes more than a batch, with one receipt for each value", async 
   expect(receipts.slice(1499, 1502).map(({ sequence }) => sequence)).toEqual([1500n, 1511n, 1512n]);
 });
 
+test("mistakes with large values name the field or the remedy", async () => {
+  const metadata = { a: 1 } as never;
+  for (const value of [large, "small"])
+    await expect(ledger.put("mistakes", "k", value, { metadata })).rejects.toThrow(
+      'metadata "a" is of type number',
+    );
+  for (const size of [5 * MiB, 7 * MiB])
+    await expect(ledger.append("mistakes", "k", large.subarray(0, size))).rejects.toThrow("as put of");
+});
+
 describe("eraseValue", () => {
   test("erases the parts, and leaves those of a value that was put at the same time", async () => {
     const [gone, kept] = await Promise.all([ledger.put("two", "a", large), ledger.put("two", "b", large)]);

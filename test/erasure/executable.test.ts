@@ -4,8 +4,10 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
 import { ledgerEntry } from "../../src/client/entry.ts";
+import { partListType } from "../../src/client/split-value.ts";
 import { createVerifiedClient, type VerifiedClient } from "../../src/client/verified-client.ts";
 import { ErasedSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { startGuarded } from "../access/guarded-server.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { hasher } from "../support/ledger-world.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
@@ -161,6 +163,36 @@ test("what is unclear erases nothing", async () => {
   for (const entries of [undefined, { from: 1, until: 1 }, { from: undefined, to: 3 }, {}])
     await expect(client.erase("c", entries as never)).rejects.toThrow("does not say what to erase");
   expect((await client.describe("c")).latestSequence).toBe(4n);
+});
+
+test("erasing a split value erases its parts, and nothing between", async () => {
+  const { sequence } = await client.put("split", "k", "split-secret ".repeat(400_000));
+  expect(await run("erase", `split@${sequence}`)).toBe("erased entries 1 to 6 of split; entry 7 records it");
+  expect(filesWith(server.data, "split-secret")).toEqual([]);
+
+  const partsKey = "parts:1";
+  const metadata = { "content-type": partListType };
+  await client.appendBatch("apart", [
+    { key: partsKey, payload: "a", metadata: { part: "1" } },
+    { key: "kept" },
+    { key: "k", payload: { bytes: 1, parts: 1, partsKey }, metadata },
+    { key: "posing", payload: "no list", metadata },
+  ]);
+  expect((await run("erase", "apart@3")).split("\n")).toHaveLength(2);
+  await run("erase", "apart@4");
+  expect((await client.last("apart", { before: 5n })).map(({ key }) => key)).toEqual(["", "kept", "", ""]);
+});
+
+test("who may not read still erases, and is told that parts would stay", async () => {
+  await using guarded = await startGuarded();
+  await guarded.admin.append("c", "k", "a");
+  const env = { CONVERGE_LEDGER_URL: guarded.url, CONVERGE_LEDGER_TOKEN: await guarded.issue("erase:c") };
+  expect(await runExecutable(["erase", "c@1"], { cwd: folder.path, env })).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("erased entry 1"),
+    stderr: expect.stringContaining("its parts stay"),
+  });
+  await expect(run("erase", "absent@1")).rejects.toThrow("absent");
 });
 
 test("--retain erases by age", async () => {

@@ -173,7 +173,8 @@ describe("append() refuses", () => {
       field: "payload",
       value: 4 * MiB + 1,
       limit: 4 * MiB,
-      remedy: "store the content elsewhere and append its address and hash, or split it",
+      remedy:
+        "split it, as put of the TypeScript client does, or store it elsewhere and append its address and hash",
     });
     expect(store.commits).toEqual([]);
   });

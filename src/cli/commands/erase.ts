@@ -1,5 +1,7 @@
 import { Command } from "commander";
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
+import { readFailure } from "../../client/failure.ts";
+import { rangesOfValue } from "../../client/value-calls.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -32,7 +34,7 @@ export function eraseCommand(io: CliIo): Command {
   const command = new Command("erase")
     .setOptionValue("takesLong", true)
     .description("destroy the contents of entries, and keep every proof valid")
-    .argument("<CTX[@SEQ]>", "one entry, or a whole context, which is then taken off lists")
+    .argument("<CTX[@SEQ]>", "one entry with its parts, or a whole context, which is then taken off lists")
     .option("--from <N>", "only entries from this sequence on", sequence)
     .option("--to <N>", "only entries up to this sequence", sequence)
     .option("--whole", "the whole argument is the context, also an @ and digits at its end")
@@ -42,19 +44,51 @@ export function eraseCommand(io: CliIo): Command {
     const { client, signal } = session;
     const [contextId, entries] = chosen(name, options);
     if (contextId !== name) await refuseAmbiguous(session, name);
+    const ranges = await withParts(io, session, contextId, entries);
     if (io.stdin.isTerminal && io.stderr.isTerminal && !options.yes)
-      await confirm(io, `${rangeText(entries)} of ${escapeText(contextId)} at ${session.url}`);
-    const answer = await client.erase(contextId, entries, { reason: options.reason ?? "", signal });
-    await printAnswer(session, answer, () => answerText(contextId, answer));
-    for (const { node, why } of answer.pending)
-      await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
-    if (answer.pending.length === 0) return;
-    const range = `--from ${answer.fromSequence} --to ${answer.toSequence}`;
-    await io.stderr.write(
-      `it finishes by itself; to see whether it has, erase the context again with ${range}\n`,
-    );
-    throw new Ended(1);
+      await confirm(io, `${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)} at ${session.url}`);
+    let isFinished = true;
+    for (const range of ranges) {
+      const answer = await client.erase(contextId, range, { reason: options.reason ?? "", signal });
+      await printAnswer(session, answer, () => answerText(contextId, answer));
+      if (answer.pending.length === 0) continue;
+      isFinished = false;
+      await tellPending(io, answer);
+    }
+    if (!isFinished) throw new Ended(1);
   });
+}
+
+/** One entry may stand for a value that `put` has split. It comes last, so that after a failure it still names its parts. */
+async function withParts(
+  io: CliIo,
+  { client, signal }: Session,
+  contextId: string,
+  entries: ErasedEntries,
+): Promise<ErasedEntries[]> {
+  const { from, to } = typeof entries === "object" ? entries : {};
+  if (from === undefined || from !== to) return [entries];
+  try {
+    const [entry] = await client.last(contextId, { before: BigInt(from) + 1n, limit: 1, signal });
+    if (entry?.sequence === from) return await rangesOfValue(client, contextId, entry, { signal });
+  } catch (error) {
+    // It only poses as a split value.
+    if (error instanceof TypeError) return [entries];
+    // Who may erase need not be allowed to read, and what is damaged can be erased.
+    const { code, message } = readFailure(error);
+    if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS") throw error;
+    await io.stderr.write(`if entry ${from} is a split value, its parts stay: ${escapeText(message)}\n`);
+  }
+  return [entries];
+}
+
+async function tellPending(io: CliIo, { pending, fromSequence, toSequence }: EraseResponse): Promise<void> {
+  for (const { node, why } of pending)
+    await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
+  const range = `--from ${fromSequence} --to ${toSequence}`;
+  await io.stderr.write(
+    `it finishes by itself; to see whether it has, erase the context again with ${range}\n`,
+  );
 }
 
 function chosen(name: string, { from, to, whole }: EraseOptions): readonly [string, ErasedEntries] {

@@ -161,7 +161,8 @@ const causes = new Map<string, Cause>([
       reason: "PAYLOAD_TOO_LARGE",
       field: "payload",
       limit: limits.payloadBytesMax,
-      remedy: "store the content elsewhere and append its address and hash, or split it",
+      remedy:
+        "split it, as put of the TypeScript client does, or store it elsewhere and append its address and hash",
     },
   ],
   ["AppendBatchRequest", batch],
