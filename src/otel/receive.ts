@@ -44,13 +44,20 @@ export async function receive(request: Request, path: string, pass: Pass): Promi
   const body = await readBody(request, account);
   const message = await inTurns(decode(body, signal.request), account);
   const [resources] = signal.lists;
-  if (!(resources in message) && body.length > 64)
+  if (!(resources in message) && !isEmptyRequest(body))
     outcome.reject(0, `nothing was stored, because the request has no ${resources}; check the path`);
   const destinations = await inTurns(layOut(message, signal, prefix, outcome), account);
   for (const { contextId, listedIn } of destinations)
     for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
   await new Delivery(pass.ledger, outcome, request.signal).deliver(destinations);
   return outcome.answer(request, signal);
+}
+
+/** Unknown fields must be ignored, so a request with nothing else gets a warning, but one that is just empty does not. */
+function isEmptyRequest(body: Uint8Array): boolean {
+  if (body.length > 64) return false;
+  const text = new TextDecoder().decode(body).replaceAll(/\s/g, "");
+  return /^(?:\{(?:"resource\w+":(?:\[\]|null))?\})?$/.test(text);
 }
 
 function decoderOf(request: Request): typeof fromJson {

@@ -160,6 +160,7 @@ const empty = (length: number): object[] => Array.from({ length }, () => ({}));
 test.each<[string, number, () => Promise<Response>]>([
   ["OTEL_METRICS_EXPORTER=none", 404, () => send("metrics", "{}")],
   ["has no resourceLogs", 200, () => send("logs", manyTraces(1))],
+  ["nothing was stored", 200, () => send("logs", '{"message":"hi"}')],
   ["application/x-protobuf", 415, () => send("logs", "{}", { "content-type": "text/plain" })],
   ["gzip or none", 415, () => send("logs", "{}", { "content-encoding": "zstd" })],
   ["encoding gzip", 400, () => send("logs", "{}", gzip)],
@@ -175,4 +176,8 @@ test.each<[string, number, () => Promise<Response>]>([
 ])("says %p with status %d", async (words, status, request) => {
   const answer = await request();
   expect([answer.status, await answer.text()]).toEqual([status, expect.stringContaining(words)]);
+});
+
+test("an empty request gets no warning", async () => {
+  for (const body of ["{}", '{ "resourceLogs": [] }']) expect(await told("logs", body)).toEqual({});
 });
