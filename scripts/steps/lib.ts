@@ -12,6 +12,7 @@ const entries = [
   "client/verified.ts",
   "adapters/ai-sdk/index.ts",
   "adapters/claude-agent/index.ts",
+  "adapters/langgraph/index.ts",
 ];
 
 const options = {

@@ -1,7 +1,7 @@
-import { Database } from "bun:sqlite";
 import { randomBytes } from "node:crypto";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import type { Line } from "../line.ts";
+import { ledgerFileBytes } from "../measure/ledger-file-bytes.ts";
 import { type Ledger, startLedger } from "../peers/ledger.ts";
 import { type Bench, type Row, scratchDirectory } from "../run/bench.ts";
 
@@ -31,12 +31,7 @@ async function measure(bench: Bench, how: string, fill: (ledger: Ledger) => Prom
   await using data = await scratchDirectory(bench, "disk");
   await using ledger = await startLedger(bench, data.path);
   await fill(ledger);
-  // Unlike the length of the file, this counts what is still in the write-ahead log.
-  using db = new Database(`${data.path}/ledger.db`, { readonly: true });
-  const bytes =
-    Number(
-      db.query("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size").values()[0]?.[0],
-    ) / entries;
+  const bytes = ledgerFileBytes(data.path) / entries;
   return {
     what: `on disk for one entry, ${how}`,
     ours: { value: bytes, unit: "B" },

@@ -1,0 +1,211 @@
+/**
+ * What `converge-ledger/langgraph` exports: a checkpointer for LangGraph.
+ *
+ * @module
+ */
+import { BaseCheckpointSaver, getCheckpointId, maxChannelVersion, TASKS, } from "@langchain/langgraph-checkpoint";
+import { connect } from "../connect.js";
+import { eraseContexts } from "../erase.js";
+import { nameOf, requiredNameOf } from "../names.js";
+import { ChannelValues } from "./channel-values.js";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idEntry, idOfEntry, newestCheckpoint, } from "./checkpoints.js";
+import { matchesFilter } from "./filter.js";
+import { checkpointKey, entryOf, valueOf } from "./layout.js";
+import { Outbox } from "./outbox.js";
+import { Recent } from "./recent.js";
+import { readWrites, writeEntries } from "./writes.js";
+const rememberedMax = 10_000;
+export class LedgerSaver extends BaseCheckpointSaver {
+    #ledger;
+    #prefix;
+    #outbox;
+    #values = new ChannelValues();
+    /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
+    #parents = new Recent(rememberedMax);
+    /** The greatest checkpoint id that was seen in each namespace. */
+    #newestIds = new Recent(rememberedMax);
+    constructor(options) {
+        const ledger = connect(options);
+        super(options.serde);
+        this.#ledger = ledger;
+        this.#outbox = new Outbox(ledger);
+        this.#prefix = options.prefix ?? "langgraph/";
+    }
+    /** Returns the id of the context of a thread, to watch or prove it. */
+    async contextOf(threadId) {
+        const id = typeof threadId === "number" ? String(threadId) : threadId;
+        return this.#prefix + (await requiredNameOf("configurable.thread_id", id));
+    }
+    async getTuple(config) {
+        if (config.configurable?.["thread_id"] === undefined)
+            return undefined;
+        const namespace = await this.#namespaceOf(config);
+        const id = getCheckpointId(config);
+        const likelyId = id || this.#newestIds.get(placeOf(namespace));
+        const [entry, writes] = await Promise.all([
+            id === "" ? this.#newest(namespace) : findCheckpoint(namespace, id),
+            likelyId ? readWrites(namespace, likelyId) : undefined,
+        ]);
+        if (entry === undefined)
+            return undefined;
+        const stored = (await valueOf(namespace, entry));
+        return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
+    }
+    async *list(config, options = {}) {
+        const before = getCheckpointId(options.before ?? {});
+        const id = getCheckpointId(config);
+        let left = options.limit ?? Infinity;
+        if (left <= 0)
+            return;
+        for await (const thread of this.#threadsOf(config)) {
+            for await (const entry of await entriesOf(thread, config)) {
+                if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id))
+                    continue;
+                const stored = (await valueOf(thread, entry));
+                if (!matchesFilter(stored.metadata, options.filter ?? {}))
+                    continue;
+                yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+                left -= 1;
+                if (left <= 0)
+                    return;
+            }
+        }
+    }
+    async put(config, checkpoint, metadata, newVersions) {
+        const namespace = await this.#namespaceOf(config);
+        const { id } = checkpoint;
+        const parentId = getCheckpointId(config);
+        const parent = this.#parents.get(placeOf(namespace, parentId));
+        const entries = [];
+        const small = [];
+        const valueKeys = new Map();
+        for (const pair of Object.entries(checkpoint.channel_values)) {
+            const [channel] = pair;
+            const isNew = Object.hasOwn(newVersions, channel);
+            // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
+            if (!isNew && parentId === "" && metadata.source !== "fork")
+                continue;
+            const earlier = parent?.valueKeys.get(channel) ?? [];
+            const isSame = !isNew && earlier.length > 0 && parent?.versions[channel] === checkpoint.channel_versions[channel];
+            const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
+            if (plan === undefined)
+                small.push(pair);
+            else
+                valueKeys.set(channel, plan.keys);
+            if (plan?.entry !== undefined)
+                entries.push(plan.entry);
+        }
+        const stored = {
+            thread_id: String(config.configurable?.["thread_id"]),
+            checkpoint_ns: namespaceOfConfig(config) ?? "",
+            checkpoint: { ...checkpoint, channel_values: Object.fromEntries(small) },
+            metadata,
+            values: Object.fromEntries(valueKeys),
+        };
+        const serialized = await this.serde.dumpsTyped(stored);
+        if (this.#newestIds.get(placeOf(namespace)) === undefined)
+            await this.#newest(namespace);
+        const newest = this.#newestIds.get(placeOf(namespace)) ?? "";
+        const facts = {
+            id,
+            ...(parentId === "" ? {} : { parent: parentId }),
+            ...(newest > id ? { newest } : {}),
+        };
+        entries.push(await idEntry(namespace, id), entryOf(checkpointKey(namespace), serialized, facts));
+        await this.#outbox.send(namespace.contextId, entries, "now");
+        if (id > (this.#newestIds.get(placeOf(namespace)) ?? ""))
+            this.#newestIds.set(placeOf(namespace), id);
+        this.#parents.set(placeOf(namespace, id), { versions: { ...checkpoint.channel_versions }, valueKeys });
+        return configOf(stored, id);
+    }
+    async putWrites(config, writes, task, path = "") {
+        const namespace = await this.#namespaceOf(config);
+        const checkpointId = getCheckpointId(config);
+        if (checkpointId === "")
+            throw new TypeError("configurable.checkpoint_id is missing: give the config that put returned");
+        const entries = await writeEntries(namespace, { checkpointId, task, path, writes });
+        await this.#outbox.send(namespace.contextId, entries, "soon");
+    }
+    /** Erases the thread. Throws if a node has not confirmed that. */
+    async deleteThread(threadId) {
+        const thread = this.#thread(await this.contextOf(threadId));
+        try {
+            await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+        }
+        finally {
+            this.#values.forget(thread);
+            for (const remembered of [this.#parents, this.#newestIds])
+                remembered.deleteAll(`${thread.contextId} `);
+        }
+    }
+    #thread(contextId) {
+        return { ledger: this.#ledger, serde: this.serde, contextId };
+    }
+    async #namespaceOf(config) {
+        const contextId = await this.contextOf(config.configurable?.["thread_id"]);
+        return await namespaceIn(this.#thread(contextId), namespaceOfConfig(config) ?? "");
+    }
+    async *#threadsOf({ configurable }) {
+        const threadId = configurable?.["thread_id"];
+        if (threadId !== undefined)
+            return yield this.#thread(await this.contextOf(threadId));
+        for await (const { contextId } of this.#ledger.list({ prefix: this.#prefix }))
+            if (!contextId.includes("/", this.#prefix.length))
+                yield this.#thread(contextId);
+    }
+    async #newest(namespace) {
+        const entry = await newestCheckpoint(namespace);
+        this.#newestIds.set(placeOf(namespace), entry === undefined ? "" : idOfEntry(entry));
+        return entry;
+    }
+    async #tupleOf(namespace, entry, stored, writes) {
+        const { checkpoint, metadata } = stored;
+        const parentId = entry.metadata["parent"];
+        const valueKeys = new Map(Object.entries(stored.values));
+        const [pendingWrites, ...values] = await Promise.all([
+            writes ?? readWrites(namespace, checkpoint.id),
+            ...Array.from(valueKeys, async ([channel, keys]) => [channel, await this.#values.read(namespace, keys)]),
+        ]);
+        checkpoint.channel_values = { ...checkpoint.channel_values, ...Object.fromEntries(values) };
+        this.#parents.set(placeOf(namespace, checkpoint.id), {
+            versions: { ...checkpoint.channel_versions },
+            valueKeys,
+        });
+        const tuple = { config: configOf(stored, checkpoint.id), checkpoint, metadata, pendingWrites };
+        if (parentId === undefined)
+            return tuple;
+        if (checkpoint.v < 4)
+            await addPendingSends(namespace, checkpoint, parentId);
+        return { ...tuple, parentConfig: configOf(stored, parentId) };
+    }
+}
+function namespaceOfConfig({ configurable }) {
+    return configurable?.["checkpoint_ns"] ?? undefined;
+}
+async function namespaceIn(thread, checkpointNs) {
+    return { ...thread, name: await nameOf(checkpointNs) };
+}
+function placeOf({ contextId, name }, checkpointId = "") {
+    return `${contextId} ${name} ${checkpointId}`;
+}
+function configOf({ thread_id, checkpoint_ns }, checkpoint_id) {
+    return { configurable: { thread_id, checkpoint_ns, checkpoint_id } };
+}
+/** The checkpoints of a thread among which those that a config names are. */
+async function entriesOf(thread, config) {
+    const checkpointNs = namespaceOfConfig(config);
+    if (checkpointNs === undefined)
+        return await allCheckpointsOf(thread);
+    const namespace = await namespaceIn(thread, checkpointNs);
+    if (getCheckpointId(config) === "")
+        return checkpointsOf(namespace);
+    const entry = await findCheckpoint(namespace, getCheckpointId(config));
+    return entry === undefined ? [] : [entry];
+}
+/** Before format 4, what was sent to nodes was kept only among the writes of the parent. */
+async function addPendingSends(namespace, checkpoint, parentId) {
+    const sends = (await readWrites(namespace, parentId)).filter(([, channel]) => channel === TASKS);
+    const versions = Object.values(checkpoint.channel_versions);
+    checkpoint.channel_values[TASKS] = sends.map((write) => write[2]);
+    checkpoint.channel_versions[TASKS] = versions.length === 0 ? 1 : maxChannelVersion(...versions);
+}

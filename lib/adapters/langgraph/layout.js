@@ -1,0 +1,26 @@
+/**
+ * The keys of a thread's context, and how a serialized value becomes an entry.
+ *
+ * @module
+ */
+import { nameOf } from "../names.js";
+export const checkpointKeyPrefix = "checkpoint:";
+export function checkpointKey({ name }) {
+    return checkpointKeyPrefix + name;
+}
+/** The key of what belongs to one checkpoint, or with `value` to one channel. */
+export async function keyOf(kind, { name }, id) {
+    return `${kind}:${name}:${await nameOf(id)}`;
+}
+export function entryOf(key, [type, payload], metadata = {}) {
+    // Lists and objects are recognised as JSON without this.
+    const isScalar = type === "json" && payload[0] !== 0x5b && payload[0] !== 0x7b;
+    const shownAs = isScalar ? { "content-type": "application/json" } : {};
+    return { key, payload, metadata: { ...metadata, type, ...shownAs } };
+}
+export function typeOf({ metadata }) {
+    return metadata["type"] ?? "json";
+}
+export async function valueOf({ ledger, serde, contextId }, entry) {
+    return await serde.loadsTyped(typeOf(entry), await ledger.read(contextId, entry).bytes());
+}

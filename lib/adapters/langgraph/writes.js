@@ -1,0 +1,29 @@
+/**
+ * What tasks have written since a checkpoint: one entry for each write.
+ *
+ * @module
+ */
+import { compareWritesSortKeys, WRITES_IDX_MAP, } from "@langchain/langgraph-checkpoint";
+import { entryOf, keyOf, valueOf } from "./layout.js";
+export async function writeEntries(namespace, { checkpointId, task, path, writes }) {
+    const key = await keyOf("write", namespace, checkpointId);
+    return await Promise.all(writes.map(async ([channel, value], at) => {
+        const idx = String(Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : at);
+        return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path });
+    }));
+}
+/** Of writes with one task and index the first counts; of errors, interrupts and the like, whose index is negative, the last. */
+export async function readWrites(namespace, checkpointId) {
+    const key = await keyOf("write", namespace, checkpointId);
+    const counted = new Map();
+    for await (const entry of namespace.ledger.get(namespace.contextId, { key })) {
+        const { task = "", idx = "0", path = "" } = entry.metadata;
+        const place = `${idx} ${task}`;
+        if (Number(idx) < 0 || !counted.has(place))
+            counted.set(place, { order: [path, task, Number(idx)], entry });
+    }
+    const writes = [];
+    for (const { order, entry } of [...counted.values()].toSorted((a, b) => compareWritesSortKeys(a.order, b.order)))
+        writes.push([order[1], entry.metadata["channel"] ?? "", await valueOf(namespace, entry)]);
+    return writes;
+}

@@ -1,0 +1,13 @@
+/** Tells if metadata contains a filter, as `@>` does in LangGraph's PostgreSQL store: objects and lists may have more. */
+export function matchesFilter(value: unknown, filter: unknown): boolean {
+  if (typeof filter !== "object" || filter === null) return value === filter;
+  if (typeof value !== "object" || value === null) return false;
+  if (Array.isArray(filter))
+    return (
+      Array.isArray(value) && filter.every((wanted) => value.some((item) => matchesFilter(item, wanted)))
+    );
+  return Object.entries(filter).every(
+    ([name, wanted]) =>
+      wanted === undefined || matchesFilter((value as Record<string, unknown>)[name], wanted),
+  );
+}

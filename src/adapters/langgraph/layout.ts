@@ -1,0 +1,56 @@
+/**
+ * The keys of a thread's context, and how a serialized value becomes an entry.
+ *
+ * @module
+ */
+
+import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
+import type { LedgerClient, LedgerEntry, NewValue } from "../../client/index.ts";
+import { nameOf } from "../names.ts";
+
+/** A thread, and what reads and writes it. */
+export interface Thread {
+  readonly ledger: LedgerClient;
+  readonly serde: SerializerProtocol;
+  readonly contextId: string;
+}
+
+/** The checkpoints of one graph in a thread: the root graph, or one run of a subgraph. */
+export interface Namespace extends Thread {
+  /** `checkpoint_ns` as a part of keys. */
+  readonly name: string;
+}
+
+export const checkpointKeyPrefix = "checkpoint:";
+
+export function checkpointKey({ name }: Namespace): string {
+  return checkpointKeyPrefix + name;
+}
+
+/** The key of what belongs to one checkpoint, or with `value` to one channel. */
+export async function keyOf(
+  kind: "id" | "write" | "value",
+  { name }: Namespace,
+  id: string,
+): Promise<string> {
+  return `${kind}:${name}:${await nameOf(id)}`;
+}
+
+export function entryOf(
+  key: string,
+  [type, payload]: readonly [type: string, payload: Uint8Array],
+  metadata: Readonly<Record<string, string>> = {},
+): NewValue {
+  // Lists and objects are recognised as JSON without this.
+  const isScalar = type === "json" && payload[0] !== 0x5b && payload[0] !== 0x7b;
+  const shownAs = isScalar ? { "content-type": "application/json" } : {};
+  return { key, payload, metadata: { ...metadata, type, ...shownAs } };
+}
+
+export function typeOf({ metadata }: LedgerEntry): string {
+  return metadata["type"] ?? "json";
+}
+
+export async function valueOf({ ledger, serde, contextId }: Thread, entry: LedgerEntry): Promise<unknown> {
+  return await serde.loadsTyped(typeOf(entry), await ledger.read(contextId, entry).bytes());
+}

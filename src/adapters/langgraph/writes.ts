@@ -1,0 +1,56 @@
+/**
+ * What tasks have written since a checkpoint: one entry for each write.
+ *
+ * @module
+ */
+
+import {
+  type CheckpointPendingWrite,
+  compareWritesSortKeys,
+  type PendingWrite,
+  WRITES_IDX_MAP,
+  type WritesSortKey,
+} from "@langchain/langgraph-checkpoint";
+import type { LedgerEntry, NewValue } from "../../client/index.ts";
+import { entryOf, keyOf, type Namespace, valueOf } from "./layout.ts";
+
+export interface TaskWrites {
+  readonly checkpointId: string;
+  readonly task: string;
+  readonly path: string;
+  readonly writes: readonly PendingWrite[];
+}
+
+export async function writeEntries(
+  namespace: Namespace,
+  { checkpointId, task, path, writes }: TaskWrites,
+): Promise<NewValue[]> {
+  const key = await keyOf("write", namespace, checkpointId);
+  return await Promise.all(
+    writes.map(async ([channel, value], at) => {
+      const idx = String(Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : at);
+      return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path });
+    }),
+  );
+}
+
+/** Of writes with one task and index the first counts; of errors, interrupts and the like, whose index is negative, the last. */
+export async function readWrites(
+  namespace: Namespace,
+  checkpointId: string,
+): Promise<CheckpointPendingWrite[]> {
+  const key = await keyOf("write", namespace, checkpointId);
+  const counted = new Map<string, { readonly order: WritesSortKey; readonly entry: LedgerEntry }>();
+  for await (const entry of namespace.ledger.get(namespace.contextId, { key })) {
+    const { task = "", idx = "0", path = "" } = entry.metadata;
+    const place = `${idx} ${task}`;
+    if (Number(idx) < 0 || !counted.has(place))
+      counted.set(place, { order: [path, task, Number(idx)], entry });
+  }
+  const writes: CheckpointPendingWrite[] = [];
+  for (const { order, entry } of [...counted.values()].toSorted((a, b) =>
+    compareWritesSortKeys(a.order, b.order),
+  ))
+    writes.push([order[1], entry.metadata["channel"] ?? "", await valueOf(namespace, entry)]);
+  return writes;
+}
