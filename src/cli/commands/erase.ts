@@ -1,7 +1,5 @@
 import { Command } from "commander";
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
-import { readFailure } from "../../client/failure.ts";
-import { rangesOfValue } from "../../client/value-calls.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -68,6 +66,8 @@ async function withParts(
 ): Promise<ErasedEntries[]> {
   const { from, to } = typeof entries === "object" ? entries : {};
   if (from === undefined || from !== to) return [entries];
+  const { rangesOfValue } = await import("../../client/value-calls.ts");
+  const { readFailure } = await import("../../client/failure.ts");
   try {
     const [entry] = await client.last(contextId, { before: BigInt(from) + 1n, limit: 1, signal });
     if (entry?.sequence === from) return await rangesOfValue(client, contextId, entry, { signal });
