@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { entryOf, keyOf, typeOf } from "./layout.js";
+import { entryOf, keyOf, randomName, typeOf } from "./layout.js";
 import { growthOf, joinPieces } from "./pieces.js";
 import { Recent } from "./recent.js";
 const inlineBytesMax = 256;
@@ -72,7 +72,4 @@ function jsonText(type, bytes) {
     catch {
         return undefined;
     }
-}
-function randomName() {
-    return (crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n).toString(36);
 }

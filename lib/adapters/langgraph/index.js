@@ -8,27 +8,24 @@ import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
 import { ChannelValues } from "./channel-values.js";
-import { allCheckpointsOf, checkpointsOf, findCheckpoint, idEntry, idOfEntry, newestCheckpoint, } from "./checkpoints.js";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.js";
 import { matchesFilter } from "./filter.js";
-import { checkpointKey, entryOf, valueOf } from "./layout.js";
+import { valueOf } from "./layout.js";
 import { Outbox } from "./outbox.js";
-import { Recent } from "./recent.js";
+import { CheckpointWriter } from "./writer.js";
 import { readWrites, writeEntries } from "./writes.js";
-const rememberedMax = 10_000;
 export class LedgerSaver extends BaseCheckpointSaver {
     #ledger;
     #prefix;
     #outbox;
     #values = new ChannelValues();
-    /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
-    #parents = new Recent(rememberedMax);
-    /** The greatest checkpoint id that was seen in each namespace. */
-    #newestIds = new Recent(rememberedMax);
+    #writer;
     constructor(options) {
         const ledger = connect(options);
         super(options.serde);
         this.#ledger = ledger;
         this.#outbox = new Outbox(ledger);
+        this.#writer = new CheckpointWriter(this.#outbox, this.#values);
         this.#prefix = options.prefix ?? "langgraph/";
     }
     /** Returns the id of the context of a thread, to watch or prove it. */
@@ -41,9 +38,9 @@ export class LedgerSaver extends BaseCheckpointSaver {
             return undefined;
         const namespace = await this.#namespaceOf(config);
         const id = getCheckpointId(config);
-        const likelyId = id || this.#newestIds.get(placeOf(namespace));
+        const likelyId = id || this.#writer.newestId(namespace);
         const [entry, writes] = await Promise.all([
-            id === "" ? this.#newest(namespace) : findCheckpoint(namespace, id),
+            id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
             likelyId ? readWrites(namespace, likelyId) : undefined,
         ]);
         if (entry === undefined)
@@ -73,50 +70,10 @@ export class LedgerSaver extends BaseCheckpointSaver {
     }
     async put(config, checkpoint, metadata, newVersions) {
         const namespace = await this.#namespaceOf(config);
-        const { id } = checkpoint;
-        const parentId = getCheckpointId(config);
-        const parent = this.#parents.get(placeOf(namespace, parentId));
-        const entries = [];
-        const small = [];
-        const valueKeys = new Map();
-        for (const pair of Object.entries(checkpoint.channel_values)) {
-            const [channel] = pair;
-            const isNew = Object.hasOwn(newVersions, channel);
-            // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
-            if (!isNew && parentId === "" && metadata.source !== "fork")
-                continue;
-            const earlier = parent?.valueKeys.get(channel) ?? [];
-            const isSame = !isNew && earlier.length > 0 && parent?.versions[channel] === checkpoint.channel_versions[channel];
-            const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
-            if (plan === undefined)
-                small.push(pair);
-            else
-                valueKeys.set(channel, plan.keys);
-            if (plan?.entry !== undefined)
-                entries.push(plan.entry);
-        }
-        const stored = {
-            thread_id: String(config.configurable?.["thread_id"]),
-            checkpoint_ns: namespaceOfConfig(config) ?? "",
-            checkpoint: { ...checkpoint, channel_values: Object.fromEntries(small) },
-            metadata,
-            values: Object.fromEntries(valueKeys),
-        };
-        const serialized = await this.serde.dumpsTyped(stored);
-        if (this.#newestIds.get(placeOf(namespace)) === undefined)
-            await this.#newest(namespace);
-        const newest = this.#newestIds.get(placeOf(namespace)) ?? "";
-        const facts = {
-            id,
-            ...(parentId === "" ? {} : { parent: parentId }),
-            ...(newest > id ? { newest } : {}),
-        };
-        entries.push(await idEntry(namespace, id), entryOf(checkpointKey(namespace), serialized, facts));
-        await this.#outbox.send(namespace.contextId, entries, "now");
-        if (id > (this.#newestIds.get(placeOf(namespace)) ?? ""))
-            this.#newestIds.set(placeOf(namespace), id);
-        this.#parents.set(placeOf(namespace, id), { versions: { ...checkpoint.channel_versions }, valueKeys });
-        return configOf(stored, id);
+        const thread_id = String(config.configurable?.["thread_id"]);
+        const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
+        await this.#writer.put(namespace, { whole, parentId: getCheckpointId(config), newVersions });
+        return configOf(whole, checkpoint.id);
     }
     async putWrites(config, writes, task, path = "") {
         const namespace = await this.#namespaceOf(config);
@@ -129,14 +86,8 @@ export class LedgerSaver extends BaseCheckpointSaver {
     /** Erases the thread. Throws if a node has not confirmed that. */
     async deleteThread(threadId) {
         const thread = this.#thread(await this.contextOf(threadId));
-        try {
-            await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
-        }
-        finally {
-            this.#values.forget(thread);
-            for (const remembered of [this.#parents, this.#newestIds])
-                remembered.deleteAll(`${thread.contextId} `);
-        }
+        this.#writer.forget(thread);
+        await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
     }
     #thread(contextId) {
         return { ledger: this.#ledger, serde: this.serde, contextId };
@@ -153,24 +104,15 @@ export class LedgerSaver extends BaseCheckpointSaver {
             if (!contextId.includes("/", this.#prefix.length))
                 yield this.#thread(contextId);
     }
-    async #newest(namespace) {
-        const entry = await newestCheckpoint(namespace);
-        this.#newestIds.set(placeOf(namespace), entry === undefined ? "" : idOfEntry(entry));
-        return entry;
-    }
     async #tupleOf(namespace, entry, stored, writes) {
         const { checkpoint, metadata } = stored;
         const parentId = entry.metadata["parent"];
-        const valueKeys = new Map(Object.entries(stored.values));
         const [pendingWrites, ...values] = await Promise.all([
             writes ?? readWrites(namespace, checkpoint.id),
-            ...Array.from(valueKeys, async ([channel, keys]) => [channel, await this.#values.read(namespace, keys)]),
+            ...Object.entries(stored.values).map(async ([channel, keys]) => [channel, await this.#values.read(namespace, keys)]),
         ]);
         checkpoint.channel_values = { ...checkpoint.channel_values, ...Object.fromEntries(values) };
-        this.#parents.set(placeOf(namespace, checkpoint.id), {
-            versions: { ...checkpoint.channel_versions },
-            valueKeys,
-        });
+        this.#writer.remember(namespace, entry.sequence, stored);
         const tuple = { config: configOf(stored, checkpoint.id), checkpoint, metadata, pendingWrites };
         if (parentId === undefined)
             return tuple;
@@ -184,9 +126,6 @@ function namespaceOfConfig({ configurable }) {
 }
 async function namespaceIn(thread, checkpointNs) {
     return { ...thread, name: await nameOf(checkpointNs) };
-}
-function placeOf({ contextId, name }, checkpointId = "") {
-    return `${contextId} ${name} ${checkpointId}`;
 }
 function configOf({ thread_id, checkpoint_ns }, checkpoint_id) {
     return { configurable: { thread_id, checkpoint_ns, checkpoint_id } };

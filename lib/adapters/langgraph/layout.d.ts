@@ -23,3 +23,4 @@ export declare function keyOf(kind: "id" | "write" | "value", { name }: Namespac
 export declare function entryOf(key: string, [type, payload]: readonly [type: string, payload: Uint8Array], metadata?: Readonly<Record<string, string>>): NewValue;
 export declare function typeOf({ metadata }: LedgerEntry): string;
 export declare function valueOf({ ledger, serde, contextId }: Thread, entry: LedgerEntry): Promise<unknown>;
+export declare function randomName(): string;

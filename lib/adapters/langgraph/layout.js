@@ -24,3 +24,6 @@ export function typeOf({ metadata }) {
 export async function valueOf({ ledger, serde, contextId }, entry) {
     return await serde.loadsTyped(typeOf(entry), await ledger.read(contextId, entry).bytes());
 }
+export function randomName() {
+    return (crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n).toString(36);
+}

@@ -10,6 +10,8 @@ export const piecesMax = 8;
 const lengthRatio = 3;
 /** Compares a value with the pieces of an earlier one. A piece whose text is unknown counts as changed. */
 export function growthOf(text, pieces) {
+    if (pieces[0] === text)
+        return { kept: 1, added: undefined };
     const [open, close] = [text.slice(0, 1), text.slice(-1)];
     if (open + close !== "[]" && open + close !== "{}")
         return { kept: 0, added: text };

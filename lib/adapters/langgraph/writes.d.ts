@@ -1,5 +1,6 @@
 /**
- * What tasks have written since a checkpoint: one entry for each write.
+ * What tasks have written since a checkpoint: one entry for each write. LangGraph takes a task with any write for done, and a crash
+ * can come between the batches of a large call. So the metadata `call` names the call and its number of writes.
  *
  * @module
  */

@@ -6,7 +6,7 @@
  */
 
 import type { NewValue } from "../../client/index.ts";
-import { entryOf, keyOf, type Namespace, type Thread, typeOf } from "./layout.ts";
+import { entryOf, keyOf, type Namespace, randomName, type Thread, typeOf } from "./layout.ts";
 import { growthOf, joinPieces } from "./pieces.ts";
 import { Recent } from "./recent.ts";
 
@@ -88,8 +88,4 @@ function jsonText(type: string, bytes: Uint8Array): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function randomName(): string {
-  return (crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n).toString(36);
 }

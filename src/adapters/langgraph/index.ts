@@ -19,23 +19,16 @@ import {
   type SerializerProtocol,
   TASKS,
 } from "@langchain/langgraph-checkpoint";
-import type { LedgerClient, LedgerEntry, NewValue } from "../../client/index.ts";
+import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
 import { ChannelValues } from "./channel-values.ts";
-import {
-  allCheckpointsOf,
-  checkpointsOf,
-  findCheckpoint,
-  idEntry,
-  idOfEntry,
-  newestCheckpoint,
-} from "./checkpoints.ts";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.ts";
 import { matchesFilter } from "./filter.ts";
-import { checkpointKey, entryOf, type Namespace, type Thread, valueOf } from "./layout.ts";
+import { type Namespace, type Thread, valueOf } from "./layout.ts";
 import { Outbox } from "./outbox.ts";
-import { Recent } from "./recent.ts";
+import { CheckpointWriter, type Stored } from "./writer.ts";
 import { readWrites, writeEntries } from "./writes.ts";
 
 export type LedgerSaverOptions = AdapterOptions & {
@@ -43,40 +36,19 @@ export type LedgerSaverOptions = AdapterOptions & {
   readonly serde?: SerializerProtocol;
 };
 
-/** What a checkpoint is built on. */
-interface Parent {
-  readonly versions: ChannelVersions;
-  readonly valueKeys: ReadonlyMap<string, readonly string[]>;
-}
-
-/** The payload of a checkpoint's entry. */
-interface Stored {
-  readonly thread_id: string;
-  readonly checkpoint_ns: string;
-  /** With the small values. */
-  readonly checkpoint: Checkpoint;
-  readonly metadata: CheckpointMetadata;
-  /** The keys of the other values, by channel. */
-  readonly values: Record<string, readonly string[]>;
-}
-
-const rememberedMax = 10_000;
-
 export class LedgerSaver extends BaseCheckpointSaver {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
   readonly #outbox: Outbox;
   readonly #values = new ChannelValues();
-  /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
-  readonly #parents = new Recent<Parent>(rememberedMax);
-  /** The greatest checkpoint id that was seen in each namespace. */
-  readonly #newestIds = new Recent<string>(rememberedMax);
+  readonly #writer: CheckpointWriter;
 
   constructor(options: LedgerSaverOptions) {
     const ledger = connect(options);
     super(options.serde);
     this.#ledger = ledger;
     this.#outbox = new Outbox(ledger);
+    this.#writer = new CheckpointWriter(this.#outbox, this.#values);
     this.#prefix = options.prefix ?? "langgraph/";
   }
 
@@ -90,9 +62,9 @@ export class LedgerSaver extends BaseCheckpointSaver {
     if (config.configurable?.["thread_id"] === undefined) return undefined;
     const namespace = await this.#namespaceOf(config);
     const id = getCheckpointId(config);
-    const likelyId = id || this.#newestIds.get(placeOf(namespace));
+    const likelyId = id || this.#writer.newestId(namespace);
     const [entry, writes] = await Promise.all([
-      id === "" ? this.#newest(namespace) : findCheckpoint(namespace, id),
+      id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
       likelyId ? readWrites(namespace, likelyId) : undefined,
     ]);
     if (entry === undefined) return undefined;
@@ -124,46 +96,10 @@ export class LedgerSaver extends BaseCheckpointSaver {
     newVersions: ChannelVersions,
   ): Promise<RunnableConfig> {
     const namespace = await this.#namespaceOf(config);
-    const { id } = checkpoint;
-    const parentId = getCheckpointId(config);
-    const parent = this.#parents.get(placeOf(namespace, parentId));
-    const entries: NewValue[] = [];
-    const small: [string, unknown][] = [];
-    const valueKeys = new Map<string, readonly string[]>();
-    for (const pair of Object.entries(checkpoint.channel_values)) {
-      const [channel] = pair;
-      const isNew = Object.hasOwn(newVersions, channel);
-      // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
-      if (!isNew && parentId === "" && metadata.source !== "fork") continue;
-      const earlier = parent?.valueKeys.get(channel) ?? [];
-      const isSame =
-        !isNew && earlier.length > 0 && parent?.versions[channel] === checkpoint.channel_versions[channel];
-      const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
-      if (plan === undefined) small.push(pair);
-      else valueKeys.set(channel, plan.keys);
-      if (plan?.entry !== undefined) entries.push(plan.entry);
-    }
-    const stored: Stored = {
-      thread_id: String(config.configurable?.["thread_id"]),
-      checkpoint_ns: namespaceOfConfig(config) ?? "",
-      checkpoint: { ...checkpoint, channel_values: Object.fromEntries(small) },
-      metadata,
-      values: Object.fromEntries(valueKeys),
-    };
-    const serialized = await this.serde.dumpsTyped(stored);
-
-    if (this.#newestIds.get(placeOf(namespace)) === undefined) await this.#newest(namespace);
-    const newest = this.#newestIds.get(placeOf(namespace)) ?? "";
-    const facts = {
-      id,
-      ...(parentId === "" ? {} : { parent: parentId }),
-      ...(newest > id ? { newest } : {}),
-    };
-    entries.push(await idEntry(namespace, id), entryOf(checkpointKey(namespace), serialized, facts));
-    await this.#outbox.send(namespace.contextId, entries, "now");
-    if (id > (this.#newestIds.get(placeOf(namespace)) ?? "")) this.#newestIds.set(placeOf(namespace), id);
-    this.#parents.set(placeOf(namespace, id), { versions: { ...checkpoint.channel_versions }, valueKeys });
-    return configOf(stored, id);
+    const thread_id = String(config.configurable?.["thread_id"]);
+    const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
+    await this.#writer.put(namespace, { whole, parentId: getCheckpointId(config), newVersions });
+    return configOf(whole, checkpoint.id);
   }
 
   async putWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path = ""): Promise<void> {
@@ -178,12 +114,8 @@ export class LedgerSaver extends BaseCheckpointSaver {
   /** Erases the thread. Throws if a node has not confirmed that. */
   async deleteThread(threadId: string): Promise<void> {
     const thread = this.#thread(await this.contextOf(threadId));
-    try {
-      await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
-    } finally {
-      this.#values.forget(thread);
-      for (const remembered of [this.#parents, this.#newestIds]) remembered.deleteAll(`${thread.contextId} `);
-    }
+    this.#writer.forget(thread);
+    await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
   }
 
   #thread(contextId: string): Thread {
@@ -202,12 +134,6 @@ export class LedgerSaver extends BaseCheckpointSaver {
       if (!contextId.includes("/", this.#prefix.length)) yield this.#thread(contextId);
   }
 
-  async #newest(namespace: Namespace): Promise<LedgerEntry | undefined> {
-    const entry = await newestCheckpoint(namespace);
-    this.#newestIds.set(placeOf(namespace), entry === undefined ? "" : idOfEntry(entry));
-    return entry;
-  }
-
   async #tupleOf(
     namespace: Namespace,
     entry: LedgerEntry,
@@ -216,19 +142,14 @@ export class LedgerSaver extends BaseCheckpointSaver {
   ): Promise<CheckpointTuple> {
     const { checkpoint, metadata } = stored;
     const parentId = entry.metadata["parent"];
-    const valueKeys = new Map(Object.entries(stored.values));
     const [pendingWrites, ...values] = await Promise.all([
       writes ?? readWrites(namespace, checkpoint.id),
-      ...Array.from(
-        valueKeys,
+      ...Object.entries(stored.values).map(
         async ([channel, keys]) => [channel, await this.#values.read(namespace, keys)] as const,
       ),
     ]);
     checkpoint.channel_values = { ...checkpoint.channel_values, ...Object.fromEntries(values) };
-    this.#parents.set(placeOf(namespace, checkpoint.id), {
-      versions: { ...checkpoint.channel_versions },
-      valueKeys,
-    });
+    this.#writer.remember(namespace, entry.sequence, stored);
     const tuple = { config: configOf(stored, checkpoint.id), checkpoint, metadata, pendingWrites };
     if (parentId === undefined) return tuple;
     if (checkpoint.v < 4) await addPendingSends(namespace, checkpoint, parentId);
@@ -244,11 +165,10 @@ async function namespaceIn(thread: Thread, checkpointNs: string): Promise<Namesp
   return { ...thread, name: await nameOf(checkpointNs) };
 }
 
-function placeOf({ contextId, name }: Namespace, checkpointId = ""): string {
-  return `${contextId} ${name} ${checkpointId}`;
-}
-
-function configOf({ thread_id, checkpoint_ns }: Stored, checkpoint_id: string): RunnableConfig {
+function configOf(
+  { thread_id, checkpoint_ns }: Omit<Stored, "values">,
+  checkpoint_id: string,
+): RunnableConfig {
   return { configurable: { thread_id, checkpoint_ns, checkpoint_id } };
 }
 

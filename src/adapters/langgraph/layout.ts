@@ -54,3 +54,7 @@ export function typeOf({ metadata }: LedgerEntry): string {
 export async function valueOf({ ledger, serde, contextId }: Thread, entry: LedgerEntry): Promise<unknown> {
   return await serde.loadsTyped(typeOf(entry), await ledger.read(contextId, entry).bytes());
 }
+
+export function randomName(): string {
+  return (crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n).toString(36);
+}

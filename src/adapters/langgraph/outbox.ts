@@ -5,11 +5,18 @@
  * @module
  */
 
-import type { LedgerClient, NewValue } from "../../client/index.ts";
+import type { LedgerClient, NewValue, Receipt } from "../../client/index.ts";
+import { Recent } from "./recent.ts";
+
+/** Sequences, inclusive, among which no other writer has an entry. */
+export interface OwnRange {
+  readonly from: bigint;
+  readonly to: bigint;
+}
 
 interface Waiting {
   readonly entries: readonly NewValue[];
-  readonly settle: (sent: Promise<unknown>) => void;
+  readonly settle: (sent: Promise<OwnRange>) => void;
 }
 
 interface Box {
@@ -22,19 +29,20 @@ export class Outbox {
   readonly #ledger: LedgerClient;
   /** Of the contexts that have entries waiting or under way. */
   readonly #boxes = new Map<string, Box>();
+  readonly #ranges = new Recent<OwnRange>(10_000);
 
   constructor(ledger: LedgerClient) {
     this.#ledger = ledger;
   }
 
-  /** Resolves when the entries are stored. `soon` waits for the calls under way, and a millisecond more, for entries sent `now`. */
-  async send(contextId: string, entries: readonly NewValue[], when: "now" | "soon"): Promise<void> {
+  /** Stores entries; the range ends with their call. `soon` waits for the calls under way, and a millisecond more, for entries sent `now`. */
+  async send(contextId: string, entries: readonly NewValue[], when: "now" | "soon"): Promise<OwnRange> {
     const box = this.#boxes.get(contextId) ?? { waiting: [], calls: 0 };
     this.#boxes.set(contextId, box);
-    const stored = new Promise((settle) => box.waiting.push({ entries, settle }));
+    const stored = new Promise<OwnRange>((settle) => box.waiting.push({ entries, settle }));
     if (when === "now") this.#call(contextId, box);
     else if (box.waiting.length === 1) this.#whenIdle(contextId, box);
-    await stored;
+    return await stored;
   }
 
   #call(contextId: string, box: Box): void {
@@ -42,11 +50,22 @@ export class Outbox {
     const taken = box.waiting.splice(0);
     const entries = taken.flatMap((each) => each.entries);
     box.calls += 1;
-    const sent = this.#ledger.putBatch(contextId, entries).finally(() => {
-      box.calls -= 1;
-      this.#whenIdle(contextId, box);
-    });
+    const sent = this.#ledger
+      .putBatch(contextId, entries)
+      .then((receipts) => this.#extend(contextId, receipts))
+      .finally(() => {
+        box.calls -= 1;
+        this.#whenIdle(contextId, box);
+      });
     for (const { settle } of taken) settle(sent);
+  }
+
+  #extend(contextId: string, receipts: readonly Receipt[]): OwnRange {
+    let range = this.#ranges.get(contextId) ?? { from: 1n, to: 0n };
+    for (const { sequence } of receipts)
+      range = { from: sequence === range.to + 1n ? range.from : sequence, to: sequence };
+    this.#ranges.set(contextId, range);
+    return range;
   }
 
   #whenIdle(contextId: string, box: Box): void {

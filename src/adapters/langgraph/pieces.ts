@@ -19,6 +19,7 @@ export interface Growth {
 
 /** Compares a value with the pieces of an earlier one. A piece whose text is unknown counts as changed. */
 export function growthOf(text: string, pieces: readonly (string | undefined)[]): Growth {
+  if (pieces[0] === text) return { kept: 1, added: undefined };
   const [open, close] = [text.slice(0, 1), text.slice(-1)];
   if (open + close !== "[]" && open + close !== "{}") return { kept: 0, added: text };
   /** Where the items of each matching piece begin, and then the rest. */

@@ -1,5 +1,6 @@
 /**
- * What tasks have written since a checkpoint: one entry for each write.
+ * What tasks have written since a checkpoint: one entry for each write. LangGraph takes a task with any write for done, and a crash
+ * can come between the batches of a large call. So the metadata `call` names the call and its number of writes.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import {
   type WritesSortKey,
 } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
-import { entryOf, keyOf, type Namespace, valueOf } from "./layout.ts";
+import { entryOf, keyOf, type Namespace, randomName, valueOf } from "./layout.ts";
 
 export interface TaskWrites {
   readonly checkpointId: string;
@@ -26,10 +27,11 @@ export async function writeEntries(
   { checkpointId, task, path, writes }: TaskWrites,
 ): Promise<NewValue[]> {
   const key = await keyOf("write", namespace, checkpointId);
+  const call = `${randomName()}/${writes.length}`;
   return await Promise.all(
     writes.map(async ([channel, value], at) => {
       const idx = String(Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : at);
-      return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path });
+      return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path, call });
     }),
   );
 }
@@ -41,7 +43,7 @@ export async function readWrites(
 ): Promise<CheckpointPendingWrite[]> {
   const key = await keyOf("write", namespace, checkpointId);
   const counted = new Map<string, { readonly order: WritesSortKey; readonly entry: LedgerEntry }>();
-  for await (const entry of namespace.ledger.get(namespace.contextId, { key })) {
+  for await (const entry of ofWholeCalls(namespace.ledger.get(namespace.contextId, { key }))) {
     const { task = "", idx = "0", path = "" } = entry.metadata;
     const place = `${idx} ${task}`;
     if (Number(idx) < 0 || !counted.has(place))
@@ -53,4 +55,14 @@ export async function readWrites(
   ))
     writes.push([order[1], entry.metadata["channel"] ?? "", await valueOf(namespace, entry)]);
   return writes;
+}
+
+async function* ofWholeCalls(entries: AsyncIterable<LedgerEntry>): AsyncGenerator<LedgerEntry, void> {
+  const calls = new Map<string, LedgerEntry[]>();
+  for await (const entry of entries) {
+    const { call = "" } = entry.metadata;
+    const found = calls.get(call) ?? [];
+    calls.set(call, found);
+    if (found.push(entry) === Number(call.split("/")[1])) yield* found;
+  }
 }

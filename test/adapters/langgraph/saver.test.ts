@@ -172,6 +172,50 @@ test("writes of parallel tasks share a call, and a refused call does not stop la
   await saver.putWrites(config, [["said", "e"]], "e");
 });
 
+test("writes of a task count only if all of them are stored", async () => {
+  const cut: LedgerClient = {
+    ...ledger,
+    putBatch: (id, values) => ledger.putBatch(id, [...values].slice(0, 1)),
+  };
+  const config = await newSaver().put(onThread("half"), emptyCheckpoint(), loop, {});
+  const writes = (value: number): [string, number][] => [
+    ["a", value],
+    ["b", value],
+  ];
+  await newSaver({ client: cut }).putWrites(config, writes(1), "task");
+  expect((await newSaver().getTuple(config))?.pendingWrites).toEqual([]);
+  await newSaver().putWrites(config, writes(2), "task");
+  expect((await newSaver().getTuple(config))?.pendingWrites).toEqual(
+    writes(2).map((write) => ["task", ...write]),
+  );
+});
+
+test("the greatest id is the newest if many are stored at once", async () => {
+  const saver = newSaver();
+  const ids = Array.from({ length: 30 }, (_, at) => String(39 - at));
+  await Promise.all(ids.map((id) => saver.put(inRoot("at-once"), { ...emptyCheckpoint(), id }, loop, {})));
+  expect((await newSaver().get(inRoot("at-once")))?.id).toBe("39");
+});
+
+test("a thread that is deleted while it runs can be read afterwards", async () => {
+  const graph = new StateGraph(Annotation.Root({ said: Annotation<string>(), isDone: Annotation<boolean>() }))
+    .addNode("delete", async () => {
+      await newSaver().deleteThread("running");
+      return { isDone: true };
+    })
+    .addEdge(START, "delete");
+  const thread = { ...onThread("running"), durability: "sync" as const };
+  await graph.compile({ checkpointer: newSaver() }).invoke({ said: long("hello") }, thread);
+  expect((await newSaver().get(thread))?.channel_values).toMatchObject({ said: long("hello"), isDone: true });
+});
+
+test("a text that is written again is not stored again", async () => {
+  for (let turn = 0; turn < 3; turn++)
+    await countingGraph(newSaver()).invoke({ said: long("same") }, onThread("same"));
+  const entries = await Array.fromAsync(ledger.get("langgraph/same"));
+  expect(entries.filter(({ key }) => key.startsWith("value::said:"))).toHaveLength(1);
+});
+
 test("a filter matches inside objects and lists", async () => {
   const metadata = { ...loop, user: { name: "a", roles: ["x", "y"] } };
   await newSaver().put(onThread("filter"), emptyCheckpoint(), metadata, {});

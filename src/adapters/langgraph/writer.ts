@@ -1,0 +1,148 @@
+/**
+ * Stores checkpoints, each as what differs from its parent.
+ *
+ * @module
+ */
+
+import type { ChannelVersions, Checkpoint, CheckpointMetadata } from "@langchain/langgraph-checkpoint";
+import type { LedgerEntry, NewValue } from "../../client/index.ts";
+import { erasureKey } from "../erase.ts";
+import { InOrder } from "../in-order.ts";
+import type { ChannelValues } from "./channel-values.ts";
+import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
+import { checkpointKey, entryOf, type Namespace, type Thread } from "./layout.ts";
+import type { Outbox } from "./outbox.ts";
+import { Recent } from "./recent.ts";
+
+/** The payload of a checkpoint's entry. */
+export interface Stored {
+  readonly thread_id: string;
+  readonly checkpoint_ns: string;
+  /** With the small values. */
+  readonly checkpoint: Checkpoint;
+  readonly metadata: CheckpointMetadata;
+  /** The keys of the other values, by channel. */
+  readonly values: Record<string, readonly string[]>;
+}
+
+export interface NewCheckpoint {
+  /** Its checkpoint has all values. */
+  readonly whole: Omit<Stored, "values">;
+  /** Empty for none. */
+  readonly parentId: string;
+  readonly newVersions: ChannelVersions;
+}
+
+/** What a child is built on. */
+interface Parent {
+  readonly sequence: bigint;
+  readonly versions: ChannelVersions;
+  readonly valueKeys: ReadonlyMap<string, readonly string[]>;
+}
+
+const rememberedMax = 10_000;
+
+export class CheckpointWriter {
+  readonly #outbox: Outbox;
+  readonly #values: ChannelValues;
+  readonly #order = new InOrder();
+  /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
+  readonly #parents = new Recent<Parent>(rememberedMax);
+  /** The greatest checkpoint id that was seen in each namespace. */
+  readonly #newestIds = new Recent<string>(rememberedMax);
+
+  constructor(outbox: Outbox, values: ChannelValues) {
+    this.#outbox = outbox;
+    this.#values = values;
+  }
+
+  async put(namespace: Namespace, added: NewCheckpoint): Promise<void> {
+    await this.#order.run(placeOf(namespace), async () => {
+      const parent = this.#parents.get(placeOf(namespace, added.parentId));
+      const ownFrom = await this.#append(namespace, added, parent);
+      if (parent === undefined || parent.valueKeys.size === 0 || ownFrom <= parent.sequence + 1n) return;
+      // Somebody else has appended since the parent. If that was an erasure, the values that were built on may be gone.
+      const since = { key: erasureKey, after: parent.sequence, limit: 1 };
+      if ((await namespace.ledger.last(namespace.contextId, since)).length === 0) return;
+      this.forget(namespace);
+      await this.#append(namespace, added, undefined);
+    });
+  }
+
+  /** Notes a checkpoint that children may be built on. */
+  remember(namespace: Namespace, sequence: bigint, { checkpoint, values }: Stored): void {
+    const parent = {
+      sequence,
+      versions: { ...checkpoint.channel_versions },
+      valueKeys: new Map(Object.entries(values)),
+    };
+    this.#parents.set(placeOf(namespace, checkpoint.id), parent);
+  }
+
+  forget(thread: Thread): void {
+    this.#values.forget(thread);
+    for (const remembered of [this.#parents, this.#newestIds]) remembered.deleteAll(`${thread.contextId} `);
+  }
+
+  /** The greatest id when the namespace was last read or written; empty if it had none. */
+  newestId(namespace: Namespace): string | undefined {
+    return this.#newestIds.get(placeOf(namespace));
+  }
+
+  async readNewest(namespace: Namespace): Promise<LedgerEntry | undefined> {
+    const entry = await newestCheckpoint(namespace);
+    this.#newestIds.set(placeOf(namespace), entry === undefined ? "" : idOfEntry(entry));
+    return entry;
+  }
+
+  /** Returns the sequence from which all entries up to the checkpoint are this saver's own. */
+  async #append(namespace: Namespace, added: NewCheckpoint, parent: Parent | undefined): Promise<bigint> {
+    const { stored, entries } = await this.#plan(namespace, added, parent);
+    const { id } = stored.checkpoint;
+    if (this.newestId(namespace) === undefined) await this.readNewest(namespace);
+    const newest = this.newestId(namespace) ?? "";
+    const facts = {
+      id,
+      ...(added.parentId === "" ? {} : { parent: added.parentId }),
+      ...(newest > id ? { newest } : {}),
+    };
+    const entry = entryOf(checkpointKey(namespace), await namespace.serde.dumpsTyped(stored), facts);
+    const own = await this.#outbox.send(
+      namespace.contextId,
+      [...entries, await idEntry(namespace, id), entry],
+      "now",
+    );
+    if (id > newest) this.#newestIds.set(placeOf(namespace), id);
+    this.remember(namespace, own.to, stored);
+    return own.from;
+  }
+
+  async #plan(
+    namespace: Namespace,
+    { whole, parentId, newVersions }: NewCheckpoint,
+    parent: Parent | undefined,
+  ): Promise<{ stored: Stored; entries: NewValue[] }> {
+    const { channel_values, channel_versions } = whole.checkpoint;
+    const entries: NewValue[] = [];
+    const small: [string, unknown][] = [];
+    const large: [string, readonly string[]][] = [];
+    for (const pair of Object.entries(channel_values)) {
+      const [channel] = pair;
+      const isNew = Object.hasOwn(newVersions, channel);
+      // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
+      if (!isNew && parentId === "" && whole.metadata.source !== "fork") continue;
+      const earlier = parent?.valueKeys.get(channel) ?? [];
+      const isSame = !isNew && earlier.length > 0 && parent?.versions[channel] === channel_versions[channel];
+      const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
+      if (plan === undefined) small.push(pair);
+      else large.push([channel, plan.keys]);
+      if (plan?.entry !== undefined) entries.push(plan.entry);
+    }
+    const checkpoint = { ...whole.checkpoint, channel_values: Object.fromEntries(small) };
+    return { stored: { ...whole, checkpoint, values: Object.fromEntries(large) }, entries };
+  }
+}
+
+function placeOf({ contextId, name }: Namespace, checkpointId = ""): string {
+  return `${contextId} ${name} ${checkpointId}`;
+}
