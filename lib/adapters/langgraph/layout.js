@@ -14,9 +14,9 @@ export async function keyOf(kind, { name }, id) {
 }
 export function entryOf(key, [type, payload], metadata = {}) {
     // Lists and objects are recognised as JSON without this.
-    const isScalar = type === "json" && payload[0] !== 0x5b && payload[0] !== 0x7b;
-    const shownAs = isScalar ? { "content-type": "application/json" } : {};
-    return { key, payload, metadata: { ...metadata, type, ...shownAs } };
+    const isScalar = payload[0] !== 0x5b && payload[0] !== 0x7b;
+    const told = type !== "json" ? { type } : isScalar ? { "content-type": "application/json" } : {};
+    return { key, payload, metadata: { ...metadata, ...told } };
 }
 export function typeOf({ metadata }) {
     return metadata["type"] ?? "json";

@@ -42,9 +42,9 @@ export function entryOf(
   metadata: Readonly<Record<string, string>> = {},
 ): NewValue {
   // Lists and objects are recognised as JSON without this.
-  const isScalar = type === "json" && payload[0] !== 0x5b && payload[0] !== 0x7b;
-  const shownAs = isScalar ? { "content-type": "application/json" } : {};
-  return { key, payload, metadata: { ...metadata, type, ...shownAs } };
+  const isScalar = payload[0] !== 0x5b && payload[0] !== 0x7b;
+  const told = type !== "json" ? { type } : isScalar ? { "content-type": "application/json" } : {};
+  return { key, payload, metadata: { ...metadata, ...told } };
 }
 
 export function typeOf({ metadata }: LedgerEntry): string {
