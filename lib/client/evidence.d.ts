@@ -7,14 +7,18 @@
  *
  * @module
  */
+import { type Cosigner } from "./cosigners.js";
 import type { EntryRecord } from "../core/entry.js";
 import type { Hasher } from "../core/hasher.js";
 import type { Checkpoint } from "../proofs/tlog/checkpoint.js";
 import { type EvidencePart, type EvidenceSubject } from "../proofs/tlog/evidence.js";
+import { type OpenedTwoSteps } from "../proofs/tlog/open-two-steps.js";
 import { type VerifierKey } from "../proofs/tlog/verifier-key.js";
 export interface VerifyEvidenceOptions {
     /** Verifier keys of those who are trusted to sign; keys of other logs do no harm. */
-    readonly keys: readonly string[];
+    readonly keys?: readonly string[];
+    /** The text of a [policy](https://c2sp.org/tlog-policy): its logs are trusted like `keys`, and its quorum must have cosigned. */
+    readonly policy?: string;
     /** What the entry's payload is claimed to be, if anything. */
     readonly payload?: Uint8Array;
     readonly hasher: Hasher;
@@ -29,16 +33,23 @@ export interface ProvenEvidence {
     readonly leaf: Uint8Array;
     /** Where the leaf is in the tree, from 0 on. */
     readonly index: number;
+    /** With `head` that of the log of logs. */
     readonly checkpoint: Checkpoint;
+    /** Of evidence in two steps: the state of the context that has the entry. */
+    readonly head?: OpenedTwoSteps["head"];
+    /** The witnesses of the policy that have cosigned; missing if none has. */
+    readonly cosigners?: readonly Cosigner[];
+    /** An RFC 3161 stamp of a checkpoint that covers the entry. The authority's signature is not checked here. */
+    readonly stamp?: NonNullable<OpenedTwoSteps["stamp"]>;
     /** The given keys whose signatures were verified; at least one. */
     readonly signers: readonly VerifierKey[];
     /** Signatures by keys that were not given, as `<name>+<key id>`; nothing is known about them. */
     readonly unknown: readonly string[];
 }
-export type { EntryRecord, EvidencePart, EvidenceSubject };
+export type { Cosigner, EntryRecord, EvidencePart, EvidenceSubject };
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
-export declare function verifyEvidence(text: string, { keys, payload, hasher }: VerifyEvidenceOptions): Promise<ProvenEvidence>;
+export declare function verifyEvidence(text: string, { keys, policy: policyText, payload, hasher }: VerifyEvidenceOptions): Promise<ProvenEvidence>;

@@ -8,27 +8,48 @@
  * @module
  */
 import { checkSignatures } from "./check-signatures.js";
+import { checkQuorum } from "./cosigners.js";
+import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
-import { parseVerifierKey } from "../proofs/tlog/verifier-key.js";
+import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
+import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
+import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
+import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.js";
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
-export async function verifyEvidence(text, { keys, payload, hasher }) {
+export async function verifyEvidence(text, { keys = [], policy: policyText, payload, hasher }) {
     const file = parseEvidence(text);
-    const opened = openEvidence(file, {
-        keys: keys.map((key) => parseVerifierKey(key, hasher)),
+    const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
+    const options = {
+        keys: [...keys.map((key) => parseVerifierKey(key, hasher)), ...policy.logs],
         payload,
         hasher,
-    });
+    };
+    const cosigners = await checkQuorum(file.checkpoint, policy);
+    const steps = hasTwoSteps(file.record) ? openTwoSteps(file, options) : undefined;
+    const opened = steps ?? openEvidence(file, options);
     if (opened.kind === "mismatch")
         throw mismatch(opened.part, opened.message);
-    const { subject, generation, index, checkpoint, signatures, unknown } = opened;
+    const { subject, generation, index, checkpoint, signatures } = opened;
     await checkSignatures(signatures);
+    const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
     const signers = signatures.map(({ key }) => key);
-    return { subject, generation, leaf: leafHash(file.record, hasher), index, checkpoint, signers, unknown };
+    const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));
+    const further = defined({ head, stamp, cosigners: cosigners.length === 0 ? undefined : cosigners });
+    return {
+        subject,
+        generation,
+        leaf: leafHash(entryRecord, hasher),
+        index,
+        checkpoint,
+        signers,
+        unknown,
+        ...further,
+    };
 }
 function mismatch(part, message) {
     const facts = {

@@ -1,6 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { CallOptions as ConnectOptions, Client } from "@connectrpc/connect";
-import type { GetCheckpointResponse, GetTreeHeadResponse, GetVerifierKeysResponse, IntegrityService, ProveConsistencyRequestSchema, ProveConsistencyResponse, ProveContextResponse, ProveInclusionRequestSchema, ProveInclusionResponse, TreeProfile, VerifyContextResponse } from "../gen/converge/ledger/v1/integrity_pb.js";
+import type { GetCheckpointResponse, GetTreeHeadResponse, GetVerifierKeysResponse, IntegrityService, ProveConsistencyRequestSchema, ProveConsistencyResponse, ProveContextResponse, ProveCosignedResponse, ProveInclusionRequestSchema, ProveInclusionResponse, TreeProfile, VerifyContextResponse } from "../gen/converge/ledger/v1/integrity_pb.js";
 /** The log of a context, or the node's log of logs. */
 export type LogChoice = {
     readonly contextId: string;
@@ -29,6 +29,11 @@ export interface IntegrityCalls {
     proveConsistency(log: LogChoice, sizes: ConsistencyChoice, options?: IntegrityCallOptions): Promise<ProveConsistencyResponse>;
     /** Proves a context's newest size and root in the log of logs. */
     proveContext(contextId: string, options?: IntegrityCallOptions): Promise<ProveContextResponse>;
+    /** Proves an entry below the checkpoint that witnesses have cosigned last, or if `unwitnessed` below one of now. */
+    proveCosigned(contextId: string, proof: {
+        readonly sequence: bigint;
+        readonly unwitnessed?: boolean;
+    }, options?: IntegrityCallOptions): Promise<ProveCosignedResponse>;
     /** Lets the server hash everything again: progress and damage, then the result. Not repeated by itself. */
     verifyContext(log: LogChoice, options?: IntegrityCallOptions): AsyncIterable<VerifyContextResponse>;
     verifierKeys(log: LogChoice, options?: IntegrityCallOptions): Promise<GetVerifierKeysResponse>;

@@ -7,6 +7,7 @@ export function integrityCalls(service, call) {
         proveInclusion: (contextId, proof, { signal } = {}) => call(signal, (how) => service.proveInclusion({ ...proof, contextId }, how)),
         proveConsistency: (log, sizes, { signal } = {}) => call(signal, (how) => service.proveConsistency({ ...log, ...sizes }, how)),
         proveContext: (contextId, { signal } = {}) => call(signal, (how) => service.proveContext({ contextId }, how)),
+        proveCosigned: (contextId, proof, { signal } = {}) => call(signal, (how) => service.proveCosigned({ ...proof, contextId }, how)),
         verifyContext: (log, { signal } = {}) => service.verifyContext(log, defined({ signal })),
         verifierKeys: (log, { signal } = {}) => call(signal, (how) => service.getVerifierKeys(log, how)),
     };

@@ -199,6 +199,13 @@ export declare const limits: {
     readonly evidenceBytesMax: number;
     /** Hashes of one inclusion proof: a tree of 2^53 leaves has 53 levels. */
     readonly proofHashesMax: 53;
+    /** An answer of an RFC 3161 authority, with its certificates. */
+    readonly timestampBytesMax: number;
+    readonly policyBytesMax: number;
+    /** With the keys of the log they fit in one note. */
+    readonly policyWitnessesMax: 32;
+    /** A request to a witness, or its answer. */
+    readonly witnessMessageBytesMax: number;
     /** Keys of one node that sign at the same time: as many signatures as every verifier accepts. */
     readonly signingKeysMax: 16;
     /** The file with a node's keys, in use and retired. */

@@ -201,6 +201,13 @@ export const limits = {
     evidenceBytesMax: 512 * KiB,
     /** Hashes of one inclusion proof: a tree of 2^53 leaves has 53 levels. */
     proofHashesMax: 53,
+    /** An answer of an RFC 3161 authority, with its certificates. */
+    timestampBytesMax: 32 * KiB,
+    policyBytesMax: 256 * KiB,
+    /** With the keys of the log they fit in one note. */
+    policyWitnessesMax: 32,
+    /** A request to a witness, or its answer. */
+    witnessMessageBytesMax: 64 * KiB,
     /** Keys of one node that sign at the same time: as many signatures as every verifier accepts. */
     signingKeysMax: 16,
     /** The file with a node's keys, in use and retired. */

@@ -63,6 +63,8 @@ export declare const reasons: {
         readonly TOKEN_NAME_INVALID: "choose a short name, such as planner";
         readonly TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint";
         readonly VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints";
+        readonly POLICY_INVALID: "correct it; https://c2sp.org/tlog-policy has the format";
+        readonly TIMESTAMP_MALFORMED: null;
     };
     readonly UNAUTHENTICATED: {
         readonly CERTIFICATE_INVALID: "show a valid one from an authority of --tls-client-ca, or send a token";
@@ -120,6 +122,10 @@ export declare const reasons: {
         readonly TICKET_NEEDS_TOKEN: "send one that `converge-ledger token new` has made, in the Authorization header";
         readonly TOKENS_NEED_UPGRADE: "upgrade every server first";
         readonly TOO_FEW_HOLDERS: null;
+        readonly NOT_COSIGNED_YET: "try again after the next round of the witnesses";
+        readonly QUORUM_NOT_MET: null;
+        readonly TIMESTAMP_INVALID: null;
+        readonly WITNESSES_OFF: "start the server with --witness-policy or --timestamp-url";
     };
     readonly ABORTED: {
         readonly GROUP_MEMBER_REPLACED: "read one stream for each member";

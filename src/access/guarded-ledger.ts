@@ -145,6 +145,7 @@ function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
     inclusion: async (id, ...rest) => given(onContext("read", id)).inclusion(id, ...rest),
     evidence: async (id, sequence) => given(onContext("read", id)).evidence(id, sequence),
     contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
+    cosignedEvidence: async (id, ...rest) => given(onContext("read", id)).cosignedEvidence(id, ...rest),
     treeHead: async (log, ...rest) => given(needOfLog(log, "hashes")).treeHead(log, ...rest),
     consistency: async (log, ...rest) => given(needOfLog(log, "hashes")).consistency(log, ...rest),
     checkpoint: async (log) => given(needOfLog(log, "hashes")).checkpoint(log),

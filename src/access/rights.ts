@@ -70,6 +70,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ProveInclusion: on("read"),
     ProveConsistency: onLog("hashes"),
     ProveContext: on("read"),
+    ProveCosigned: on("read"),
     VerifyContext: onLog("records"),
     GetVerifierKeys: onLog("hashes"),
   },
@@ -125,6 +126,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/metrics$/, operate],
   // The page has no data, and asks for the token itself.
   [/^\/console(?:$|\/)/, open],
+  // A witness believes nothing but the signature of a log, and what it has cosigned is public.
+  [/^\/(?:add-checkpoint$|witness\/)/, open],
   // The details of /readyz need `operate`.
   [/^\/(?:healthz|readyz|)$/, open],
 ];

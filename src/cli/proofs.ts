@@ -5,8 +5,17 @@
  */
 
 import type { ProvenEvidence } from "../client/evidence.ts";
+import { readFailure } from "../client/failure.ts";
 import { readCheckpoint } from "../client/growth.ts";
-import { entryEvidence, evidenceOf } from "../client/make-evidence.ts";
+import {
+  cosignedEvidence,
+  entryEvidence,
+  type EntryName,
+  entryName,
+  evidenceOf,
+  lacksWitnesses,
+} from "../client/make-evidence.ts";
+import { pause } from "../client/pause.ts";
 import { defined } from "../core/defined.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
@@ -16,6 +25,11 @@ import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { ProofChoice } from "./commands/prove.ts";
 import type { WrittenText } from "./output.ts";
 import { logChoice, type Session } from "./session.ts";
+import { escapeText } from "./text.ts";
+
+/** Two rounds of the witnesses, at their usual interval. */
+const witnessWaitMs = 130_000;
+const witnessPollMs = 500;
 
 /** Asks the server for a signed checkpoint of a context, or of the log of logs. */
 export async function signedCheckpoint(
@@ -33,10 +47,15 @@ export async function signedCheckpoint(
 }
 
 /** Asks the server for a proof, and verifies it. */
-export async function prove(session: Session, hasher: Hasher, choice: ProofChoice): Promise<WrittenText> {
+export async function prove(
+  session: Session,
+  hasher: Hasher,
+  choice: ProofChoice,
+  unwitnessed: boolean,
+): Promise<WrittenText> {
   switch (choice.kind) {
     case "entry":
-      return await proveEntry(session, hasher, choice);
+      return await proveEntry(session, hasher, choice, unwitnessed);
     case "context":
       return await proveContext(session, hasher, choice.contextId);
     case "growth":
@@ -48,13 +67,41 @@ async function proveEntry(
   session: Session,
   hasher: Hasher,
   { contextId, sequence: asked }: Extract<ProofChoice, { kind: "entry" }>,
+  unwitnessed: boolean,
 ): Promise<WrittenText> {
-  const { text, proven } = await entryEvidence(session, hasher, contextId, asked);
-  const { checkpoint } = proven;
+  const entry = await entryName(session, contextId, asked);
+  const { text, proven } = unwitnessed
+    ? await entryEvidence(session, hasher, entry)
+    : await whenCosigned(session, hasher, entry).catch((error: unknown) =>
+        lacksWitnesses(error) ? entryEvidence(session, hasher, entry) : Promise.reject(error),
+      );
+  const { size, root } = proven.head ?? proven.checkpoint;
   const sequence = proven.index + 1;
-  const summary = `entry ${sequence} of ${checkpoint.size}, root ${checkpoint.size}:${hex(checkpoint.root)}`;
+  const names = proven.cosigners?.map(({ name }) => escapeText(name)).join(", ");
+  const cosigned = names === undefined ? "" : `, cosigned by ${names}`;
+  const summary = `entry ${sequence} of ${size}, root ${size}:${hex(root)}${cosigned}`;
   const facts = { contextId, sequence: String(sequence), ...signedFacts(proven) };
   return { text, summary, facts, field: "evidence" };
+}
+
+/** Waits until the witnesses have seen an entry, and returns its evidence in two steps. */
+export async function whenCosigned(
+  session: Session,
+  hasher: Hasher,
+  entry: EntryName,
+): ReturnType<typeof cosignedEvidence> {
+  for (let waitedMs = 0; ; waitedMs += witnessPollMs) {
+    try {
+      return await cosignedEvidence(session, hasher, entry);
+    } catch (error) {
+      if (readFailure(error).reason !== "NOT_COSIGNED_YET" || waitedMs >= witnessWaitMs) throw error;
+    }
+    if (waitedMs === 0 && !session.json)
+      await session.io.stderr.write(
+        "waiting for the next round of the witnesses; --unwitnessed does without them\n",
+      );
+    await pause(witnessPollMs, session.signal);
+  }
 }
 
 async function proveContext(session: Session, hasher: Hasher, contextId: string): Promise<WrittenText> {
@@ -70,12 +117,13 @@ async function proveContext(session: Session, hasher: Hasher, contextId: string)
   return { text, summary, facts: { ...state, ...signedFacts(proven) }, field: "evidence" };
 }
 
-function signedFacts({ checkpoint, signers }: ProvenEvidence): object {
+function signedFacts({ checkpoint, signers, cosigners }: ProvenEvidence): object {
   return {
     treeSize: String(checkpoint.size),
     root: checkpoint.root.toBase64(),
     origin: checkpoint.origin,
     signers: signers.map(signerName),
+    ...(cosigners && { cosigners: cosigners.map(({ name }) => name) }),
   };
 }
 

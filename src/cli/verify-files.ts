@@ -1,18 +1,13 @@
 import { fromJsonString } from "@bufbuild/protobuf";
 import { readFile } from "node:fs/promises";
-import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
 import { type ProvenGrowth, readCheckpoint, verifyGrowth } from "../client/growth.ts";
 import type { LogChoice } from "../client/integrity-calls.ts";
 import { showCheckpoint } from "../client/show-checkpoint.ts";
-import { defined } from "../core/defined.ts";
-import type { EntryRecord } from "../core/entry.ts";
 import { LedgerError } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
 import type { Hasher } from "../core/hasher.ts";
-import { limits } from "../core/limits.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { parseContextOrigin, parseNodeOrigin } from "../proofs/tlog/origin.ts";
-import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.ts";
 import {
   type ProveConsistencyResponse,
@@ -21,33 +16,12 @@ import {
 import { decodeTextFile } from "../core/text-file.ts";
 import { whyUnreadable } from "../system/file-access.ts";
 import type { CliIo } from "./cli-io.ts";
-import type { CheckpointsChoice, EvidenceChoice, VerifyOptions } from "./commands/verify.ts";
+import type { CheckpointsChoice, VerifyOptions } from "./commands/verify.ts";
 import { Ended, InputError, UsageError } from "./errors.ts";
-import { keyLines, readAll, readInput, readText } from "./input.ts";
+import { keyLines, readText } from "./input.ts";
 import { withSession } from "./session.ts";
-import { escapeText, timeText } from "./text.ts";
+import { escapeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
-
-/** Verifies an evidence file with the given keys and prints what it proves. Asks no server. */
-export async function verifyEvidenceFile(
-  io: CliIo,
-  tools: Tools,
-  { file, keys, payload }: EvidenceChoice,
-  json: boolean,
-): Promise<void> {
-  const hasher = await tools.loadHasher();
-  const given = await readKeyOptions(keys, hasher);
-  const text = await readText(io, file);
-  const content = payload === undefined ? undefined : await readPayload(io, payload);
-  const proven = await verifyEvidence(text, { keys: given, hasher, ...defined({ payload: content }) });
-  await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
-}
-
-async function readPayload(io: CliIo, path: string): Promise<Uint8Array> {
-  const bytes = await readAll(readInput(io, path), limits.payloadBytesMax);
-  if (bytes !== undefined) return bytes;
-  throw new InputError(path, `it has more than ${limits.payloadBytesMax} bytes, and no payload has`);
-}
 
 /** Verifies that a log only grew from one saved checkpoint to another, and prints both. Asks the server only for a proof that is not given. */
 export async function verifyCheckpoints(
@@ -167,9 +141,6 @@ function logOf(origin: string, nodeOrigin: string): LogChoice | undefined {
   return log?.logName === node ? { contextId: log.contextId } : undefined;
 }
 
-/** A name and its value. */
-type Line = readonly [name: string, value: string | number | bigint];
-
 function growthText({ older, newer, signers }: ProvenGrowth): string {
   const how =
     older.size === newer.size
@@ -198,83 +169,6 @@ function growthJson({ older, newer, signers }: ProvenGrowth): string {
     signers: signers.map(signerName),
   };
   return `${JSON.stringify(facts)}\n`;
-}
-
-/** Returns what evidence proves, a name and a value on each line. `payloadFile` is what its payload was compared with. */
-function provenText(proven: ProvenEvidence, payloadFile: string | undefined): string {
-  const { subject, generation, checkpoint, signers, unknown } = proven;
-  const lines: Line[] = [
-    ["proven", subject.kind],
-    ["context", subject.record.contextId],
-    ...(generation === 1 ? [] : [["generation", generation] as [string, number]]),
-    ...(subject.kind === "entry" ? entryLines(subject.record, payloadFile) : headLines(subject.record)),
-    [subject.kind === "entry" ? "content hash" : "leaf hash", hex(proven.leaf)],
-    ["tree size", checkpoint.size],
-    ["root", hex(checkpoint.root)],
-    ["origin", checkpoint.origin],
-    ...signers.map((key): Line => ["signer", signerName(key)]),
-    ...unknown.map((name): Line => ["not checked", `the signature of ${name}, whose key was not given`]),
-  ];
-  return lines.map(([name, value]) => `${name}\t${escapeText(String(value))}\n`).join("");
-}
-
-function entryLines(record: EntryRecord, payloadFile: string | undefined): Line[] {
-  const { sequence, id, key, appendedAtNs, lamport, metadata, payloadBytes, payloadHash } = record;
-  const compared = payloadFile === undefined ? "not compared" : `the same as ${payloadFile}`;
-  return [
-    ["sequence", sequence],
-    ["id", id],
-    ["key", key],
-    ["time", timeText(appendedAtNs)],
-    ["lamport", lamport],
-    ...metadata.map(([name, value]): [string, string] => ["metadata", `${name}=${value}`]),
-    ["payload", `${payloadBytes} bytes, ${compared}`],
-    ["payload SHA-256", hex(payloadHash)],
-  ];
-}
-
-function headLines({ size, root }: HeadRecord): Line[] {
-  return [
-    ["context size", size],
-    ["context root", hex(root)],
-  ];
-}
-
-/** Returns the same as one line of JSON. */
-function provenJson(proven: ProvenEvidence, payloadCompared: boolean): string {
-  const { subject, generation, leaf, index, checkpoint, signers, unknown } = proven;
-  const facts = {
-    proven: subject.kind,
-    contextId: subject.record.contextId,
-    generation: String(generation),
-    ...(subject.kind === "entry" ? entryFacts(subject.record, payloadCompared) : headFacts(subject.record)),
-    leafHash: leaf.toBase64(),
-    leafIndex: String(index),
-    treeSize: String(checkpoint.size),
-    root: checkpoint.root.toBase64(),
-    origin: checkpoint.origin,
-    signers: signers.map(signerName),
-    notChecked: unknown,
-  };
-  return `${JSON.stringify(facts)}\n`;
-}
-
-function entryFacts(record: EntryRecord, payloadCompared: boolean): object {
-  return {
-    sequence: String(record.sequence),
-    id: record.id,
-    key: record.key,
-    appendedAtNs: String(record.appendedAtNs),
-    lamport: String(record.lamport),
-    metadata: Object.fromEntries(record.metadata),
-    payloadBytes: String(record.payloadBytes),
-    payloadSha256: record.payloadHash.toBase64(),
-    payloadCompared,
-  };
-}
-
-function headFacts({ size, root }: HeadRecord): object {
-  return { contextSize: String(size), contextRoot: root.toBase64() };
 }
 
 /** What a value that is a key itself looks like, a good one or not. */

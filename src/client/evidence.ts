@@ -9,7 +9,9 @@
  */
 
 import { checkSignatures } from "./check-signatures.ts";
+import { checkQuorum, type Cosigner } from "./cosigners.ts";
 import type { EntryRecord } from "../core/entry.ts";
+import { defined } from "../core/defined.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
@@ -20,11 +22,16 @@ import {
   openEvidence,
   parseEvidence,
 } from "../proofs/tlog/evidence.ts";
-import { parseVerifierKey, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { type OpenedTwoSteps, openTwoSteps } from "../proofs/tlog/open-two-steps.ts";
+import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.ts";
+import { hasTwoSteps } from "../proofs/tlog/two-steps.ts";
+import { parseVerifierKey, signerName, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
 
 export interface VerifyEvidenceOptions {
   /** Verifier keys of those who are trusted to sign; keys of other logs do no harm. */
-  readonly keys: readonly string[];
+  readonly keys?: readonly string[];
+  /** The text of a [policy](https://c2sp.org/tlog-policy): its logs are trusted like `keys`, and its quorum must have cosigned. */
+  readonly policy?: string;
   /** What the entry's payload is claimed to be, if anything. */
   readonly payload?: Uint8Array;
   readonly hasher: Hasher;
@@ -40,35 +47,58 @@ export interface ProvenEvidence {
   readonly leaf: Uint8Array;
   /** Where the leaf is in the tree, from 0 on. */
   readonly index: number;
+  /** With `head` that of the log of logs. */
   readonly checkpoint: Checkpoint;
+  /** Of evidence in two steps: the state of the context that has the entry. */
+  readonly head?: OpenedTwoSteps["head"];
+  /** The witnesses of the policy that have cosigned; missing if none has. */
+  readonly cosigners?: readonly Cosigner[];
+  /** An RFC 3161 stamp of a checkpoint that covers the entry. The authority's signature is not checked here. */
+  readonly stamp?: NonNullable<OpenedTwoSteps["stamp"]>;
   /** The given keys whose signatures were verified; at least one. */
   readonly signers: readonly VerifierKey[];
   /** Signatures by keys that were not given, as `<name>+<key id>`; nothing is known about them. */
   readonly unknown: readonly string[];
 }
 
-export type { EntryRecord, EvidencePart, EvidenceSubject };
+export type { Cosigner, EntryRecord, EvidencePart, EvidenceSubject };
 
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
 export async function verifyEvidence(
   text: string,
-  { keys, payload, hasher }: VerifyEvidenceOptions,
+  { keys = [], policy: policyText, payload, hasher }: VerifyEvidenceOptions,
 ): Promise<ProvenEvidence> {
   const file = parseEvidence(text);
-  const opened = openEvidence(file, {
-    keys: keys.map((key) => parseVerifierKey(key, hasher)),
+  const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
+  const options = {
+    keys: [...keys.map((key) => parseVerifierKey(key, hasher)), ...policy.logs],
     payload,
     hasher,
-  });
+  };
+  const cosigners = await checkQuorum(file.checkpoint, policy);
+  const steps = hasTwoSteps(file.record) ? openTwoSteps(file, options) : undefined;
+  const opened = steps ?? openEvidence(file, options);
   if (opened.kind === "mismatch") throw mismatch(opened.part, opened.message);
-  const { subject, generation, index, checkpoint, signatures, unknown } = opened;
+  const { subject, generation, index, checkpoint, signatures } = opened;
   await checkSignatures(signatures);
+  const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
   const signers = signatures.map(({ key }) => key);
-  return { subject, generation, leaf: leafHash(file.record, hasher), index, checkpoint, signers, unknown };
+  const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));
+  const further = defined({ head, stamp, cosigners: cosigners.length === 0 ? undefined : cosigners });
+  return {
+    subject,
+    generation,
+    leaf: leafHash(entryRecord, hasher),
+    index,
+    checkpoint,
+    signers,
+    unknown,
+    ...further,
+  };
 }
 
 function mismatch(part: EvidencePart, message: string): LedgerError {

@@ -9,6 +9,7 @@ import type {
   ProveConsistencyRequestSchema,
   ProveConsistencyResponse,
   ProveContextResponse,
+  ProveCosignedResponse,
   ProveInclusionRequestSchema,
   ProveInclusionResponse,
   TreeProfile,
@@ -62,6 +63,12 @@ export interface IntegrityCalls {
   ): Promise<ProveConsistencyResponse>;
   /** Proves a context's newest size and root in the log of logs. */
   proveContext(contextId: string, options?: IntegrityCallOptions): Promise<ProveContextResponse>;
+  /** Proves an entry below the checkpoint that witnesses have cosigned last, or if `unwitnessed` below one of now. */
+  proveCosigned(
+    contextId: string,
+    proof: { readonly sequence: bigint; readonly unwitnessed?: boolean },
+    options?: IntegrityCallOptions,
+  ): Promise<ProveCosignedResponse>;
   /** Lets the server hash everything again: progress and damage, then the result. Not repeated by itself. */
   verifyContext(log: LogChoice, options?: IntegrityCallOptions): AsyncIterable<VerifyContextResponse>;
   verifierKeys(log: LogChoice, options?: IntegrityCallOptions): Promise<GetVerifierKeysResponse>;
@@ -85,6 +92,8 @@ export function integrityCalls(service: Client<typeof IntegrityService>, call: S
       call(signal, (how) => service.proveConsistency({ ...log, ...sizes }, how)),
     proveContext: (contextId, { signal } = {}) =>
       call(signal, (how) => service.proveContext({ contextId }, how)),
+    proveCosigned: (contextId, proof, { signal } = {}) =>
+      call(signal, (how) => service.proveCosigned({ ...proof, contextId }, how)),
     verifyContext: (log, { signal } = {}) => service.verifyContext(log, defined({ signal })),
     verifierKeys: (log, { signal } = {}) => call(signal, (how) => service.getVerifierKeys(log, how)),
   };

@@ -7,7 +7,9 @@
 import type { Hasher } from "../core/hasher.ts";
 import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { formatEvidence } from "../proofs/tlog/evidence.ts";
+import { formatVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { type ProvenEvidence, verifyEvidence } from "./evidence.ts";
+import { readFailure } from "./failure.ts";
 import type { LogChoice } from "./integrity-calls.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 
@@ -23,25 +25,56 @@ export interface MadeEvidence {
   readonly keys: readonly string[];
 }
 
-/** Returns verified evidence of an entry; of the newest unless one is asked for. */
-export async function entryEvidence(
-  source: Source,
-  hasher: Hasher,
+export interface EntryName {
+  readonly contextId: string;
+  readonly sequence: bigint;
+}
+
+/** Returns the name of an entry; of the newest unless one is asked for. */
+export async function entryName(
+  { client, signal }: Source,
   contextId: string,
   asked: bigint | undefined,
-): Promise<MadeEvidence> {
+): Promise<EntryName> {
+  return { contextId, sequence: asked ?? (await client.describe(contextId, { signal })).latestSequence };
+}
+
+/** Returns evidence in two steps, verified with the policy that the server names. */
+export async function cosignedEvidence(
+  { client, signal }: Source,
+  hasher: Hasher,
+  { contextId, ...proof }: EntryName & { readonly unwitnessed?: boolean },
+): Promise<MadeEvidence & { readonly policy: string }> {
+  const { evidence: text, policy } = await client.integrity.proveCosigned(contextId, proof, { signal });
+  const proven = await verifyEvidence(text, { policy, hasher });
+  checkSubject(proven, { contextId, ...proof });
+  const keys = proven.signers.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher));
+  return { text, proven, keys, policy };
+}
+
+/** Tells if {@link cosignedEvidence} has failed because the node has no witnesses, or is of a version without them. */
+export function lacksWitnesses(error: unknown): boolean {
+  const { reason, code } = readFailure(error);
+  return ["WITNESSES_OFF", "PATH_UNKNOWN", "FORWARD_UNKNOWN"].includes(reason) || code === "UNIMPLEMENTED";
+}
+
+/** Returns verified evidence of an entry that the node alone has signed. */
+export async function entryEvidence(source: Source, hasher: Hasher, entry: EntryName): Promise<MadeEvidence> {
   const { client, signal } = source;
-  const sequence = asked ?? (await client.describe(contextId, { signal })).latestSequence;
+  const { contextId, sequence } = entry;
   const answer = await client.integrity.proveInclusion(contextId, { sequence, checkpoint: true }, { signal });
   const made = await evidenceOf(source, hasher, { contextId }, answer);
-  const { subject } = made.proven;
+  checkSubject(made.proven, entry);
+  return made;
+}
+
+function checkSubject({ subject }: ProvenEvidence, { contextId, sequence }: EntryName): void {
   if (
     subject.kind !== "entry" ||
     subject.record.contextId !== contextId ||
     BigInt(subject.record.sequence) !== sequence
   )
     throw new Error(`the server proved something else than entry ${sequence}; nothing was written`);
-  return made;
 }
 
 /** Makes an evidence file of an answer and verifies it with the keys that the server names. */

@@ -13,6 +13,7 @@ import { aloneReplication, ClusterReplication } from "./replication/cluster-repl
 import { ClusterNode } from "./cluster-node.ts";
 import type { Extension, ExtensionPart, ServerInside } from "../server/extension.ts";
 import { createMembership } from "./membership/membership.ts";
+import { peerKeysOf } from "./peer-keys.ts";
 import { SharedLedger } from "./shared-ledger.ts";
 
 const replicationStopMs = 10_000;
@@ -63,6 +64,7 @@ export function joinCluster(server: ServerInside): Extension {
       },
     },
     groups: node?.groups,
+    peerKeys: node && peerKeysOf(cluster, node, ledgerParts.clock),
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.
     opened: async () => await shared?.roster.load(),

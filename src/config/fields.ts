@@ -2,6 +2,7 @@ import { limits } from "../core/limits.ts";
 import { writeCopiesValues } from "../core/write-copies.ts";
 import {
   anyName,
+  authorityUrl,
   bool,
   gossipLabel,
   hostNames,
@@ -233,6 +234,27 @@ const server = {
     wholeNumber("ms", 100, 3_600_000),
     10_000,
     "how often contexts that have grown are added to the log of logs, which is then signed",
+  ),
+  witnessPolicy: setting(
+    path("FILE"),
+    undefined,
+    "have the log of logs cosigned by the witnesses of this tlog-policy; read again when it changes",
+  ),
+  witnessIntervalMs: setting(wholeNumber("ms", 100, 3_600_000), 60_000, "how often the witnesses are asked"),
+  witnessLogs: setting(
+    path("FILE"),
+    undefined,
+    "be a witness for the logs whose keys are in this file, and for the other nodes of a cluster; read again when it changes",
+  ),
+  timestampUrl: setting(
+    authorityUrl,
+    undefined,
+    "get trusted times for the log of logs from this RFC 3161 authority",
+  ),
+  timestampIntervalMs: setting(
+    wholeNumber("ms", 100, 86_400_000),
+    3_600_000,
+    "how often that authority is asked",
   ),
   drainMs: setting(
     wholeNumber("ms", 0, 600_000),

@@ -1,5 +1,5 @@
 import { asError } from "../core/errors.ts";
-import { canonicalHost, isProtectedUrl } from "../core/hosts.ts";
+import { canonicalHost, isHttpUrl, isProtectedUrl } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
@@ -139,6 +139,12 @@ export const issuerUrl: Kind<string> = text("URL", "a URL with https, or with ht
   isProtectedUrl(value) && !/[?#@\s]|\/\.well-known\//.test(value)
     ? { value }
     : { remedy: 'write the "iss" of its tokens, like https://login.example.org' },
+);
+
+export const authorityUrl: Kind<string> = text("URL", "a URL with http or https", (value) =>
+  isHttpUrl(value)
+    ? { value }
+    : { remedy: "write it like https://time.example.org/tsr, without name and password" },
 );
 
 export const anyName: Kind<string> = text("NAME", "any text", (value) =>

@@ -68,6 +68,12 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
   problems.push(...longLogName(byName.get("logName"), byName.get("nodeName")));
   const hasStore = byName.get("store")?.value !== undefined;
   problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(byName)));
+  const witnessLogs = byName.get("witnessLogs");
+  if (hasStore && witnessLogs?.value !== undefined) {
+    const said =
+      "a witness keeps its key and its state in a data directory, which servers with --store do not share";
+    problems.push(settingProblem(witnessLogs, said, "run the witness as a server without --store"));
+  }
   const gossip = withImpliedGossip(settings).find(({ field }) => field.name === "gossip");
   problems.push(...portClashes(gossip === undefined ? listeners : [...listeners, gossip]));
   return problems;

@@ -28,3 +28,8 @@ export function isProtectedUrl(text: string): boolean {
   const url = URL.parse(text);
   return url?.protocol === "https:" || (url?.protocol === "http:" && isLoopbackHost(url.hostname));
 }
+
+/** A name and password would show in messages and in `config`. */
+export function isHttpUrl(text: string): boolean {
+  return /^https?:\/\/[^\s/@]+(?:\/\S*)?$/.test(text) && URL.canParse(text);
+}

@@ -3,12 +3,15 @@ export const reservedPrefix = "converge-ledger/";
 export const accessContextId = `${reservedPrefix}access`;
 /** With the id of a token: the context that counts towards its totals. */
 export const usagePrefix = `${reservedPrefix}usage/`;
+/** With the origin of a log of logs: its trusted times. */
+export const timestampsPrefix = `${reservedPrefix}timestamps/`;
 
 /** Tells if only the server writes a context, whatever scopes a caller has. Nothing of it is ever erased. */
 export function isOwnContext(contextId: string): boolean {
   return (
     contextId === accessContextId ||
     contextId === `${reservedPrefix}backups` ||
-    contextId.startsWith(usagePrefix)
+    contextId.startsWith(usagePrefix) ||
+    contextId.startsWith(timestampsPrefix)
   );
 }

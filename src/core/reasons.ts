@@ -72,6 +72,8 @@ export const reasons = {
     TOKEN_NAME_INVALID: "choose a short name, such as planner",
     TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint",
     VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints",
+    POLICY_INVALID: "correct it; https://c2sp.org/tlog-policy has the format",
+    TIMESTAMP_MALFORMED: null,
   },
   UNAUTHENTICATED: {
     CERTIFICATE_INVALID: "show a valid one from an authority of --tls-client-ca, or send a token",
@@ -129,6 +131,10 @@ export const reasons = {
     TICKET_NEEDS_TOKEN: "send one that `converge-ledger token new` has made, in the Authorization header",
     TOKENS_NEED_UPGRADE: "upgrade every server first",
     TOO_FEW_HOLDERS: null,
+    NOT_COSIGNED_YET: "try again after the next round of the witnesses",
+    QUORUM_NOT_MET: null,
+    TIMESTAMP_INVALID: null,
+    WITNESSES_OFF: "start the server with --witness-policy or --timestamp-url",
   },
   ABORTED: {
     GROUP_MEMBER_REPLACED: "read one stream for each member",

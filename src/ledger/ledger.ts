@@ -55,7 +55,7 @@ import { beginWatch, WatchRegistry } from "./watch-registry.ts";
 import type { Watcher, WatchSink } from "./watcher.ts";
 import { contextNotFound } from "../proofs/checkpoints.ts";
 import type { CheckpointSigner, Inclusion, Integrity } from "../proofs/integrity.ts";
-import { createProofs, type Proofs } from "../proofs/proofs.ts";
+import { createProofs, type Proofs, type ProofsParts } from "../proofs/proofs.ts";
 import type { SnapshotSummary } from "../snapshots/format/snapshot-format.ts";
 import { Loader, type LoadInput, type LoadResult } from "../snapshots/loader.ts";
 import { type SnapshotPart, Snapshots } from "../snapshots/snapshots.ts";
@@ -71,6 +71,7 @@ export interface LedgerParts {
   readonly inflate: Inflate;
   readonly observer: LedgerObserver & DamageObserver & Partial<DateObserver>;
   readonly signer: CheckpointSigner;
+  readonly outsiders?: ProofsParts["outsiders"];
   /** Entries verified in the background each second, once that was started; 0 means none. */
   readonly scrubRate: number;
 }
@@ -163,7 +164,7 @@ export class Ledger implements LedgerApi {
       damage,
       contexts: this.hasOthers ? undefined : this.#contexts,
     });
-    this.#proofs = createProofs({ ...shared, others, signer, verification });
+    this.#proofs = createProofs({ ...shared, others, signer, verification, outsiders: parts.outsiders });
     this.inside = {
       ...{ ...shared, appender: this.#appender, damage, verification, repairOrder: new RepairOrder() },
       ...{ proofs: this.#proofs, watches: this.#watches, loader: this.#loader },

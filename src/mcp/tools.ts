@@ -4,8 +4,9 @@
  * @module
  */
 
-import { entryEvidence } from "../client/make-evidence.ts";
+import { cosignedEvidence, entryEvidence, entryName } from "../client/make-evidence.ts";
 import { defined } from "../core/defined.ts";
+import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
@@ -180,9 +181,15 @@ const prove = tool(
   },
   async ({ context, sequence }, call) => {
     const asked = sequence === undefined ? undefined : BigInt(sequence);
-    const { text, proven, keys } = await entryEvidence(call, await (hasher ??= loadHasher()), context, asked);
-    const { size, root } = proven.checkpoint;
-    const facts = { verified: true, sequence: proven.index + 1, root: `${size}:${hex(root)}` };
+    const [entry, loaded] = await Promise.all([entryName(call, context, asked), (hasher ??= loadHasher())]);
+    // An agent does not wait for the next round of the witnesses.
+    const { text, proven, keys } = await cosignedEvidence(call, loaded, entry).catch((error: unknown) => {
+      if (error instanceof LedgerError) throw error;
+      return entryEvidence(call, loaded, entry);
+    });
+    const { size, root } = proven.head ?? proven.checkpoint;
+    const cosigned = proven.cosigners && { cosigned_by: proven.cosigners.map(({ name }) => name) };
+    const facts = { verified: true, sequence: proven.index + 1, root: `${size}:${hex(root)}`, ...cosigned };
     const whole = { ...facts, keys, evidence: text };
     if (sentBytes(whole) <= contentBytesMax) return whole;
     return {

@@ -50,6 +50,12 @@ export interface ContextEvidence extends Evidence {
   readonly head: TreeHead;
 }
 
+/** An evidence file in two steps, and the policy that it meets. */
+export interface CosignedEvidence {
+  readonly evidence: string;
+  readonly policy: string;
+}
+
 /** What a verification tells on its way; `result` comes last. */
 export type VerifyStep =
   | { readonly kind: "progress"; readonly verified: number; readonly total: number }
@@ -88,6 +94,8 @@ export interface Integrity {
   /** Signs the newest state; what is signed is on disk before. */
   checkpoint(log: LogName): Promise<SignedCheckpoint>;
   contextEvidence(contextId: string): Promise<ContextEvidence>;
+  /** Proves an entry below the newest checkpoint that witnesses have cosigned, or if `unwitnessed` below one made now. */
+  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence>;
   /** Hashes everything anew, at most one page in memory. Ends early when `signal` fires. */
   verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void>;
   /** The origin of a log and every key that ever signed, newest first, as signed-note verifier keys. */

@@ -17,6 +17,7 @@ import type {
   CheckpointSigner,
   Consistency,
   ContextEvidence,
+  CosignedEvidence,
   Evidence,
   Inclusion,
   Integrity,
@@ -29,6 +30,7 @@ import type {
 import type { NodeLog } from "./node-log.ts";
 import type { SeedTrees } from "./seed-trees.ts";
 import type { TreeAt, Trees } from "./trees.ts";
+import type { TwoStepProofs } from "./two-step-proofs.ts";
 
 export interface IntegrityParts {
   readonly contexts: ContextTable;
@@ -38,6 +40,7 @@ export interface IntegrityParts {
   readonly seedTrees: SeedTrees;
   readonly checkpoints: Checkpoints;
   readonly nodeLog: NodeLog;
+  readonly twoSteps: TwoStepProofs;
   readonly clock: Clock;
   readonly verification: Verification;
   readonly signer: CheckpointSigner;
@@ -82,14 +85,15 @@ export class LedgerIntegrity implements Integrity {
       const checkpoint = await this.#parts.checkpoints.sign(state);
       const tree = { log: state.head?.log ?? 0, size: checkpoint.size };
       const inclusion = await this.#inclusion(tree, Number(sequence) - 1);
-      const [entry] = await this.#parts.reader.page(state, {
-        after: inclusion.index,
-        through: inclusion.index + 1,
-        entriesMax: 1,
-        bytesMax: 1,
-      });
-      if (entry === undefined) throw contextNotFound(contextId);
-      return { inclusion, record: entryRecord(state.id, entry, this.#parts.hasher), checkpoint };
+      return { inclusion, record: await this.#record(state, inclusion.index), checkpoint };
+    });
+  }
+
+  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence> {
+    return this.#with({ kind: "context", contextId }, async (state) => {
+      const index = indexOf(sequence, treeAt(state, undefined, "tree_size"));
+      const record = await this.#record(state, index);
+      return await this.#parts.twoSteps.prove(state, { index, record }, unwitnessed);
     });
   }
 
@@ -165,6 +169,13 @@ export class LedgerIntegrity implements Integrity {
       }
       return { bytes: bundle.copy(), isFull: width === subtreeWidth };
     });
+  }
+
+  async #record(state: ContextState, index: number): Promise<Uint8Array> {
+    const range = { after: index, through: index + 1, entriesMax: 1, bytesMax: 1 };
+    const [entry] = await this.#parts.reader.page(state, range);
+    if (entry === undefined) throw contextNotFound(state.id);
+    return entryRecord(state.id, entry, this.#parts.hasher);
   }
 
   async #signedSize(state: ContextState): Promise<number> {

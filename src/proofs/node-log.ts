@@ -101,20 +101,8 @@ export class NodeLog {
 
   /** Proves the newest leaf of a context. Rejects with NOT_FOUND if it has no entries. */
   async prove(contextId: string): Promise<ContextEvidence> {
-    const { contexts, store, trees, checkpoints } = this.#parts;
-    const context = await contexts.load(contextId);
-    const { head } = context;
-    if (head === undefined) throw contextNotFound(contextId);
-    const generation = await checkpoints.generation(context);
-    const isCurrent = (await this.logged(contextId, generation)) >= head.latest;
-    const state = isCurrent ? await contexts.load(nodeLogId) : await this.current();
-    // A context that has not grown since the ledger was restored has no leaf of the new generation yet.
-    await this.#add(state, async () => {
-      // Both are read again: the store may have lost entries, and others may have logged newer ones.
-      if ((await this.logged(contextId, await checkpoints.generation(context))) > 0) return [];
-      const now = (await contexts.load(contextId)).head;
-      return now === undefined ? [] : [{ contextId, head: now }];
-    });
+    const { store, trees, checkpoints } = this.#parts;
+    const state = await this.including(contextId);
     const checkpoint = await checkpoints.sign(state);
     const log = state.head?.log ?? 0;
     const newest = await newestLeafOf(store, { log, key: contextId, through: checkpoint.size });
@@ -134,6 +122,25 @@ export class NodeLog {
       inclusion: { index, size: checkpoint.size, root: checkpoint.root, ...proof },
       checkpoint,
     };
+  }
+
+  /** Returns the log once it has a leaf of a context as that is now. Rejects with NOT_FOUND if it has no entries. */
+  async including(contextId: string): Promise<ContextState> {
+    const { contexts, checkpoints } = this.#parts;
+    const context = await contexts.load(contextId);
+    const { head } = context;
+    if (head === undefined) throw contextNotFound(contextId);
+    const generation = await checkpoints.generation(context);
+    const isCurrent = (await this.logged(contextId, generation)) >= head.latest;
+    const state = isCurrent ? await contexts.load(nodeLogId) : await this.current();
+    // A context that has not grown since the ledger was restored has no leaf of the new generation yet.
+    await this.#add(state, async () => {
+      // Both are read again: the store may have lost entries, and others may have logged newer ones.
+      if ((await this.logged(contextId, await checkpoints.generation(context))) > 0) return [];
+      const now = (await contexts.load(contextId)).head;
+      return now === undefined ? [] : [{ contextId, head: now }];
+    });
+    return state;
   }
 
   async #newestLeaf(contextId: string): Promise<HeadRecord | undefined> {
@@ -267,7 +274,7 @@ export class NodeLog {
 }
 
 /** Returns the newest row of a key up to a sequence. */
-async function newestLeafOf(
+export async function newestLeafOf(
   store: Pick<Store, "read">,
   range: Required<Pick<ReadRange, "log" | "key" | "through">>,
 ): Promise<StoredEntry | undefined> {

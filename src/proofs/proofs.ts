@@ -18,6 +18,7 @@ import { LedgerIntegrity } from "./ledger-integrity.ts";
 import { NodeLog } from "./node-log.ts";
 import { SeedTrees } from "./seed-trees.ts";
 import { Trees } from "./trees.ts";
+import { type Outsiders, TwoStepProofs } from "./two-step-proofs.ts";
 
 export interface ProofsParts {
   readonly store: Store;
@@ -28,6 +29,7 @@ export interface ProofsParts {
   readonly clock: Clock;
   readonly hasher: Hasher;
   readonly signer: CheckpointSigner;
+  readonly outsiders?: Outsiders | undefined;
   readonly verification: Verification;
 }
 
@@ -55,6 +57,7 @@ export function createProofs(parts: ProofsParts): Proofs {
     trees,
     checkpoints,
     nodeLog,
+    twoSteps: new TwoStepProofs({ ...parts, trees, checkpoints, nodeLog }),
     seedTrees: new SeedTrees({ reader, hasher, clock }),
   });
   const entryProofs = new EntryProofs(trees, hasher);

@@ -57,6 +57,11 @@ export function createIntegrityService(integrity: Integrity): ServiceImpl<typeof
       };
     },
 
+    async proveCosigned({ contextId, sequence, unwitnessed }) {
+      checkContextId(contextId);
+      return await integrity.cosignedEvidence(contextId, sequence, unwitnessed);
+    },
+
     async *verifyContext(request, { signal }) {
       for await (const step of integrity.verify(logName(request), signal)) yield verifyMessage(step);
       throwReason(signal);

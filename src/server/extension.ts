@@ -53,6 +53,8 @@ export interface Extension {
   readonly erasures: Erasures;
   /** What a backup must have. */
   readonly census: Census;
+  /** Returns the verifier keys of the other node whose log of logs has this origin; none if there is no such node. */
+  readonly peerKeys: ((origin: string) => Promise<readonly string[]>) | undefined;
   /** Takes the place of the groups of a server alone. */
   readonly groups: Groups | undefined;
   /** Served beside those of the ledger. */

@@ -7,6 +7,7 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { type ByteBudget, requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
 import { startHttpListener } from "../rpc/http/listener.ts";
+import type { WitnessDoors } from "../rpc/http/witness-routes.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
 import { metricsContentType, type PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
@@ -42,6 +43,7 @@ export function listenerParts(parts: {
   readonly answers: ByteBudget;
   readonly notices: Notices;
   readonly renewals: Renewals;
+  readonly witnessDoors: WitnessDoors | undefined;
   /** Of the program. */
   readonly version: string;
 }): Listeners {
@@ -83,6 +85,7 @@ export function listenerParts(parts: {
           corsOrigins: config.corsOrigin,
           renderMetrics: () => metrics.render(),
           metricsContentType,
+          witnessDoors: parts.witnessDoors,
           version: parts.version,
         }),
       ),

@@ -15,30 +15,37 @@ interface NamedFile {
   readonly path: string;
 }
 
-/** Reads a file with a rule on each line, blank lines and `#` comments. Throws ConfigError, also for what `parse` throws. */
-export function readRuleFile<Rule>({ field, flag, path }: NamedFile, parse: (line: string) => Rule): Rule[] {
-  const problem = (said: string, remedy: string): ConfigError =>
-    new ConfigError([
-      { field, source: flag, value: path, remedy, message: `${flag}: ${quote(path)} ${said}; ${remedy}` },
-    ]);
-  let text: string;
+export function fileProblem({ field, flag, path }: NamedFile, said: string, remedy: string): ConfigError {
+  return new ConfigError([
+    { field, source: flag, value: path, remedy, message: `${flag}: ${quote(path)} ${said}; ${remedy}` },
+  ]);
+}
+
+/** Returns the text of a file, however an editor has saved it. Throws ConfigError. */
+export function readSettingFile(file: NamedFile): string {
+  const { path } = file;
   try {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > bytesMax)
       throw new Error(`it is not a regular file of at most ${bytesMax} bytes`);
-    text = asWritten(decodeTextFile(readFileSync(path)));
+    return asWritten(decodeTextFile(readFileSync(path)));
   } catch (error) {
     const { why, remedy = "name a file in UTF-8 that the server may read" } = readingFailure(path, error);
-    throw problem(`cannot be read (${why})`, remedy);
+    throw fileProblem(file, `cannot be read (${why})`, remedy);
   }
+}
+
+/** Reads a file with a rule on each line, blank lines and `#` comments. Throws ConfigError, also for what `parse` throws. */
+export function readRuleFile<Rule>(file: NamedFile, parse: (line: string) => Rule): Rule[] {
+  const text = readSettingFile(file);
   // That is what a file looks like whose writer has only begun, or has failed.
-  if (text === "") throw problem("is empty", "write a line with # if it is to have no rules");
+  if (text === "") throw fileProblem(file, "is empty", "write a line with # if it is to have no rules");
   return text.split("\n").flatMap((line, index) => {
     const rule = line.trim();
     try {
       return rule === "" || rule.startsWith("#") ? [] : [parse(rule)];
     } catch (error) {
-      throw problem(`line ${index + 1}: ${asError(error).message}`, "correct that line");
+      throw fileProblem(file, `line ${index + 1}: ${asError(error).message}`, "correct that line");
     }
   });
 }

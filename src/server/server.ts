@@ -30,6 +30,7 @@ import { plugged } from "./plugged.ts";
 import { damageReports, dateReports, RefusalLog, WriteAbility } from "./reports.ts";
 import { supervisedParts } from "./supervised-parts.ts";
 import { tenantLimits } from "./tenant-limits.ts";
+import type { Witnessing } from "./witnessing.ts";
 import { ReplaceableStore } from "../store/replaceable-store.ts";
 import type { Postgres } from "../store/postgres/postgres-store.ts";
 import type { SupervisionEvent, Within } from "../supervisor/spec.ts";
@@ -119,6 +120,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
       (extension?.metrics() ?? "") +
       (database?.metrics() ?? "") +
       backups.verified.metrics() +
+      (witnesses?.metrics() ?? "") +
       tenants.metrics(),
     checks: () => readiness.checks(),
   });
@@ -127,6 +129,14 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
   const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
+  const witnesses: Witnessing | undefined =
+    (config.witnessPolicy ?? config.witnessLogs ?? config.timestampUrl) === undefined
+      ? undefined
+      : (await import("./witnessing.ts")).witnessing({
+          ...{ config, log, notices, renewals, clock, random: systemRandom, hasher, signer },
+          ledger: () => extension?.ledger ?? ledger,
+          peerKeys: async (origin) => (await extension?.peerKeys?.(origin)) ?? [],
+        });
   const ledgerParts: ServerInside["ledgerParts"] = {
     store,
     others: postgres,
@@ -146,6 +156,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
       ...dateReports(log, notices),
     },
     signer,
+    outsiders: witnesses?.outsiders,
     scrubRate: config.scrubRate,
   };
   const draining = new AbortController();
@@ -210,8 +221,24 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   ];
   const common = { metrics, readiness, shutdown, answers, notices, renewals };
   const answering = { ledger: extension?.ledger ?? ledger, services, gates: access.gates, ...common };
-  const listening = listenerParts({ config, log, ...answering, version: options.build.version });
-  const parts = { config, notices, storage, ledger, signer, clock, listening, extension };
+  const listening = listenerParts({
+    config,
+    log,
+    ...answering,
+    witnessDoors: witnesses?.doors,
+    version: options.build.version,
+  });
+  const parts = {
+    config,
+    notices,
+    storage,
+    ledger,
+    signer,
+    clock,
+    listening,
+    extension,
+    startWitnessing: witnesses?.start,
+  };
   const opened = async (): Promise<void> => {
     await database?.opened();
     await extension?.opened();
@@ -243,12 +270,17 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     },
   });
 
+  const witnessKey = witnesses?.doors.witness?.verifierKey;
   let stopped: Promise<void> | undefined;
   return {
     grpcPort: listening.grpc.port,
     httpPort: listening.http.port,
     isOpen: policyOf(config, config.http) !== "everybody",
-    places: [...(extension?.places() ?? []), ...config.retain.map((rule) => ["retain", rule] as const)],
+    places: [
+      ...(extension?.places() ?? []),
+      ...(witnessKey === undefined ? [] : [["key of this witness", witnessKey] as const]),
+      ...config.retain.map((rule) => ["retain", rule] as const),
+    ],
     logKey: async () => (await ledger.integrity.verifierKeys({ kind: "node" })).keys[0] ?? "",
     crashed: tree.crashed,
     misfit: extension?.misfit ?? new Promise(() => {}),

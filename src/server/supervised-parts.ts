@@ -35,6 +35,8 @@ export interface SupervisedParts {
   readonly clock: Clock;
   readonly listening: { readonly grpc: Listening; readonly http: Listening };
   readonly extension: Extension | undefined;
+  /** Starts what the server does with witnesses, if it does anything. */
+  readonly startWitnessing: (() => Promise<RunningChild>) | undefined;
   /** Has fired if parts stop because the server stops, and not because they failed. */
   readonly draining: AbortSignal;
 }
@@ -109,8 +111,10 @@ export function supervisedParts(parts: SupervisedParts): Group {
   };
   const extended = (added: readonly ExtensionPart[] = []): ChildSpec[] =>
     added.map(({ name, stopTimeoutMs, start }) => child(name, stopTimeoutMs, start));
-  const children = [storage, watch, keeper, scrub, ...extended(extension?.early), servers];
-  children.push(...extended(extension?.late));
+  const children = [storage, watch, keeper, scrub, ...extended(extension?.early)];
+  if (parts.startWitnessing !== undefined)
+    children.push(child("witnessing", keeperStopMs, parts.startWitnessing));
+  children.push(servers, ...extended(extension?.late));
   return { name: "ledger", children };
 }
 

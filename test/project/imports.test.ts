@@ -72,6 +72,10 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: ["@modelcontextprotocol/", "node:"],
   },
+  witness: {
+    mayUse: ["core", "ledger", "proofs", "rpc/exposition.ts", "rpc/http/witness-routes.ts"],
+    packages: ["node:"],
+  },
   console: { mayUse: none, packages: none },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
@@ -126,7 +130,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
-      ...["identity", "quotas", "mcp/memory-address.ts"],
+      ...["identity", "quotas", "witness", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],

@@ -56,6 +56,10 @@ export function fakeIntegrity(): Integrity & { readonly asked: unknown[][] } {
       const head = { size: 4, root: hash(4) };
       return { generation: 1, head, inclusion: inclusion(3n, 7), record, checkpoint };
     },
+    async cosignedEvidence(...call) {
+      keep("cosignedEvidence", ...call);
+      return { evidence: "evidence\n", policy: "quorum none\n" };
+    },
     async *verify(log) {
       keep("verify", log);
       yield { kind: "progress", verified: 3, total: 7 };

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { requestBudget } from "../../src/rpc/byte-budget.ts";
 import { createHttpApp } from "../../src/rpc/http/app.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { fakeIntegrity, note, tileBytes } from "./fake-integrity.ts";
@@ -13,6 +14,7 @@ function appOver(corsOrigins: readonly string[] = []) {
   const pass = openPass({ integrity } as unknown as Ledger);
   const app = createHttpApp({
     metrics: {} as never,
+    budget: requestBudget(),
     heartbeatMs: 0,
     handlers: new Map(),
     readiness: { checks: () => [], verbose: () => ({}), subscribe: () => () => true },

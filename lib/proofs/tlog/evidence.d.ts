@@ -12,7 +12,7 @@ import { type MatchedSignatures } from "./signed-note.js";
 import type { VerifierKey } from "./verifier-key.js";
 /** What an evidence file holds. Nothing of it is trusted before its signatures are verified. */
 export interface EvidenceFile {
-    /** The bytes that, after a 0x00, hash to the leaf: an entry record, or a head record. */
+    /** The bytes that, after a 0x00, hash to the leaf: an entry record, or a head record. Or those of `two-steps.ts`. */
     readonly record: Uint8Array;
     /** Of the leaf. */
     readonly index: number;
@@ -35,7 +35,7 @@ export interface EvidenceOptions {
     readonly hasher: Hasher;
 }
 /** Parts of evidence that can contradict each other or what was given. */
-export type EvidencePart = "record" | "origin" | "index" | "path" | "key" | "payload";
+export type EvidencePart = "record" | "origin" | "index" | "path" | "key" | "payload" | "timestamp";
 export interface EvidenceMismatch {
     readonly kind: "mismatch";
     readonly part: EvidencePart;
@@ -63,3 +63,5 @@ export type EvidenceSubject = {
 export declare function openEvidence(file: EvidenceFile, options: EvidenceOptions): OpenedEvidence | EvidenceMismatch;
 /** Returns SHA-256(0x00 ‖ record). [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 export declare function leafHash(record: Uint8Array, hasher: Hasher): Hash;
+export declare function payloadFault({ kind, record }: EvidenceSubject, payload: Uint8Array, hasher: Hasher): string | undefined;
+export declare function mismatch(part: EvidencePart, message: string): EvidenceMismatch;

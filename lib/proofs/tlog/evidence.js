@@ -20,6 +20,7 @@ import { parseCheckpoint, parseDecimal } from "./checkpoint.js";
 import { parseContextOrigin, parseNodeOrigin } from "./origin.js";
 import { parseEntryRecord, parseHeadRecord } from "./records.js";
 import { matchKeys, parseNote } from "./signed-note.js";
+import { hasTwoSteps } from "./two-steps.js";
 const header = "c2sp.org/tlog-proof@v1";
 const extraPrefix = "extra ";
 const indexPrefix = "index ";
@@ -47,7 +48,7 @@ export function parseEvidence(received) {
         : undefined;
     if (record === undefined)
         throw malformed("has no line `extra` with the record in base64 on line 2");
-    if (record.length > limits.recordBytesMax)
+    if (record.length > limits.recordBytesMax && !hasTwoSteps(record))
         throw malformed(`has a record of ${record.length} bytes, more than ${limits.recordBytesMax}`);
     const index = indexLine.startsWith(indexPrefix)
         ? parseDecimal(indexLine.slice(indexPrefix.length))
@@ -135,7 +136,7 @@ export function leafHash(record, hasher) {
     prefixed.set(record, 1);
     return hasher.sha256(prefixed);
 }
-function payloadFault({ kind, record }, payload, hasher) {
+export function payloadFault({ kind, record }, payload, hasher) {
     if (kind === "context")
         return "the evidence is of a context, which has no payload";
     const { payloadBytes, payloadHash } = record;
@@ -146,7 +147,7 @@ function payloadFault({ kind, record }, payload, hasher) {
         return undefined;
     return `the payload has SHA-256 ${hex(hash)}, the entry's has ${hex(payloadHash)}`;
 }
-function mismatch(part, message) {
+export function mismatch(part, message) {
     return { kind: "mismatch", part, message };
 }
 function malformed(fault) {

@@ -6,18 +6,18 @@ import { limits } from "../../core/limits.js";
 import { sameBytes } from "../../core/same-bytes.js";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.js";
 /** Reads the fields of one record from front to back. Every method throws INVALID_ARGUMENT naming the record and the field. */
-class RecordReader {
+export class RecordReader {
     #bytes;
     #view;
     #what;
     #at = 0;
     /** `what` names the record in messages. */
-    constructor(bytes, what) {
+    constructor(bytes, what, bytesMax = limits.recordBytesMax) {
         this.#bytes = bytes;
         this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
         this.#what = what;
-        if (bytes.length > limits.recordBytesMax)
-            throw this.malformed(`has ${bytes.length} bytes, more than ${limits.recordBytesMax}`);
+        if (bytes.length > bytesMax)
+            throw this.malformed(`has ${bytes.length} bytes, more than ${bytesMax}`);
     }
     /** Moves over bytes that are always the same. */
     header(header) {

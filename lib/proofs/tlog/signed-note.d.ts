@@ -4,12 +4,12 @@
  * @module
  */
 import { type VerifierKey } from "./verifier-key.js";
-interface Note {
+export interface Note {
     /** What is signed: the UTF-8 bytes of it, the last newline included. */
     readonly text: string;
     readonly signatures: readonly NoteSignature[];
 }
-interface NoteSignature {
+export interface NoteSignature {
     /** Of the key. */
     readonly name: string;
     /** 32 bits. */
@@ -42,4 +42,3 @@ export interface MatchedSignatures {
  * [C2SP signed-note](https://c2sp.org/signed-note#signatures)
  */
 export declare function matchKeys(note: Note, origin: string, keys: readonly VerifierKey[]): MatchedSignatures | string;
-export {};

@@ -11,6 +11,7 @@ import { limits } from "../../core/limits.ts";
 interface ProofOptions {
   readonly newest?: boolean;
   readonly node?: boolean;
+  readonly unwitnessed?: boolean;
   readonly from?: bigint;
   readonly to?: bigint;
 }
@@ -26,7 +27,9 @@ Examples:
 
 With CTX@SEQ the last @ before digits counts. The server's answer is verified, with the keys it names, before anything is
 written. "converge-ledger verify" checks the file offline. It needs the key that "converge-ledger key CTX" prints, or
-"converge-ledger key" for a file made with --node.`;
+"converge-ledger key" for a file made with --node.
+
+If the server has witnesses, evidence of an entry carries their cosignatures, and the command waits until they have seen it.`;
 
 /** `prove CTX@SEQ`: makes evidence of an entry that is checked without a server. */
 export function proveCommand(io: CliIo, tools: Tools): Command {
@@ -38,6 +41,7 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
       "--node",
       "prove the newest size and root of the context in the node's log of logs instead of an entry",
     )
+    .option("--unwitnessed", "do not wait for witnesses: evidence that the operator alone has signed")
     .addOption(
       new Option(
         "--from <N>",
@@ -52,7 +56,7 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     const choice = proofChoice(name, options);
     await withSession(io, options, async (session) => {
       const { prove } = await import("../proofs.ts");
-      const proof = await prove(session, await tools.loadHasher(), choice);
+      const proof = await prove(session, await tools.loadHasher(), choice, options.unwitnessed ?? false);
       // Without a file there is nothing to say beside a proof of growth, which is JSON already.
       if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
       else await writeOutput(session, options, proof);

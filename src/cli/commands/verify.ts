@@ -18,6 +18,7 @@ export type VerifyOptions = SessionOptions & VerifyFlags;
 const examples = `
 Examples:
   converge-ledger verify demo-7.tlog-proof --key ledger.vkey --payload report.pdf
+  converge-ledger verify demo-7.tlog-proof --policy audit.policy --timestamp-ca authority.pem
   converge-ledger verify demo
   converge-ledger verify --data /var/lib/ledger
   converge-ledger verify --old monday.checkpoint --new friday.checkpoint --key ledger.vkey
@@ -47,6 +48,14 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       'a verifier key, as "converge-ledger key" prints it, or a file with one on each line; may be repeated',
       collect,
     )
+    .option(
+      "--policy <FILE>",
+      "with evidence: trust the logs of this tlog-policy, and require its quorum of witnesses",
+    )
+    .option(
+      "--timestamp-ca <FILE>",
+      "with evidence: require a trusted time from an authority below these certificates (PEM)",
+    )
     .option("--node", "verify the node's log of logs on the server")
     .option(
       "--data <DIR>",
@@ -65,7 +74,7 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     const { json = false } = options;
     switch (choice.kind) {
       case "evidence":
-        return await (await import("../verify-files.ts")).verifyEvidenceFile(io, tools, choice, json);
+        return await (await import("../verify-evidence.ts")).verifyEvidenceFile(io, tools, choice, json);
       case "checkpoints":
         return await (await import("../verify-files.ts")).verifyCheckpoints(io, tools, choice, options);
       case "log":
@@ -100,9 +109,11 @@ type VerifyChoice =
 export interface EvidenceChoice {
   readonly kind: "evidence";
   readonly file: string;
-  /** Values of --key; at least one. */
+  /** Values of --key; at least one without a policy. */
   readonly keys: readonly string[];
   readonly payload?: string;
+  readonly policy?: string;
+  readonly timestampCa?: string;
 }
 
 export interface CheckpointsChoice {
@@ -118,6 +129,8 @@ export interface CheckpointsChoice {
 export interface VerifyFlags {
   readonly key?: readonly string[];
   readonly payload?: string;
+  readonly policy?: string;
+  readonly timestampCa?: string;
   readonly file?: boolean;
   readonly context?: boolean;
   readonly node?: boolean;
@@ -156,28 +169,32 @@ export async function verifyChoice(target: string | undefined, flags: VerifyFlag
   return flags.data === undefined ? { kind: "log" } : { kind: "data", directory: flags.data };
 }
 
-function checkpoints({ old, new: newer, key = [], proof, payload }: VerifyFlags): CheckpointsChoice {
+function checkpoints({ old, new: newer, key = [], proof, ...rest }: VerifyFlags): CheckpointsChoice {
   if (old === undefined || newer === undefined)
     throw new UsageError(
       `${old === undefined ? "--new needs --old" : "--old needs --new"}: two saved checkpoints`,
     );
-  if (payload !== undefined) throw new UsageError("--payload belongs to evidence");
+  refuseEvidenceOptions(rest);
   if (key.length === 0) throw new UsageError(keyHint);
   return { kind: "checkpoints", old, new: newer, keys: key, ...defined({ proof }) };
 }
 
 async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<VerifyChoice> {
-  const { key = [], payload, file, context } = flags;
+  const { key = [], payload, policy, timestampCa, file, context } = flags;
   if (file && context) throw new UsageError("--file and --context exclude each other");
   if (target === "") throw new UsageError("FILE or CTX is empty");
   // Only evidence is checked with keys or compared with a payload.
   const isEvidence =
-    file || (!context && (key.length > 0 || payload !== undefined || (await looksLikeEvidence(target))));
+    file ||
+    (!context &&
+      (key.length > 0 ||
+        (payload ?? policy ?? timestampCa) !== undefined ||
+        (await looksLikeEvidence(target))));
   if (!isEvidence) {
     refuseEvidenceOptions(flags);
     return { kind: "log", contextId: target };
   }
-  if (key.length === 0) {
+  if (key.length === 0 && policy === undefined) {
     const hint =
       file || target === "-"
         ? ""
@@ -186,12 +203,13 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
   }
   if (target === "-" && payload === "-")
     throw new UsageError("only one of FILE and --payload can be standard input");
-  return { kind: "evidence", file: target, keys: key, ...defined({ payload }) };
+  return { kind: "evidence", file: target, keys: key, ...defined({ payload, policy, timestampCa }) };
 }
 
-function refuseEvidenceOptions({ key = [], payload }: VerifyFlags): void {
+function refuseEvidenceOptions({ key = [], payload, policy, timestampCa }: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
-  if (payload !== undefined) throw new UsageError("--payload belongs to evidence");
+  for (const [flag, value] of Object.entries({ payload, policy, "timestamp-ca": timestampCa }))
+    if (value !== undefined) throw new UsageError(`--${flag} belongs to evidence`);
 }
 
 const suffix = ".tlog-proof";

@@ -17,6 +17,7 @@ import type { StoredEntry } from "../../ledger/store-port.ts";
 import type {
   Consistency,
   ContextEvidence,
+  CosignedEvidence,
   Evidence,
   Inclusion,
   Integrity,
@@ -104,16 +105,19 @@ export class ClusterIntegrity implements Integrity {
     return this.#ask(context(contextId), call, {}, () => this.#local.contextEvidence(contextId), 1n);
   }
 
+  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence> {
+    const local = (): Promise<CosignedEvidence> =>
+      this.#local.cosignedEvidence(contextId, sequence, unwitnessed);
+    const call = proofCall("cosignedEvidence", ({ evidence, policy }) => ({ evidence, policy }));
+    return this.#ask(context(contextId), call, { sequence, unwitnessed }, local, sequence);
+  }
+
   verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
     return log.kind === "node" ? this.#local.verify(log, signal) : this.#copies.verify(log.contextId, signal);
   }
 
   verifierKeys(log: LogName): Promise<LogKeys> {
-    const call = proofCall("verifierKeys", ({ origin, verifierKeys }): LogKeys => ({
-      origin,
-      keys: verifierKeys,
-    }));
-    return this.#ask(log, call, {}, () => this.#local.verifierKeys(log), 1n);
+    return this.#ask(log, askedKeys, {}, () => this.#local.verifierKeys(log), 1n);
   }
 
   tile(log: LogName, tile: { level: number; index: number; width: number }): Promise<Tile> {
@@ -156,6 +160,7 @@ const provers = {
   consistency: "proveConsistency",
   checkpoint: "getCheckpoint",
   contextEvidence: "proveContext",
+  cosignedEvidence: "proveCosigned",
   verifierKeys: "getVerifierKeys",
 } as const;
 export const proverNames = Object.keys(provers) as (keyof typeof provers)[];
@@ -187,6 +192,11 @@ function proofCall<Name extends keyof typeof provers, Output>(
     decodeAnswer: (body) => toOutput(fromBinary<Prover<Name>["output"]>(schemas.output, body)),
   };
 }
+
+export const askedKeys = proofCall("verifierKeys", ({ origin, verifierKeys }): LogKeys => ({
+  origin,
+  keys: verifierKeys,
+}));
 
 export interface ContextCall {
   readonly contextId: string;

@@ -38,6 +38,8 @@ export interface NodeIdentity {
 
 /** The signer of a node whose name and keys are in its data directory: it can sign once the storage was opened. */
 export class NodeSigner implements CheckpointSigner {
+  /** Set while a witness contradicts this ledger: nothing is signed then. */
+  contradiction: LedgerError | undefined;
   readonly #options: NodeSignerOptions;
   #signer: CheckpointSigner | undefined;
   #identity: NodeIdentity | undefined;
@@ -108,7 +110,8 @@ export class NodeSigner implements CheckpointSigner {
   }
 
   async sign(origin: string, body: string): Promise<string> {
-    if (this.#obstacle !== undefined) throw this.#obstacle;
+    const obstacle = this.#obstacle ?? this.contradiction;
+    if (obstacle !== undefined) throw obstacle;
     return await this.#begun.sign(origin, body);
   }
 

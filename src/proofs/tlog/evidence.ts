@@ -21,11 +21,12 @@ import { type Checkpoint, parseCheckpoint, parseDecimal } from "./checkpoint.ts"
 import { parseContextOrigin, parseNodeOrigin } from "./origin.ts";
 import { type HeadRecord, parseEntryRecord, parseHeadRecord } from "./records.ts";
 import { type MatchedSignatures, matchKeys, parseNote } from "./signed-note.ts";
+import { hasTwoSteps } from "./two-steps.ts";
 import type { VerifierKey } from "./verifier-key.ts";
 
 /** What an evidence file holds. Nothing of it is trusted before its signatures are verified. */
 export interface EvidenceFile {
-  /** The bytes that, after a 0x00, hash to the leaf: an entry record, or a head record. */
+  /** The bytes that, after a 0x00, hash to the leaf: an entry record, or a head record. Or those of `two-steps.ts`. */
   readonly record: Uint8Array;
   /** Of the leaf. */
   readonly index: number;
@@ -61,7 +62,7 @@ export function parseEvidence(received: string): EvidenceFile {
     ? unbase64(extraLine.slice(extraPrefix.length))
     : undefined;
   if (record === undefined) throw malformed("has no line `extra` with the record in base64 on line 2");
-  if (record.length > limits.recordBytesMax)
+  if (record.length > limits.recordBytesMax && !hasTwoSteps(record))
     throw malformed(`has a record of ${record.length} bytes, more than ${limits.recordBytesMax}`);
   const index = indexLine.startsWith(indexPrefix)
     ? parseDecimal(indexLine.slice(indexPrefix.length))
@@ -89,7 +90,7 @@ export interface EvidenceOptions {
 }
 
 /** Parts of evidence that can contradict each other or what was given. */
-export type EvidencePart = "record" | "origin" | "index" | "path" | "key" | "payload";
+export type EvidencePart = "record" | "origin" | "index" | "path" | "key" | "payload" | "timestamp";
 
 export interface EvidenceMismatch {
   readonly kind: "mismatch";
@@ -186,7 +187,7 @@ export function leafHash(record: Uint8Array, hasher: Hasher): Hash {
   return hasher.sha256(prefixed);
 }
 
-function payloadFault(
+export function payloadFault(
   { kind, record }: EvidenceSubject,
   payload: Uint8Array,
   hasher: Hasher,
@@ -200,7 +201,7 @@ function payloadFault(
   return `the payload has SHA-256 ${hex(hash)}, the entry's has ${hex(payloadHash)}`;
 }
 
-function mismatch(part: EvidencePart, message: string): EvidenceMismatch {
+export function mismatch(part: EvidencePart, message: string): EvidenceMismatch {
   return { kind: "mismatch", part, message };
 }
 

@@ -7,19 +7,18 @@ import { sameBytes } from "../../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 
 /** Reads the fields of one record from front to back. Every method throws INVALID_ARGUMENT naming the record and the field. */
-class RecordReader {
+export class RecordReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   readonly #what: string;
   #at = 0;
 
   /** `what` names the record in messages. */
-  constructor(bytes: Uint8Array, what: string) {
+  constructor(bytes: Uint8Array, what: string, bytesMax: number = limits.recordBytesMax) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#what = what;
-    if (bytes.length > limits.recordBytesMax)
-      throw this.malformed(`has ${bytes.length} bytes, more than ${limits.recordBytesMax}`);
+    if (bytes.length > bytesMax) throw this.malformed(`has ${bytes.length} bytes, more than ${bytesMax}`);
   }
 
   /** Moves over bytes that are always the same. */

@@ -14,13 +14,13 @@ import { encodeUtf8, utf8Length } from "../../core/utf8.ts";
 import { generationsText } from "./origin.ts";
 import { isKeyName, signerName, type VerifierKey } from "./verifier-key.ts";
 
-interface Note {
+export interface Note {
   /** What is signed: the UTF-8 bytes of it, the last newline included. */
   readonly text: string;
   readonly signatures: readonly NoteSignature[];
 }
 
-interface NoteSignature {
+export interface NoteSignature {
   /** Of the key. */
   readonly name: string;
   /** 32 bits. */

@@ -23,18 +23,28 @@ export interface VerifierKey {
 }
 
 export const publicKeyBytes = 32;
-/** Signature type of Ed25519. */
-const ed25519Type = 1;
+/** What an Ed25519 key signs: notes, or [cosignatures](https://c2sp.org/tlog-cosignature). */
+export const keyTypes = { log: 1, witness: 4 } as const;
+type KeyType = (typeof keyTypes)[keyof typeof keyTypes];
 
 /** Returns the verifier key of an Ed25519 public key that signs under `name`. */
-export function formatVerifierKey(name: string, publicKey: Uint8Array, hasher: SingleHasher): string {
+export function formatVerifierKey(
+  name: string,
+  publicKey: Uint8Array,
+  hasher: SingleHasher,
+  type: KeyType = keyTypes.log,
+): string {
   assert(isKeyName(name), "a key has a name that can be written into a note");
-  const id = formatKeyId(keyIdOf(name, publicKey, hasher));
-  return `${name}+${id}+${base64(typedKey(publicKey))}`;
+  const id = formatKeyId(keyIdOf(name, publicKey, hasher, type));
+  return `${name}+${id}+${base64(typedKey(publicKey, type))}`;
 }
 
 /** Throws INVALID_ARGUMENT unless `received` is exactly what {@link formatVerifierKey} writes, but for a byte-order mark. */
-export function parseVerifierKey(received: string, hasher: SingleHasher): VerifierKey {
+export function parseVerifierKey(
+  received: string,
+  hasher: SingleHasher,
+  type: KeyType = keyTypes.log,
+): VerifierKey {
   const text = asWritten(received);
   if (text.length > limits.verifierKeyBytesMax)
     throw invalidKey(text, `has ${text.length} characters, more than ${limits.verifierKeyBytesMax}`);
@@ -48,22 +58,30 @@ export function parseVerifierKey(received: string, hasher: SingleHasher): Verifi
     throw invalidKey(text, "has a key id that is not 8 lower-case hexadecimal digits");
   const typed = unbase64(parts.slice(2).join("+"));
   if (typed === undefined) throw invalidKey(text, "has a key that is not base64");
-  if (typed[0] !== ed25519Type || typed.length !== 1 + publicKeyBytes)
-    throw invalidKey(text, "is not of type 1 (Ed25519) with 32 bytes");
+  if (typed[0] !== type || typed.length !== 1 + publicKeyBytes)
+    throw invalidKey(
+      text,
+      `is not of type ${type} (Ed25519${type === keyTypes.log ? "" : " cosignatures"}) with 32 bytes`,
+    );
   const publicKey = typed.slice(1);
-  const keyId = keyIdOf(name, publicKey, hasher);
+  const keyId = keyIdOf(name, publicKey, hasher, type);
   if (formatKeyId(keyId) !== id)
     throw invalidKey(text, `has key id ${id}, and its name and key give ${formatKeyId(keyId)}`);
   return { name, keyId, publicKey };
 }
 
 /** Returns the first 4 bytes of SHA-256(name ‖ 0x0A ‖ type ‖ public key) as a number. */
-export function keyIdOf(name: string, publicKey: Uint8Array, hasher: SingleHasher): number {
+export function keyIdOf(
+  name: string,
+  publicKey: Uint8Array,
+  hasher: SingleHasher,
+  type: KeyType = keyTypes.log,
+): number {
   assert(publicKey.length === publicKeyBytes, "an Ed25519 public key has 32 bytes");
   const nameLine = encodeUtf8(`${name}\n`);
   const named = new Uint8Array(nameLine.length + 1 + publicKey.length);
   named.set(nameLine);
-  named.set(typedKey(publicKey), nameLine.length);
+  named.set(typedKey(publicKey, type), nameLine.length);
   return new DataView(hasher.sha256(named).buffer).getUint32(0);
 }
 
@@ -77,9 +95,9 @@ export function isKeyName(name: string): boolean {
   return name !== "" && name.isWellFormed() && !/[+\p{White_Space}\p{Cc}]/u.test(name);
 }
 
-function typedKey(publicKey: Uint8Array): Uint8Array {
+function typedKey(publicKey: Uint8Array, type: KeyType): Uint8Array {
   const typed = new Uint8Array(1 + publicKey.length);
-  typed[0] = ed25519Type;
+  typed[0] = type;
   typed.set(publicKey, 1);
   return typed;
 }

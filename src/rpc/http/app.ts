@@ -9,7 +9,7 @@ import { cors as connectCors } from "@connectrpc/connect";
 import type { Log } from "../../core/log.ts";
 import { withoutEndlessDeadline } from "../connect-error.ts";
 import { type Check, isReady, type Readiness } from "../health-service.ts";
-import { afterBody, allOf, type ReceivedBody } from "./received-body.ts";
+import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
 import { rawPath, inWords, methodWrong, refuseGrpc, refusePath } from "./refusals.ts";
@@ -20,6 +20,8 @@ import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
 import type { Shutdown } from "../shutdown.ts";
 import { serveTlog } from "./tlog-routes.ts";
+import { serveWitness, type WitnessDoors, witnessPaths } from "./witness-routes.ts";
+import type { ByteBudget } from "../byte-budget.ts";
 import type { Pass } from "../../access/pass.ts";
 import { onAll } from "../../access/scopes.ts";
 import { refuseCaller } from "./admission.ts";
@@ -41,6 +43,8 @@ export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   /** Returns where gRPC is served, if that is known. */
   readonly grpcPort?: () => number;
   readonly shutdown: Shutdown;
+  readonly witnessDoors?: WitnessDoors | undefined;
+  readonly budget: ByteBudget;
   /** Of the program. */
   readonly version?: string;
 }
@@ -110,6 +114,14 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
     parts.keepOpen(request);
     return watchOverSse({ ...parts, slips, pass: context.env.pass }, request, id);
   });
+  const bodies = new BodyReader(parts.budget);
+  for (const path of witnessPaths)
+    app.all(path, async ({ req: { raw } }) =>
+      afterBody(
+        raw,
+        (await serveWitness(parts.witnessDoors, bodies, raw, rawPath(raw.url))) ?? refusePath(raw),
+      ),
+    );
   app.get("/tlog/*", async (context) => {
     const request = context.req.raw;
     parts.keepOpen(request);

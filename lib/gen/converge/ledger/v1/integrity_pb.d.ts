@@ -294,6 +294,52 @@ export type ProveContextResponse = Message<"converge.ledger.v1.ProveContextRespo
  */
 export declare const ProveContextResponseSchema: GenMessage<ProveContextResponse>;
 /**
+ * @generated from message converge.ledger.v1.ProveCosignedRequest
+ */
+export type ProveCosignedRequest = Message<"converge.ledger.v1.ProveCosignedRequest"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * Use a checkpoint of now, which the node alone has signed. Works without witnesses too.
+     *
+     * @generated from field: bool unwitnessed = 3;
+     */
+    unwitnessed: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.ProveCosignedRequest.
+ * Use `create(ProveCosignedRequestSchema)` to create a new message.
+ */
+export declare const ProveCosignedRequestSchema: GenMessage<ProveCosignedRequest>;
+/**
+ * @generated from message converge.ledger.v1.ProveCosignedResponse
+ */
+export type ProveCosignedResponse = Message<"converge.ledger.v1.ProveCosignedResponse"> & {
+    /**
+     * The text of a .tlog-proof file.
+     *
+     * @generated from field: string evidence = 1;
+     */
+    evidence: string;
+    /**
+     * What the evidence meets, with the keys of the log of logs. https://c2sp.org/tlog-policy
+     *
+     * @generated from field: string policy = 2;
+     */
+    policy: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ProveCosignedResponse.
+ * Use `create(ProveCosignedResponseSchema)` to create a new message.
+ */
+export declare const ProveCosignedResponseSchema: GenMessage<ProveCosignedResponse>;
+/**
  * @generated from message converge.ledger.v1.VerifyContextRequest
  */
 export type VerifyContextRequest = Message<"converge.ledger.v1.VerifyContextRequest"> & {
@@ -545,6 +591,17 @@ export declare const IntegrityService: GenService<{
         methodKind: "unary";
         input: typeof ProveContextRequestSchema;
         output: typeof ProveContextResponseSchema;
+    };
+    /**
+     * Proves an entry in two steps: in its context, and that in the checkpoint of the log of logs that witnesses have cosigned.
+     * FAILED_PRECONDITION with NOT_COSIGNED_YET until their next round, QUORUM_NOT_MET if that has failed, WITNESSES_OFF if there are none.
+     *
+     * @generated from rpc converge.ledger.v1.IntegrityService.ProveCosigned
+     */
+    proveCosigned: {
+        methodKind: "unary";
+        input: typeof ProveCosignedRequestSchema;
+        output: typeof ProveCosignedResponseSchema;
     };
     /**
      * Hashes everything that is stored of a context again and compares: streams progress and damage, then the result.

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/integrity.proto.
  */
 export const file_converge_ledger_v1_integrity: GenFile = /*@__PURE__*/
-  fileDesc("CiJjb252ZXJnZS9sZWRnZXIvdjEvaW50ZWdyaXR5LnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiPAoUR2V0Q2hlY2twb2ludFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghub2RlX2xvZxgCIAEoCCJcChVHZXRDaGVja3BvaW50UmVzcG9uc2USEgoKY2hlY2twb2ludBgBIAEoCRIOCgZvcmlnaW4YAiABKAkSEQoJdHJlZV9zaXplGAMgASgEEgwKBHJvb3QYBCABKAwikgEKEkdldFRyZWVIZWFkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCG5vZGVfbG9nGAIgASgIEhYKCXRyZWVfc2l6ZRgDIAEoBEgAiAEBEjAKB3Byb2ZpbGUYBCABKA4yHy5jb252ZXJnZS5sZWRnZXIudjEuVHJlZVByb2ZpbGVCDAoKX3RyZWVfc2l6ZSI2ChNHZXRUcmVlSGVhZFJlc3BvbnNlEhEKCXRyZWVfc2l6ZRgBIAEoBBIMCgRyb290GAIgASgMIqkBChVQcm92ZUluY2x1c2lvblJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIWCgl0cmVlX3NpemUYAyABKARIAIgBARIwCgdwcm9maWxlGAQgASgOMh8uY29udmVyZ2UubGVkZ2VyLnYxLlRyZWVQcm9maWxlEhIKCmNoZWNrcG9pbnQYBSABKAhCDAoKX3RyZWVfc2l6ZSKDAQoWUHJvdmVJbmNsdXNpb25SZXNwb25zZRIyCgVwcm9vZhgBIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YSEQoJbGVhZl9oYXNoGAIgASgMEg4KBnJlY29yZBgDIAEoDBISCgpjaGVja3BvaW50GAQgASgJIpcBChdQcm92ZUNvbnNpc3RlbmN5UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCG5vZGVfbG9nGAIgASgIEhIKCmZpcnN0X3NpemUYAyABKAQSGAoLc2Vjb25kX3NpemUYBCABKARIAIgBARIYChBrbm93bl9jaGVja3BvaW50GAUgASgJQg4KDF9zZWNvbmRfc2l6ZSJ8ChhQcm92ZUNvbnNpc3RlbmN5UmVzcG9uc2USEgoKZmlyc3Rfc2l6ZRgBIAEoBBISCgpmaXJzdF9yb290GAIgASgMEhMKC3NlY29uZF9zaXplGAMgASgEEhMKC3NlY29uZF9yb290GAQgASgMEg4KBmhhc2hlcxgFIAMoDCIpChNQcm92ZUNvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiowEKFFByb3ZlQ29udGV4dFJlc3BvbnNlEhIKCmdlbmVyYXRpb24YASABKAQSEQoJdHJlZV9zaXplGAIgASgEEgwKBHJvb3QYAyABKAwSDgoGcmVjb3JkGAQgASgMEjIKBXByb29mGAUgASgLMiMuY29udmVyZ2UuY29udGV4dC52MS5JbmNsdXNpb25Qcm9vZhISCgpjaGVja3BvaW50GAYgASgJIjwKFFZlcmlmeUNvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIbm9kZV9sb2cYAiABKAgivwEKFVZlcmlmeUNvbnRleHRSZXNwb25zZRI2Cghwcm9ncmVzcxgBIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5WZXJpZnlQcm9ncmVzc0gAEjIKBmRhbWFnZRgCIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5WZXJpZnlEYW1hZ2VIABIyCgZyZXN1bHQYAyABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuVmVyaWZ5UmVzdWx0SABCBgoEc3RlcCIxCg5WZXJpZnlQcm9ncmVzcxIQCgh2ZXJpZmllZBgBIAEoBBINCgV0b3RhbBgCIAEoBCIwCgxWZXJpZnlEYW1hZ2USEAoIc2VxdWVuY2UYASABKAQSDgoGZGV0YWlsGAIgASgJIkAKDFZlcmlmeVJlc3VsdBIRCgl0cmVlX3NpemUYASABKAQSDAoEcm9vdBgCIAEoDBIPCgdkYW1hZ2VkGAMgASgEIj4KFkdldFZlcmlmaWVyS2V5c1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghub2RlX2xvZxgCIAEoCCJAChdHZXRWZXJpZmllcktleXNSZXNwb25zZRIOCgZvcmlnaW4YASABKAkSFQoNdmVyaWZpZXJfa2V5cxgCIAMoCSpcCgtUcmVlUHJvZmlsZRIcChhUUkVFX1BST0ZJTEVfVU5TUEVDSUZJRUQQABIYChRUUkVFX1BST0ZJTEVfUkZDNjk2MhABEhUKEVRSRUVfUFJPRklMRV9TRUVEEAIy9gUKEEludGVncml0eVNlcnZpY2USZAoNR2V0Q2hlY2twb2ludBIoLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDaGVja3BvaW50UmVxdWVzdBopLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDaGVja3BvaW50UmVzcG9uc2USYwoLR2V0VHJlZUhlYWQSJi5jb252ZXJnZS5sZWRnZXIudjEuR2V0VHJlZUhlYWRSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkdldFRyZWVIZWFkUmVzcG9uc2UiA5ACARJnCg5Qcm92ZUluY2x1c2lvbhIpLmNvbnZlcmdlLmxlZGdlci52MS5Qcm92ZUluY2x1c2lvblJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuUHJvdmVJbmNsdXNpb25SZXNwb25zZRJyChBQcm92ZUNvbnNpc3RlbmN5EisuY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlQ29uc2lzdGVuY3lSZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlQ29uc2lzdGVuY3lSZXNwb25zZSIDkAIBEmEKDFByb3ZlQ29udGV4dBInLmNvbnZlcmdlLmxlZGdlci52MS5Qcm92ZUNvbnRleHRSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlQ29udGV4dFJlc3BvbnNlEmYKDVZlcmlmeUNvbnRleHQSKC5jb252ZXJnZS5sZWRnZXIudjEuVmVyaWZ5Q29udGV4dFJlcXVlc3QaKS5jb252ZXJnZS5sZWRnZXIudjEuVmVyaWZ5Q29udGV4dFJlc3BvbnNlMAESbwoPR2V0VmVyaWZpZXJLZXlzEiouY29udmVyZ2UubGVkZ2VyLnYxLkdldFZlcmlmaWVyS2V5c1JlcXVlc3QaKy5jb252ZXJnZS5sZWRnZXIudjEuR2V0VmVyaWZpZXJLZXlzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_converge_context_v1_context]);
+  fileDesc("CiJjb252ZXJnZS9sZWRnZXIvdjEvaW50ZWdyaXR5LnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiPAoUR2V0Q2hlY2twb2ludFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghub2RlX2xvZxgCIAEoCCJcChVHZXRDaGVja3BvaW50UmVzcG9uc2USEgoKY2hlY2twb2ludBgBIAEoCRIOCgZvcmlnaW4YAiABKAkSEQoJdHJlZV9zaXplGAMgASgEEgwKBHJvb3QYBCABKAwikgEKEkdldFRyZWVIZWFkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCG5vZGVfbG9nGAIgASgIEhYKCXRyZWVfc2l6ZRgDIAEoBEgAiAEBEjAKB3Byb2ZpbGUYBCABKA4yHy5jb252ZXJnZS5sZWRnZXIudjEuVHJlZVByb2ZpbGVCDAoKX3RyZWVfc2l6ZSI2ChNHZXRUcmVlSGVhZFJlc3BvbnNlEhEKCXRyZWVfc2l6ZRgBIAEoBBIMCgRyb290GAIgASgMIqkBChVQcm92ZUluY2x1c2lvblJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIWCgl0cmVlX3NpemUYAyABKARIAIgBARIwCgdwcm9maWxlGAQgASgOMh8uY29udmVyZ2UubGVkZ2VyLnYxLlRyZWVQcm9maWxlEhIKCmNoZWNrcG9pbnQYBSABKAhCDAoKX3RyZWVfc2l6ZSKDAQoWUHJvdmVJbmNsdXNpb25SZXNwb25zZRIyCgVwcm9vZhgBIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YSEQoJbGVhZl9oYXNoGAIgASgMEg4KBnJlY29yZBgDIAEoDBISCgpjaGVja3BvaW50GAQgASgJIpcBChdQcm92ZUNvbnNpc3RlbmN5UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCG5vZGVfbG9nGAIgASgIEhIKCmZpcnN0X3NpemUYAyABKAQSGAoLc2Vjb25kX3NpemUYBCABKARIAIgBARIYChBrbm93bl9jaGVja3BvaW50GAUgASgJQg4KDF9zZWNvbmRfc2l6ZSJ8ChhQcm92ZUNvbnNpc3RlbmN5UmVzcG9uc2USEgoKZmlyc3Rfc2l6ZRgBIAEoBBISCgpmaXJzdF9yb290GAIgASgMEhMKC3NlY29uZF9zaXplGAMgASgEEhMKC3NlY29uZF9yb290GAQgASgMEg4KBmhhc2hlcxgFIAMoDCIpChNQcm92ZUNvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiowEKFFByb3ZlQ29udGV4dFJlc3BvbnNlEhIKCmdlbmVyYXRpb24YASABKAQSEQoJdHJlZV9zaXplGAIgASgEEgwKBHJvb3QYAyABKAwSDgoGcmVjb3JkGAQgASgMEjIKBXByb29mGAUgASgLMiMuY29udmVyZ2UuY29udGV4dC52MS5JbmNsdXNpb25Qcm9vZhISCgpjaGVja3BvaW50GAYgASgJIlEKFFByb3ZlQ29zaWduZWRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSEwoLdW53aXRuZXNzZWQYAyABKAgiOQoVUHJvdmVDb3NpZ25lZFJlc3BvbnNlEhAKCGV2aWRlbmNlGAEgASgJEg4KBnBvbGljeRgCIAEoCSI8ChRWZXJpZnlDb250ZXh0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCG5vZGVfbG9nGAIgASgIIr8BChVWZXJpZnlDb250ZXh0UmVzcG9uc2USNgoIcHJvZ3Jlc3MYASABKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuVmVyaWZ5UHJvZ3Jlc3NIABIyCgZkYW1hZ2UYAiABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuVmVyaWZ5RGFtYWdlSAASMgoGcmVzdWx0GAMgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLlZlcmlmeVJlc3VsdEgAQgYKBHN0ZXAiMQoOVmVyaWZ5UHJvZ3Jlc3MSEAoIdmVyaWZpZWQYASABKAQSDQoFdG90YWwYAiABKAQiMAoMVmVyaWZ5RGFtYWdlEhAKCHNlcXVlbmNlGAEgASgEEg4KBmRldGFpbBgCIAEoCSJACgxWZXJpZnlSZXN1bHQSEQoJdHJlZV9zaXplGAEgASgEEgwKBHJvb3QYAiABKAwSDwoHZGFtYWdlZBgDIAEoBCI+ChZHZXRWZXJpZmllcktleXNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIbm9kZV9sb2cYAiABKAgiQAoXR2V0VmVyaWZpZXJLZXlzUmVzcG9uc2USDgoGb3JpZ2luGAEgASgJEhUKDXZlcmlmaWVyX2tleXMYAiADKAkqXAoLVHJlZVByb2ZpbGUSHAoYVFJFRV9QUk9GSUxFX1VOU1BFQ0lGSUVEEAASGAoUVFJFRV9QUk9GSUxFX1JGQzY5NjIQARIVChFUUkVFX1BST0ZJTEVfU0VFRBACMtwGChBJbnRlZ3JpdHlTZXJ2aWNlEmQKDUdldENoZWNrcG9pbnQSKC5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q2hlY2twb2ludFJlcXVlc3QaKS5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q2hlY2twb2ludFJlc3BvbnNlEmMKC0dldFRyZWVIZWFkEiYuY29udmVyZ2UubGVkZ2VyLnYxLkdldFRyZWVIZWFkUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5HZXRUcmVlSGVhZFJlc3BvbnNlIgOQAgESZwoOUHJvdmVJbmNsdXNpb24SKS5jb252ZXJnZS5sZWRnZXIudjEuUHJvdmVJbmNsdXNpb25SZXF1ZXN0GiouY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlSW5jbHVzaW9uUmVzcG9uc2UScgoQUHJvdmVDb25zaXN0ZW5jeRIrLmNvbnZlcmdlLmxlZGdlci52MS5Qcm92ZUNvbnNpc3RlbmN5UmVxdWVzdBosLmNvbnZlcmdlLmxlZGdlci52MS5Qcm92ZUNvbnNpc3RlbmN5UmVzcG9uc2UiA5ACARJhCgxQcm92ZUNvbnRleHQSJy5jb252ZXJnZS5sZWRnZXIudjEuUHJvdmVDb250ZXh0UmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5Qcm92ZUNvbnRleHRSZXNwb25zZRJkCg1Qcm92ZUNvc2lnbmVkEiguY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlQ29zaWduZWRSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLlByb3ZlQ29zaWduZWRSZXNwb25zZRJmCg1WZXJpZnlDb250ZXh0EiguY29udmVyZ2UubGVkZ2VyLnYxLlZlcmlmeUNvbnRleHRSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLlZlcmlmeUNvbnRleHRSZXNwb25zZTABEm8KD0dldFZlcmlmaWVyS2V5cxIqLmNvbnZlcmdlLmxlZGdlci52MS5HZXRWZXJpZmllcktleXNSZXF1ZXN0GisuY29udmVyZ2UubGVkZ2VyLnYxLkdldFZlcmlmaWVyS2V5c1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * @generated from message converge.ledger.v1.GetCheckpointRequest
@@ -363,6 +363,61 @@ export const ProveContextResponseSchema: GenMessage<ProveContextResponse> = /*@_
   messageDesc(file_converge_ledger_v1_integrity, 9);
 
 /**
+ * @generated from message converge.ledger.v1.ProveCosignedRequest
+ */
+export type ProveCosignedRequest = Message<"converge.ledger.v1.ProveCosignedRequest"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+
+  /**
+   * Use a checkpoint of now, which the node alone has signed. Works without witnesses too.
+   *
+   * @generated from field: bool unwitnessed = 3;
+   */
+  unwitnessed: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ProveCosignedRequest.
+ * Use `create(ProveCosignedRequestSchema)` to create a new message.
+ */
+export const ProveCosignedRequestSchema: GenMessage<ProveCosignedRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_integrity, 10);
+
+/**
+ * @generated from message converge.ledger.v1.ProveCosignedResponse
+ */
+export type ProveCosignedResponse = Message<"converge.ledger.v1.ProveCosignedResponse"> & {
+  /**
+   * The text of a .tlog-proof file.
+   *
+   * @generated from field: string evidence = 1;
+   */
+  evidence: string;
+
+  /**
+   * What the evidence meets, with the keys of the log of logs. https://c2sp.org/tlog-policy
+   *
+   * @generated from field: string policy = 2;
+   */
+  policy: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ProveCosignedResponse.
+ * Use `create(ProveCosignedResponseSchema)` to create a new message.
+ */
+export const ProveCosignedResponseSchema: GenMessage<ProveCosignedResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_integrity, 11);
+
+/**
  * @generated from message converge.ledger.v1.VerifyContextRequest
  */
 export type VerifyContextRequest = Message<"converge.ledger.v1.VerifyContextRequest"> & {
@@ -384,7 +439,7 @@ export type VerifyContextRequest = Message<"converge.ledger.v1.VerifyContextRequ
  * Use `create(VerifyContextRequestSchema)` to create a new message.
  */
 export const VerifyContextRequestSchema: GenMessage<VerifyContextRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 10);
+  messageDesc(file_converge_ledger_v1_integrity, 12);
 
 /**
  * @generated from message converge.ledger.v1.VerifyContextResponse
@@ -421,7 +476,7 @@ export type VerifyContextResponse = Message<"converge.ledger.v1.VerifyContextRes
  * Use `create(VerifyContextResponseSchema)` to create a new message.
  */
 export const VerifyContextResponseSchema: GenMessage<VerifyContextResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 11);
+  messageDesc(file_converge_ledger_v1_integrity, 13);
 
 /**
  * @generated from message converge.ledger.v1.VerifyProgress
@@ -443,7 +498,7 @@ export type VerifyProgress = Message<"converge.ledger.v1.VerifyProgress"> & {
  * Use `create(VerifyProgressSchema)` to create a new message.
  */
 export const VerifyProgressSchema: GenMessage<VerifyProgress> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 12);
+  messageDesc(file_converge_ledger_v1_integrity, 14);
 
 /**
  * Something that is no longer what was appended.
@@ -471,7 +526,7 @@ export type VerifyDamage = Message<"converge.ledger.v1.VerifyDamage"> & {
  * Use `create(VerifyDamageSchema)` to create a new message.
  */
 export const VerifyDamageSchema: GenMessage<VerifyDamage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 13);
+  messageDesc(file_converge_ledger_v1_integrity, 15);
 
 /**
  * @generated from message converge.ledger.v1.VerifyResult
@@ -502,7 +557,7 @@ export type VerifyResult = Message<"converge.ledger.v1.VerifyResult"> & {
  * Use `create(VerifyResultSchema)` to create a new message.
  */
 export const VerifyResultSchema: GenMessage<VerifyResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 14);
+  messageDesc(file_converge_ledger_v1_integrity, 16);
 
 /**
  * @generated from message converge.ledger.v1.GetVerifierKeysRequest
@@ -526,7 +581,7 @@ export type GetVerifierKeysRequest = Message<"converge.ledger.v1.GetVerifierKeys
  * Use `create(GetVerifierKeysRequestSchema)` to create a new message.
  */
 export const GetVerifierKeysRequestSchema: GenMessage<GetVerifierKeysRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 15);
+  messageDesc(file_converge_ledger_v1_integrity, 17);
 
 /**
  * @generated from message converge.ledger.v1.GetVerifierKeysResponse
@@ -550,7 +605,7 @@ export type GetVerifierKeysResponse = Message<"converge.ledger.v1.GetVerifierKey
  * Use `create(GetVerifierKeysResponseSchema)` to create a new message.
  */
 export const GetVerifierKeysResponseSchema: GenMessage<GetVerifierKeysResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_integrity, 16);
+  messageDesc(file_converge_ledger_v1_integrity, 18);
 
 /**
  * The shape of a tree.
@@ -644,6 +699,17 @@ export const IntegrityService: GenService<{
     methodKind: "unary";
     input: typeof ProveContextRequestSchema;
     output: typeof ProveContextResponseSchema;
+  },
+  /**
+   * Proves an entry in two steps: in its context, and that in the checkpoint of the log of logs that witnesses have cosigned.
+   * FAILED_PRECONDITION with NOT_COSIGNED_YET until their next round, QUORUM_NOT_MET if that has failed, WITNESSES_OFF if there are none.
+   *
+   * @generated from rpc converge.ledger.v1.IntegrityService.ProveCosigned
+   */
+  proveCosigned: {
+    methodKind: "unary";
+    input: typeof ProveCosignedRequestSchema;
+    output: typeof ProveCosignedResponseSchema;
   },
   /**
    * Hashes everything that is stored of a context again and compares: streams progress and damage, then the result.

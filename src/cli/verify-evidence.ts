@@ -1,0 +1,172 @@
+import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
+import { defined } from "../core/defined.ts";
+import type { EntryRecord } from "../core/entry.ts";
+import { hex } from "../core/hex.ts";
+import { limits } from "../core/limits.ts";
+import { refused } from "../core/reasons.ts";
+import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
+import { inWords } from "../proofs/tlog/in-words.ts";
+import type { HeadRecord } from "../proofs/tlog/records.ts";
+import { signerName } from "../proofs/tlog/verifier-key.ts";
+import type { CliIo } from "./cli-io.ts";
+import type { EvidenceChoice } from "./commands/verify.ts";
+import { InputError } from "./errors.ts";
+import { readAll, readInput, readText } from "./input.ts";
+import { escapeText, timeText } from "./text.ts";
+import type { Tools } from "./tools.ts";
+import { readKeyOptions } from "./verify-files.ts";
+
+/** A stamp whose signature is right. */
+interface SignedTime {
+  readonly timeMs: number;
+  readonly authority: string;
+  readonly isTrusted: boolean;
+}
+
+type Proven = ProvenEvidence & { readonly time: SignedTime | undefined };
+
+/** Verifies an evidence file with the given keys and prints what it proves. Asks no server. */
+export async function verifyEvidenceFile(
+  io: CliIo,
+  tools: Tools,
+  { file, keys, payload, policy: policyFile, timestampCa }: EvidenceChoice,
+  json: boolean,
+): Promise<void> {
+  const hasher = await tools.loadHasher();
+  const given = await readKeyOptions(keys, hasher);
+  const text = await readText(io, file);
+  const content = payload === undefined ? undefined : await readPayload(io, payload);
+  const policy = policyFile === undefined ? undefined : await readText(io, policyFile);
+  const roots = timestampCa === undefined ? undefined : await readText(io, timestampCa);
+  const signed = await verifyEvidence(text, {
+    keys: given,
+    hasher,
+    ...defined({ payload: content, policy }),
+  });
+  const proven = { ...signed, time: signedTime(signed, roots) };
+  await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
+}
+
+function signedTime({ stamp }: ProvenEvidence, roots: string | undefined): SignedTime | undefined {
+  if (stamp !== undefined)
+    return {
+      timeMs: stamp.timeMs,
+      ...verifyTimestamp(stamp.response, roots),
+      isTrusted: roots !== undefined,
+    };
+  if (roots === undefined) return undefined;
+  throw refused("TIMESTAMP_INVALID", "the evidence has no trusted time", {
+    remedy: "ask for it again after the server's next stamp, or leave out --timestamp-ca",
+  });
+}
+
+function wordsOf({ subject, cosigners = [], time }: Proven): ReturnType<typeof inWords> {
+  return inWords({
+    isEntry: subject.kind === "entry",
+    cosigners: cosigners.map(({ name }) => name),
+    stamp: time,
+  });
+}
+
+async function readPayload(io: CliIo, path: string): Promise<Uint8Array> {
+  const bytes = await readAll(readInput(io, path), limits.payloadBytesMax);
+  if (bytes !== undefined) return bytes;
+  throw new InputError(path, `it has more than ${limits.payloadBytesMax} bytes, and no payload has`);
+}
+
+/** A name and its value. */
+type Line = readonly [name: string, value: string | number | bigint];
+
+/** Returns what evidence proves, a name and a value on each line. `payloadFile` is what its payload was compared with. */
+function provenText(proven: Proven, payloadFile: string | undefined): string {
+  const { subject, generation, checkpoint, signers, unknown, head, cosigners = [], time } = proven;
+  const { shown, notShown } = wordsOf(proven);
+  const lines: Line[] = [
+    ["proven", subject.kind],
+    ["context", subject.record.contextId],
+    ...(generation === 1 ? [] : [["generation", generation] as [string, number]]),
+    ...(subject.kind === "entry" ? entryLines(subject.record, payloadFile) : headLines(subject.record)),
+    [subject.kind === "entry" ? "content hash" : "leaf hash", hex(proven.leaf)],
+    ...(head === undefined ? [] : headLines(head)),
+    ["tree size", checkpoint.size],
+    ["root", hex(checkpoint.root)],
+    ["origin", checkpoint.origin],
+    ...signers.map((key): Line => ["signer", signerName(key)]),
+    ...cosigners.map(({ name, key, time }): Line => [
+      "cosigned by",
+      `${name} (${signerName(key)}) at ${time.toISOString()}`,
+    ]),
+    ...(time === undefined ? [] : [timeLine(time)]),
+    ...unknown.map((name): Line => ["not checked", `the signature of ${name}, whose key was not given`]),
+    ...shown.map((sentence): Line => ["this shows", sentence]),
+    ...notShown.map((sentence): Line => ["not proven", sentence]),
+  ];
+  return lines.map(([name, value]) => `${name}\t${escapeText(String(value))}\n`).join("");
+}
+
+function timeLine({ timeMs, authority, isTrusted }: SignedTime): Line {
+  return [isTrusted ? "existed before" : "stamp", `${new Date(timeMs).toISOString()}, says ${authority}`];
+}
+
+function entryLines(record: EntryRecord, payloadFile: string | undefined): Line[] {
+  const { sequence, id, key, appendedAtNs, lamport, metadata, payloadBytes, payloadHash } = record;
+  const compared = payloadFile === undefined ? "not compared" : `the same as ${payloadFile}`;
+  return [
+    ["sequence", sequence],
+    ["id", id],
+    ["key", key],
+    ["time", timeText(appendedAtNs)],
+    ["lamport", lamport],
+    ...metadata.map(([name, value]): [string, string] => ["metadata", `${name}=${value}`]),
+    ["payload", `${payloadBytes} bytes, ${compared}`],
+    ["payload SHA-256", hex(payloadHash)],
+  ];
+}
+
+function headLines({ size, root }: HeadRecord): Line[] {
+  return [
+    ["context size", size],
+    ["context root", hex(root)],
+  ];
+}
+
+/** Returns the same as one line of JSON. */
+function provenJson(proven: Proven, payloadCompared: boolean): string {
+  const { subject, generation, leaf, index, checkpoint, signers, unknown, head, cosigners, time } = proven;
+  const facts = {
+    proven: subject.kind,
+    contextId: subject.record.contextId,
+    generation: String(generation),
+    ...(subject.kind === "entry" ? entryFacts(subject.record, payloadCompared) : headFacts(subject.record)),
+    leafHash: leaf.toBase64(),
+    leafIndex: String(index),
+    treeSize: String(checkpoint.size),
+    root: checkpoint.root.toBase64(),
+    origin: checkpoint.origin,
+    signers: signers.map(signerName),
+    notChecked: unknown,
+    ...(head && headFacts(head)),
+    cosigners: cosigners?.map(({ name, key, time }) => ({ name, key: signerName(key), time })),
+    stamp: time && { time: new Date(time.timeMs), authority: time.authority, trusted: time.isTrusted },
+    notProven: wordsOf(proven).notShown,
+  };
+  return `${JSON.stringify(facts)}\n`;
+}
+
+function entryFacts(record: EntryRecord, payloadCompared: boolean): object {
+  return {
+    sequence: String(record.sequence),
+    id: record.id,
+    key: record.key,
+    appendedAtNs: String(record.appendedAtNs),
+    lamport: String(record.lamport),
+    metadata: Object.fromEntries(record.metadata),
+    payloadBytes: String(record.payloadBytes),
+    payloadSha256: record.payloadHash.toBase64(),
+    payloadCompared,
+  };
+}
+
+function headFacts({ size, root }: HeadRecord): object {
+  return { contextSize: String(size), contextRoot: root.toBase64() };
+}

@@ -1,0 +1,36 @@
+/**
+ * What verified evidence shows and what it does not, for the command line and the console.
+ *
+ * @module
+ */
+
+export interface Findings {
+  readonly isEntry: boolean;
+  /** Names of the witnesses whose cosignatures were verified. */
+  readonly cosigners: readonly string[];
+  /** `isTrusted` if the authority's signature leads to a certificate that the reader gave. */
+  readonly stamp: { readonly timeMs: number; readonly isTrusted: boolean } | undefined;
+}
+
+/** Returns sentences without full stops. */
+export function inWords({ isEntry, cosigners, stamp }: Findings): { shown: string[]; notShown: string[] } {
+  const subject = isEntry
+    ? "this entry, unchanged, at its place in the context"
+    : "this size and root of the context";
+  const shown = [`the operator has signed a log that has ${subject}`];
+  const notShown = ["that what was sent is true, or that everything was sent"];
+  if (cosigners.length === 0)
+    notShown.push("that the operator shows others the same history: no witness was checked");
+  else {
+    shown.push(`that log has only grown since it was first shown to ${cosigners.join(", ")}`);
+    notShown.push(
+      "that the witnesses are independent of the operator",
+      "that this log has no second history of the context: one would stay in it, and `export --with-node-log` looks for it",
+    );
+  }
+  if (stamp?.isTrusted === true) shown.push(`it existed before ${new Date(stamp.timeMs).toISOString()}`);
+  else if (stamp !== undefined)
+    notShown.push("the time of the stamp: its authority was not checked (verify --timestamp-ca)");
+  if (isEntry) notShown.push("the time in the entry, which is from the operator's clock");
+  return { shown, notShown };
+}

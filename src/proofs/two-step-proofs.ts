@@ -1,0 +1,126 @@
+/**
+ * Evidence that outsiders vouch for: an entry in its context, and that in a checkpoint of the log of logs which witnesses have
+ * cosigned, and in the first one with a trusted time.
+ *
+ * @module
+ */
+
+import type { Hasher } from "../core/hasher.ts";
+import { refused } from "../core/reasons.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import type { ContextState, ContextTable } from "../ledger/context-state.ts";
+import { nodeLogId, type Store, type StoredEntry } from "../ledger/store-port.ts";
+import type { Checkpoints } from "./checkpoints.ts";
+import type { CheckpointSigner, CosignedEvidence } from "./integrity.ts";
+import { newestLeafOf, type NodeLog } from "./node-log.ts";
+import { type Checkpoint, parseCheckpoint } from "./tlog/checkpoint.ts";
+import { formatEvidence } from "./tlog/evidence.ts";
+import { formatPolicy, noWitnesses, type Policy } from "./tlog/policy.ts";
+import { parseHeadRecord } from "./tlog/records.ts";
+import { parseNote } from "./tlog/signed-note.ts";
+import { formatTwoSteps, type Stamp } from "./tlog/two-steps.ts";
+import { parseVerifierKey } from "./tlog/verifier-key.ts";
+import type { Trees } from "./trees.ts";
+
+/** What witnesses and an authority for time have said of the log of logs. */
+export interface Outsiders {
+  readonly cosigning: {
+    readonly policy: Policy;
+    /** The newest checkpoint that meets the quorum. */
+    readonly newest: string | undefined;
+    /** Why the last round brought none. */
+    readonly failure: string | undefined;
+  };
+  /** Returns the first stamp of a log for which `holds`, which then holds for all later ones. */
+  firstStamp(origin: string, holds: (stamp: Stamp) => Promise<boolean>): Promise<Stamp | undefined>;
+}
+
+export interface TwoStepParts {
+  readonly store: Store;
+  readonly contexts: ContextTable;
+  readonly hasher: Hasher;
+  readonly signer: CheckpointSigner;
+  readonly trees: Trees;
+  readonly checkpoints: Checkpoints;
+  readonly nodeLog: NodeLog;
+  readonly outsiders?: Outsiders | undefined;
+}
+
+interface ProvenEntry {
+  readonly index: number;
+  readonly record: Uint8Array;
+}
+
+export class TwoStepProofs {
+  readonly #parts: TwoStepParts;
+
+  constructor(parts: TwoStepParts) {
+    this.#parts = parts;
+  }
+
+  /** Rejects with LedgerError or StoreError. */
+  async prove(
+    context: ContextState,
+    { index, record }: ProvenEntry,
+    unwitnessed: boolean,
+  ): Promise<CosignedEvidence> {
+    const { outsiders, checkpoints, contexts, nodeLog, trees, signer, hasher } = this.#parts;
+    if (outsiders === undefined && !unwitnessed)
+      throw refused("WITNESSES_OFF", "this node has no witnesses and no authority for time");
+    const { policy = noWitnesses, newest, failure } = (unwitnessed ? undefined : outsiders?.cosigning) ?? {};
+    const generation = await checkpoints.generation(context);
+    // The next round needs a leaf, which a context that has not grown since a restore does not have.
+    const isLogged = (await nodeLog.logged(context.id, generation)) > index;
+    const node = await (isLogged ? contexts.load(nodeLogId) : nodeLog.including(context.id));
+    const log = node.head?.log ?? 0;
+    const leafIn = async (note: string): Promise<StoredEntry | undefined> => {
+      const { size, root } = checkpointIn(note);
+      if (size > (node.head?.latest ?? 0) || !sameBytes(await trees.root({ log, size }), root))
+        return undefined;
+      const leaf = await newestLeafOf(this.#parts.store, { log, key: context.id, through: size });
+      const head = leaf && parseHeadRecord(leaf.wire);
+      return head?.generation === generation && head.size > index ? leaf : undefined;
+    };
+
+    const checkpoint =
+      policy.quorum === "none" && policy.witnesses.length === 0
+        ? (await checkpoints.sign(node)).note
+        : newest;
+    const newestLeaf = checkpoint === undefined ? undefined : await leafIn(checkpoint);
+    if (checkpoint === undefined || newestLeaf === undefined) {
+      const what = `no cosigned checkpoint covers entry ${index + 1}`;
+      if (failure === undefined) throw refused("NOT_COSIGNED_YET", `${what} yet`);
+      const remedy = "see /readyz of the server, or ask for evidence without witnesses (--unwitnessed)";
+      throw refused("QUORUM_NOT_MET", `${what}: ${failure}`, { remedy });
+    }
+    const { origin, size } = checkpointIn(checkpoint);
+    const first = await outsiders?.firstStamp(
+      origin,
+      async (stamp) => (await leafIn(stamp.checkpoint)) !== undefined,
+    );
+    // Another server on the same database may have stamped more than this one has had cosigned.
+    const stamp = first && checkpointIn(first.checkpoint).size <= size ? first : undefined;
+    const leaf = (stamp && (await leafIn(stamp.checkpoint))) ?? newestLeaf;
+    const pathTo = async (note: string): Promise<readonly Uint8Array[]> =>
+      (await trees.inclusion({ log, size: checkpointIn(note).size }, leaf.sequence - 1)).hashes;
+    const tree = { log: context.head?.log ?? 0, size: parseHeadRecord(leaf.wire).size };
+    const extra = formatTwoSteps({
+      ...{ headRecord: leaf.wire, entryRecord: record, hashes: (await trees.inclusion(tree, index)).hashes },
+      stamp: stamp && { ...stamp, hashes: await pathTo(stamp.checkpoint) },
+    });
+    const logs = (await signer.verifierKeys(origin)).map((key) => parseVerifierKey(key, hasher));
+    return {
+      evidence: formatEvidence({
+        record: extra,
+        index: leaf.sequence - 1,
+        hashes: await pathTo(checkpoint),
+        checkpoint,
+      }),
+      policy: formatPolicy({ ...policy, logs }, hasher),
+    };
+  }
+}
+
+function checkpointIn(note: string): Checkpoint {
+  return parseCheckpoint(parseNote(note).text);
+}

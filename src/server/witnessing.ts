@@ -1,0 +1,183 @@
+/**
+ * Puts together what a server does with outsiders: it is cosigned, gets trusted times, and is a witness itself.
+ *
+ * @module
+ */
+
+import type { ServerConfig } from "../config.ts";
+import { asError, LedgerError } from "../core/errors.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { isHttpUrl } from "../core/hosts.ts";
+import type { Log, Notices } from "../core/log.ts";
+import type { Clock, Random } from "../core/ports.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { NodeSigner } from "../proofs/keys/node-signer.ts";
+import { meetsQuorum, parsePolicy, type Policy } from "../proofs/tlog/policy.ts";
+import { parseVerifierKey, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import type { Outsiders } from "../proofs/two-step-proofs.ts";
+import type { WitnessDoors } from "../rpc/http/witness-routes.ts";
+import type { RunningChild } from "../supervisor/spec.ts";
+import type { Renewals } from "../system/renewals.ts";
+import { Cosigning } from "../witness/cosigning.ts";
+import { WitnessFiles } from "../witness/files.ts";
+import { Stamps } from "../witness/stamps.ts";
+import { Witness } from "../witness/witness.ts";
+import { fileProblem, followRuleFile, readSettingFile } from "./rule-file.ts";
+
+export interface WitnessingParts {
+  readonly config: ServerConfig;
+  readonly log: Log;
+  readonly notices: Notices;
+  readonly renewals: Renewals;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly hasher: Hasher;
+  readonly signer: NodeSigner;
+  /** Called once the storage is open. */
+  readonly ledger: () => LedgerApi;
+  /** Returns the verifier keys of the other node of the cluster whose log of logs has this origin; none if there is none. */
+  readonly peerKeys: (origin: string) => Promise<readonly string[]>;
+}
+
+export interface Witnessing {
+  /** Undefined if the node is only a witness for others. */
+  readonly outsiders: Outsiders | undefined;
+  readonly doors: WitnessDoors;
+  /** The storage is open, and nobody is served yet. */
+  readonly start: () => Promise<RunningChild>;
+  metrics(): string;
+}
+
+/** Throws ConfigError if a file that a setting names cannot be used. */
+export function witnessing(parts: WitnessingParts): Witnessing {
+  const { config, ledger } = parts;
+  const { witnessPolicy, witnessLogs, timestampUrl: url, timestampIntervalMs: intervalMs } = config;
+  const files = new WitnessFiles(config.data);
+  const witness = witnessLogs === undefined ? undefined : witnessFor(parts, files, witnessLogs);
+  const cosigning = new Cosigning({
+    ...parts,
+    files,
+    integrity: () => ledger().integrity,
+    ownKey: () => witness?.publicKey,
+  });
+  if (witnessPolicy !== undefined)
+    followPolicy(parts, witnessPolicy, (policy) => (cosigning.policy = policy));
+  const stamps = new Stamps(parts);
+  const isAsking = (witnessPolicy ?? url) !== undefined;
+  const round = async (signal: AbortSignal): Promise<void> => {
+    const checkpoint = await cosigning.round(signal);
+    if (checkpoint !== undefined && url !== undefined)
+      await stamps.stampIfDue(checkpoint, { url, intervalMs }, signal);
+  };
+  const roundMs = Math.min(config.witnessIntervalMs, url === undefined ? Infinity : intervalMs);
+  return {
+    outsiders: isAsking
+      ? { cosigning, firstStamp: (origin, holds) => stamps.first(origin, holds) }
+      : undefined,
+    doors: { witness, cosigned: () => (witnessPolicy === undefined ? undefined : cosigning.newest) },
+    async start() {
+      await witness?.start();
+      if (!isAsking) return { crashed: new Promise<Error>(() => {}), stop: async () => {} };
+      await cosigning.start();
+      return startRounds(parts.clock, roundMs, round);
+    },
+    metrics: () =>
+      (witnessPolicy === undefined ? "" : cosigning.metrics()) +
+      (url === undefined ? "" : stamps.metrics()) +
+      (witness?.metrics() ?? ""),
+  };
+}
+
+/** The first round begins at once: a ledger that was put back is to learn that before it signs much. */
+function startRounds(
+  clock: Clock,
+  intervalMs: number,
+  round: (signal: AbortSignal) => Promise<void>,
+): RunningChild {
+  const stopped = new AbortController();
+  const crashed = Promise.withResolvers<Error>();
+  let cancel = (): void => {};
+  const run = async (): Promise<void> => {
+    const dueMs = clock.monotonicMs() + intervalMs;
+    try {
+      await round(stopped.signal);
+    } catch (error) {
+      return crashed.resolve(asError(error));
+    }
+    if (stopped.signal.aborted) return;
+    cancel = clock.after(Math.max(0, dueMs - clock.monotonicMs()), () => {
+      running = run();
+    });
+  };
+  let running = run();
+  return {
+    crashed: crashed.promise,
+    async stop() {
+      stopped.abort();
+      cancel();
+      await running;
+    },
+  };
+}
+
+function followPolicy(
+  { renewals, hasher }: WitnessingParts,
+  path: string,
+  use: (policy: Policy) => void,
+): void {
+  const file = { field: "witnessPolicy", flag: "--witness-policy", path };
+  const read = (): Policy => {
+    try {
+      return parsePolicy(readSettingFile(file), hasher);
+    } catch (error) {
+      if (!(error instanceof LedgerError)) throw error;
+      throw fileProblem(file, error.message.replace(/^Policy /, ""), error.facts.remedy ?? "correct it");
+    }
+  };
+  const renew = (): void => {
+    const policy = read();
+    const reachable = policy.witnesses.filter(({ url }) => url !== undefined);
+    const wrong = reachable.find(({ url = "" }) => !isHttpUrl(url));
+    if (wrong !== undefined)
+      throw fileProblem(
+        file,
+        `has no usable address for witness ${wrong.name}`,
+        "write it like https://witness.example.org, without name and password",
+      );
+    if (
+      !meetsQuorum(
+        policy,
+        reachable.map(({ name }) => name),
+      )
+    )
+      throw fileProblem(
+        file,
+        "has too few witnesses with an address for its quorum",
+        "write the address behind each key",
+      );
+    use(policy);
+  };
+  renewals.follow({ name: "witness-policy", paths: [path], renew });
+  renew();
+}
+
+function witnessFor(parts: WitnessingParts, files: WitnessFiles, path: string): Witness {
+  const { hasher, signer, peerKeys } = parts;
+  let keys = new Map<string, { readonly key: VerifierKey }[]>();
+  const parse = (line: string): { readonly origin: string; readonly key: VerifierKey } => {
+    const [, text = "", origin] = /^(\S+)(?:\s+(.+))?$/.exec(line) ?? [];
+    const key = parseVerifierKey(text, hasher);
+    return { origin: origin ?? key.name, key };
+  };
+  followRuleFile(parts, { field: "witnessLogs", flag: "--witness-logs", path }, parse, (logs) => {
+    keys = Map.groupBy(logs, ({ origin }) => origin);
+  });
+  return new Witness({
+    ...{ ...parts, files },
+    // No origin of this node has a colon.
+    name: () => `${signer.logName}:witness`,
+    keysOf: async (origin) =>
+      keys.get(origin)?.map(({ key }) => key) ??
+      (await peerKeys(origin)).map((key) => parseVerifierKey(key, hasher)),
+  });
+}

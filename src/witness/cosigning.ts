@@ -1,0 +1,215 @@
+/**
+ * Has the log of logs cosigned, round by round, and keeps the newest checkpoint that meets the quorum.
+ *
+ * @module
+ */
+
+import { LedgerError, systemErrorText } from "../core/errors.ts";
+import type { Hash } from "../core/hasher.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import type { Integrity, SignedCheckpoint } from "../proofs/integrity.ts";
+import { meetsQuorum, noWitnesses, type Policy, type Witness } from "../proofs/tlog/policy.ts";
+import { formatNote, parseNote } from "../proofs/tlog/signed-note.ts";
+import { by, metricLines } from "../rpc/exposition.ts";
+import { askWitness, type Outcome, verifiedCosignatures } from "./ask-witness.ts";
+import { withDeadline } from "./post.ts";
+import { SigningStop, type SigningStopParts } from "./signing-stop.ts";
+
+export interface CosigningParts extends SigningStopParts {
+  readonly integrity: () => Integrity;
+  /** The public key of this node as a witness, if it is one: it does not cosign itself. */
+  readonly ownKey: () => Uint8Array | undefined;
+}
+
+type Answers = readonly (readonly [Witness, Outcome])[];
+
+interface Counted {
+  readonly note: string;
+  readonly size: number;
+  /** Of its oldest cosignature. */
+  readonly seconds: number;
+}
+
+const file = "cosigned";
+const notice = "witnesses";
+const node = { kind: "node" } as const;
+/** Servers on one database overtake each other. */
+const attemptsMax = 3;
+
+export class Cosigning {
+  /** Why the last round has not met the quorum. */
+  failure: string | undefined;
+  readonly #parts: CosigningParts;
+  readonly #stop: SigningStop;
+  #policy = noWitnesses;
+  #newest: Counted | undefined;
+  /** What each witness has cosigned last, as far as this process knows. A wrong size costs one request. */
+  readonly #sizes = new Map<string, number>();
+  #answers: Answers = [];
+
+  constructor(parts: CosigningParts) {
+    this.#parts = parts;
+    this.#stop = new SigningStop(parts);
+  }
+
+  get policy(): Policy {
+    return this.#policy;
+  }
+
+  set policy(policy: Policy) {
+    this.#policy = policy;
+    this.#newest = this.#counted(this.newest);
+  }
+
+  get newest(): string | undefined {
+    return this.#newest?.note;
+  }
+
+  /** Reads what an earlier process has kept, before anything is signed for clients. */
+  async start(): Promise<void> {
+    await this.#stop.load();
+    const origin = await this.#review();
+    const kept = await this.#parts.files.read(file);
+    // A file that is damaged costs the wait for one round.
+    if (this.#policy.quorum !== "none" && kept?.startsWith(`${origin}\n`) === true)
+      this.#newest = this.#counted(kept);
+  }
+
+  /** Returns the newest checkpoint that meets the quorum, if this round has brought one. */
+  async round(signal: AbortSignal): Promise<string | undefined> {
+    try {
+      await this.#review();
+      for (let attempt = 1; ; attempt++) {
+        const checkpoint = await this.#parts.integrity().checkpoint(node);
+        const answers = await this.#askAll(checkpoint, withDeadline(signal));
+        if (signal.aborted) return undefined;
+        this.#answers = answers;
+        await this.#stopIfContradicted(checkpoint.origin);
+        const isOvertaken = answers.some(([, { kind }]) => kind === "ahead");
+        if (!isOvertaken || attempt === attemptsMax) return await this.#conclude(checkpoint);
+      }
+    } catch (error) {
+      if (!(error instanceof LedgerError)) throw error;
+      this.failure = error.message;
+      this.#tell(this.#stop.isStopped ? [] : [this.failure]);
+      return undefined;
+    }
+  }
+
+  metrics(): string {
+    const having = (kinds: readonly Outcome["kind"][]): ReturnType<typeof by> =>
+      by(
+        "witness",
+        this.#answers.map(([{ name }, { kind }]) => [name, Number(kinds.includes(kind))]),
+      );
+    return metricLines({
+      cosigned_size: [
+        "Leaves of the newest checkpoint of the log of logs that meets the quorum.",
+        this.#newest?.size ?? 0,
+      ],
+      cosigned_timestamp_seconds: [
+        "The oldest time among the cosignatures of that checkpoint.",
+        this.#newest?.seconds ?? 0,
+      ],
+      witness_cosigned: ["1 if the witness has cosigned in the last round.", having(["cosigned"])],
+      witness_refused: [
+        "1 if it has refused, and asking again will not help.",
+        having(["refused", "forked", "ahead"]),
+      ],
+      signing_stopped: [
+        "1 if nothing is signed because a witness has cosigned another history.",
+        Number(this.#stop.isStopped),
+      ],
+    });
+  }
+
+  /** Returns the origin of the log. */
+  async #review(): Promise<string> {
+    const { origin } = await this.#parts.integrity().verifierKeys(node);
+    if (this.newest?.startsWith(`${origin}\n`) === false) this.#newest = undefined;
+    await this.#stop.review(origin, this.#policy.witnesses);
+    return origin;
+  }
+
+  async #askAll(checkpoint: SignedCheckpoint, signal: AbortSignal): Promise<Answers> {
+    const proofs = new Map<number, Promise<readonly Hash[]>>();
+    const prove = async (size: number): Promise<readonly Hash[]> =>
+      (await this.#parts.integrity().consistency(node, BigInt(size), BigInt(checkpoint.size))).hashes;
+    const proofFrom = (size: number): Promise<readonly Hash[]> => proofs.getOrInsertComputed(size, prove);
+    const own = this.#parts.ownKey() ?? new Uint8Array();
+    const asked = this.#policy.witnesses.filter(
+      ({ url, key }) => url !== undefined && !sameBytes(key.publicKey, own),
+    );
+    return await Promise.all(
+      asked.map(async (witness) => {
+        const outcome = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, {
+          checkpoint,
+          proofFrom,
+          signal,
+        });
+        if (outcome.kind === "cosigned") this.#sizes.set(witness.name, checkpoint.size);
+        else this.#sizes.delete(witness.name);
+        return [witness, outcome] as const;
+      }),
+    );
+  }
+
+  /** Throws SIGNED_HISTORY_CHANGED if it has stopped the signing. */
+  async #stopIfContradicted(origin: string): Promise<void> {
+    const { size } = await this.#parts.integrity().treeHead(node, undefined, "rfc6962");
+    for (const [witness, outcome] of this.#answers) {
+      const isBehind = outcome.kind === "ahead" && outcome.size > size;
+      const behind = isBehind
+        ? `has cosigned ${outcome.size} leaves, and the log has only ${size}`
+        : undefined;
+      const why = outcome.kind === "forked" ? outcome.why : behind;
+      if (why !== undefined) throw await this.#stop.begin(origin, witness, why);
+    }
+  }
+
+  async #conclude(checkpoint: SignedCheckpoint): Promise<string | undefined> {
+    const { text, signatures } = parseNote(checkpoint.note);
+    const lines = this.#answers.flatMap(([, outcome]) => (outcome.kind === "cosigned" ? [outcome.line] : []));
+    const note = formatNote(text, [...signatures, ...lines]);
+    const saidBy = (kinds: readonly Outcome["kind"][]): string[] =>
+      this.#answers
+        .filter(([, { kind }]) => kinds.includes(kind))
+        .map(
+          ([{ name }, outcome]) => `${name}: ${"why" in outcome ? outcome.why : "another server came first"}`,
+        );
+    const counted = this.#counted(note);
+    if (counted === undefined) {
+      this.failure = [
+        `the quorum ${this.#policy.quorum} is not met`,
+        ...saidBy(["refused", "away", "ahead"]),
+      ].join("; ");
+      this.#tell([this.failure]);
+      return undefined;
+    }
+    this.failure = undefined;
+    this.#newest = counted;
+    const { files } = this.#parts;
+    const unsaved = await files.write(file, note).then(
+      () => [],
+      (error: unknown) => [`${files.pathOf(file)} cannot be written: ${systemErrorText(error)}`],
+    );
+    this.#tell([...saidBy(["refused"]), ...unsaved]);
+    return note;
+  }
+
+  /** Returns undefined unless it is a note that meets the quorum. */
+  #counted(note: string | undefined): Counted | undefined {
+    const cosignatures = verifiedCosignatures(note ?? "", this.#policy.witnesses);
+    const names = cosignatures.map(({ witness }) => witness.name);
+    if (note === undefined || !meetsQuorum(this.#policy, names)) return undefined;
+    const times = cosignatures.map(({ seconds }) => Number(seconds));
+    const size = Number(note.split("\n")[1]);
+    return { note, size, seconds: times.length === 0 ? 0 : Math.min(...times) };
+  }
+
+  #tell(troubles: readonly string[]): void {
+    const { notices } = this.#parts;
+    if (troubles.length === 0) notices.clear(notice);
+    else notices.raise(notice, { ok: true, detail: troubles.join("; ") });
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * The folder `witness` of a data directory. Nothing here holds the event loop, so appends never wait for these files.
+ *
+ * @module
+ */
+
+import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+
+export class WitnessFiles {
+  readonly #folder: string;
+
+  constructor(dataDirectory: string) {
+    this.#folder = resolve(dataDirectory, "witness");
+  }
+
+  pathOf(name: string): string {
+    return join(this.#folder, name);
+  }
+
+  /** Returns undefined if there is no such file. */
+  async read(name: string): Promise<string | undefined> {
+    try {
+      return await readFile(this.pathOf(name), "utf8");
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+      throw error;
+    }
+  }
+
+  /** Resolves when the text is on disk. After a crash the file has its old content or all of the new. One call at a time for a name. */
+  async write(name: string, text: string): Promise<void> {
+    const made = await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    if (made !== undefined) await syncFolder(dirname(this.#folder));
+    const written = this.pathOf(`${name}.new`);
+    {
+      await using file = await open(written, "w", 0o600);
+      await file.writeFile(text);
+      await file.sync();
+    }
+    await rename(written, this.pathOf(name));
+    await syncFolder(this.#folder);
+  }
+
+  async remove(name: string): Promise<void> {
+    await rm(this.pathOf(name), { force: true });
+  }
+}
+
+async function syncFolder(path: string): Promise<void> {
+  if (process.platform === "win32") return;
+  await using folder = await open(path, "r");
+  await folder.sync();
+}

@@ -1,0 +1,45 @@
+import { limits } from "../core/limits.ts";
+
+export interface Answer {
+  readonly status: number;
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+/** How long all calls to one outsider may take in a round. */
+const answerMs = 10_000;
+
+export function withDeadline(signal: AbortSignal): AbortSignal {
+  return AbortSignal.any([signal, AbortSignal.timeout(answerMs)]);
+}
+
+/** Calls an outsider: follows no redirection, and reads a bounded answer. Rejects with an Error that says why there is none. */
+export async function post(
+  url: string,
+  type: string,
+  body: Uint8Array,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const headers = { "content-type": type, "accept-encoding": "identity" };
+  const response = await fetch(url, {
+    method: "POST",
+    headers,
+    body,
+    signal,
+    redirect: "manual",
+    decompress: false,
+  });
+  const pieces: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const piece of response.body ?? []) {
+    bytes += piece.length;
+    if (bytes > limits.witnessMessageBytesMax)
+      throw new Error(`its answer has more than ${limits.witnessMessageBytesMax} bytes`);
+    pieces.push(piece);
+  }
+  return {
+    status: response.status,
+    type: response.headers.get("content-type") ?? "",
+    body: Buffer.concat(pieces),
+  };
+}

@@ -1,0 +1,80 @@
+/**
+ * A node that a witness has shown to be behind what it signed, or beside it, signs nothing more: each signature would contradict
+ * an earlier one. That lasts over restarts, until the log has another origin or the policy no longer has that witness.
+ *
+ * @module
+ */
+
+import { type LedgerError, systemErrorText } from "../core/errors.ts";
+import { hex } from "../core/hex.ts";
+import type { Notices } from "../core/log.ts";
+import { refused } from "../core/reasons.ts";
+import { signedHistoryRemedy } from "../proofs/checkpoints.ts";
+import type { NodeSigner } from "../proofs/keys/node-signer.ts";
+import type { Witness } from "../proofs/tlog/policy.ts";
+import type { WitnessFiles } from "./files.ts";
+
+const file = "signing-stopped";
+const notice = "rolled-back";
+
+export interface SigningStopParts {
+  readonly files: WitnessFiles;
+  readonly signer: Pick<NodeSigner, "contradiction">;
+  readonly notices: Notices;
+}
+
+export class SigningStop {
+  readonly #parts: SigningStopParts;
+  /** The lines of the file: origin, public key of the witness, and what it has said. */
+  #lines: readonly string[] | undefined;
+  #unsaved = "";
+
+  constructor(parts: SigningStopParts) {
+    this.#parts = parts;
+  }
+
+  get isStopped(): boolean {
+    return this.#lines !== undefined;
+  }
+
+  async load(): Promise<void> {
+    this.#lines ??= (await this.#parts.files.read(file))?.split("\n");
+  }
+
+  /** Returns what those are told who ask for a signature. */
+  async begin(origin: string, { name, key }: Witness, why: string): Promise<LedgerError> {
+    this.#lines = [origin, hex(key.publicKey), `witness ${name} ${why}`];
+    this.#tell();
+    try {
+      await this.#parts.files.write(file, `${this.#lines.join("\n")}\n`);
+    } catch (error) {
+      this.#unsaved = `; a restart will forget this: ${systemErrorText(error)}`;
+    }
+    return this.#tell();
+  }
+
+  /** Ends the stop if it is not about this log and one of these witnesses; else tells of it again. */
+  async review(origin: string, witnesses: readonly Witness[]): Promise<void> {
+    if (this.#lines === undefined) return;
+    const [stopped, publicKey] = this.#lines;
+    if (stopped === origin && witnesses.some(({ key }) => hex(key.publicKey) === publicKey)) {
+      this.#tell();
+      return;
+    }
+    const { files, signer, notices } = this.#parts;
+    this.#lines = undefined;
+    signer.contradiction = undefined;
+    notices.clear(notice);
+    // If it stays, the next start ends it again.
+    await files.remove(file).catch(() => {});
+  }
+
+  #tell(): LedgerError {
+    const { signer, notices } = this.#parts;
+    const text = `nothing is signed, because this ledger is not what it has signed: ${this.#lines?.[2]}`;
+    const remedy = `${signedHistoryRemedy}; if the witness is wrong, take it out of the policy`;
+    signer.contradiction = refused("SIGNED_HISTORY_CHANGED", text, { remedy });
+    notices.raise(notice, { ok: true, detail: `${text}; ${remedy}${this.#unsaved}` });
+    return signer.contradiction;
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Trusted times of the log of logs. They are entries of the ledger, so that backups and replicas have them: the first one after an
+ * entry is the best there will ever be.
+ *
+ * @module
+ */
+
+import { asError } from "../core/errors.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { limits } from "../core/limits.ts";
+import type { Notices } from "../core/log.ts";
+import { timestampsPrefix } from "../core/own-contexts.ts";
+import type { Clock, Random } from "../core/ports.ts";
+import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import { decodeStored } from "../ledger/data-loss.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
+import { parseCheckpoint } from "../proofs/tlog/checkpoint.ts";
+import { parseNote } from "../proofs/tlog/signed-note.ts";
+import { answersRequest, readTimestamp, timestampRequest } from "../proofs/tlog/timestamp.ts";
+import type { Stamp } from "../proofs/tlog/two-steps.ts";
+import { metricLines } from "../rpc/exposition.ts";
+import { post, withDeadline } from "./post.ts";
+
+export interface StampsParts {
+  readonly ledger: () => Pick<LedgerApi, "append" | "get">;
+  readonly hasher: Hasher;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly notices: Notices;
+}
+
+export interface Authority {
+  readonly url: string;
+  readonly intervalMs: number;
+}
+
+interface StoredStamp extends Stamp {
+  readonly sequence: number;
+  /** By this node's clock. */
+  readonly storedMs: number;
+}
+
+const notice = "timestamp";
+
+export class Stamps {
+  readonly #parts: StampsParts;
+  #stampedMs = 0;
+
+  constructor(parts: StampsParts) {
+    this.#parts = parts;
+  }
+
+  /** Has a checkpoint stamped if the last stamp of its log is old enough. A failure is told, and tried again with the next call. */
+  async stampIfDue(checkpoint: string, { url, intervalMs }: Authority, signal: AbortSignal): Promise<void> {
+    const { ledger, clock, notices } = this.#parts;
+    try {
+      const { origin, size } = parseCheckpoint(parseNote(checkpoint).text);
+      if (size === 0) return;
+      const nowMs = Number(clock.nowNs() / 1_000_000n);
+      const last = await this.#read(origin, "newest");
+      this.#stampedMs = last?.storedMs ?? 0;
+      if (Math.abs(nowMs - this.#stampedMs) >= intervalMs) {
+        const response = await this.#ask(url, checkpoint, withDeadline(signal));
+        const time = new Date(readTimestamp(response).timeMs);
+        const payload = encodeUtf8(JSON.stringify({ time, checkpoint, response: response.toBase64() }));
+        const entry = { key: "stamp", payload, metadata: [], receivedLamport: 0n, idempotencyKey: "" };
+        await ledger().append(timestampsPrefix + origin, entry, { minCopies: 0 });
+        this.#stampedMs = nowMs;
+      }
+      notices.clear(notice);
+    } catch (error) {
+      if (!signal.aborted)
+        notices.raise(notice, { ok: true, detail: `no trusted time was added: ${asError(error).message}` });
+    }
+  }
+
+  /** Returns the first stamp of a log for which `holds`, which then holds for all later ones. */
+  async first(origin: string, holds: (stamp: Stamp) => Promise<boolean>): Promise<Stamp | undefined> {
+    let found = await this.#read(origin, "newest");
+    if (found === undefined || !(await holds(found))) return undefined;
+    for (let failing = 0; found.sequence - failing > 1;) {
+      const middle = Math.floor((failing + found.sequence) / 2);
+      const stamp = await this.#read(origin, middle);
+      if (stamp !== undefined && (await holds(stamp))) found = stamp;
+      else failing = middle;
+    }
+    return found;
+  }
+
+  metrics(): string {
+    return metricLines({
+      stamped_timestamp_seconds: ["When the newest trusted time was stored.", this.#stampedMs / 1000],
+    });
+  }
+
+  async #ask(url: string, checkpoint: string, signal: AbortSignal): Promise<Uint8Array> {
+    const { hasher, random } = this.#parts;
+    const digest = hasher.sha256(encodeUtf8(checkpoint));
+    const nonce = new Uint8Array(8);
+    random.fill(nonce);
+    const { status, body } = await post(
+      url,
+      "application/timestamp-query",
+      timestampRequest(digest, nonce),
+      signal,
+    );
+    if (status !== 200) throw new Error(`--timestamp-url answers with the status ${status}`);
+    if (!answersRequest(readTimestamp(body), digest, nonce))
+      throw new Error("the authority has answered another request");
+    verifyTimestamp(body);
+    return body;
+  }
+
+  async #read(origin: string, sequence: number | "newest"): Promise<StoredStamp | undefined> {
+    const newestFirst = sequence === "newest";
+    const { entries } = await this.#parts.ledger().get({
+      ...{
+        contextId: timestampsPrefix + origin,
+        key: "",
+        newestFirst,
+        limit: 1,
+        maxBytes: limits.readPageBytes,
+      },
+      ...{
+        afterSequence: newestFirst ? 0n : BigInt(sequence - 1),
+        minSequence: 0n,
+        resumeToken: new Uint8Array(),
+      },
+    });
+    const entry = entries[0] && decodeStored(entries[0]);
+    if (entry === undefined) return undefined;
+    const { checkpoint, response } = JSON.parse(decodeUtf8(entry.payload)) as Record<
+      "checkpoint" | "response",
+      string
+    >;
+    const storedMs = Number(entry.appendedAtNs / 1_000_000n);
+    return { checkpoint, response: Uint8Array.fromBase64(response), sequence: entry.sequence, storedMs };
+  }
+}

@@ -1,0 +1,197 @@
+/**
+ * Cosigns checkpoints of other logs for as long as those only grow. [C2SP tlog-witness](https://c2sp.org/tlog-witness)
+ *
+ * @module
+ */
+
+import { generateKeyPairSync } from "node:crypto";
+import { asError, quote, systemErrorText } from "../core/errors.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { hex } from "../core/hex.ts";
+import type { Log, Notices } from "../core/log.ts";
+import type { Clock } from "../core/ports.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
+import {
+  formatKeyText,
+  parseKeyText,
+  signEd25519,
+  type SigningKey,
+  signingKey,
+  verifyEd25519,
+} from "../proofs/keys/ed25519.ts";
+import { verifyConsistency } from "../proofs/merkle/consistency-proof.ts";
+import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
+import { type AddCheckpoint, parseAddCheckpoint, parseAnyCheckpoint } from "../proofs/tlog/add-checkpoint.ts";
+import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
+import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
+import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
+import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { by, metricLines } from "../rpc/exposition.ts";
+import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
+import type { WitnessFiles } from "./files.ts";
+
+export interface WitnessParts {
+  readonly files: WitnessFiles;
+  readonly hasher: Hasher;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly notices: Notices;
+  readonly name: () => string;
+  /** Returns the keys that may sign for an origin; none if it is unknown. Rejects if that cannot be said now. */
+  readonly keysOf: (origin: string) => Promise<readonly VerifierKey[]>;
+}
+
+const keyFile = "witness.key";
+const notice = "witness";
+
+export class Witness {
+  readonly #parts: WitnessParts;
+  #key: SigningKey | undefined;
+  /** By origin: a request is checked and stored before the next one is looked at. */
+  readonly #turns = new Map<string, Promise<unknown>>();
+  /** By origin: the root that was logged last as inconsistent. Anybody can repeat a request. */
+  readonly #logged = new Map<string, string>();
+  readonly #answers = new Map<string, number>();
+
+  constructor(parts: WitnessParts) {
+    this.#parts = parts;
+  }
+
+  /** Reads the key, or makes it. Rejects with an Error that names the file. */
+  async start(): Promise<void> {
+    const { files } = this.#parts;
+    try {
+      let text = await files.read(keyFile);
+      if (text === undefined) {
+        text = formatKeyText({
+          active: [signingKey(generateKeyPairSync("ed25519").privateKey)],
+          retired: [],
+        });
+        await files.write(keyFile, text);
+      }
+      [this.#key] = parseKeyText(text).active;
+    } catch (cause) {
+      throw new Error(`${files.pathOf(keyFile)} cannot be used: ${systemErrorText(cause)}`, { cause });
+    }
+  }
+
+  get publicKey(): Uint8Array | undefined {
+    return this.#key?.publicKey;
+  }
+
+  /** What those who trust this witness write into their policy. */
+  get verifierKey(): string {
+    const { name, hasher } = this.#parts;
+    return formatVerifierKey(name(), this.#started.publicKey, hasher, keyTypes.witness);
+  }
+
+  /** Returns what was cosigned last of the log whose origin has this SHA-256, in hexadecimal. */
+  cosigned(originHash: string): Promise<string | undefined> {
+    return this.#parts.files.read(`log-${originHash}`);
+  }
+
+  async addCheckpoint(body: string): Promise<WitnessAnswer> {
+    const answer = await this.#answer(body);
+    this.#answers.set(String(answer.status), (this.#answers.get(String(answer.status)) ?? 0) + 1);
+    return answer;
+  }
+
+  metrics(): string {
+    return metricLines({
+      witness_answers_total: ["Answers of this witness to add-checkpoint.", by("status", this.#answers)],
+    });
+  }
+
+  get #started(): SigningKey {
+    if (this.#key === undefined) throw new Error("the witness has not started");
+    return this.#key;
+  }
+
+  async #answer(body: string): Promise<WitnessAnswer> {
+    const request = parseAddCheckpoint(body);
+    if (typeof request === "string") return { status: 400, text: request };
+    let note: Note;
+    try {
+      note = parseNote(request.note);
+    } catch (error) {
+      return { status: 400, text: asError(error).message };
+    }
+    const checkpoint = parseAnyCheckpoint(note.text);
+    if (checkpoint === undefined)
+      return { status: 400, text: "the note is not a checkpoint: origin, size and root" };
+    const { origin, size } = checkpoint;
+    const keys = await this.#parts.keysOf(origin).catch(asError);
+    if (keys instanceof Error) return { status: 503, text: `the keys of ${quote(origin)} are not known now` };
+    if (keys.length === 0) return { status: 404, text: `unknown log ${quote(origin)}` };
+    const signed = signedBy(note, keys);
+    if (signed === undefined)
+      return {
+        status: 403,
+        text: `invalid signature, or none by a key that is trusted for ${quote(origin)}`,
+      };
+    if (request.oldSize > size)
+      return { status: 400, text: `the old size ${request.oldSize} is above the size ${size}` };
+
+    const turn = (this.#turns.get(origin) ?? Promise.resolve()).then(() =>
+      this.#advance(request, signed, checkpoint).catch((error: unknown) => this.#failed(origin, error)),
+    );
+    this.#turns.set(origin, turn);
+    return await turn;
+  }
+
+  async #advance({ oldSize, hashes }: AddCheckpoint, note: Note, second: Checkpoint): Promise<WitnessAnswer> {
+    const { files, hasher, log, notices } = this.#parts;
+    const { origin } = second;
+    const originHash = hex(hasher.sha256(encodeUtf8(origin)));
+    const kept = await this.cosigned(originHash);
+    const first =
+      kept === undefined ? { size: 0, root: emptyRoot(hasher) } : parseAnyCheckpoint(parseNote(kept).text);
+    if (first === undefined) throw new Error(`log-${originHash} is damaged`);
+    if (first.size !== oldSize) return { status: 409, text: String(first.size) };
+    if (!verifyConsistency({ first, second, hashes }, hasher)) {
+      if (this.#logged.get(origin) !== note.text)
+        log.warn("a log has signed a checkpoint that is not shown to extend what this witness cosigned", {
+          checkpoint: formatNote(note.text, note.signatures),
+          cosigned: kept,
+        });
+      this.#logged.set(origin, note.text);
+      return {
+        status: 422,
+        text: `the consistency proof does not lead from the root at size ${oldSize} to this one`,
+      };
+    }
+    const line = this.#cosign(note.text);
+    await files.write(`log-${originHash}`, formatNote(note.text, [...note.signatures, line]));
+    notices.clear(notice);
+    return { status: 200, text: formatNote("\n", [line]).trim() };
+  }
+
+  #cosign(text: string): Note["signatures"][number] {
+    const { clock, hasher } = this.#parts;
+    const { privateKey, publicKey } = this.#started;
+    const seconds = clock.nowNs() / 1_000_000_000n;
+    const time = Buffer.alloc(timeBytes);
+    time.writeBigUInt64BE(seconds);
+    const signature = Buffer.concat([time, signEd25519(privateKey, cosignedMessage(text, seconds))]);
+    const name = this.#parts.name();
+    return { name, keyId: keyIdOf(name, publicKey, hasher, keyTypes.witness), signature };
+  }
+
+  #failed(origin: string, error: unknown): WitnessAnswer {
+    const { files, notices } = this.#parts;
+    const detail = `${origin} is not cosigned, because its state in ${files.pathOf("")} cannot be read or written: ${systemErrorText(error)}`;
+    notices.raise(notice, { ok: true, detail });
+    return { status: 503, text: "the state of this witness cannot be read or written now" };
+  }
+}
+
+/** Returns the note with only the signatures of these keys, one of each; undefined if there is none, or one is wrong. */
+function signedBy({ text, signatures }: Note, keys: readonly VerifierKey[]): Note | undefined {
+  const message = encodeUtf8(text);
+  const own = keys.flatMap(({ name, keyId, publicKey }) => {
+    const line = signatures.find((one) => one.name === name && one.keyId === keyId);
+    return line === undefined ? [] : [{ line, isRight: verifyEd25519(publicKey, message, line.signature) }];
+  });
+  const isSigned = own.length > 0 && own.every(({ isRight }) => isRight);
+  return isSigned ? { text, signatures: own.map(({ line }) => line) } : undefined;
+}
