@@ -14,7 +14,8 @@ import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
-import { Evidence, type ShownEntry } from "./evidence.tsx";
+import type { ShownEntry } from "./checked-evidence.ts";
+import { Evidence } from "./evidence.tsx";
 
 const rereadBytesPerMs = 100;
 

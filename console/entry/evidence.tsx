@@ -1,41 +1,79 @@
 import type { JSX } from "preact";
-import { checkSignatures } from "../../src/client/check-signatures.ts";
-import { sameBytes } from "../../src/core/same-bytes.ts";
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { formatEvidence, leafHash, openEvidence } from "../../src/proofs/tlog/evidence.ts";
-import { parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
-import { isIntact } from "../proof/check-window.ts";
-import { pageHasher } from "../proof/hasher.ts";
+import { useRef, useState } from "preact/hooks";
+import { readFailure } from "../../src/client/failure.ts";
+import { lacksWitnesses } from "../../src/client/make-evidence.ts";
+import { pause } from "../../src/client/pause.ts";
 import { fileName, save } from "../proof/save.ts";
 import { Command } from "../shell/copy.tsx";
 import { useAction } from "../shell/loading.ts";
-import { Problem } from "../shell/parts.tsx";
+import { Problem, Text } from "../shell/parts.tsx";
 import { pageLink } from "../shell/router.ts";
-import { ledger, serverUrl } from "../shell/server.ts";
+import { serverUrl } from "../shell/server.ts";
+import { cosignedEvidence, type ShownEntry, signedEvidence } from "./checked-evidence.ts";
 
-export interface ShownEntry {
-  readonly contextId: string;
-  readonly entry: Entry;
-}
+const pollMs = 500;
 
-export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
+export function Evidence(shown: ShownEntry): JSX.Element {
+  const { contextId, entry } = shown;
   const { run, problem, isBusy } = useAction();
+  const [saved, setSaved] = useState("");
+  const [isHeldUp, setHeldUp] = useState(false);
+  const wantsWitnesses = useRef(true);
+  const button = useRef<HTMLButtonElement>(null);
   const name = fileName(`${contextId}-${entry.sequence}.tlog-proof`);
-  const download = async (signal: AbortSignal): Promise<void> =>
-    save(name, new Blob([await evidenceOf(contextId, entry, signal)]));
+  const keep = (text: string, words: string): void => {
+    save(name, new Blob([text]));
+    setHeldUp(false);
+    setSaved(words);
+  };
+  const download = async (signal: AbortSignal): Promise<void> => {
+    setSaved("");
+    setHeldUp(false);
+    while (wantsWitnesses.current) {
+      try {
+        const { text, cosigners } = await cosignedEvidence(shown, signal);
+        return keep(text, cosigners.length === 0 ? "" : cosignedWords(cosigners));
+      } catch (error) {
+        if (lacksWitnesses(error)) return keep(await signedEvidence(shown, signal), "");
+        const { reason } = readFailure(error);
+        setHeldUp(reason === "NOT_COSIGNED_YET" || reason === "QUORUM_NOT_MET");
+        if (reason !== "NOT_COSIGNED_YET") throw error;
+      }
+      await pause(pollMs, signal);
+    }
+    keep(await signedEvidence(shown, signal), "Saved without witnesses: the operator alone has signed it.");
+  };
+  // A download that waits already sees the choice at its next turn.
+  const ask = (withWitnesses: boolean): void => {
+    wantsWitnesses.current = withWitnesses;
+    button.current?.focus();
+    run(download);
+  };
   const dashes = contextId.startsWith("-") ? ["--"] : [];
   return (
     <>
-      <div class="heading">
-        <button type="button" class="primary" aria-busy={isBusy} onClick={() => run(download)}>
-          Evidence
-        </button>
-        <p class="grow muted">
-          A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has the
-          metadata, and of the payload only the size and hash.
+      <div>
+        <div class="heading">
+          <button ref={button} type="button" class="primary" aria-busy={isBusy} onClick={() => ask(true)}>
+            Evidence
+          </button>
+          <p class="grow muted">
+            A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has the
+            metadata, and of the payload only the size and hash.
+          </p>
+        </div>
+        <p role="status" class="outcome">
+          {isBusy && isHeldUp ? "Waiting for the next round of the witnesses." : saved && <Text of={saved} />}
         </p>
       </div>
       <Problem text={problem} />
+      {isHeldUp && (
+        <p>
+          <button type="button" onClick={() => ask(false)}>
+            Save without witnesses
+          </button>
+        </p>
+      )}
       <Command
         name="the command for the evidence"
         words={[
@@ -57,22 +95,7 @@ export function Evidence({ contextId, entry }: ShownEntry): JSX.Element {
   );
 }
 
-/** Like `prove`, it checks the answer with the keys that the server names. That trusts nothing: it keeps a useless file from being saved. */
-async function evidenceOf(contextId: string, entry: Entry, signal: AbortSignal): Promise<string> {
-  const { sequence } = entry;
-  const [hasher, { record, proof, checkpoint }, { verifierKeys }] = await Promise.all([
-    pageHasher(),
-    ledger.integrity.proveInclusion(contextId, { sequence, checkpoint: true }, { signal }),
-    ledger.integrity.verifierKeys({ contextId }, { signal }),
-  ]);
-  if (!isIntact(contextId, entry, hasher) || !sameBytes(leafHash(record, hasher), entry.contentHash))
-    throw new Error("Not saved: the evidence is not of the entry that is shown. Reload the page.");
-  const file = { record, checkpoint, index: Number(sequence) - 1, hashes: proof?.hashes ?? [] };
-  const opened = openEvidence(file, {
-    hasher,
-    keys: verifierKeys.map((key) => parseVerifierKey(key, hasher)),
-  });
-  if (opened.kind === "mismatch") throw new Error(`Not saved: ${opened.message}. Try again.`);
-  if (isSecureContext) await checkSignatures(opened.signatures);
-  return formatEvidence(file);
+function cosignedWords(names: readonly string[]): string {
+  const caveat = isSecureContext ? "" : " No signature was checked.";
+  return `Saved, cosigned by ${names.join(", ")}, according to the server's own policy.${caveat}`;
 }

@@ -1,54 +1,62 @@
-import { verifyEd25519 } from "../../src/client/ed25519.ts";
+import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
+import { readFailure } from "../../src/client/failure.ts";
+import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeTextFile } from "../../src/core/text-file.ts";
-import {
-  type EvidenceFile,
-  type OpenedEvidence,
-  openEvidence,
-  parseEvidence,
-} from "../../src/proofs/tlog/evidence.ts";
+import { parseEvidence } from "../../src/proofs/tlog/evidence.ts";
+import { parsePolicy } from "../../src/proofs/tlog/policy.ts";
+import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
 import { pageHasher } from "../proof/hasher.ts";
 import { keysFor, keysIn } from "../proof/keys.ts";
 import { size } from "../shell/format.ts";
 
+/** `key` is keys or a policy. */
 export type Part = "evidence" | "key" | "payload";
 /** Files, or text that was pasted. An empty text is not given. */
 export type Given = Readonly<Partial<Record<Part, Blob | string>>>;
-export type Verdict = OpenedEvidence | { readonly kind: "mismatch"; readonly message: string };
+export type Verdict =
+  (ProvenEvidence & { readonly kind: "match" }) | { readonly kind: "mismatch"; readonly message: string };
+
+/** Any line of a policy, so that one which is cut short is refused, and not read as keys without a quorum. */
+const policyLine = /^\s*(?:quorum\s|(?:log|witness\s+\S+)\s+\S+\+[0-9a-f]{8}\+)/m;
 
 /** Returns undefined while the evidence or the key is missing. Rejects if something cannot be read or checked. */
 export async function verdictOf(given: Given): Promise<Verdict | undefined> {
   const hasher = await pageHasher();
-  const file = given.evidence && (await evidenceIn(given.evidence));
-  const keys = given.key && keysIn(await textOf("key", given.key), hasher);
+  const evidence = given.evidence && (await evidenceIn(given.evidence));
+  const trusted = given.key ? await textOf("key", given.key) : "";
+  const policy = policyLine.test(trusted) ? trusted : undefined;
+  const signers = given.key && (policy ? parsePolicy(policy, hasher).logs : keysIn(trusted, hasher));
+  if (signers && signers.length === 0)
+    throw new Error("The policy names no log. Add a line `log KEY`, with what `converge-ledger key` prints.");
   const payload = given.payload ? await bytesOf("payload", given.payload) : undefined;
-  if (!file || !keys) return undefined;
-  const [origin = ""] = file.checkpoint.split("\n", 1);
-  const opened = openEvidence(file, { keys: keysFor(origin, keys, hasher), payload, hasher });
-  if (opened.kind === "mismatch") {
-    if (opened.part === "key")
-      throw new Error(
-        `No signature was checked: ${opened.message}. Ask the operator for the key that signed it.`,
-      );
-    if (opened.part === "payload" && typeof given.payload === "string")
-      return {
-        ...opened,
-        message: `${opened.message}; pasting can change line ends, so try the payload as a file`,
-      };
-    return opened;
+  if (!evidence || !signers) return undefined;
+  const keys = keysFor(evidence.origin, signers, hasher).map(({ name, publicKey }) =>
+    formatVerifierKey(name, publicKey, hasher),
+  );
+  try {
+    const proven = await verifyEvidence(evidence.text, { keys, hasher, ...defined({ policy, payload }) });
+    return { ...proven, kind: "match" };
+  } catch (cause) {
+    const { reason, field, message } = readFailure(cause);
+    if (!["EVIDENCE_MISMATCH", "SIGNATURE_INVALID", "QUORUM_NOT_MET"].includes(reason)) throw cause;
+    if (field === "key")
+      throw new Error(`No signature was checked: ${message}. Ask the operator for the key that signed it.`, {
+        cause,
+      });
+    const isPasted = field === "payload" && typeof given.payload === "string";
+    const hint = isPasted ? "; pasting can change line ends, so try the payload as a file" : "";
+    return { kind: "mismatch", message: message + hint };
   }
-  for (const signature of opened.signatures)
-    if (!(await verifyEd25519(signature)))
-      return { kind: "mismatch", message: "the signature of the checkpoint is wrong" };
-  return opened;
 }
 
-async function evidenceIn(given: Blob | string): Promise<EvidenceFile> {
+async function evidenceIn(given: Blob | string): Promise<{ text: string; origin: string }> {
   // A selection rarely ends exactly where the file does.
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
   try {
-    return parseEvidence(text);
+    const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
+    return { text, origin };
   } catch (cause) {
     throw new Error(`${asError(cause).message}. Give the whole .tlog-proof file, unchanged.`, { cause });
   }

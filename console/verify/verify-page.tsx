@@ -1,7 +1,8 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { hex } from "../../src/core/hex.ts";
-import type { OpenedEvidence } from "../../src/proofs/tlog/evidence.ts";
+import { inWords } from "../../src/proofs/tlog/in-words.ts";
 import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { noWebCrypto } from "../proof/trusted-key.tsx";
@@ -26,7 +27,8 @@ export function VerifyPage(): JSX.Element {
         </button>
       </Heading>
       <p>
-        Drop, choose or paste evidence and a key. They are checked in this page, and sent nowhere.{" "}
+        Drop, choose or paste evidence, and a key or a policy that names witnesses. They are checked in this
+        page, and sent nowhere.{" "}
         {!isSavedCopy && (
           <>
             <a href={pageLink("verify")} download="converge-ledger-verify.html">
@@ -39,7 +41,12 @@ export function VerifyPage(): JSX.Element {
       <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
       <div class="beside">
         <Field {...shared} part="evidence" label="Evidence" hint="A .tlog-proof file" />
-        <Field {...shared} part="key" label="Verifier key" hint="What converge-ledger key prints" />
+        <Field
+          {...shared}
+          part="key"
+          label="Verifier key or policy"
+          hint="What converge-ledger key prints, or a policy"
+        />
         <Field {...shared} part="payload" label="Payload (optional)" hint="Compared byte for byte" />
       </div>
       <Problem text={problem} />
@@ -51,7 +58,7 @@ export function VerifyPage(): JSX.Element {
           </p>
         )}
         {!given.evidence !== !given.key && !problem && (
-          <p class="muted">Now add the {given.key ? "evidence" : "key"}.</p>
+          <p class="muted">Now add the {given.key ? "evidence" : "key or policy"}.</p>
         )}
       </div>
     </>
@@ -69,7 +76,7 @@ function takeDrops(give: Give): () => void {
     const { files } = event.dataTransfer;
     const field = files.length === 1 ? (event.target as Element).closest("section[id]") : null;
     for (const file of files) {
-      const other = /\.v?key\b/.test(file.name) ? "key" : "payload";
+      const other = /\.v?key\b|(?:^|[.-])policy$/.test(file.name) ? "key" : "payload";
       give((field?.id as Part | undefined) ?? (file.name.includes(".tlog-proof") ? "evidence" : other), file);
     }
   };
@@ -122,15 +129,21 @@ function Proven({
   evidence,
   hasPayload,
 }: {
-  readonly evidence: OpenedEvidence;
+  readonly evidence: ProvenEvidence;
   readonly hasPayload: boolean;
 }): JSX.Element {
-  const { subject, checkpoint, signatures, unknown } = evidence;
+  const { subject, checkpoint, signers, unknown, head, cosigners = [], stamp } = evidence;
   const { kind, record } = subject;
+  const { shown, notShown } = inWords({
+    isEntry: kind === "entry",
+    cosigners: cosigners.map(({ name }) => name),
+    stamp: stamp && { timeMs: stamp.timeMs, isTrusted: false },
+  });
   return (
     <div class="card page">
       <p>
-        <Badge tone="good">signed</Badge> The owner of this key has signed a history in which the context{" "}
+        <Badge tone="good">{cosigners.length > 0 ? "cosigned" : "signed"}</Badge> The owner of this key has
+        signed a history in which the context{" "}
         <strong>
           <Text of={record.contextId} />
         </strong>{" "}
@@ -141,6 +154,13 @@ function Proven({
         {kind === "entry" &&
           (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
       </p>
+      <div class="beside">
+        <Sentences title="This shows" sentences={shown} />
+        <Sentences
+          title="Not proven"
+          sentences={[...notShown, "who owns a key, or that nothing was erased since"]}
+        />
+      </div>
       <dl class="facts">
         {kind === "entry" ? (
           <>
@@ -150,14 +170,44 @@ function Proven({
         ) : (
           <Fact name="Root" text={hex(record.root)} />
         )}
-        <Fact name="Checkpoint" text={`size ${count(checkpoint.size)}, root ${hex(checkpoint.root)}`} />
-        <Fact name="Signed by" text={signatures.map(({ key }) => signerName(key)).join("\n")} />
+        {head && <Fact name="Context" text={treeText(head)} />}
+        <Fact name={head ? "Log of logs" : "Checkpoint"} text={treeText(checkpoint)} />
+        <Fact name="Signed by" text={signers.map(signerName).join("\n")} />
+        {cosigners.map(({ name, key, time }) => (
+          <Fact name="Cosigned by" text={`${name} (${signerName(key)}) at ${time.toISOString()}`} />
+        ))}
+        {stamp && (
+          <Fact name="Stamp">
+            <code>{new Date(stamp.timeMs).toISOString()}</code> Its authority is not checked in the browser.
+          </Fact>
+        )}
         <Fact name="Not checked" text={unknown.join("\n")} />
       </dl>
-      <p class="muted">
-        Not proven: who owns the key, that the contents and the time are true, that nothing was erased since,
-        or that others were shown the same history.
-      </p>
+    </div>
+  );
+}
+
+function treeText(tree: { readonly size: number; readonly root: Uint8Array }): string {
+  return `size ${count(tree.size)}, root ${hex(tree.root)}`;
+}
+
+function Sentences({
+  title,
+  sentences,
+}: {
+  readonly title: string;
+  readonly sentences: readonly string[];
+}): JSX.Element {
+  return (
+    <div>
+      <h2>{title}</h2>
+      <ul class="sentences" aria-label={title}>
+        {sentences.map((sentence) => (
+          <li>
+            <Text of={sentence} />
+          </li>
+        ))}
+      </ul>
     </div>
   );
 }

@@ -18,6 +18,7 @@ export const smallerClient: Bun.BunPlugin = {
     build.onLoad({ filter: /(?:discovery|erasure)_pb\.ts$/ }, ({ path }) =>
       exporting(path, "{ methods: [] }"),
     );
+    build.onLoad({ filter: /src[\\/]core[\\/]reasons\.ts$/ }, ({ path }) => ownReasons(path));
     // Descriptors compress to half the size when they are not in base64.
     build.onLoad({ filter: /_pb\.ts$/ }, async ({ path }) => ({
       loader: "ts",
@@ -28,6 +29,21 @@ export const smallerClient: Bun.BunPlugin = {
     }));
   },
 };
+
+/** The server sends the remedies of its errors, so the table needs only the rows that code in the page names. */
+async function ownReasons(path: string): Promise<Bun.OnLoadResult> {
+  const folders = ["console", "src/client", "src/core", "src/hash", "src/proofs/merkle", "src/proofs/tlog"];
+  const sources = folders.flatMap((folder) => [
+    ...new Bun.Glob("**/*.{ts,tsx}").scanSync({ cwd: `${import.meta.dir}/../../${folder}`, absolute: true }),
+  ]);
+  const code = (await Promise.all(sources.map((source) => Bun.file(source).text()))).join("");
+  const row = /^ {4}([A-Z][A-Z\d_]+):.*(?:\n {4}[ \]].*)*/gm;
+  const table = await Bun.file(path).text();
+  return {
+    loader: "ts",
+    contents: table.replace(row, (text, reason: string) => (code.includes(`"${reason}"`) ? text : "")),
+  };
+}
 
 async function exporting(path: string, value: string): Promise<Bun.OnLoadResult> {
   const { exports } = new Bun.Transpiler({ loader: "ts" }).scan(await Bun.file(path).text());
