@@ -136,3 +136,18 @@ groups:
         annotations:
           summary: "No backup of the ledger was ever verified"
           description: "Run converge-ledger backup PLACE, then converge-ledger backup verify PLACE. Remove this rule if you back up by other means."
+
+      - alert: LedgerRolledBack
+        expr: converge_ledger_signing_stopped == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} signs nothing: a witness has cosigned a history that it does not have"
+          description: "Its data was put back to an older state. /readyz says what to do."
+
+      - alert: LedgerNotWitnessed
+        expr: converge_ledger_check_status{check=~"witnesses|timestamp|witness"} == 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has trouble with {{ $labels.check }}"
+          description: "New evidence may lack cosignatures or a trusted time. /readyz says why."

@@ -23,6 +23,7 @@ import { otel } from "./rows/otel.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
 import { appendWithToken } from "./rows/append-with-token.ts";
+import { appendWithWitness } from "./rows/append-with-witness.ts";
 import { appendWithTrees } from "./rows/append-with-trees.ts";
 import { appendStream } from "./rows/append-stream.ts";
 import { clusterRows } from "./rows/cluster.ts";
@@ -68,6 +69,7 @@ const rows: readonly Row[] = [
   appendCosts,
   disk,
   appendWithToken,
+  appendWithWitness,
   upkeep,
   proofs,
   hashing,

@@ -23,7 +23,10 @@ interface SignedTime {
   readonly isTrusted: boolean;
 }
 
-type Proven = ProvenEvidence & { readonly time: SignedTime | undefined };
+type Proven = ProvenEvidence & {
+  readonly time: SignedTime | undefined;
+  readonly words: ReturnType<typeof inWords> | undefined;
+};
 
 /** Verifies an evidence file with the given keys and prints what it proves. Asks no server. */
 export async function verifyEvidenceFile(
@@ -43,7 +46,14 @@ export async function verifyEvidenceFile(
     hasher,
     ...defined({ payload: content, policy }),
   });
-  const proven = { ...signed, time: signedTime(signed, roots) };
+  // Programs that read the output for evidence in one step get no lines that they do not know.
+  const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
+  const time = signedTime(signed, roots);
+  const cosigners = (signed.cosigners ?? []).map(({ name }) => name);
+  const words = hasWords
+    ? inWords({ isEntry: signed.subject.kind === "entry", cosigners, stamp: time })
+    : undefined;
+  const proven = { ...signed, time, words };
   await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
 }
 
@@ -60,14 +70,6 @@ function signedTime({ stamp }: ProvenEvidence, roots: string | undefined): Signe
   });
 }
 
-function wordsOf({ subject, cosigners = [], time }: Proven): ReturnType<typeof inWords> {
-  return inWords({
-    isEntry: subject.kind === "entry",
-    cosigners: cosigners.map(({ name }) => name),
-    stamp: time,
-  });
-}
-
 async function readPayload(io: CliIo, path: string): Promise<Uint8Array> {
   const bytes = await readAll(readInput(io, path), limits.payloadBytesMax);
   if (bytes !== undefined) return bytes;
@@ -80,7 +82,7 @@ type Line = readonly [name: string, value: string | number | bigint];
 /** Returns what evidence proves, a name and a value on each line. `payloadFile` is what its payload was compared with. */
 function provenText(proven: Proven, payloadFile: string | undefined): string {
   const { subject, generation, checkpoint, signers, unknown, head, cosigners = [], time } = proven;
-  const { shown, notShown } = wordsOf(proven);
+  const { shown = [], notShown = [] } = proven.words ?? {};
   const lines: Line[] = [
     ["proven", subject.kind],
     ["context", subject.record.contextId],
@@ -148,7 +150,7 @@ function provenJson(proven: Proven, payloadCompared: boolean): string {
     ...(head && headFacts(head)),
     cosigners: cosigners?.map(({ name, key, time }) => ({ name, key: signerName(key), time })),
     stamp: time && { time: new Date(time.timeMs), authority: time.authority, trusted: time.isTrusted },
-    notProven: wordsOf(proven).notShown,
+    notProven: proven.words?.notShown,
   };
   return `${JSON.stringify(facts)}\n`;
 }

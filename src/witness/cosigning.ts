@@ -10,8 +10,8 @@ import { sameBytes } from "../core/same-bytes.ts";
 import type { Integrity, SignedCheckpoint } from "../proofs/integrity.ts";
 import { meetsQuorum, noWitnesses, type Policy, type Witness } from "../proofs/tlog/policy.ts";
 import { formatNote, parseNote } from "../proofs/tlog/signed-note.ts";
-import { by, metricLines } from "../rpc/exposition.ts";
 import { askWitness, type Outcome, verifiedCosignatures } from "./ask-witness.ts";
+import { cosigningLines } from "./metrics.ts";
 import { withDeadline } from "./post.ts";
 import { SigningStop, type SigningStopParts } from "./signing-stop.ts";
 
@@ -97,29 +97,11 @@ export class Cosigning {
   }
 
   metrics(): string {
-    const having = (kinds: readonly Outcome["kind"][]): ReturnType<typeof by> =>
-      by(
-        "witness",
-        this.#answers.map(([{ name }, { kind }]) => [name, Number(kinds.includes(kind))]),
-      );
-    return metricLines({
-      cosigned_size: [
-        "Leaves of the newest checkpoint of the log of logs that meets the quorum.",
-        this.#newest?.size ?? 0,
-      ],
-      cosigned_timestamp_seconds: [
-        "The oldest time among the cosignatures of that checkpoint.",
-        this.#newest?.seconds ?? 0,
-      ],
-      witness_cosigned: ["1 if the witness has cosigned in the last round.", having(["cosigned"])],
-      witness_refused: [
-        "1 if it has refused, and asking again will not help.",
-        having(["refused", "forked", "ahead"]),
-      ],
-      signing_stopped: [
-        "1 if nothing is signed because a witness has cosigned another history.",
-        Number(this.#stop.isStopped),
-      ],
+    const outcomes = this.#answers.map(([{ name }, { kind }]) => [name, kind] as const);
+    return cosigningLines({
+      ...(this.#newest ?? { size: 0, seconds: 0 }),
+      outcomes,
+      isStopped: this.#stop.isStopped,
     });
   }
 

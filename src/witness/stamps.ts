@@ -19,7 +19,7 @@ import { parseCheckpoint } from "../proofs/tlog/checkpoint.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
 import { answersRequest, readTimestamp, timestampRequest } from "../proofs/tlog/timestamp.ts";
 import type { Stamp } from "../proofs/tlog/two-steps.ts";
-import { metricLines } from "../rpc/exposition.ts";
+import { stampLines } from "./metrics.ts";
 import { post, withDeadline } from "./post.ts";
 
 export interface StampsParts {
@@ -89,9 +89,7 @@ export class Stamps {
   }
 
   metrics(): string {
-    return metricLines({
-      stamped_timestamp_seconds: ["When the newest trusted time was stored.", this.#stampedMs / 1000],
-    });
+    return stampLines(this.#stampedMs);
   }
 
   async #ask(url: string, checkpoint: string, signal: AbortSignal): Promise<Uint8Array> {

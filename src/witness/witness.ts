@@ -26,9 +26,9 @@ import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
 import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
 import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
-import { by, metricLines } from "../rpc/exposition.ts";
 import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
 import type { WitnessFiles } from "./files.ts";
+import { witnessLines } from "./metrics.ts";
 
 export interface WitnessParts {
   readonly files: WitnessFiles;
@@ -97,9 +97,7 @@ export class Witness {
   }
 
   metrics(): string {
-    return metricLines({
-      witness_answers_total: ["Answers of this witness to add-checkpoint.", by("status", this.#answers)],
-    });
+    return witnessLines(this.#answers);
   }
 
   get #started(): SigningKey {
@@ -110,21 +108,16 @@ export class Witness {
   async #answer(body: string): Promise<WitnessAnswer> {
     const request = parseAddCheckpoint(body);
     if (typeof request === "string") return { status: 400, text: request };
-    let note: Note;
-    try {
-      note = parseNote(request.note);
-    } catch (error) {
-      return { status: 400, text: asError(error).message };
-    }
-    const checkpoint = parseAnyCheckpoint(note.text);
+    const text = request.note.slice(0, request.note.lastIndexOf("\n\n") + 1);
+    const checkpoint = parseAnyCheckpoint(text);
     if (checkpoint === undefined)
       return { status: 400, text: "the note is not a checkpoint: origin, size and root" };
     const { origin, size } = checkpoint;
     const keys = await this.#parts.keysOf(origin).catch(asError);
     if (keys instanceof Error) return { status: 503, text: `the keys of ${quote(origin)} are not known now` };
     if (keys.length === 0) return { status: 404, text: `unknown log ${quote(origin)}` };
-    const signed = signedBy(note, keys);
-    if (signed === undefined)
+    const signed = signedBy(request.note, keys);
+    if (signed?.text !== text)
       return {
         status: 403,
         text: `invalid signature, or none by a key that is trusted for ${quote(origin)}`,
@@ -185,8 +178,15 @@ export class Witness {
   }
 }
 
-/** Returns the note with only the signatures of these keys, one of each; undefined if there is none, or one is wrong. */
-function signedBy({ text, signatures }: Note, keys: readonly VerifierKey[]): Note | undefined {
+/** Returns the note with only the signatures of these keys, one of each; undefined if there is none, or one is wrong or malformed. */
+function signedBy(note: string, keys: readonly VerifierKey[]): Note | undefined {
+  let parsed: Note;
+  try {
+    parsed = parseNote(note);
+  } catch {
+    return undefined;
+  }
+  const { text, signatures } = parsed;
   const message = encodeUtf8(text);
   const own = keys.flatMap(({ name, keyId, publicKey }) => {
     const line = signatures.find((one) => one.name === name && one.keyId === keyId);

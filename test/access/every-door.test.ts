@@ -48,6 +48,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /console/*": { "GET /console/c/any": "public" },
   "GET /readyz": { "GET /readyz": "public", "GET /readyz?verbose": "operate" },
   "GET /metrics": { "GET /metrics": "operate", "HEAD /metrics": "operate" },
+  "ALL /add-checkpoint": { "POST /add-checkpoint": "public" },
+  "ALL /witness/*": { "GET /witness/vkey": "public" },
+  "ALL /tlog/node/cosigned": { "GET /tlog/node/cosigned": "caller" },
   "ALL /mcp": { "POST /mcp": "caller" },
   "ALL /v1/session": { "POST /v1/session": "caller", "DELETE /v1/session": "caller" },
   "ALL /v1/*": { "GET /v1/openapi.json": "caller", "GET /v1/contexts/c/watch": "read:c" },
@@ -153,7 +156,7 @@ for (const method of services.flatMap(({ methods }) => methods))
 
 /** The one request that all methods get makes no sense to some. */
 const pastTheGuard =
-  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
+  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
 
 async function firstAnswer(transport: Transport, method: DescMethod, token: string): Promise<string> {
   const isAppend = method.name.startsWith("Append");
@@ -204,7 +207,9 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         };
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...ping });
         await answer.body?.cancel();
-        expect(answer.ok ? 200 : answer.status).toBe({ allowed: 200, SCOPE_MISSING: 403 }[expected] ?? 401);
+        // This server has no witnesses, and is none.
+        const allowed = /add-checkpoint|witness|cosigned/.test(request) ? 404 : 200;
+        expect(answer.ok ? 200 : answer.status).toBe({ allowed, SCOPE_MISSING: 403 }[expected] ?? 401);
         expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);
         expect(answer.headers.get("access-control-allow-origin")).toBe(origin);
         if (answer.ok && method === "GET")

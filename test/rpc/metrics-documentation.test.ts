@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { backupLines } from "../../src/backup/server/verified-backups.ts";
 import { membershipLines, replicationLines } from "../../src/cluster/cluster-metrics.ts";
 import { accessLines, PrometheusMetrics } from "../../src/rpc/metrics.ts";
+import { cosigningLines, stampLines, witnessLines } from "../../src/witness/metrics.ts";
 import { fakeCluster } from "../cluster/support/fake-cluster.ts";
 import { replicationReading } from "../cluster/support/replication-reading.ts";
 
@@ -19,6 +20,9 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
       accessLines(new Map([["TOKEN_MISSING", 1]])) +
       membershipLines(fakeCluster()) +
       replicationLines(replicationReading) +
+      cosigningLines({ size: 0, seconds: 0, isStopped: false, outcomes: [["w", "away"]] }) +
+      stampLines(0) +
+      witnessLines(new Map([["200", 1]])) +
       backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),
     process: () => ({
       cpuSeconds: 0,

@@ -10,7 +10,7 @@ export interface WitnessedLedger extends AsyncDisposable {
   /** What `server` was started with. */
   readonly flags: readonly string[];
   /** Runs a command that calls `server`, or any later server at its address. */
-  run(...words: string[]): Promise<Ended>;
+  readonly run: (...words: string[]) => Promise<Ended>;
 }
 
 /** `further` are flags of the ledger's `serve`. */

@@ -55,10 +55,9 @@ async function missing(): Promise<string | undefined> {
   return (await Bun.file(sumdb).exists()) ? undefined : "needs golang-golang-x-mod-dev";
 }
 
-/** Builds the program with the packages of this machine, nothing is downloaded, and starts it. */
-export async function startGoTlog(): Promise<GoTlog> {
-  const directory = mkdtempSync(join(tmpdir(), "go-tlog-"));
-  const program = join(directory, "go-tlog");
+/** Builds a program in a directory with the packages of this machine, nothing is downloaded, and returns its path. */
+export async function buildGo(source: string, directory: string): Promise<string> {
+  const program = join(directory, "program");
   const env = {
     CGO_ENABLED: "0",
     GO111MODULE: "off",
@@ -67,14 +66,17 @@ export async function startGoTlog(): Promise<GoTlog> {
     GOPATH: packages,
     GOPROXY: "off",
   };
-  const { exitCode, report } = await capture(
-    ["go", "build", "-o", program, join(import.meta.dir, "main.go")],
-    { env },
-  );
-  if (exitCode !== 0) {
+  const { exitCode, report } = await capture(["go", "build", "-o", program, source], { env });
+  if (exitCode !== 0) throw new Error(`The Go program cannot be built:\n${report}`);
+  return program;
+}
+
+export async function startGoTlog(): Promise<GoTlog> {
+  const directory = mkdtempSync(join(tmpdir(), "go-tlog-"));
+  const program = await buildGo(join(import.meta.dir, "main.go"), directory).catch((error: unknown) => {
     rmSync(directory, { recursive: true });
-    throw new Error(`The Go program cannot be built:\n${report}`);
-  }
+    throw error;
+  });
   const child = Bun.spawn([program], { stdin: "pipe", stdout: "pipe", stderr: "inherit" });
   const answers = lines(child.stdout);
   return {

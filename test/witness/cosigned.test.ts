@@ -1,0 +1,199 @@
+/** A ledger and its witness, as processes of the executable. */
+
+import { expect, test } from "bun:test";
+import { cp, rm } from "node:fs/promises";
+import { runCli } from "../../src/cli/cli.ts";
+import { createLedgerClient, readFailure } from "../../src/client/index.ts";
+import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { formatVerifierKey, keyTypes } from "../../src/proofs/tlog/verifier-key.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { memoryIo } from "../support/memory-io.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { callTool } from "../support/mcp-call.ts";
+import { scrape } from "../support/scrape.ts";
+import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { startWitnessedLedger, type WitnessedLedger, witnessLine } from "../support/witnessed-ledger.ts";
+
+const readyz = async ({ url }: ServerProcess): Promise<string> => await (await fetch(`${url}/readyz`)).text();
+const metric = async ({ url }: ServerProcess, name: string): Promise<number> =>
+  (await scrape(url)).value(`converge_ledger_${name}`);
+
+function restart({ server, flags }: WitnessedLedger, given = flags): Promise<ServerProcess> {
+  return startServerProcess({ data: server.data, httpPort: server.httpPort, flags: given });
+}
+
+async function appendAndProve({ run }: WitnessedLedger, contextId: string): Promise<void> {
+  await run("append", contextId, "facts", "hello");
+  expect((await run("prove", contextId, "-o", "evidence", "--force")).stdout).toEndWith(
+    "cosigned by outsider\n",
+  );
+}
+
+test("evidence carries the cosignature, and is checked offline", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { run, folder, server, witness } = ledger;
+  await createLedgerClient({ url: server.url }).appendBatch(
+    "demo",
+    Array.from({ length: 300 }, () => ({ key: "k", payload: "earlier" })),
+  );
+  await appendAndProve(ledger, "demo");
+  await run("prove", "demo@301", "--unwitnessed", "-o", "alone");
+  expect(await callTool({ url: server.url }, "prove", { context: "demo" })).toContain(
+    '"cosigned_by":["outsider"]',
+  );
+  expect(await (await fetch(`${server.url}/tlog/node/cosigned`)).text()).toMatch(
+    /^converge.local\/ledger\n[^]*:witness /,
+  );
+  const contextKey = (await run("key", "demo")).stdout;
+  const otherKey = (await run("key", "other")).stdout;
+  await Promise.all([server.kill(), witness.kill()]);
+
+  await Bun.write(`${folder}/payload`, "hello");
+  const { stdout } = await run("verify", "evidence", "--policy", "policy", "--payload", "payload");
+  expect(stdout).toMatch(
+    /^sequence\t301$[^]*^cosigned by\toutsider [^]*^not proven\tthat what was sent is true/m,
+  );
+  expect((await run("verify", "evidence", "--key", contextKey)).stdout).toContain("no witness was checked");
+  const terminal = memoryIo({ isTerminal: true });
+  await runCli(["verify", `${folder}/alone`, "--key", contextKey], terminal.io, clientTools);
+  expect(terminal.out()).toContain("no witness was checked");
+
+  const evidence = await Bun.file(`${folder}/evidence`).text();
+  await Bun.write(`${folder}/cut`, evidence.replace(/— \S+:witness .*\n/, ""));
+  const refusals: [words: string[], said: string][] = [
+    [["cut", "--policy", "policy"], "no witness of the policy has cosigned"],
+    [["alone", "--policy", "policy"], "no witness of the policy has cosigned"],
+    [["evidence", "--key", otherKey], "the key is of converge.local/ledger/other"],
+    [["evidence", "--policy", "policy", "--payload", "policy"], "the payload has"],
+    [["evidence", "--policy", "logs"], "Policy line 1"],
+    [["evidence", "--policy", "policy", "--timestamp-ca", "policy"], "has no trusted time"],
+  ];
+  for (const [words, said] of refusals)
+    expect(await run("verify", ...words)).toMatchObject({ code: 1, stderr: expect.stringContaining(said) });
+});
+
+test.each(["is behind", "has grown otherwise"])(
+  "a ledger that was put back, and %s, stops signing until it is a new generation",
+  async (how) => {
+    await using ledger = await startWitnessedLedger();
+    const { run, folder, server } = ledger;
+    await appendAndProve(ledger, "demo");
+    await server.kill();
+    await cp(server.data, `${folder}/last-week`, { recursive: true });
+    {
+      await using _ = await restart(ledger);
+      await appendAndProve(ledger, "lost");
+    }
+    await rm(server.data, { recursive: true });
+    await cp(`${folder}/last-week`, server.data, { recursive: true });
+    if (how !== "is behind") {
+      await using _ = await restart(ledger, ["--node-name", "ledger"]);
+      for (const contextId of ["one", "two"]) await run("append", contextId, "facts", "other");
+    }
+    {
+      await using putBack = await restart(ledger);
+      await until("it is noticed", async () => (await readyz(putBack)).includes("[!]rolled-back"));
+      expect(putBack.stderr()).toContain(
+        how === "is behind" ? "has cosigned 2 leaves, and the log has only 1" : "not those of this log",
+      );
+      expect(await metric(putBack, "signing_stopped")).toBe(1);
+      await until("it is noted", () => Bun.file(`${server.data}/witness/signing-stopped`).exists());
+    }
+    {
+      // It remembers without its witness.
+      ledger.witness.signal("SIGSTOP");
+      await using again = await restart(ledger);
+      const client = createLedgerClient({ url: again.url });
+      await client.append("demo", "facts", "still taken");
+      for (const log of [{ contextId: "demo" }, { nodeLog: true } as const])
+        expect(await client.integrity.checkpoint(log).catch(readFailure)).toMatchObject({
+          reason: "SIGNED_HISTORY_CHANGED",
+        });
+      ledger.witness.signal("SIGCONT");
+    }
+    const { stdout: newKey } = await runExecutable([
+      "keygen",
+      "--restored",
+      "--data",
+      server.data,
+      "--node-name",
+      "ledger",
+    ]);
+    await Bun.write(`${folder}/logs`, newKey);
+    await using restored = await restart(ledger);
+    await until(
+      "the witness knows the new generation",
+      async () => (await run("prove", "demo@1", "-o", "new")).code === 0,
+    );
+    expect((await run("verify", "new", "--policy", "policy", "--key", newKey)).stdout).toContain(
+      "cosigned by",
+    );
+    expect(await readyz(restored)).not.toContain("rolled-back");
+  },
+);
+
+test("a witness that refuses is told everywhere, and the last quorum is kept over a restart", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { run, folder, server } = ledger;
+  await appendAndProve(ledger, "demo");
+  await Bun.write(`${folder}/logs`, "# nobody\n");
+  await until("it is told", async () =>
+    /\[!\]witnesses .*outsider: it answers 404/.test(await readyz(server)),
+  );
+  expect(server.stderr()).toContain("give its operator the key");
+  expect(await metric(server, 'witness_refused{witness="outsider"}')).toBe(1);
+  await server.kill();
+  await using again = await restart(ledger);
+  await run("append", "demo", "facts", "later");
+  expect((await run("prove", "demo@1")).code).toBe(0);
+  expect((await run("prove", "demo@2")).stderr).toContain("the quorum outsider is not met");
+  expect(await metric(again, "signing_stopped")).toBe(0);
+});
+
+test("witnesses that answer nonsense or nothing neither count nor stop anything", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { folder, server } = ledger;
+  await using other = await startServerProcess({ flags: ["--witness-logs", `${folder}/logs`] });
+  const line = await witnessLine("odd", other.url);
+  let answer = (_: Request): Response | Promise<Response> => new Response();
+  await using odd = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: (request) => answer(request) });
+  const policy = `${await witnessLine("outsider", ledger.witness.url)}${line.replace(other.url, odd.url.origin)}group one any outsider odd\nquorum one\n`;
+  await Bun.write(`${folder}/policy`, policy);
+  const ofOtherText = async (request: Request): Promise<Response> => {
+    const said = await (
+      await fetch(`${other.url}/add-checkpoint`, { method: "POST", body: await request.text() })
+    ).text();
+    return new Response(said.replace(/(?<= \S{20})./, (letter) => (letter === "A" ? "B" : "A")));
+  };
+  const answers: [typeof answer, string][] = [
+    [() => new Response("no such field", { status: 422 }), "it answers 422"],
+    [ofOtherText, "no valid cosignature"],
+    [() => Response.redirect(other.url, 307), "it answers 307"],
+  ];
+  for (const [given, said] of answers) {
+    answer = given;
+    await until(said, async () => (await readyz(server)).includes(said));
+    await appendAndProve(ledger, "demo");
+  }
+  const [asked, released] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];
+  answer = () => (asked.resolve(), released.promise);
+  await asked.promise;
+  await createLedgerClient({ url: server.url }).append("demo", "facts", "while it is silent");
+  server.signal("SIGTERM");
+  expect(await server.exited).toBe(0);
+  released.resolve(new Response());
+});
+
+test.each([
+  ["witness w nothing\nquorum w\n", "line 1: verifier key"],
+  ["WITNESS\nquorum w\n", "too few witnesses with an address"],
+  ["WITNESS ftp://w\nquorum w\n", "no usable address for witness w"],
+  ["", "has no line `quorum NAME`"],
+])("a server with the policy %j does not start", async (text, said) => {
+  using folder = temporaryDirectory();
+  const key = formatVerifierKey("w", new Uint8Array(32), await loadHasher(), keyTypes.witness);
+  await Bun.write(`${folder.path}/policy`, text.replace("WITNESS", `witness w ${key}`));
+  const ended = await runExecutable(["serve", "--witness-policy", "policy"], { cwd: folder.path });
+  expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining(said) });
+});
