@@ -56,8 +56,8 @@ test("evidence carries the cosignature, and is checked offline", async () => {
   );
   expect((await run("verify", "evidence", "--key", contextKey)).stdout).toContain("no witness was checked");
   const terminal = memoryIo({ isTerminal: true });
-  await runCli(["verify", `${folder}/alone`, "--key", contextKey], terminal.io, clientTools);
-  expect(terminal.out()).toContain("no witness was checked");
+  await runCli(["verify", `${folder}/alone`, "--key", contextKey], terminal, clientTools);
+  expect(terminal.written.out()).toContain("no witness was checked");
 
   const evidence = await Bun.file(`${folder}/evidence`).text();
   await Bun.write(`${folder}/cut`, evidence.replace(/— \S+:witness .*\n/, ""));
