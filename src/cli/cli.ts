@@ -114,6 +114,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   copy: async () => (await import("./commands/copy.ts")).copyCommand,
   prove: async () => (await import("./commands/prove.ts")).proveCommand,
   verify: async () => (await import("./commands/verify.ts")).verifyCommand,
+  export: async () => (await import("./commands/export.ts")).exportCommand,
   checkpoint: async () => (await import("./commands/checkpoint.ts")).checkpointCommand,
   key: async () => (await import("./commands/key.ts")).keyCommand,
   keygen: async () => (await import("./commands/keygen.ts")).keygenCommand,

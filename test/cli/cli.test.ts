@@ -15,6 +15,7 @@ const commands = [
   "load",
   "prove",
   "verify",
+  "export",
   "checkpoint",
   "key",
   "keygen",

@@ -30,6 +30,7 @@ const grpcPython = await pythonWith("grpc, google.protobuf");
 export function lacks({ language, text }: CodeBlock): string | undefined {
   const needed = [
     ...(language === "js" || /^npx /m.test(text) ? ["node"] : []),
+    ...(/^sh \S*check\.sh /m.test(text) ? ["go", "sha256sum"] : []),
     ...["curl", "jq", "protoc"].filter((name) => new RegExp(`^(?:.*\\| )?${name} `, "m").test(text)),
   ];
   if (language === "python" && python === undefined) return "python3";

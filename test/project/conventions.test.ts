@@ -32,7 +32,9 @@ describe("source files", () => {
 
   test("name the extension of the modules they import", () => {
     expect(
-      paths(({ text }) => /\bfrom "\.[^"]*(?<!\.tsx?|\.json|\.sql|\.proto|\.wasm|\.html|\.css)"/.test(text)),
+      paths(({ text }) =>
+        /\bfrom "\.[^"]*(?<!\.tsx?|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(text),
+      ),
     ).toEqual([]);
   });
 });

@@ -1,0 +1,102 @@
+// Checks a folder that `converge-ledger export` has written, and says what it proves.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+var folder string
+var proven, notProven []string
+
+func main() {
+	flag.StringVar(&folder, "folder", ".", "the folder to check")
+	script := flag.String("script", "", "the folder that this checker is from")
+	policyFile := flag.String("policy", "", "your own tlog-policy")
+	authority := flag.String("timestamp-ca", "", "root certificates of the authority for time, as PEM")
+	flag.Parse()
+	require(flag.NArg() == 0, "%q is no option", flag.Arg(0))
+	flag.Visit(func(given *flag.Flag) { require(given.Value.String() != "", "--%s is empty", given.Name) })
+	if *policyFile == "" {
+		*policyFile = inFolder("policy")
+	}
+
+	proof := openProof()
+	hasNodeLog := exists("node-log.jsonl")
+	checkSums(proof.stamp != nil, hasNodeLog)
+	cosigners := readPolicy(*policyFile).check(proof.checkpoint)
+	entries := checkEntries(proof.head.context, hasNodeLog)
+	head := proof.head
+	if !hasNodeLog {
+		require(entries.size == head.size, "there are %d entries, and %d were signed", entries.size, head.size)
+	}
+	require(entries.has(head), "the entries do not have the root that was signed")
+
+	proves("the operator has signed the log %s, which has these entries, unchanged and in this order", escape(proof.checkpoint.origin, false))
+	if len(cosigners) == 0 {
+		leavesOpen("that others are shown the same history: the operator alone has signed, as far as the policy knows")
+	} else {
+		proves("that log has only grown since it was first shown to %s", strings.Join(cosigners, ", "))
+		leavesOpen("that the witnesses are independent of the operator")
+	}
+	checkStamp(proof, *authority)
+	if hasNodeLog {
+		checkHeads(proof, entries)
+	} else {
+		leavesOpen("that the log has no second history of this context: ask for an export --with-node-log")
+	}
+	leavesOpen("that what was sent is true, that everything was sent, or that there are no later entries")
+	leavesOpen("the times in the entries, which are from the operator's clock")
+
+	fmt.Printf("Proven:\n%sNot proven:\n%s", strings.Join(proven, ""), strings.Join(notProven, ""))
+	reservation := ""
+	if same(*policyFile, inFolder("policy")) {
+		fmt.Println("WARNING: the policy is the folder's own, so the operator chose the keys. Give yours with --policy.")
+		reservation = ", by the folder's own policy"
+	}
+	if same(*script, folder) {
+		fmt.Println("WARNING: the checker is the folder's own. Read it, or run a copy that you trust.")
+	}
+	fmt.Printf("OK: entries 1 to %d of context %s, root %x%s\n", entries.size, quote(head.context), entries.root(), reservation)
+}
+
+func proves(format string, values ...any) {
+	proven = append(proven, fmt.Sprintf("  - "+format+"\n", values...))
+}
+
+func leavesOpen(format string, values ...any) {
+	notProven = append(notProven, fmt.Sprintf("  - "+format+"\n", values...))
+}
+
+func require(holds bool, format string, values ...any) {
+	if !holds {
+		fmt.Fprintf(os.Stderr, "FAILED: %s\n", escape(fmt.Sprintf(format, values...), false))
+		os.Exit(1)
+	}
+}
+
+func must[T any](value T, err error) T {
+	require(err == nil, "%v", err)
+	return value
+}
+
+func inFolder(name string) string {
+	return filepath.Join(folder, name)
+}
+
+func read(name string) string {
+	return string(must(os.ReadFile(inFolder(name))))
+}
+
+func exists(name string) bool {
+	_, err := os.Lstat(inFolder(name))
+	return err == nil
+}
+
+func same(one, other string) bool {
+	first, err := os.Stat(one)
+	return err == nil && os.SameFile(first, must(os.Stat(other)))
+}

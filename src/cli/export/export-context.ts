@@ -1,0 +1,89 @@
+/**
+ * Writes the auditor's folder, and verifies all that goes into it.
+ *
+ * @module
+ */
+
+import { cosignedEvidence, entryName, lacksWitnesses } from "../../client/make-evidence.ts";
+import { defined } from "../../core/defined.ts";
+import type { Hasher } from "../../core/hasher.ts";
+import { hex } from "../../core/hex.ts";
+import { parseEvidence } from "../../proofs/tlog/evidence.ts";
+import { notify } from "../notices.ts";
+import { whenCosigned } from "../proofs.ts";
+import type { Session } from "../session.ts";
+import { countText, escapeText } from "../text.ts";
+import { carriedFiles } from "./carried-files.ts";
+import { DiskTree } from "./disk-tree.ts";
+import { type Job, writeEntries } from "./entries.ts";
+import { Folder } from "./folder.ts";
+import { mismatch } from "./mismatch.ts";
+import { checkHeads, writeNodeLog } from "./node-log.ts";
+
+export interface ExportChoice {
+  readonly contextId: string;
+  readonly directory: string;
+  readonly unwitnessed: boolean;
+  readonly withNodeLog: boolean;
+}
+
+export async function exportContext(session: Session, hasher: Hasher, choice: ExportChoice): Promise<void> {
+  const { contextId, directory, unwitnessed, withNodeLog } = choice;
+  await using folder = await Folder.open(directory);
+  const job: Job = { session, hasher, folder, contextId };
+  const { text, policy, proven } = await proveNewest(job, unwitnessed);
+  const { head, checkpoint, stamp } = proven;
+  if (head === undefined) throw mismatch("entries", "the server's evidence does not lead to its log of logs");
+
+  // The proof is of the first state that was stamped, and the log may have later ones.
+  const size = withNodeLog ? await writeNodeLog(job, checkpoint, head) : head.size;
+  using tree = new DiskTree(folder.draft("tree"), hasher);
+  const erased = await writeEntries(job, size, tree);
+  if (!tree.has(head)) throw mismatch("entries", "the entries do not have the root that was signed");
+  const superseded = withNodeLog ? await checkHeads(job, head, tree) : undefined;
+  const files = {
+    ...carriedFiles,
+    ...{ "proof.tlog-proof": text, checkpoint: parseEvidence(text).checkpoint, policy },
+    ...(stamp && { "stamp.checkpoint": stamp.checkpoint, "stamp.tsr": stamp.response }),
+  };
+  for (const [name, content] of Object.entries(files)) await folder.write(name, content);
+  session.signal.throwIfAborted();
+  await folder.publish();
+
+  if (superseded !== undefined && superseded > 0) {
+    const records = countText(superseded, "record", "records");
+    const message = `the context once had other entries, as before a restore or a fork: the log of logs has ${records} of an earlier generation that these entries do not continue`;
+    await notify(session, "earlier-generation", message);
+  }
+  const root = tree.rootAt(size);
+  const cosigners = proven.cosigners?.map(({ name }) => name) ?? [];
+  const stampTime = stamp && new Date(stamp.timeMs).toISOString();
+  const facts = {
+    ...{ directory, contextId, entries: String(size), erased: String(erased), root: root.toBase64() },
+    ...{ origin: checkpoint.origin, cosigners, ...defined({ stampTime }) },
+    ...(withNodeLog && { nodeLogSize: String(checkpoint.size), supersededHeads: String(superseded) }),
+  };
+  const summary = [
+    `${countText(size)}${erased === 0 ? "" : ` (${erased} erased)`}`,
+    `root ${size}:${hex(root)}`,
+    cosigners.length === 0
+      ? "signed by the operator alone"
+      : `cosigned by ${escapeText(cosigners.join(", "))}`,
+    ...(stampTime === undefined ? [] : [`stamped ${stampTime}`]),
+    ...(withNodeLog ? [`with the log of logs of size ${checkpoint.size}`] : []),
+  ];
+  await session.io.stdout.write(`${session.json ? JSON.stringify(facts) : summary.join(", ")}\n`);
+}
+
+async function proveNewest(
+  { session, hasher, contextId }: Job,
+  unwitnessed: boolean,
+): ReturnType<typeof cosignedEvidence> {
+  const entry = await entryName(session, contextId, undefined);
+  const alone = (): ReturnType<typeof cosignedEvidence> =>
+    cosignedEvidence(session, hasher, { ...entry, unwitnessed: true });
+  if (unwitnessed) return await alone();
+  return await whenCosigned(session, hasher, entry).catch((error: unknown) =>
+    lacksWitnesses(error) ? alone() : Promise.reject(error),
+  );
+}

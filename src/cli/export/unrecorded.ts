@@ -1,0 +1,40 @@
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The erased entries that no record has covered so far, as ascending runs. */
+export class Unrecorded {
+  readonly #runs: Span[] = [];
+
+  get first(): number | undefined {
+    return this.#runs[0]?.from;
+  }
+
+  /** Takes sequences in order. */
+  add(sequence: number): void {
+    const from = this.#runs.at(-1)?.to === sequence - 1 ? (this.#runs.pop() as Span).from : sequence;
+    this.#runs.push({ from, to: sequence });
+  }
+
+  cover({ from, to }: Span): void {
+    const start = this.#firstWith((run) => run.to >= from);
+    const end = this.#firstWith((run) => run.from > to);
+    if (start === end) return;
+    const rests = [
+      { from: (this.#runs[start] as Span).from, to: from - 1 },
+      { from: to + 1, to: (this.#runs[end - 1] as Span).to },
+    ];
+    this.#runs.splice(start, end - start, ...rests.filter((rest) => rest.from <= rest.to));
+  }
+
+  #firstWith(holds: (run: Span) => boolean): number {
+    let [low, high] = [0, this.#runs.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (holds(this.#runs[middle] as Span)) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+}
