@@ -1,27 +1,46 @@
 import type { Clock } from "../core/ports.ts";
 import type { LogKeys } from "../proofs/integrity.ts";
 import { parseNodeOrigin } from "../proofs/tlog/origin.ts";
+import { parseNote } from "../proofs/tlog/signed-note.ts";
+import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { ClusterNode } from "./cluster-node.ts";
-import { askedKeys } from "./forwarding/cluster-integrity.ts";
+import type { AskedCall } from "./forwarding/calls.ts";
+import { askedCheckpoint, askedKeys } from "./forwarding/cluster-integrity.ts";
 import type { Cluster } from "./membership/cluster.ts";
 import { isHere } from "./membership/member.ts";
 
-const answerMs = 2000;
+const answerMs = 5000;
 /** Anybody may call a witness, and is not to make nodes call each other as often. */
-const keptMs = 1000;
+const keptMs = 2000;
 
-/** Returns what tells the keys of another node's log of logs by its origin. The node is asked, on the link that only members have. */
+/** Returns what tells the keys that sign another node's log of logs, by its origin. The node is asked, on the link that only members have. */
 export function peerKeysOf(
   cluster: Cluster,
   node: ClusterNode,
   clock: Clock,
 ): (origin: string) => Promise<readonly string[]> {
   const asked = new Map<string, Promise<LogKeys>>();
+  const call = async <Output>(
+    nodeId: string,
+    question: AskedCall<{ nodeLog: true }, Output>,
+  ): Promise<Output> => {
+    const request = { hops: 1, method: question.method, body: question.encode({ nodeLog: true }) };
+    return question.decodeAnswer(
+      (await node.running.relays.call(nodeId, "forward", request, { timeoutMs: answerMs })).body,
+    );
+  };
   const ask = async (nodeId: string): Promise<LogKeys> => {
-    clock.after(keptMs, () => asked.delete(nodeId));
-    const request = { hops: 1, method: askedKeys.method, body: askedKeys.encode({ nodeLog: true }) };
-    const { body } = await node.running.relays.call(nodeId, "forward", request, { timeoutMs: answerMs });
-    return askedKeys.decodeAnswer(body);
+    try {
+      const [{ keys }, { note, origin }] = await Promise.all([
+        call(nodeId, askedKeys),
+        call(nodeId, askedCheckpoint),
+      ]);
+      // A retired key may have leaked.
+      const signers = parseNote(note).signatures.map((signature) => `${signerName(signature)}+`);
+      return { origin, keys: keys.filter((key) => signers.some((signer) => key.startsWith(signer))) };
+    } finally {
+      clock.after(keptMs, () => asked.delete(nodeId));
+    }
   };
   return async (origin) => {
     const logName = parseNodeOrigin(origin)?.logName;

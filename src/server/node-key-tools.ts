@@ -22,6 +22,7 @@ import type { Postgres } from "../store/postgres/postgres-store.ts";
 import { StoreOpenError } from "../store/sqlite-failure.ts";
 import { SqliteReader } from "../store/sqlite-reader.ts";
 import { createSystemClock } from "../system/system-clock.ts";
+import { keyFile as witnessKeyFile, WitnessFiles } from "../witness/files.ts";
 
 export interface KeyConfig extends Pick<ServerConfig, "data" | "logName" | "nodeName"> {
   readonly keyFile?: string | undefined;
@@ -66,6 +67,7 @@ async function restored(config: KeyConfig, keys: NodeKeys): Promise<"restored"> 
   const signed = await readStored(config, (store) => store.signedHead(nodeLogId));
   if (signed === undefined)
     throw new Error(`${data} has no ledger that anything was signed of, so go on without`);
+  await new WitnessFiles(data).remove(witnessKeyFile);
   askForGeneration(dataPaths(data).directory, signed.generation, createSystemClock().nowNs());
   return "restored";
 }

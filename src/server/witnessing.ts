@@ -21,7 +21,7 @@ import type { Renewals } from "../system/renewals.ts";
 import { Cosigning } from "../witness/cosigning.ts";
 import { WitnessFiles } from "../witness/files.ts";
 import { Stamps } from "../witness/stamps.ts";
-import { Witness } from "../witness/witness.ts";
+import { Witness, type WitnessParts } from "../witness/witness.ts";
 import { fileProblem, followRuleFile, readSettingFile } from "./rule-file.ts";
 
 export interface WitnessingParts {
@@ -53,8 +53,10 @@ export function witnessing(parts: WitnessingParts): Witnessing {
   const { config, ledger } = parts;
   const { witnessPolicy, witnessLogs, timestampUrl: url, timestampIntervalMs: intervalMs } = config;
   const files = new WitnessFiles(config.data);
-  const witness = witnessLogs === undefined ? undefined : witnessFor(parts, files, witnessLogs);
-  const cosigning = new Cosigning({
+  const isRolledBack = (): boolean => cosigning.isStopped;
+  const witness =
+    witnessLogs === undefined ? undefined : witnessFor({ ...parts, files, isRolledBack }, witnessLogs);
+  const cosigning: Cosigning = new Cosigning({
     ...parts,
     files,
     integrity: () => ledger().integrity,
@@ -161,7 +163,10 @@ function followPolicy(
   renew();
 }
 
-function witnessFor(parts: WitnessingParts, files: WitnessFiles, path: string): Witness {
+function witnessFor(
+  parts: WitnessingParts & Pick<WitnessParts, "files" | "isRolledBack">,
+  path: string,
+): Witness {
   const { hasher, signer, peerKeys } = parts;
   let keys = new Map<string, { readonly key: VerifierKey }[]>();
   const parse = (line: string): { readonly origin: string; readonly key: VerifierKey } => {
@@ -173,7 +178,7 @@ function witnessFor(parts: WitnessingParts, files: WitnessFiles, path: string): 
     keys = Map.groupBy(logs, ({ origin }) => origin);
   });
   return new Witness({
-    ...{ ...parts, files },
+    ...parts,
     // No origin of this node has a colon.
     name: () => `${signer.logName}:witness`,
     keysOf: async (origin) =>

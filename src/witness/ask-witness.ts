@@ -64,7 +64,9 @@ function sizeIn({ status, type, body }: Answer): number | undefined {
 function outcomeOf(answer: Answer, witness: Witness, { note }: SignedCheckpoint, oldSize: number): Outcome {
   const { status, body } = answer;
   if (status === 200) {
-    const [cosignature] = verifiedCosignatures(note + body.toString(), [witness]);
+    // An empty line would make our signatures a part of the text that is cosigned.
+    const lines = body.toString().match(/[^\r\n]+/g) ?? [];
+    const [cosignature] = verifiedCosignatures(`${note}${lines.join("\n")}\n`, [witness]);
     if (cosignature !== undefined) return { kind: "cosigned", line: cosignature.line };
     return { kind: "refused", why: "its answer has no valid cosignature by the key in the policy" };
   }

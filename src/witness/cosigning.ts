@@ -61,6 +61,10 @@ export class Cosigning {
     this.#newest = this.#counted(this.newest);
   }
 
+  get isStopped(): boolean {
+    return this.#stop.isStopped;
+  }
+
   get newest(): string | undefined {
     return this.#newest?.note;
   }
@@ -84,7 +88,7 @@ export class Cosigning {
         const answers = await this.#askAll(checkpoint, withDeadline(signal));
         if (signal.aborted) return undefined;
         this.#answers = answers;
-        await this.#stopIfContradicted(checkpoint.origin);
+        if (this.#parts.signer.contradiction !== undefined) throw this.#parts.signer.contradiction;
         const isOvertaken = answers.some(([, { kind }]) => kind === "ahead");
         if (!isOvertaken || attempt === attemptsMax) return await this.#conclude(checkpoint);
       }
@@ -131,22 +135,22 @@ export class Cosigning {
         });
         if (outcome.kind === "cosigned") this.#sizes.set(witness.name, checkpoint.size);
         else this.#sizes.delete(witness.name);
+        await this.#stopIfContradicted(checkpoint.origin, witness, outcome);
         return [witness, outcome] as const;
       }),
     );
   }
 
-  /** Throws SIGNED_HISTORY_CHANGED if it has stopped the signing. */
-  async #stopIfContradicted(origin: string): Promise<void> {
+  async #stopIfContradicted(origin: string, witness: Witness, outcome: Outcome): Promise<void> {
+    if (outcome.kind === "forked") await this.#stop.begin(origin, witness, outcome.why);
+    if (outcome.kind !== "ahead") return;
     const { size } = await this.#parts.integrity().treeHead(node, undefined, "rfc6962");
-    for (const [witness, outcome] of this.#answers) {
-      const isBehind = outcome.kind === "ahead" && outcome.size > size;
-      const behind = isBehind
-        ? `has cosigned ${outcome.size} leaves, and the log has only ${size}`
-        : undefined;
-      const why = outcome.kind === "forked" ? outcome.why : behind;
-      if (why !== undefined) throw await this.#stop.begin(origin, witness, why);
-    }
+    if (outcome.size > size)
+      await this.#stop.begin(
+        origin,
+        witness,
+        `has cosigned ${outcome.size} leaves, and the log has only ${size}`,
+      );
   }
 
   async #conclude(checkpoint: SignedCheckpoint): Promise<string | undefined> {
@@ -161,11 +165,9 @@ export class Cosigning {
         );
     const counted = this.#counted(note);
     if (counted === undefined) {
-      this.failure = [
-        `the quorum ${this.#policy.quorum} is not met`,
-        ...saidBy(["refused", "away", "ahead"]),
-      ].join("; ");
-      this.#tell([this.failure]);
+      // Every reader is told this, and what witnesses answer may show their addresses.
+      this.failure = `the quorum ${this.#policy.quorum} is not met`;
+      this.#tell([this.failure, ...saidBy(["refused", "away", "ahead"])]);
       return undefined;
     }
     this.failure = undefined;

@@ -7,6 +7,9 @@
 import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
+/** The key of this node as a witness. It is good only together with the newest state of every log. */
+export const keyFile = "witness.key";
+
 export class WitnessFiles {
   readonly #folder: string;
 

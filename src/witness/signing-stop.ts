@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type LedgerError, systemErrorText } from "../core/errors.ts";
+import { systemErrorText } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
 import type { Notices } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
@@ -41,8 +41,8 @@ export class SigningStop {
     this.#lines ??= (await this.#parts.files.read(file))?.split("\n");
   }
 
-  /** Returns what those are told who ask for a signature. */
-  async begin(origin: string, { name, key }: Witness, why: string): Promise<LedgerError> {
+  async begin(origin: string, { name, key }: Witness, why: string): Promise<void> {
+    if (this.isStopped) return;
     this.#lines = [origin, hex(key.publicKey), `witness ${name} ${why}`];
     this.#tell();
     try {
@@ -50,17 +50,15 @@ export class SigningStop {
     } catch (error) {
       this.#unsaved = `; a restart will forget this: ${systemErrorText(error)}`;
     }
-    return this.#tell();
+    this.#tell();
   }
 
   /** Ends the stop if it is not about this log and one of these witnesses; else tells of it again. */
   async review(origin: string, witnesses: readonly Witness[]): Promise<void> {
     if (this.#lines === undefined) return;
     const [stopped, publicKey] = this.#lines;
-    if (stopped === origin && witnesses.some(({ key }) => hex(key.publicKey) === publicKey)) {
-      this.#tell();
-      return;
-    }
+    if (stopped === origin && witnesses.some(({ key }) => hex(key.publicKey) === publicKey))
+      return this.#tell();
     const { files, signer, notices } = this.#parts;
     this.#lines = undefined;
     signer.contradiction = undefined;
@@ -69,12 +67,11 @@ export class SigningStop {
     await files.remove(file).catch(() => {});
   }
 
-  #tell(): LedgerError {
+  #tell(): void {
     const { signer, notices } = this.#parts;
     const text = `nothing is signed, because this ledger is not what it has signed: ${this.#lines?.[2]}`;
-    const remedy = `${signedHistoryRemedy}; if the witness is wrong, take it out of the policy`;
+    const remedy = `${signedHistoryRemedy}; if the witness is wrong, take it out of the policy; if the newer data is back, delete witness/${file} in the data directory and restart`;
     signer.contradiction = refused("SIGNED_HISTORY_CHANGED", text, { remedy });
     notices.raise(notice, { ok: true, detail: `${text}; ${remedy}${this.#unsaved}` });
-    return signer.contradiction;
   }
 }

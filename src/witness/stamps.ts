@@ -11,6 +11,7 @@ import { limits } from "../core/limits.ts";
 import type { Notices } from "../core/log.ts";
 import { timestampsPrefix } from "../core/own-contexts.ts";
 import type { Clock, Random } from "../core/ports.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
@@ -75,15 +76,18 @@ export class Stamps {
     }
   }
 
-  /** Returns the first stamp of a log for which `holds`, which then holds for all later ones. */
+  /** Returns the first stamp of a log for which `holds`, which then holds for all later ones. Evidence does without one that cannot be read. */
   async first(origin: string, holds: (stamp: Stamp) => Promise<boolean>): Promise<Stamp | undefined> {
-    let found = await this.#read(origin, "newest");
-    if (found === undefined || !(await holds(found))) return undefined;
-    for (let failing = 0; found.sequence - failing > 1;) {
+    const holding = async (sequence: number | "newest"): Promise<StoredStamp | undefined> => {
+      const stamp = await this.#read(origin, sequence);
+      return stamp !== undefined && (await holds(stamp)) ? stamp : undefined;
+    };
+    let found = await holding("newest");
+    for (let failing = 0; found !== undefined && found.sequence - failing > 1;) {
       const middle = Math.floor((failing + found.sequence) / 2);
-      const stamp = await this.#read(origin, middle);
-      if (stamp !== undefined && (await holds(stamp))) found = stamp;
-      else failing = middle;
+      const stamp = await holding(middle);
+      if (stamp === undefined) failing = middle;
+      else found = stamp;
     }
     return found;
   }
@@ -110,29 +114,34 @@ export class Stamps {
     return body;
   }
 
+  /** Returns undefined if there is no such entry, or it cannot be read, or is no stamp: older versions let clients append there. */
   async #read(origin: string, sequence: number | "newest"): Promise<StoredStamp | undefined> {
-    const newestFirst = sequence === "newest";
-    const { entries } = await this.#parts.ledger().get({
-      ...{
-        contextId: timestampsPrefix + origin,
-        key: "",
+    const { ledger, hasher } = this.#parts;
+    const [contextId, newestFirst] = [timestampsPrefix + origin, sequence === "newest"];
+    const afterSequence = sequence === "newest" ? 0n : BigInt(sequence - 1);
+    const page = { key: "", limit: 1, maxBytes: limits.readPageBytes, minSequence: 0n };
+    try {
+      const { entries } = await ledger().get({
+        ...page,
+        contextId,
         newestFirst,
-        limit: 1,
-        maxBytes: limits.readPageBytes,
-      },
-      ...{
-        afterSequence: newestFirst ? 0n : BigInt(sequence - 1),
-        minSequence: 0n,
+        afterSequence,
         resumeToken: new Uint8Array(),
-      },
-    });
-    const entry = entries[0] && decodeStored(entries[0]);
-    if (entry === undefined) return undefined;
-    const { checkpoint, response } = JSON.parse(decodeUtf8(entry.payload)) as Record<
-      "checkpoint" | "response",
-      string
-    >;
-    const storedMs = Number(entry.appendedAtNs / 1_000_000n);
-    return { checkpoint, response: Uint8Array.fromBase64(response), sequence: entry.sequence, storedMs };
+      });
+      const entry = entries[0] && decodeStored(entries[0]);
+      if (entry === undefined) return undefined;
+      const stored = JSON.parse(decodeUtf8(entry.payload)) as Record<"checkpoint" | "response", string>;
+      const [checkpoint, response] = [stored.checkpoint, Uint8Array.fromBase64(stored.response)];
+      parseCheckpoint(parseNote(checkpoint).text);
+      if (!sameBytes(readTimestamp(response).digest, hasher.sha256(encodeUtf8(checkpoint)))) return undefined;
+      return {
+        checkpoint,
+        response,
+        sequence: entry.sequence,
+        storedMs: Number(entry.appendedAtNs / 1_000_000n),
+      };
+    } catch {
+      return undefined;
+    }
   }
 }

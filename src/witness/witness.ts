@@ -27,7 +27,7 @@ import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
 import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
 import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
-import type { WitnessFiles } from "./files.ts";
+import { keyFile, type WitnessFiles } from "./files.ts";
 import { witnessLines } from "./metrics.ts";
 
 export interface WitnessParts {
@@ -37,11 +37,14 @@ export interface WitnessParts {
   readonly log: Log;
   readonly notices: Notices;
   readonly name: () => string;
+  /** True if the ledger of this node was put back: what the witness has stored is then as old. */
+  readonly isRolledBack: () => boolean;
   /** Returns the keys that may sign for an origin; none if it is unknown. Rejects if that cannot be said now. */
   readonly keysOf: (origin: string) => Promise<readonly VerifierKey[]>;
 }
 
-const keyFile = "witness.key";
+/** Anybody can send a cosigned checkpoint again, and is not to cause a write each time. */
+const rewriteMs = 30_000;
 const notice = "witness";
 
 export class Witness {
@@ -51,6 +54,8 @@ export class Witness {
   readonly #turns = new Map<string, Promise<unknown>>();
   /** By origin: the root that was logged last as inconsistent. Anybody can repeat a request. */
   readonly #logged = new Map<string, string>();
+  /** By origin: what this process has stored, and when. */
+  readonly #stored = new Map<string, { readonly note: string; readonly atMs: number }>();
   readonly #answers = new Map<string, number>();
 
   constructor(parts: WitnessParts) {
@@ -106,6 +111,8 @@ export class Witness {
   }
 
   async #answer(body: string): Promise<WitnessAnswer> {
+    if (this.#parts.isRolledBack())
+      return { status: 503, text: "the data of this witness was put back to an older state" };
     const request = parseAddCheckpoint(body);
     if (typeof request === "string") return { status: 400, text: request };
     const text = request.note.slice(0, request.note.lastIndexOf("\n\n") + 1);
@@ -133,10 +140,13 @@ export class Witness {
   }
 
   async #advance({ oldSize, hashes }: AddCheckpoint, note: Note, second: Checkpoint): Promise<WitnessAnswer> {
-    const { files, hasher, log, notices } = this.#parts;
+    const { files, hasher, clock, log, notices } = this.#parts;
     const { origin } = second;
     const originHash = hex(hasher.sha256(encodeUtf8(origin)));
-    const kept = await this.cosigned(originHash);
+    const stored = this.#stored.get(origin);
+    const kept = stored?.note ?? (await this.cosigned(originHash));
+    if (kept === undefined && (await files.read(keyFile)) === undefined)
+      throw new Error("it was deleted; restart the server, which then makes a new key");
     const first =
       kept === undefined ? { size: 0, root: emptyRoot(hasher) } : parseAnyCheckpoint(parseNote(kept).text);
     if (first === undefined) throw new Error(`log-${originHash} is damaged`);
@@ -154,8 +164,12 @@ export class Witness {
       };
     }
     const line = this.#cosign(note.text);
-    await files.write(`log-${originHash}`, formatNote(note.text, [...note.signatures, line]));
-    notices.clear(notice);
+    if (stored === undefined || second.size > first.size || clock.monotonicMs() - stored.atMs >= rewriteMs) {
+      const cosigned = formatNote(note.text, [...note.signatures, line]);
+      await files.write(`log-${originHash}`, cosigned);
+      this.#stored.set(origin, { note: cosigned, atMs: clock.monotonicMs() });
+      notices.clear(notice);
+    }
     return { status: 200, text: formatNote("\n", [line]).trim() };
   }
 

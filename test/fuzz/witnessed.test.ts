@@ -138,3 +138,22 @@ test("no byte of evidence in two steps can be changed, added or left out", async
   for (const one of changed)
     expect(await verifyEvidence(one, options).catch((error: unknown) => error)).toBeInstanceOf(LedgerError);
 });
+
+test("the key of a context does not count for a later generation of the log of logs", async () => {
+  const entryRecord = sampleRecord(1, "c");
+  const head = headRecord({ contextId: "c", generation: 1, size: 1, root: rootOf([entryRecord]) });
+  const record = formatTwoSteps({ headRecord: head, entryRecord, hashes: [], stamp: undefined });
+  const keys = [formatVerifierKey("node/c", rawPublicKey(sampleKey(9)), hasher)];
+  const under = (origin: string) =>
+    verifyEvidence(
+      formatEvidence({
+        record,
+        index: 0,
+        hashes: [],
+        checkpoint: sampleCheckpoint([head], [sampleKey(9)], origin),
+      }),
+      { keys, hasher },
+    );
+  expect(await under("node")).toMatchObject({ index: 0 });
+  await expect(under("node@2")).rejects.toThrow("the key is of node/c");
+});

@@ -1,10 +1,13 @@
 /** A ledger and its witness, as processes of the executable. */
 
 import { expect, test } from "bun:test";
+import type { KeyObject } from "node:crypto";
 import { cp, rm } from "node:fs/promises";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { parseKeyText, signEd25519 } from "../../src/proofs/keys/ed25519.ts";
+import { cosignedMessage } from "../../src/proofs/tlog/cosignature.ts";
 import { formatVerifierKey, keyTypes } from "../../src/proofs/tlog/verifier-key.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { memoryIo } from "../support/memory-io.ts";
@@ -92,12 +95,13 @@ test.each(["is behind", "has grown otherwise"])(
       for (const contextId of ["one", "two"]) await run("append", contextId, "facts", "other");
     }
     {
-      await using putBack = await restart(ledger);
+      await using putBack = await restart(ledger, [...ledger.flags, "--witness-logs", `${folder}/logs`]);
       await until("it is noticed", async () => (await readyz(putBack)).includes("[!]rolled-back"));
-      expect(putBack.stderr()).toContain(
-        how === "is behind" ? "has cosigned 2 leaves, and the log has only 1" : "not those of this log",
-      );
+      const said =
+        how === "is behind" ? "has cosigned 2 leaves, and the log has only 1" : "not those of this log";
+      await until("it is logged", () => putBack.stderr().includes(said));
       expect(await metric(putBack, "signing_stopped")).toBe(1);
+      expect((await fetch(`${putBack.url}/add-checkpoint`, { method: "POST" })).status).toBe(503);
       await until("it is noted", () => Bun.file(`${server.data}/witness/signing-stopped`).exists());
     }
     {
@@ -120,6 +124,7 @@ test.each(["is behind", "has grown otherwise"])(
       "--node-name",
       "ledger",
     ]);
+    expect(await Bun.file(`${server.data}/witness/witness.key`).exists()).toBe(false);
     await Bun.write(`${folder}/logs`, newKey);
     await using restored = await restart(ledger);
     await until(
@@ -141,13 +146,13 @@ test("a witness that refuses is told everywhere, and the last quorum is kept ove
   await until("it is told", async () =>
     /\[!\]witnesses .*outsider: it answers 404/.test(await readyz(server)),
   );
-  expect(server.stderr()).toContain("give its operator the key");
+  await until("it is logged", () => server.stderr().includes("give its operator the key"));
   expect(await metric(server, 'witness_refused{witness="outsider"}')).toBe(1);
   await server.kill();
   await using again = await restart(ledger);
   await run("append", "demo", "facts", "later");
   expect((await run("prove", "demo@1")).code).toBe(0);
-  expect((await run("prove", "demo@2")).stderr).toContain("the quorum outsider is not met");
+  expect((await run("prove", "demo@2")).stderr).toContain("the quorum outsider is not met; see /readyz");
   expect(await metric(again, "signing_stopped")).toBe(0);
 });
 
@@ -156,20 +161,33 @@ test("witnesses that answer nonsense or nothing neither count nor stop anything"
   const { folder, server } = ledger;
   await using other = await startServerProcess({ flags: ["--witness-logs", `${folder}/logs`] });
   const line = await witnessLine("odd", other.url);
-  let answer = (_: Request): Response | Promise<Response> => new Response();
+  let answer: (request: Request) => Response | Promise<Response> = () => new Response();
   await using odd = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: (request) => answer(request) });
   const policy = `${await witnessLine("outsider", ledger.witness.url)}${line.replace(other.url, odd.url.origin)}group one any outsider odd\nquorum one\n`;
   await Bun.write(`${folder}/policy`, policy);
-  const ofOtherText = async (request: Request): Promise<Response> => {
+  const changed = async (request: Request): Promise<Response> => {
     const said = await (
       await fetch(`${other.url}/add-checkpoint`, { method: "POST", body: await request.text() })
     ).text();
-    return new Response(said.replace(/(?<= \S{20})./, (letter) => (letter === "A" ? "B" : "A")));
+    return new Response(said.replace(/.(?=.{20}\n$)/, (letter) => (letter === "A" ? "B" : "A")));
+  };
+  const ofLongerText = async (request: Request): Promise<Response> => {
+    const note = (await request.text()).replace(/^[^]*?\n\n/, "");
+    const [key] = parseKeyText(await Bun.file(`${other.data}/witness/witness.key`).text()).active;
+    const [name = "", keyId] = line.split(" ")[2]?.split("+") ?? [];
+    const signature = Buffer.concat([
+      Buffer.alloc(8),
+      signEd25519(key?.privateKey as KeyObject, cosignedMessage(note, 0n)),
+    ]);
+    return new Response(
+      `\n— ${name} ${Buffer.concat([Buffer.from(keyId ?? "", "hex"), signature]).toBase64()}\n`,
+    );
   };
   const answers: [typeof answer, string][] = [
     [() => new Response("no such field", { status: 422 }), "it answers 422"],
-    [ofOtherText, "no valid cosignature"],
+    [changed, "no valid cosignature"],
     [() => Response.redirect(other.url, 307), "it answers 307"],
+    [ofLongerText, "no valid cosignature"],
   ];
   for (const [given, said] of answers) {
     answer = given;

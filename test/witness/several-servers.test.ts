@@ -48,6 +48,15 @@ test("the nodes of a cluster cosign each other, and one without a replica proves
   await Bun.write(policy, `${lines.join("")}group others 2 n0 n1 n2\nquorum others\n`);
   await client.append("demo", "facts", "hello");
   await expectCosigned(nodes, 2);
+
+  const { checkpoint } = await client.integrity.checkpoint({ nodeLog: true });
+  const replay = async (): Promise<number> =>
+    (await fetch(`${nodes[1]?.url}/add-checkpoint`, { method: "POST", body: `old 0\n\n${checkpoint}` }))
+      .status;
+  await until("the key counts", async () => [200, 409].includes(await replay()));
+  for (const change of ["--rotate", "--retire"])
+    await runExecutable(["keygen", "--data", first.data, change]);
+  await until("the retired key does not", async () => (await replay()) === 403);
 });
 
 describePostgres("servers on one database", (database) => {

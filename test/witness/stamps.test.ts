@@ -1,7 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { loadPortableHasher, verifyEvidence } from "../../src/client/verified.ts";
+import { encodeEntry } from "../../src/core/entry-wire.ts";
+import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { timestampRequest } from "../../src/proofs/tlog/timestamp.ts";
+import { Stamps } from "../../src/witness/stamps.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { hasOpenssl, startAuthority } from "../support/timestamp-authority.ts";
 import { until } from "../support/until.ts";
@@ -71,4 +74,14 @@ describe.skipIf(!hasOpenssl)("trusted time (needs openssl)", () => {
     );
     expect(await Array.fromAsync(client.list({ prefix: "converge-ledger/timestamps/" }))).toEqual([]);
   });
+});
+
+test("an entry that is no stamp is passed over", async () => {
+  const payload = encodeUtf8('{"checkpoint":"none"}');
+  const entry = { id: "i", key: "stamp", payload, sequence: 1, appendedAtNs: 1n, lamport: 1n, metadata: [] };
+  const get = async () => ({
+    entries: [{ sequence: 1, wire: encodeEntry(entry), contentHash: new Uint8Array(32) }],
+  });
+  const stamps = new Stamps({ ledger: () => ({ get }), hasher: await loadPortableHasher() } as never);
+  expect(await stamps.first("origin", async () => true)).toBeUndefined();
 });

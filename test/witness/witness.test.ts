@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
-import { mkdir } from "node:fs/promises";
+import { mkdir, rm, stat } from "node:fs/promises";
 import { checkQuorum } from "../../src/client/cosigners.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { rawPublicKey } from "../../src/proofs/keys/ed25519.ts";
@@ -82,7 +82,9 @@ test("each request gets the status of the specification, without a token", async
   for (const [what, body, status] of cases) expect([what, (await send(body)).status]).toEqual([what, status]);
   const conflict = await send(request(origin, 0, 9));
   expect([conflict.headers.get("content-type"), await conflict.text()]).toEqual(["text/x.tlog.size", "5\n"]);
-  expect(server.stderr()).toContain("not shown to extend what this witness cosigned");
+  await until("the fork is logged", () =>
+    server.stderr().includes("not shown to extend what this witness cosigned"),
+  );
 });
 
 test("a log of others may have spaces in its origin, further lines, and further signatures", async () => {
@@ -114,6 +116,21 @@ test("what was answered outlives kill -9, and so does the key, which is not that
   expect(await (await send(request("kept", 0, 9, forked), second.url)).text()).toBe("7\n");
   expect(second.stdout()).toContain(vkey);
   expect((await runExecutable(["key", "--data", data])).stdout).not.toContain(vkey.slice(-30));
+});
+
+test("a request that is sent again writes nothing, and a state that is deleted does not begin anew", async () => {
+  await using witness = await startServerProcess({ flags });
+  const written = async (): Promise<number> =>
+    (await stat(`${witness.data}/witness/log-${hashOf("kept")}`)).ino;
+  await send(request("kept", 0, 7), witness.url);
+  const before = await written();
+  expect([(await send(request("kept", 7, 7), witness.url)).status, await written()]).toEqual([200, before]);
+  await rm(`${witness.data}/witness`, { recursive: true });
+  for (const [origin, status] of [
+    ["kept", 409],
+    ["race", 503],
+  ] as const)
+    expect((await send(request(origin, 0, 3, forked), witness.url)).status).toBe(status);
 });
 
 test("nothing is cosigned that cannot be stored", async () => {

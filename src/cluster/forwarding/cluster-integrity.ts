@@ -88,12 +88,7 @@ export class ClusterIntegrity implements Integrity {
   }
 
   checkpoint(log: LogName): Promise<SignedCheckpoint> {
-    const call = proofCall("checkpoint", ({ checkpoint: note, origin, ...head }) => ({
-      note,
-      origin,
-      ...headOf(head),
-    }));
-    return this.#ask(log, call, {}, () => this.#local.checkpoint(log), 1n);
+    return this.#ask(log, askedCheckpoint, {}, () => this.#local.checkpoint(log), 1n);
   }
 
   contextEvidence(contextId: string): Promise<ContextEvidence> {
@@ -192,6 +187,15 @@ function proofCall<Name extends keyof typeof provers, Output>(
     decodeAnswer: (body) => toOutput(fromBinary<Prover<Name>["output"]>(schemas.output, body)),
   };
 }
+
+export const askedCheckpoint = proofCall(
+  "checkpoint",
+  ({ checkpoint: note, origin, ...head }): SignedCheckpoint => ({
+    note,
+    origin,
+    ...headOf(head),
+  }),
+);
 
 export const askedKeys = proofCall("verifierKeys", ({ origin, verifierKeys }): LogKeys => ({
   origin,

@@ -73,8 +73,13 @@ export function openTwoSteps(
 
 /** A node signs all its logs with one key, so who trusts it for this context can check its log of logs, for this context. */
 function asNodeKey(key: VerifierKey, origin: string, head: HeadRecord, hasher: Hasher): VerifierKey {
-  const logName = parseNodeOrigin(origin)?.logName;
-  if (logName === undefined || key.name !== contextOrigin(logName, head.contextId, head.generation))
+  const node = parseNodeOrigin(origin);
+  // A later generation needs trust of its own.
+  if (
+    node === undefined ||
+    node.generation > head.generation ||
+    key.name !== contextOrigin(node.logName, head.contextId, head.generation)
+  )
     return key;
   return { ...key, name: origin, keyId: keyIdOf(origin, key.publicKey, hasher) };
 }

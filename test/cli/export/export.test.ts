@@ -313,7 +313,11 @@ describe.skipIf(!hasGo || !hasOpenssl)("a folder with a witness and a stamp (nee
     const copy = forged(folder, {});
     for (const name of filesOf(copy))
       expect(await unnoticed(copy, name, name === "SHA256SUMS" ? 100 : 5, () => check(copy))).toEqual([]);
-    expect(await unnoticed(copy, "check.sh", 300, () => run(["sh", "check.sh", "."], copy))).toEqual([]);
+    // Only its comment: a script with any other byte changed may do anything when it runs.
+    const script = readFileSync(`${copy}/check.sh`, "utf8");
+    writeFileSync(`${copy}/check.sh`, script.replace("# Checks", "# checks"));
+    expect(await run(["sh", "check.sh", "."], copy)).toEqual(said(1, "not as SHA256SUMS describes it"));
+    writeFileSync(`${copy}/check.sh`, script);
     writeFileSync(`${copy}/more.csv`, "");
     expect(await check(copy)).toEqual(said(1, "more.csv does not belong"));
   });
