@@ -37,6 +37,8 @@ export async function verifyEvidenceFile(
 ): Promise<void> {
   const hasher = await tools.loadHasher();
   const given = await readKeyOptions(keys, hasher);
+  if (await Bun.file(`${file}/check.sh`).exists())
+    throw new InputError(file, "it is an export; check it with its check.sh, or name its proof.tlog-proof");
   const text = await readText(io, file);
   const content = payload === undefined ? undefined : await readPayload(io, payload);
   const policy = policyFile === undefined ? undefined : await readText(io, policyFile);
@@ -51,7 +53,12 @@ export async function verifyEvidenceFile(
   const time = signedTime(signed, roots);
   const cosigners = (signed.cosigners ?? []).map(({ name }) => name);
   const words = hasWords
-    ? inWords({ isEntry: signed.subject.kind === "entry", cosigners, stamp: time })
+    ? inWords({
+        isEntry: signed.subject.kind === "entry",
+        origin: signed.checkpoint.origin,
+        cosigners,
+        stamp: time,
+      })
     : undefined;
   const proven = { ...signed, time, words };
   await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));

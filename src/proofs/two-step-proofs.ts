@@ -90,7 +90,7 @@ export class TwoStepProofs {
     if (checkpoint === undefined || newestLeaf === undefined) {
       const what = `no cosigned checkpoint covers entry ${index + 1}`;
       if (failure === undefined) throw refused("NOT_COSIGNED_YET", `${what} yet`);
-      const remedy = "see /readyz of the server, or ask for evidence without witnesses (--unwitnessed)";
+      const remedy = "see /readyz of the server; while it still signs, --unwitnessed does without witnesses";
       throw refused("QUORUM_NOT_MET", `${what}: ${failure}`, { remedy });
     }
     const { origin, size } = checkpointIn(checkpoint);

@@ -81,7 +81,7 @@ export function witnessing(parts: WitnessingParts): Witnessing {
       await witness?.start();
       if (!isAsking) return { crashed: new Promise<Error>(() => {}), stop: async () => {} };
       await cosigning.start();
-      return startRounds(parts.clock, roundMs, round);
+      return startRounds(parts.clock, () => Math.min(roundMs, cosigning.earlyMs ?? Infinity), round);
     },
     metrics: () =>
       (witnessPolicy === undefined ? "" : cosigning.metrics()) +
@@ -93,21 +93,21 @@ export function witnessing(parts: WitnessingParts): Witnessing {
 /** The first round begins at once: a ledger that was put back is to learn that before it signs much. */
 function startRounds(
   clock: Clock,
-  intervalMs: number,
+  intervalMs: () => number,
   round: (signal: AbortSignal) => Promise<void>,
 ): RunningChild {
   const stopped = new AbortController();
   const crashed = Promise.withResolvers<Error>();
   let cancel = (): void => {};
   const run = async (): Promise<void> => {
-    const dueMs = clock.monotonicMs() + intervalMs;
+    const beganMs = clock.monotonicMs();
     try {
       await round(stopped.signal);
     } catch (error) {
       return crashed.resolve(asError(error));
     }
     if (stopped.signal.aborted) return;
-    cancel = clock.after(Math.max(0, dueMs - clock.monotonicMs()), () => {
+    cancel = clock.after(Math.max(0, beganMs + intervalMs() - clock.monotonicMs()), () => {
       running = run();
     });
   };
@@ -133,7 +133,8 @@ function followPolicy(
       return parsePolicy(readSettingFile(file), hasher);
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
-      throw fileProblem(file, error.message.replace(/^Policy /, ""), error.facts.remedy ?? "correct it");
+      const { remedy = "" } = error.facts;
+      throw fileProblem(file, error.message.slice("Policy ".length, -`; ${remedy}`.length), remedy);
     }
   };
   const renew = (): void => {

@@ -20,8 +20,8 @@ export type Outcome =
   | { readonly kind: "cosigned"; readonly line: NoteSignature }
   /** It has cosigned a larger log under this origin. */
   | { readonly kind: "ahead"; readonly size: number }
-  /** `forked`: it has cosigned another history. `refused`: asking again will not help. `away`: it may. */
-  | { readonly kind: "forked" | "refused" | "away"; readonly why: string };
+  /** `forked`: it has cosigned another history. `refused`: asking again will not help. `away`: it may. `busy`: it wants a pause. */
+  | { readonly kind: "forked" | "refused" | "away" | "busy"; readonly why: string };
 
 export interface Question {
   readonly checkpoint: SignedCheckpoint;
@@ -70,7 +70,7 @@ function outcomeOf(answer: Answer, witness: Witness, { note }: SignedCheckpoint,
     if (cosignature !== undefined) return { kind: "cosigned", line: cosignature.line };
     return { kind: "refused", why: "its answer has no valid cosignature by the key in the policy" };
   }
-  if (status === 408 || status === 429) return { kind: "away", why: `it answers ${said(answer)}` };
+  if (status === 408 || status === 429) return { kind: "busy", why: `it answers ${said(answer)}` };
   // What has never named a size may be no witness at all, and must not stop the signing.
   if ((status === 409 || status === 422) && oldSize > 0)
     return { kind: "forked", why: `has cosigned ${oldSize} leaves that are not those of this log` };

@@ -35,13 +35,19 @@ const notice = "witnesses";
 const node = { kind: "node" } as const;
 /** Servers on one database overtake each other. */
 const attemptsMax = 3;
+/** After rounds that miss the quorum while a witness is away, as during its restart. */
+const earlyRoundsMs = [2000, 4000, 8000, 16_000];
 
 export class Cosigning {
-  /** Why the last round has not met the quorum. */
+  /** Why the quorum is not met, unless an early round may still meet it. */
   failure: string | undefined;
+  /** Set if the next round is to begin after so long at the latest. */
+  earlyMs: number | undefined;
   readonly #parts: CosigningParts;
   readonly #stop: SigningStop;
   #policy = noWitnesses;
+  /** Rounds in a row without the quorum. */
+  #misses = 0;
   #newest: Counted | undefined;
   /** What each witness has cosigned last, as far as this process knows. A wrong size costs one request. */
   readonly #sizes = new Map<string, number>();
@@ -81,6 +87,7 @@ export class Cosigning {
 
   /** Returns the newest checkpoint that meets the quorum, if this round has brought one. */
   async round(signal: AbortSignal): Promise<string | undefined> {
+    this.earlyMs = undefined;
     try {
       await this.#review();
       for (let attempt = 1; ; attempt++) {
@@ -94,8 +101,10 @@ export class Cosigning {
       }
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
-      this.failure = error.message;
-      this.#tell(this.#stop.isStopped ? [] : [this.failure]);
+      this.failure = this.isStopped
+        ? "this node signs nothing, because a witness has cosigned another history"
+        : error.message;
+      this.#tell(this.isStopped ? [] : [this.failure]);
       return undefined;
     }
   }
@@ -166,11 +175,15 @@ export class Cosigning {
     const counted = this.#counted(note);
     if (counted === undefined) {
       // Every reader is told this, and what witnesses answer may show their addresses.
-      this.failure = `the quorum ${this.#policy.quorum} is not met`;
-      this.#tell([this.failure, ...saidBy(["refused", "away", "ahead"])]);
+      const missed = `the quorum ${this.#policy.quorum} is not met`;
+      this.earlyMs = saidBy(["away", "ahead"]).length > 0 ? earlyRoundsMs[this.#misses] : undefined;
+      this.#misses += 1;
+      this.failure = this.earlyMs === undefined ? missed : undefined;
+      this.#tell([missed, ...saidBy(["refused", "away", "busy", "ahead"])]);
       return undefined;
     }
     this.failure = undefined;
+    this.#misses = 0;
     this.#newest = counted;
     const { files } = this.#parts;
     const unsaved = await files.write(file, note).then(

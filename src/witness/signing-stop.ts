@@ -9,13 +9,18 @@ import { systemErrorText } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
 import type { Notices } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
-import { signedHistoryRemedy } from "../proofs/checkpoints.ts";
 import type { NodeSigner } from "../proofs/keys/node-signer.ts";
 import type { Witness } from "../proofs/tlog/policy.ts";
 import type { WitnessFiles } from "./files.ts";
 
 const file = "signing-stopped";
 const notice = "rolled-back";
+const remedy = [
+  `if the newer data still exists, start on that, without witness/${file}`,
+  "else run `converge-ledger keygen --restored` with this server's --data, --log-name and --node-name, and restart it",
+  "in a cluster start it with an empty --data and another name instead",
+  "if the witness is wrong, take it out of the policy",
+].join("; ");
 
 export interface SigningStopParts {
   readonly files: WitnessFiles;
@@ -70,7 +75,6 @@ export class SigningStop {
   #tell(): void {
     const { signer, notices } = this.#parts;
     const text = `nothing is signed, because this ledger is not what it has signed: ${this.#lines?.[2]}`;
-    const remedy = `${signedHistoryRemedy}; if the witness is wrong, take it out of the policy; if the newer data is back, delete witness/${file} in the data directory and restart`;
     signer.contradiction = refused("SIGNED_HISTORY_CHANGED", text, { remedy });
     notices.raise(notice, { ok: true, detail: `${text}; ${remedy}${this.#unsaved}` });
   }

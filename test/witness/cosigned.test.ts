@@ -131,8 +131,8 @@ test.each(["is behind", "has grown otherwise"])(
       "the witness knows the new generation",
       async () => (await run("prove", "demo@1", "-o", "new")).code === 0,
     );
-    expect((await run("verify", "new", "--policy", "policy", "--key", newKey)).stdout).toContain(
-      "cosigned by",
+    expect((await run("verify", "new", "--policy", "policy", "--key", newKey)).stdout).toMatch(
+      /cosigned by[^]*as after a restore/,
     );
     expect(await readyz(restored)).not.toContain("rolled-back");
   },
@@ -154,6 +154,20 @@ test("a witness that refuses is told everywhere, and the last quorum is kept ove
   expect((await run("prove", "demo@1")).code).toBe(0);
   expect((await run("prove", "demo@2")).stderr).toContain("the quorum outsider is not met; see /readyz");
   expect(await metric(again, "signing_stopped")).toBe(0);
+});
+
+test("a witness that is away at the start is asked again long before the next round, and prove waits for it", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { run, folder, server, witness } = ledger;
+  await run("append", "demo", "facts", "hello");
+  await Promise.all([server.kill(), witness.kill()]);
+  await using again = await restart(ledger, [...ledger.flags, "--witness-interval-ms", "3600000"]);
+  await until("it is missed", async () => (await readyz(again)).includes("it does not answer"));
+  await run("append", "demo", "facts", "later");
+  const proving = run("prove", "demo@2", "-o", "evidence");
+  const flags = ["--witness-logs", `${folder}/logs`];
+  await using _ = await startServerProcess({ data: witness.data, httpPort: witness.httpPort, flags });
+  expect((await proving).stdout).toEndWith("cosigned by outsider\n");
 });
 
 test("witnesses that answer nonsense or nothing neither count nor stop anything", async () => {
@@ -207,7 +221,7 @@ test.each([
   ["witness w nothing\nquorum w\n", "line 1: verifier key"],
   ["WITNESS\nquorum w\n", "too few witnesses with an address"],
   ["WITNESS ftp://w\nquorum w\n", "no usable address for witness w"],
-  ["", "has no line `quorum NAME`"],
+  ["", "has no line `quorum NAME`; correct it; https://c2sp.org/tlog-policy has the format\n"],
 ])("a server with the policy %j does not start", async (text, said) => {
   using folder = temporaryDirectory();
   const key = formatVerifierKey("w", new Uint8Array(32), await loadHasher(), keyTypes.witness);

@@ -199,7 +199,7 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
       file || target === "-"
         ? ""
         : `; if ${JSON.stringify(target)} is a context and not this file, use --context`;
-    throw new UsageError(`${keyHint}${hint}`);
+    throw new UsageError(`${keyHint}, or --policy to check witnesses too${hint}`);
   }
   if (target === "-" && payload === "-")
     throw new UsageError("only one of FILE and --payload can be standard input");

@@ -69,8 +69,8 @@ async function readBundle({ session }: Job, path: string): Promise<Uint8Array[]>
     .fetch(`${session.url.replace(/\/$/, "")}${path}`, { signal, redirect: "manual" })
     .catch((error: unknown) => Promise.reject(failed(asError(error).message)));
   if (!response.ok) {
-    const needs = response.status === 403 ? "; --with-node-log needs the scope read:*" : "";
-    throw failed(`status ${response.status}, ${(await response.text()).trim().slice(0, 300)}${needs}`);
+    if (response.status === 403) throw failed("--with-node-log needs the scope read:*");
+    throw failed(`status ${response.status}, ${(await response.text()).trim().slice(0, 300)}`);
   }
   const bytes = new Uint8Array(await response.arrayBuffer());
   const view = new DataView(bytes.buffer);

@@ -6,6 +6,8 @@
 
 export interface Findings {
   readonly isEntry: boolean;
+  /** Of the checkpoint. */
+  readonly origin: string;
   /** Names of the witnesses whose cosignatures were verified. */
   readonly cosigners: readonly string[];
   /** `isTrusted` if the authority's signature leads to a certificate that the reader gave. */
@@ -13,7 +15,10 @@ export interface Findings {
 }
 
 /** Returns sentences without full stops. */
-export function inWords({ isEntry, cosigners, stamp }: Findings): { shown: string[]; notShown: string[] } {
+export function inWords({ isEntry, origin, cosigners, stamp }: Findings): {
+  shown: string[];
+  notShown: string[];
+} {
   const subject = isEntry
     ? "this entry, unchanged, at its place in the context"
     : "this size and root of the context";
@@ -28,6 +33,10 @@ export function inWords({ isEntry, cosigners, stamp }: Findings): { shown: strin
       "that this log has no second history of the context: one would stay in it, and `export --with-node-log` looks for it",
     );
   }
+  if (/@\d+$/.test(origin))
+    notShown.push(
+      "that no entries were lost before this log began: it is a later generation, as after a restore",
+    );
   if (stamp?.isTrusted === true) shown.push(`it existed before ${new Date(stamp.timeMs).toISOString()}`);
   else if (stamp !== undefined)
     notShown.push("the time of the stamp: its authority was not checked (verify --timestamp-ca)");

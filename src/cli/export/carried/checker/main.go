@@ -42,6 +42,9 @@ func main() {
 		proves("that log has only grown since it was first shown to %s", strings.Join(cosigners, ", "))
 		leavesOpen("that the witnesses are independent of the operator")
 	}
+	if strings.Contains(proof.checkpoint.origin, "@") {
+		leavesOpen("that no entries were lost before this log began: it is a later generation, as after a restore. Ask the operator what was lost")
+	}
 	checkStamp(proof, *authority)
 	if hasNodeLog {
 		checkHeads(proof, entries)

@@ -42,7 +42,9 @@ func readPolicy(file string) (parsed policy) {
 		require(!defined[name], "the policy has the name %q twice", name)
 		defined[name] = true
 	}
-	for index, line := range strings.Split(strings.TrimPrefix(string(must(os.ReadFile(file))), "\ufeff"), "\n") {
+	text := strings.TrimPrefix(string(must(os.ReadFile(file))), "\ufeff")
+	require(!strings.Contains(text, "\x00"), "the policy has zero bytes, as text in UTF-16 has: save it as UTF-8")
+	for index, line := range strings.Split(text, "\n") {
 		switch words := strings.Fields(line); {
 		case len(words) == 0 || words[0][0] == '#':
 		case words[0] == "log" && (len(words) == 2 || len(words) == 3):
@@ -112,7 +114,7 @@ func (trusted policy) check(signed checkpoint) (cosigners []string) {
 			}
 		}
 	}
-	require(isSigned, "no key in a line `log` of the policy has signed the checkpoint of %s", signed.origin)
+	require(isSigned, "no key in a line `log` of the policy has signed the checkpoint of %s; it needs the key of that name, not that of a context", signed.origin)
 	for _, group := range trusted.groups {
 		count := uint64(0)
 		for _, member := range group.members {
