@@ -49,6 +49,7 @@ test("only these examples are not run", () => {
   expect(notRun).toEqual([
     "README.md: test/package installs the package",
     "README.md: these are the project's own builds, tests and benchmarks",
+    "docs/ai-sdk.md: needs React; test/adapters/ai-sdk runs the same in a browser without it",
     "docs/api.md: installs packages from PyPI",
     "docs/benchmarks.md: takes hours; test/bench tries each row",
     "docs/client.md: test/package installs the package",
