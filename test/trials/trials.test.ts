@@ -47,7 +47,8 @@ for (const { name, what, needs, nodes } of scenarios) {
 /** Runs a scenario with little load in a process that is killed if it does not end. */
 async function shortTrial(name: string): Promise<Verdict> {
   const server = await builtExecutable();
-  const short = ["--pace", "1", "--settle", "30", "--json"];
+  // The time to settle stays the default: a node may wait 30 s before it offers an archive again.
+  const short = ["--pace", "1", "--json"];
   const child = Bun.spawn([bun, "scripts/trials.ts", name, "--server", server, ...short], {
     ...{ cwd: projectRoot, stdio: ["ignore", "pipe", "pipe"], timeout: timeoutMs - 10_000 },
   });

@@ -6,7 +6,7 @@ import { until } from "../world/until.ts";
 import { goesOn } from "./progress.ts";
 import type { Scenario, Trial } from "./scenario.ts";
 
-const busyMsMax = 30_000;
+const busyMsMax = 60_000;
 
 export const fullDisk: Scenario = {
   name: "full-disk",
@@ -46,8 +46,9 @@ async function spoiled(
 ): Promise<readonly string[]> {
   const home = trial.cluster.node(0);
   await trial.load();
-  // On a busy machine that was not long enough.
-  await until("entries are acknowledged", busyMsMax, async () => trial.recorder.acknowledgedSince(0) > 50);
+  // On a busy machine that was not long enough. The first page is not to hold the end of a context: what only the home has of that
+  // is archived, and a damaged archive stays.
+  await until("entries are acknowledged", busyMsMax, async () => trial.recorder.acknowledgedSince(0) > 200);
   // A regular end moves everything into the main file: damage in the log of a crash would only shorten the log.
   await home.end();
   const text = spoil(join(home.settings.data, "ledger.db"), /writer 0-\d+/);
