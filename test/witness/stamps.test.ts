@@ -3,7 +3,9 @@ import { createLedgerClient } from "../../src/client/index.ts";
 import { loadPortableHasher, verifyEvidence } from "../../src/client/verified.ts";
 import { encodeEntry } from "../../src/core/entry-wire.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
+import { formatEvidence, parseEvidence } from "../../src/proofs/tlog/evidence.ts";
 import { timestampRequest } from "../../src/proofs/tlog/timestamp.ts";
+import { formatTwoSteps, parseTwoSteps } from "../../src/proofs/tlog/two-steps.ts";
 import { Stamps } from "../../src/witness/stamps.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { hasOpenssl, startAuthority } from "../support/timestamp-authority.ts";
@@ -13,7 +15,7 @@ import { startWitnessedLedger } from "../support/witnessed-ledger.ts";
 const often = ["--timestamp-interval-ms", "200"];
 
 describe.skipIf(!hasOpenssl)("trusted time (needs openssl)", () => {
-  test("evidence has the first stamp after its entry, and says when that existed", async () => {
+  test("evidence has the first stamp after its entry, cannot take an older one, and says when that existed", async () => {
     await using authority = await startAuthority();
     await using stranger = await startAuthority();
     await using ledger = await startWitnessedLedger(["--timestamp-url", authority.url, ...often]);
@@ -30,6 +32,21 @@ describe.skipIf(!hasOpenssl)("trusted time (needs openssl)", () => {
     }
     expect(new Set(firsts).size).toBe(3);
     expect([await stampOf(1n), await stampOf(2n), await stampOf(3n)]).toEqual(firsts);
+
+    const partsOf = async (sequence: bigint) => {
+      const { evidence, policy } = await client.integrity.proveCosigned("demo", { sequence });
+      const file = parseEvidence(evidence);
+      return { file, policy, steps: parseTwoSteps(file.record) };
+    };
+    const [older, { file, policy, steps }] = [(await partsOf(1n)).steps.stamp, await partsOf(3n)];
+    if (older === undefined || steps.stamp === undefined) throw new Error("a stamp is missing");
+    for (const [stamp, said] of [
+      [older, "does not have this state of the context"],
+      [{ ...steps.stamp, response: older.response }, "the stamp is of another checkpoint"],
+    ] as const) {
+      const backdated = formatEvidence({ ...file, record: formatTwoSteps({ ...steps, stamp }) });
+      await expect(verifyEvidence(backdated, { policy, hasher })).rejects.toThrow(said);
+    }
 
     await ledger.run("prove", "demo@1", "-o", "evidence");
     const verify = (...words: string[]) => ledger.run("verify", "evidence", "--policy", "policy", ...words);
