@@ -16,6 +16,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
+import { appendAgents } from "./rows/append-agents.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
@@ -66,6 +67,7 @@ const rows: readonly Row[] = [
   appendWithTrees,
   appendWithProof,
   appendContexts,
+  appendAgents,
   appendCosts,
   disk,
   appendWithToken,

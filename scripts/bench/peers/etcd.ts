@@ -23,6 +23,8 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   stack.use(
     startChild([
       ...["etcd", "--data-dir", data.path, "--name", "bench", "--log-level", "error"],
+      // Its default of 2 GiB is full after a minute of large values.
+      ...["--quota-backend-bytes", String(8 * 2 ** 30)],
       ...["--listen-client-urls", client, "--advertise-client-urls", client],
       ...[
         "--listen-peer-urls",
@@ -55,10 +57,9 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   };
 }
 
-/** A framed PutRequest: key is field 1, value field 2. */
-export function putBody(): Uint8Array {
-  const key = Buffer.from("bench");
-  const value = payload();
+/** A framed PutRequest: key is field 1, value field 2. The value has 128 to 16,383 bytes. */
+export function putBody(name = "bench", value: Uint8Array = payload()): Uint8Array {
+  const key = Buffer.from(name);
   const length = Buffer.of((value.length & 0x7f) | 0x80, value.length >> 7);
   return envelope(Buffer.concat([Buffer.of(0x0a, key.length), key, Buffer.of(0x12), length, value]));
 }

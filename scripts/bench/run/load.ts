@@ -54,6 +54,38 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
   ]);
 }
 
+/** Calls over gRPC that all differ: each is a copy of any template, with a drawn number and a random ending. */
+export interface TemplateLoad extends Pick<
+  UnaryLoad,
+  "port" | "path" | "connections" | "streams" | "seconds"
+> {
+  /** Messages in their envelopes. */
+  readonly templates: readonly Uint8Array[];
+  /** The place in every template for the decimal digits of a number below `count`. */
+  readonly number: { readonly at: number; readonly digits: number; readonly count: number };
+  /** So many bytes at the end become random hex digits. */
+  readonly uniqueDigits: number;
+}
+
+/** Closed-loop unary calls from templates. Throws if any was refused. */
+export async function templateLoad(bench: Bench, load: TemplateLoad): Promise<LoadResult> {
+  const result = await finished(bench, [
+    "unary",
+    ...(await heads(bench, "grpc", "unary", load.port, load.path)),
+    ...(await fileOptions(bench, "template", load.templates)),
+    `numbers=${load.number.count}`,
+    `number_at=${load.number.at}`,
+    `number_digits=${load.number.digits}`,
+    `unique_digits=${load.uniqueDigits}`,
+    `connections=${load.connections}`,
+    `streams=${load.streams}`,
+    "skip=5",
+    `warm_ms=${warmUpMs}`,
+    `measure_ms=${Math.round(load.seconds * 1000)}`,
+  ]);
+  return allAnswered(result);
+}
+
 export interface PipeLoad {
   readonly token?: string | undefined;
   readonly protocol: Protocol;
