@@ -8,17 +8,24 @@ import { constants } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const launcher = fileURLToPath(import.meta.url);
+const root = dirname(dirname(launcher));
 const { resolve } = createRequire(import.meta.url);
 const onWindows = process.platform === "win32";
 
 const [program, ...first] = findExecutable() ?? findServer();
-const child = spawn(program, [...first, ...process.argv.slice(2)], { stdio: "inherit" });
+// `mcp --print-config` names this launcher, whose path stays when the package is upgraded.
+const env = {
+  ...process.env,
+  CONVERGE_LAUNCHER_RUNTIME: process.execPath,
+  CONVERGE_LAUNCHER_SCRIPT: launcher,
+};
+const child = spawn(program, [...first, ...process.argv.slice(2)], { stdio: "inherit", env });
 
 process.on("SIGTERM", () => child.kill("SIGTERM"));
 // A terminal sends these to the server as well.
 const onTerminal = [process.stdin, process.stdout, process.stderr].some((stream) => stream.isTTY);
-for (const signal of ["SIGINT", "SIGHUP", "SIGQUIT"])
+for (const signal of /** @type {const} */ (["SIGINT", "SIGHUP", "SIGQUIT"]))
   process.on(signal, () => onTerminal || child.kill(signal));
 // npx that is told to stop leaves its command behind.
 const parent = process.ppid;
@@ -30,9 +37,15 @@ child.on("error", (error) => {
   process.stderr.write(`error: ${program} did not start: ${error.message}\n`);
   process.exit(1);
 });
-child.on("exit", (code, signal) => process.exit(code ?? 128 + (constants.signals[signal] ?? 0)));
+child.on("exit", (code, signal) =>
+  process.exit(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),
+);
 
-/** Returns the command of the executable that a package for this machine brings, if there is one. */
+/**
+ * Returns the command of the executable that a package for this machine brings, if there is one.
+ *
+ * @returns {[string] | undefined}
+ */
 function findExecutable() {
   const name = `@converge-ledger/${process.platform}-${process.arch}`;
   const folders = [name, `${name}-musl`].flatMap((each) => folderOf(resolve, each));
@@ -40,15 +53,23 @@ function findExecutable() {
     join(folder, "bin", onWindows ? "converge-ledger.exe" : "converge-ledger"),
   );
   const file = files.find(existsSync);
-  return file && [file];
+  return file === undefined ? undefined : [file];
 }
 
-/** Returns the command that runs the server of this package; ends this process if there is no Bun for it. */
+/**
+ * Returns the command that runs the server of this package; ends this process if there is no Bun for it.
+ *
+ * @returns {[string, ...string[]]}
+ */
 function findServer() {
   const bun = findBun();
   if (bun === undefined) {
+    const isClone = existsSync(join(root, "scripts/build.ts"));
+    const remedy = isClone
+      ? `run "npm run build" in ${root} first`
+      : "install the package again from the same clone or .tgz file, without --omit=optional";
     process.stderr.write(
-      `error: no Bun for ${process.platform} ${process.arch} is installed beside converge-ledger; install it again without --omit=optional, or use an executable of its releases\n`,
+      `error: no Bun for ${process.platform} ${process.arch} is installed beside converge-ledger; ${remedy}\n`,
     );
     process.exit(1);
   }
@@ -58,9 +79,10 @@ function findServer() {
     `--config=${join(root, "bin/no-settings.toml")}`,
     `--tsconfig-override=${join(root, "bin/no-settings.json")}`,
   ];
-  // A packed package has the server as a bundle, one from a git address as sources.
-  const bundle = join(root, "bin/server/main.ts");
-  const main = existsSync(bundle) ? bundle : join(root, "src/main.ts");
+  // A packed package has the server as a bundle, one from a git address as sources. Sources come first: in a clone, a bundle is the
+  // outdated remainder of an interrupted `npm pack`.
+  const sources = join(root, "src/main.ts");
+  const main = existsSync(sources) ? sources : join(root, "bin/server/main.ts");
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   return [bun, ...flags, `--define=BUILD_VERSION:${JSON.stringify(version)}`, main];
 }
@@ -68,10 +90,12 @@ function findServer() {
 /**
  * Returns the binary for this machine. The package `bun` has it where its install script has put it; where that has not run, it is still
  * in the package for the platform.
+ *
+ * @returns {string | undefined}
  */
 function findBun() {
-  const system = { win32: "windows" }[process.platform] ?? process.platform;
-  const cpu = { arm64: "aarch64" }[process.arch] ?? process.arch;
+  const system = onWindows ? "windows" : process.platform;
+  const cpu = process.arch === "arm64" ? "aarch64" : process.arch;
   try {
     const installed = resolve("bun/package.json");
     const beside = createRequire(installed).resolve;
@@ -87,7 +111,13 @@ function findBun() {
   }
 }
 
-/** Only the packages for this machine are installed. */
+/**
+ * Only the packages for this machine are installed.
+ *
+ * @param {(request: string) => string} resolve
+ * @param {string} name
+ * @returns {string[]}
+ */
 function folderOf(resolve, name) {
   try {
     return [dirname(resolve(`${name}/package.json`))];
