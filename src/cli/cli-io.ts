@@ -15,6 +15,8 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The command line as bytes, if some of it is not UTF-8 and has lost characters as text. */
   readonly rawArguments?: readonly Uint8Array[] | undefined;
+  /** The program and first arguments that start this command line again, from any folder and without a PATH. */
+  readonly ownCommand?: readonly string[];
   /** Set if commands call the local memory in place of the server that their settings name. */
   readonly memory?: LocalMemory;
   readonly stdin: {
@@ -40,7 +42,7 @@ export class ClosedPipeError extends Error {
 /** The parts of Node's process object that a {@link CliIo} is made of. */
 type ProcessLike = Pick<
   NodeJS.Process,
-  "argv" | "env" | "stdin" | "stdout" | "stderr" | "once" | "removeListener"
+  "argv" | "execArgv" | "execPath" | "env" | "stdin" | "stdout" | "stderr" | "once" | "removeListener"
 >;
 
 /** Returns the terminal, pipes or files that a process was started with. */
@@ -48,6 +50,7 @@ export function processIo(host: ProcessLike): CliIo {
   return {
     env: host.env,
     rawArguments: rawArguments(host.argv),
+    ownCommand: ownCommand(host),
     stdin: stdinOf(host),
     stdout: streamSink(host.stdout),
     stderr: streamSink(host.stderr),
@@ -56,6 +59,13 @@ export function processIo(host: ProcessLike): CliIo {
       return () => host.removeListener("SIGINT", callback);
     },
   };
+}
+
+function ownCommand({ argv, env, execArgv, execPath }: ProcessLike): readonly string[] {
+  if (Bun.isStandaloneExecutable) return [execPath];
+  // bin/converge-ledger.js sets these.
+  const [runtime, script] = [env["CONVERGE_LAUNCHER_RUNTIME"], env["CONVERGE_LAUNCHER_SCRIPT"]];
+  return runtime && script ? [runtime, script] : [execPath, ...execArgv, ...argv.slice(1, 2)];
 }
 
 function stdinOf(host: ProcessLike): CliIo["stdin"] {

@@ -50,16 +50,10 @@ export async function loadCredentials(io: CliIo, settings: Resolved<"client">): 
 /** Returns how to call the local memory, and starts its server if there is none. */
 export async function memoryTarget(
   memory: LocalMemory,
-  { config, settings }: Resolved<"client">,
+  settings: Resolved<"client">,
 ): Promise<{ url: string; credentials: Credentials }> {
-  const misfit = settings.find(
-    ({ field, from }) => ["url", "tokenFile"].includes(field.name) && from === "flag",
-  );
-  if (misfit !== undefined)
-    throw new UsageError(
-      `${misfit.field.flag} does not apply to the local memory, which has its own address and token`,
-    );
-  const tls = await findTls(config);
+  refuseServerFlags(settings);
+  const tls = await findTls(settings.config);
   const url = await memory.address();
   const credentials: Credentials = {
     token: () => memory.tokenFor(url),
@@ -68,6 +62,17 @@ export async function memoryTarget(
     fetch: (input, init) => memory.fetch(input, { ...init, tls: tls() }),
   };
   return { url, credentials };
+}
+
+/** Throws UsageError for a flag that contradicts the use of the local memory. */
+export function refuseServerFlags({ settings }: Resolved<"client">): void {
+  const misfit = settings.find(
+    ({ field, from }) => ["url", "tokenFile"].includes(field.name) && from === "flag",
+  );
+  if (misfit !== undefined)
+    throw new UsageError(
+      `${misfit.field.flag} does not apply to the local memory, which has its own address and token`,
+    );
 }
 
 function findToken(

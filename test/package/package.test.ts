@@ -11,6 +11,7 @@ import { writePlatformPackage } from "../../scripts/steps/platform-package.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 import { openLoopbackNetwork } from "../../scripts/trials/world/loopback-network.ts";
+import { connectAsPrinted } from "../adapters/mcp/hosts.ts";
 import { runInChromium, runtimes } from "../client/verified-runtimes.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { toolMessage } from "../support/mcp-call.ts";
@@ -39,7 +40,14 @@ const url = `http://${host}:${httpPort}`;
 
 async function serve(installed: Installed, ...flags: readonly string[]): Promise<Program> {
   const listeners = `--http ${host}:${httpPort} --grpc ${host}:${grpcPort} --log-level error`.split(" ");
-  const server = start(installed, ["npx", "converge-ledger", "serve", ...listeners, ...flags]);
+  const server = start(installed, [
+    "npx",
+    "--no-install",
+    "converge-ledger",
+    "serve",
+    ...listeners,
+    ...flags,
+  ]);
   await server.next(/^ready in/);
   return server;
 }
@@ -78,12 +86,23 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
 
   test("npx converge-ledger mcp remembers in the home directory", async () => {
     const input = Buffer.from(toolMessage("remember", { text: "packed" }));
-    const answer: unknown = await Bun.$`npx converge-ledger mcp < ${input}`
+    const answer: unknown = await Bun.$`npx --no-install converge-ledger mcp < ${input}`
       .cwd(installed.folder)
       .env(installed.env)
       .json();
     expect(answer).toHaveProperty("result");
-    expect(await installed.run("npx", "converge-ledger", "memory", "get", "memory")).toContain("packed");
+    expect(
+      await installed.run("npx", "--no-install", "converge-ledger", "memory", "get", "memory"),
+    ).toContain("packed");
+  });
+
+  test("a host starts it from the setting that it prints", async () => {
+    const printed = await installed.run("npx", "--no-install", "converge-ledger", "mcp", "--print-config");
+    expect(printed).toContain("node_modules/converge-ledger/bin/converge-ledger.js");
+    using home = temporaryDirectory();
+    await using mcp = await connectAsPrinted(printed, home.path);
+    await mcp.call("remember", { text: "installed" });
+    expect((await mcp.call("recall")).entries).toMatchObject([{ text: "installed" }]);
   });
 
   test("an agent goes on through a restart of the server, and remembers through its own", async () => {
@@ -160,7 +179,9 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     expect(manifest).toMatchObject({ version: "9.9.9", os: [process.platform], cpu: [process.arch] });
     const withoutBun = `${installed.folder}/node_modules/bun`;
     await rename(withoutBun, `${withoutBun}-away`);
-    expect(await installed.run("npx", "converge-ledger", "--version")).toContain("converge-ledger ");
+    expect(await installed.run("npx", "--no-install", "converge-ledger", "--version")).toContain(
+      "converge-ledger ",
+    );
     await Promise.all([rm(folder, { recursive: true }), rename(`${withoutBun}-away`, withoutBun)]);
   });
 

@@ -7,6 +7,7 @@ import type { Tools } from "../tools.ts";
 
 const examples = `
 Examples:
+  converge-ledger mcp --print-config
   converge-ledger mcp
   converge-ledger mcp --url https://ledger.example:8080 --token-file agent.token
 
@@ -17,10 +18,15 @@ An MCP host starts this command. The default of --url does not apply here: witho
 export function mcpCommand(io: CliIo, tools: Tools): Command {
   const command = new Command("mcp")
     .description("give an MCP host a memory, over standard input and output")
+    .option("--print-config", "print the setting that lets an MCP host start this command, and exit")
     .addHelpText("after", examples);
   return addScope(command, "client").action(async (flags: Flags) => {
     const { settings } = await loadSettings(io, "client", flags);
     const isLocal = settings.some(({ field, from }) => field.name === "url" && from === "default");
+    if (flags["printConfig"] === true) {
+      const { printHostConfig } = await import("../mcp-host-config.ts");
+      return await printHostConfig(io, flags, isLocal);
+    }
     await using memory = isLocal ? await tools.localMemory() : undefined;
     const [{ url, timeoutMs, credentials }, { createLedgerClient }, { serveLines }] = await Promise.all([
       loadTarget({ ...io, ...(memory && { memory }) }, flags),

@@ -23,10 +23,18 @@ export interface Host extends AsyncDisposable {
   kill(): void;
 }
 
-/** Connects an official client of one protocol generation to an address, or to `mcp` with this environment. */
+/** One server in the settings of a host, and the folder where the host starts it. */
+export interface StdioServer {
+  readonly command: string;
+  readonly args: string[];
+  readonly env: Record<string, string>;
+  readonly cwd: string;
+}
+
+/** Connects an official client of one protocol generation to an address, to a server of its settings, or to `mcp` with this environment. */
 export async function connect(
   generation: 2025 | 2026,
-  to: URL | { HOME: string; [name: string]: string },
+  to: URL | StdioServer | { HOME: string; [name: string]: string },
 ): Promise<Host> {
   const info = { name: "test", version: "1" };
   const [client, Http, Stdio] =
@@ -40,7 +48,7 @@ export async function connect(
   const transport =
     to instanceof URL
       ? new Http(to)
-      : new Stdio({ command: await builtExecutable(), args: ["mcp"], env: to });
+      : new Stdio("HOME" in to ? { command: await builtExecutable(), args: ["mcp"], env: to } : to);
   const errors: Error[] = [];
   client.onerror = (error) => errors.push(error);
   await (client as OldClient).connect(transport);
@@ -61,6 +69,25 @@ export async function connect(
     },
     [Symbol.asyncDispose]: () => client.close(),
   };
+}
+
+/** Starts the server of a setting that `mcp --print-config` has printed, as hosts do: in another folder, and with no program on the PATH. */
+export async function connectAsPrinted(
+  printed: string,
+  home: string,
+  filledIn: Record<string, string> = {},
+): Promise<Host> {
+  const { command, args, env } = serverOf(printed);
+  return await connect(2025, {
+    command,
+    args,
+    env: { HOME: home, PATH: `${home}/empty`, ...env, ...filledIn },
+    cwd: home,
+  });
+}
+
+export function serverOf(printed: string): Pick<StdioServer, "command" | "args"> & Partial<StdioServer> {
+  return (JSON.parse(printed) as { mcpServers: { ledger: StdioServer } }).mcpServers.ledger;
 }
 
 export async function untilWatchers(

@@ -1,0 +1,67 @@
+/**
+ * `mcp --print-config`: the setting for an MCP host. Hosts start their servers in another folder, with a bare PATH and without the
+ * variables of the user's shell. So paths are absolute, and settings from the environment become flags.
+ *
+ * @module
+ */
+
+import { existsSync } from "node:fs";
+import { isAbsolute, join, resolve } from "node:path";
+import { configFile, configFileField, type Resolved, type Setting, tokenVariable } from "../config.ts";
+import { assert } from "../core/assert.ts";
+import type { CliIo } from "./cli-io.ts";
+import { loadCredentials, refuseServerFlags } from "./credentials.ts";
+import { UsageError } from "./errors.ts";
+import { type Flags, loadSettings } from "./options.ts";
+
+/** Prints the setting. Throws the errors that `mcp` would throw in the host, where few people see them. */
+export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean): Promise<void> {
+  assert(io.ownCommand !== undefined, "a process knows its own command");
+  const resolved = await loadSettings(io, "client", flags);
+  if (isLocal) refuseServerFlags(resolved);
+  // The local memory has its own token.
+  const settings = resolved.settings.filter(({ field }) => !isLocal || field.name !== "tokenFile");
+  // Reading the files also refuses a token that stands in the place of its file's name.
+  if (!isLocal) await loadCredentials({ ...io, env: { ...io.env, [tokenVariable]: undefined } }, resolved);
+  // The setting would name a file whose token has other rights than the one in use.
+  const tokenFile = settings.find(({ field, text }) => field.name === "tokenFile" && text !== undefined);
+  if (tokenFile !== undefined && tokenFile.from !== "flag" && io.env[tokenVariable])
+    throw new UsageError(
+      `both ${tokenVariable} and ${tokenFile.source} give a token; unset one, or name the file with --token-file`,
+    );
+
+  const [command, ...programArgs] = io.ownCommand;
+  const file = configFile({ flags, env: io.env });
+  const args = [
+    ...programArgs,
+    "mcp",
+    ...(file === undefined ? [] : [configFileField.flag, resolve(file.path)]),
+    ...settings.flatMap(flagOf),
+  ];
+  const env = isLocal ? undefined : tokenEnvironment(io, resolved);
+  await io.stdout.write(`${JSON.stringify({ mcpServers: { ledger: { command, args, env } } }, null, 2)}\n`);
+  if (env?.[tokenVariable] !== undefined)
+    await io.stderr.write(
+      `the value of ${tokenVariable} is not printed: fill it in, or name a file with --token-file\n`,
+    );
+}
+
+/** Values of the settings file stay there, but for relative paths. */
+function flagOf({ field, text, from }: Setting): readonly string[] {
+  if (text === undefined || from === "default") return [];
+  const isRelativePath = field.kind.placeholder === "FILE" && !isAbsolute(text);
+  if (isRelativePath) return [field.flag, resolve(text)];
+  return from === "file" ? [] : [field.flag, text];
+}
+
+/** Returns the variables for a token without a token file. */
+function tokenEnvironment(
+  { env }: CliIo,
+  { config, data }: Resolved<"client">,
+): Readonly<Record<string, string>> | undefined {
+  if (config.tokenFile !== undefined) return undefined;
+  // While this variable is empty, the admin's token does not take its place.
+  if (env[tokenVariable] !== undefined) return { [tokenVariable]: "" };
+  if (config.clientCert !== undefined) return undefined;
+  return existsSync(join(data, "admin.token")) ? { CONVERGE_LEDGER_DATA: resolve(data) } : undefined;
+}
