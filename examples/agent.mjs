@@ -1,8 +1,8 @@
 // An agent that remembers what it did, whatever is restarted: the agent, the server, or the machine.
 //
-//   npm install converge-ledger
-//   npx converge-ledger serve        in one terminal
-//   node agent.mjs                   in another: stop it with Ctrl+C and start it again, and it goes on where it was
+//   npm install git+file:///path/to/converge-ledger
+//   npx --no-install converge-ledger serve    in one terminal
+//   node agent.mjs                            in another: stop it with Ctrl+C and start it again, and it goes on where it was
 import { createLedgerClient } from "converge-ledger";
 
 const ledger = createLedgerClient({
@@ -14,6 +14,7 @@ const memory = "agents/gardener"; // a context: the list of entries that belongs
 
 // The newest entry tells how far the agent came. The first time there is none.
 const [newest] = await ledger.last(memory, { key: "step", limit: 1 });
+/** @type {{ step: number, plants: string[] }} */
 let { step, plants } = newest?.json() ?? { step: 0, plants: [] };
 console.log(
   newest ? `I remember step ${step}, of ${newest.time.toLocaleString()}` : "I remember nothing yet",

@@ -1,8 +1,8 @@
 // The routes of a chat whose answers survive a reload, and the SDK's client that calls them. It needs no API key.
 //
-//   npm install converge-ledger ai
-//   npx converge-ledger serve        in one terminal
-//   node ai-sdk.mjs                  in another
+//   npm install git+file:///path/to/converge-ledger ai
+//   npx --no-install converge-ledger serve    in one terminal
+//   node ai-sdk.mjs                           in another
 import { createUIMessageStream, createUIMessageStreamResponse, DefaultChatTransport } from "ai";
 import { createResumableStreamContext } from "converge-ledger/ai-sdk";
 
@@ -46,6 +46,7 @@ function answer(abortSignal) {
 
 // The page. useChat({ id, transport, resume: true }) makes these calls.
 const chatId = crypto.randomUUID();
+/** @type {import("ai").UIMessage[]} */
 const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "What do ferns like?" }] }];
 // The last message that the page has whole, never a partial answer: see docs/ai-sdk.md for how onFinish moves it on.
 const lastWhole = messages.at(-1)?.id ?? "";
@@ -58,12 +59,21 @@ const transport = new DefaultChatTransport({
 });
 
 let text = "";
-for await (const { delta = "" } of await transport.sendMessages({ chatId, messages })) {
-  text += delta;
+const chunks = await transport.sendMessages({
+  chatId,
+  messages,
+  trigger: "submit-message",
+  messageId: undefined,
+  abortSignal: undefined,
+});
+for await (const chunk of chunks) {
+  if (chunk.type === "text-delta") text += chunk.delta;
   if (text.includes(",") && (await streams.hasExistingStream(chatId))) break;
 }
 console.log(`before the reload: ${text}`);
 
 text = "";
-for await (const { delta = "" } of await transport.reconnectToStream({ chatId })) text += delta;
+for await (const chunk of await transport.reconnectToStream({ chatId })) {
+  if (chunk.type === "text-delta") text += chunk.delta;
+}
 console.log(`after the reload: ${text}`);

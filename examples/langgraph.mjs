@@ -1,9 +1,9 @@
 // A graph of three steps that goes on where it was killed, on any machine.
 //
-//   npm install converge-ledger @langchain/langgraph @langchain/core
-//   npx converge-ledger serve                        in one terminal
-//   node langgraph.mjs order-1                       in another: kill it, and run it again
-//   npx converge-ledger tail -f langgraph/order-1    to watch it
+//   npm install git+file:///path/to/converge-ledger @langchain/langgraph @langchain/core
+//   npx --no-install converge-ledger serve                        in one terminal
+//   node langgraph.mjs order-1                                    in another: kill it, and run it again
+//   npx --no-install converge-ledger tail -f langgraph/order-1    to watch it
 import { setTimeout as sleep } from "node:timers/promises";
 import { Annotation, START, StateGraph } from "@langchain/langgraph";
 import { LedgerSaver } from "converge-ledger/langgraph";
@@ -26,6 +26,7 @@ const graph = new StateGraph(
   .compile({ checkpointer });
 
 // With "sync" a step begins only when the one before it is on disk.
+/** @type {{ configurable: { thread_id: string }, durability: "sync" }} */
 const config = { configurable: { thread_id: process.argv[2] ?? "order-1" }, durability: "sync" };
 const { next } = await graph.getState(config);
 const { done } = await graph.invoke(next.length > 0 ? null : { done: [] }, config);

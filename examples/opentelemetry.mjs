@@ -1,8 +1,8 @@
 // Two services work on one question. Their spans and logs are read back as one context, found by the conversation.
 //
-//   npm install converge-ledger @opentelemetry/{api,resources,sdk-trace,sdk-logs,exporter-trace-otlp-proto,exporter-logs-otlp-proto}
-//   npx converge-ledger serve        in one terminal
-//   node opentelemetry.mjs           in another
+//   npm install git+file:///path/to/converge-ledger @opentelemetry/{api,resources,sdk-trace,sdk-logs,exporter-trace-otlp-proto,exporter-logs-otlp-proto}
+//   npx --no-install converge-ledger serve    in one terminal
+//   node opentelemetry.mjs                    in another
 import { ROOT_CONTEXT, trace } from "@opentelemetry/api";
 import { OTLPLogExporter } from "@opentelemetry/exporter-logs-otlp-proto";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
@@ -39,7 +39,10 @@ await planner.stop();
 
 const ledger = createLedgerClient({ url, token });
 const [newest] = await ledger.last("otel/planner/chat-7", { key: "trace", limit: 1 });
-for await (const entry of ledger.get(newest.json().context)) {
+/** @type {{ context: string }} */
+const { context } = newest.json();
+for await (const entry of ledger.get(context)) {
+  /** @type {{ resource: { attributes: Record<string, string> }, name?: string, body?: string }} */
   const { resource, name, body } = entry.json();
   console.log(`${resource.attributes["service.name"]} ${entry.key}: ${name ?? body}`);
 }

@@ -1,8 +1,8 @@
 // Two agents that work together by following one context: the first asks, the second answers, and the first goes on from there.
 //
-//   npm install converge-ledger
-//   npx converge-ledger serve        in one terminal
-//   node two-agents.mjs              in another
+//   npm install git+file:///path/to/converge-ledger
+//   npx --no-install converge-ledger serve    in one terminal
+//   node two-agents.mjs                       in another
 //
 // They are in one file to be read together. They share nothing but the ledger, so each could be a program on a machine of its own.
 import { createLedgerClient } from "converge-ledger";
@@ -17,6 +17,7 @@ async function teacher() {
   // entries() yields what is there already, and then whatever anybody adds, as it arrives.
   for await (const entry of ledger.entries(context)) {
     if (entry.key !== "answer") continue;
+    /** @type {{ sum: number }} */
     const { sum } = entry.json();
     console.log(`teacher: I read ${sum}`);
     if (sum > 20) return await ledger.append(context, "end", "Well done!");
@@ -29,6 +30,7 @@ async function pupil() {
   for await (const entry of ledger.entries(context)) {
     if (entry.key === "end") return console.log(`pupil: I read "${entry.text()}"`);
     if (entry.key !== "question") continue;
+    /** @type {{ a: number, b: number }} */
     const { a, b } = entry.json();
     console.log(`pupil: ${a} + ${b} = ${a + b}`);
     await ledger.append(context, "answer", { sum: a + b });

@@ -9,10 +9,10 @@ const ledger = createLedgerClient({
 });
 
 // Add what is written. Through a restart of the server this waits.
-document.querySelector("form").addEventListener("submit", async (event) => {
+const form = document.querySelector("form");
+form.addEventListener("submit", async (event) => {
   event.preventDefault();
-  const form = event.target;
-  const note = form.elements.note.value;
+  const note = form.querySelector("input").value;
   form.reset();
   await ledger.append("notes", "note", note);
 });

@@ -15,14 +15,16 @@ export interface Check {
   readonly findings: () => Promise<string>;
 }
 
+const checkerFolder = `${projectRoot}/src/cli/export/carried/checker`;
+
 export const checks: readonly Check[] = [
   // Without --no-script these two would run the scripts of package.json that have their names.
   { name: "format", findings: () => complaintsOf([bun, "fmt", "--check", "--no-script"]) },
   { name: "types", findings: () => complaintsOf([bun, "check", "--no-script"]) },
-  {
-    name: "types of the console",
-    findings: () => complaintsOf([bun, "check", "--no-script", "--project", "console/tsconfig.json"]),
-  },
+  { name: "types of the console", findings: () => typeErrors("console/tsconfig.json") },
+  { name: "types of the launcher", findings: () => typeErrors("tsconfig.bin.json") },
+  { name: "types of the examples", findings: () => typeErrors("tsconfig.examples.json") },
+  ...ifInstalled("go", { name: "go vet of the exported checker", findings: () => goVet(checkerFolder) }),
   { name: "lint", findings: lint },
   { name: "proto lint", findings: () => complaintsOf([buf(), "lint"]) },
   {
@@ -38,6 +40,23 @@ export const checks: readonly Check[] = [
 async function complaintsOf(command: readonly string[], options: RunOptions = {}): Promise<string> {
   const { exitCode, report } = await capture(command, options);
   return exitCode === 0 ? "" : report || `exit code ${exitCode} of ${command.join(" ")}`;
+}
+
+/** Leaves a check out, and says so, on a machine without a program that the project does not install. */
+function ifInstalled(program: string, check: Check): readonly Check[] {
+  if (Bun.which(program) !== null) return [check];
+  console.error(`skip  ${check.name} (needs ${program})`);
+  return [];
+}
+
+async function typeErrors(project: string): Promise<string> {
+  return await complaintsOf([bun, "check", "--no-script", "--project", project]);
+}
+
+/** Returns the findings of `go vet` in a folder that is no module, with the settings that check.sh builds the checker with. */
+export async function goVet(cwd: string): Promise<string> {
+  const env = { GO111MODULE: "off", GOFLAGS: "", GOPROXY: "off", GOTOOLCHAIN: "local" };
+  return await complaintsOf(["go", "vet", "."], { cwd, env });
 }
 
 async function lint(): Promise<string> {
