@@ -47,11 +47,12 @@ test("only these examples are not run", () => {
     blocks.flatMap((block) => (block.notRun === undefined ? [] : [`${path}: ${block.notRun}`])),
   );
   expect(notRun).toEqual([
+    "README.md: installs and builds the project",
     "README.md: test/package installs the package",
     "README.md: these are the project's own builds, tests and benchmarks",
     "docs/ai-sdk.md: needs React; test/adapters/ai-sdk runs the same in a browser without it",
     "docs/api.md: installs packages from PyPI",
-    "docs/benchmarks.md: takes hours; test/bench tries each row",
+    "docs/benchmarks.md: takes hours",
     "docs/client.md: test/package installs the package",
     "docs/operations.md: needs files of a release, and root",
     "docs/operations.md: needs Docker",

@@ -1,0 +1,56 @@
+/**
+ * The package is not on the npm registry, so a stranger could publish one under its name. Nothing that users read may download it.
+ *
+ * @module
+ */
+
+import { expect, test } from "bun:test";
+import { projectRoot } from "../../scripts/steps/project.ts";
+
+const name = String.raw`@?converge-ledger(?![\w.-])`;
+const flags = String.raw`(?: +-(?!-no-install\b)[\w=-]*)`;
+const downloads = [
+  // The command alone in backticks names the launcher, and tells nobody to run it.
+  String.raw`\bnpx +${name}(?!\x60)`,
+  String.raw`\bnpx${flags}+ +${name}`,
+  String.raw`\b(?:bunx|bun x|npm exec|npm x|pnpx|(?:pnpm|yarn) dlx)${flags}* +${name}`,
+  String.raw`\b(?:npm|pnpm|yarn|bun|deno) +(?:install|i|add)(?: +[\w@/{},=.-]+)*? +${name}`,
+  String.raw`["']?command["']?\s*[:=]\s*["'](?:npx|bunx)["'][^}]*?["']${name}`,
+  String.raw`(?:\bnpm:|\besm\.sh/|\bunpkg\.com/|\bjsdelivr\.net/npm/)${name}`,
+];
+const download = new RegExp(downloads.join("|"));
+
+test.each([
+  "npx converge-ledger serve",
+  "`npx converge-ledger mcp`",
+  "`npx -y converge-ledger`",
+  "npx --yes converge-ledger@latest mcp",
+  "bunx converge-ledger serve",
+  "npm install converge-ledger",
+  "npm i -g ai converge-ledger",
+  "npm install @converge-ledger/linux-x64",
+  '{ "command": "npx",\n  "args": ["converge-ledger", "mcp"] }',
+  'import "npm:converge-ledger";',
+])("%j counts as a download", (text) => {
+  expect(text).toMatch(download);
+});
+
+test.each([
+  "npx --no-install converge-ledger serve",
+  "npm install git+file:///path/to/converge-ledger ai",
+  "npm install converge-ledger-0.1.0.tgz",
+])("%j does not", (text) => {
+  expect(text).not.toMatch(download);
+});
+
+test("no page, example, help text or message downloads the package by its name", async () => {
+  const patterns = ["README.md", "{bin,console,deploy,docs,examples,proto,scripts,src}/**/*"];
+  const paths = patterns.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync({ cwd: projectRoot })]);
+  expect(paths).toEqual(expect.arrayContaining(["README.md", "docs/mcp.md", "bin/converge-ledger.js"]));
+  const found: string[] = [];
+  for (const path of paths) {
+    const text = await Bun.file(`${projectRoot}/${path}`).text();
+    found.push(...(text.match(new RegExp(download, "g")) ?? []).map((command) => `${path}: ${command}`));
+  }
+  expect(found).toEqual([]);
+});
