@@ -2,9 +2,32 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { EraseInput, EraseResult } from "../../src/erasure/erasures.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
-import { entriesOf, payloadText } from "../support/ledger-world.ts";
+import type { FaultyStore } from "../support/ledger-store.ts";
+import {
+  appendMany,
+  entriesOf,
+  type LedgerWorld,
+  ledgerWorld,
+  payloadText,
+} from "../support/ledger-world.ts";
 
 export const never = new AbortController().signal;
+
+/** Returns a ledger whose context `c` has `count` entries. */
+export async function worldOf(count: number): Promise<LedgerWorld> {
+  const world = ledgerWorld();
+  await appendMany(world.ledger, "c", count);
+  return world;
+}
+
+/** Damages an entry in every read: its payload changes, and its hash does not. */
+export function changePayload(store: FaultyStore, payload: string, changed: string): void {
+  store.editPage = (page) => page.map((row) => ({ ...row, wire: replaced(row.wire, payload, changed) }));
+}
+
+export function replaced(wire: Uint8Array, text: string, changed: string): Uint8Array {
+  return Buffer.from(Buffer.from(wire).toString("latin1").replace(text, changed), "latin1");
+}
 
 /** Returns the request to erase a range, or without one the whole context. */
 export function request(

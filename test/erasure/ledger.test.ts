@@ -20,11 +20,10 @@ import {
   get,
   hasher,
   input,
-  type LedgerWorld,
   ledgerWorld,
 } from "../support/ledger-world.ts";
 import { until } from "../support/until.ts";
-import { damageOf, erase, never, request, shape } from "./erasing.ts";
+import { damageOf, erase, never, request, shape, worldOf } from "./erasing.ts";
 
 const log = { kind: "context", contextId: "c" } as const;
 const unrecorded = {
@@ -37,12 +36,6 @@ const unrecorded = {
   by: "x",
   reason: "",
 };
-
-async function worldOf(count: number): Promise<LedgerWorld> {
-  const world = ledgerWorld();
-  await appendMany(world.ledger, "c", count);
-  return world;
-}
 
 async function listed(ledger: Ledger, limit = 0, withErased = false): Promise<string[]> {
   const { contexts, more } = await ledger.list({ prefix: "", startAfter: "", limit, withErased });
