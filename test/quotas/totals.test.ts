@@ -174,9 +174,10 @@ test.each(["HISTORY_REPLACED", "SEQUENCE_ABOVE_HEAD"] as const)(
   },
 );
 
-test("a read from the start that fails is not repeated", async () => {
+test("a read from the start that fails is not repeated without end", async () => {
   const world = quotaWorld([]);
-  spyOn(world.ledger, "get").mockRejectedValueOnce(refused("HISTORY_REPLACED", "another history"));
+  const get = spyOn(world.ledger, "get");
+  for (let i = 0; i < 5; i += 1) get.mockRejectedValueOnce(refused("HISTORY_REPLACED", "another history"));
   expect(await world.append("a", tokenOf(2))).toBe("HISTORY_REPLACED");
 });
 
