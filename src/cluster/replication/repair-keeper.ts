@@ -257,7 +257,8 @@ export class Rewriter {
     try {
       for (const sequence of damaged)
         if ((await this.#rowsAfter(replica, sequence - 1, sequence)) === undefined) return this.#failed();
-      if (!(await this.#rebuild(replica))) return this.#rest(contextId);
+      // A replica that did not answer, or a history that changed meanwhile, says nothing against the next try.
+      if (!(await this.#rebuild(replica))) return this.#failed();
       await replica.treeChanged();
     } catch (error) {
       logFailure(log, "a copy was not rebuilt", error, { context: contextId });

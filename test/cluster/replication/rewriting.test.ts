@@ -77,6 +77,35 @@ test("a copy that got another history meanwhile keeps that", async () => {
   expect(wires.every((wire) => wire.includes("of another fork"))).toBe(true);
 });
 
+test("a copy is rebuilt without a rest when the other replicas answer again", async () => {
+  const { world, follower } = await copies(20);
+  using _ = world;
+  const replica = await follower.replication.open(contextId);
+  const rewriter = rewriterOf(world, follower);
+  const log = await follower.log();
+  // The node's own repair is not to do the work.
+  const { replicas } = follower.ledger;
+  replicas.repairs.contexts = async () => [];
+  follower.broken.push({ log, after: 9, through: 10 });
+  world.away.add(follower.nodeId);
+  expect(await rewriter.rewrite(replica, [])).toBe(false);
+  world.away.clear();
+  expect(await rewriter.rewrite(replica, [10])).toBe(true);
+  expect(await follower.log()).not.toBe(log);
+  await world.equal();
+});
+
+test("a copy that cannot be written rests before the next try", async () => {
+  const { world, follower } = await copies(300);
+  using _ = world;
+  const replica = await follower.replication.open(contextId);
+  const rewriter = rewriterOf(world, follower);
+  const nextLog = follower.store.newLog() + 1;
+  follower.broken.push({ log: nextLog, after: 0, through: 300, what: "tree" });
+  expect(await rewriter.rewrite(replica, [])).toBe(false);
+  expect(rewriter.isResting(contextId)).toBe(true);
+});
+
 test("nothing is appended while the last of it is written", async () => {
   const { world } = await copies(20);
   using _ = world;
