@@ -46,12 +46,11 @@ async function spoiled(
 ): Promise<readonly string[]> {
   const home = trial.cluster.node(0);
   await trial.load();
-  // On a busy machine that was not long enough. The first page is not to hold the end of a context: what only the home has of that
-  // is archived, and a damaged archive stays.
+  // The oldest page of entries is damaged, and must not be the newest too: SQLite adds no row to a table whose last page is damaged.
   await until("entries are acknowledged", busyMsMax, async () => trial.recorder.acknowledgedSince(0) > 200);
   // A regular end moves everything into the main file: damage in the log of a crash would only shorten the log.
   await home.end();
-  const text = spoil(join(home.settings.data, "ledger.db"), /writer 0-\d+/);
+  const text = spoil(join(home.settings.data, "ledger.db"), /writer \d+-\d+/);
   if (text !== undefined) trial.say(`${what} ${text}`);
   await home.start();
   await trial.load(2);
