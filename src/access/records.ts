@@ -4,10 +4,10 @@
  * @module
  */
 
-import { randomUUID } from "node:crypto";
 import { authorMetadataName, type Entry } from "../core/entry.ts";
-import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import { decodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { appendOwnRecord } from "../own-contexts/own-context.ts";
 import type { Tenant } from "./caller.ts";
 import { type LimitFields, readLimitFields } from "./makers.ts";
 import { accessContextId } from "../core/own-contexts.ts";
@@ -41,11 +41,8 @@ export async function appendRecord<Key extends keyof Records>(
   record: Records[Key],
   author: string,
 ): Promise<void> {
-  const payload = encodeUtf8(JSON.stringify(record));
   const metadata = [["content-type", "application/json"]] as const;
-  // With a key a cluster may send it again.
-  const input = { key, payload, metadata, receivedLamport: 0n, idempotencyKey: randomUUID() };
-  await ledger.append(accessContextId, input, { minCopies: 0, author });
+  await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author });
 }
 
 export interface Issued extends Tenant {

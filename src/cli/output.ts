@@ -4,6 +4,7 @@ import { isatty } from "node:tty";
 import { asError } from "../core/errors.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { inheritRights, linkTarget } from "../system/replace-file.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
 import { OutputError, UsageError } from "./errors.ts";
 import type { OutputOptions } from "./options.ts";
 import type { Session } from "./session.ts";
@@ -174,19 +175,6 @@ async function openPipe(path: string, { binary, signal }: OpenOutput): Promise<O
 /** Waiting for a pipe that nobody reads would keep an interrupted command from ending. */
 function closeInBackground(handle: FileHandle): void {
   handle.close().catch(() => {});
-}
-
-/** Settles with `work`, or rejects with the reason of `signal` while the system goes on with it. */
-async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  signal.throwIfAborted();
-  const aborted = Promise.withResolvers<never>();
-  const abort = (): void => aborted.reject(signal.reason);
-  signal.addEventListener("abort", abort);
-  try {
-    return await Promise.race([work, aborted.promise]);
-  } finally {
-    signal.removeEventListener("abort", abort);
-  }
 }
 
 /** Returns the refusal to write a snapshot where somebody would have to look at it. */

@@ -11,7 +11,8 @@ import { Ledger } from "../ledger/ledger.ts";
 import type { Check } from "../rpc/health-service.ts";
 import { aloneReplication, ClusterReplication } from "./replication/cluster-replication.ts";
 import { ClusterNode } from "./cluster-node.ts";
-import type { Extension, ExtensionPart, ServerInside } from "../server/extension.ts";
+import type { Extension, ServerInside } from "../server/extension.ts";
+import type { SupervisedPart } from "../server/feature.ts";
 import { createMembership } from "./membership/membership.ts";
 import { peerKeysOf } from "./peer-keys.ts";
 import { SharedLedger } from "./shared-ledger.ts";
@@ -28,8 +29,8 @@ export function joinCluster(server: ServerInside): Extension {
   const local = shared ?? new Ledger(ledgerParts);
   const { cluster, gossip, misfit } = createMembership(server, shared, () => node);
   const node = gossip && shared && new ClusterNode(server, shared, gossip);
-  const early: ExtensionPart[] = [];
-  const late: ExtensionPart[] = [];
+  const early: SupervisedPart[] = [];
+  const late: SupervisedPart[] = [];
   // It answers others once gossip takes their connections.
   if (node !== undefined)
     early.push({ name: "replication", stopTimeoutMs: replicationStopMs, start: () => node.start() });
@@ -47,7 +48,11 @@ export function joinCluster(server: ServerInside): Extension {
     return check.ok && reading !== undefined ? { ...check, ...replicationTrouble(reading) } : check;
   };
   return {
-    ...{ local, early, late, goodByeMs: node === undefined ? 0 : 5000, misfit },
+    local,
+    early,
+    late,
+    goodByeMs: node === undefined ? 0 : 5000,
+    misfit,
     ledger: node?.ledger ?? local,
     erasures: node?.erasures ?? local.erasures,
     census: {
@@ -68,7 +73,8 @@ export function joinCluster(server: ServerInside): Extension {
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.
     opened: async () => await shared?.roster.load(),
-    checks: (parts) => [...parts.map(withCopies), ...membershipChecks(cluster)],
+    amendCheck: withCopies,
+    checks: () => membershipChecks(cluster),
     report: () => ({ membership: membershipReport(cluster) }),
     metrics: () => membershipLines(cluster) + replicationLines(node?.reading),
     endWatches: (error) => node?.ledger.endWatches(error),

@@ -13,6 +13,7 @@ import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
 
@@ -23,6 +24,11 @@ export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "re
   /** Is given what `contexts` has returned. */
   readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
   readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
+}
+
+interface CarryOutOptions {
+  readonly log?: number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A record whose entries were overwritten. */
@@ -53,8 +59,11 @@ export class Eraser {
     this.#parts = parts;
   }
 
-  /** Carries out the committed records of one log, or of all. One that fails does not hold up the others. */
-  async carryOut(only?: number): Promise<void> {
+  /**
+   * Carries out the committed records of one log, or of all. One that fails does not hold up the others. When `signal` fires, this
+   * rejects after the current pages, and unfinished records stay pending.
+   */
+  async carryOut({ log: only, signal = new AbortController().signal }: CarryOutOptions = {}): Promise<void> {
     const { store, contexts } = this.#parts;
     const failures: unknown[] = [];
     for (let after = { log: only ?? 0, sequence: 0 }; ;) {
@@ -64,16 +73,20 @@ export class Eraser {
       const passes: Pass[] = [];
       using pins = new DisposableStack();
       await inLanes(page, lanes, async (pending) => {
+        if (signal.aborted) return;
         try {
           const state = await contexts.load(pending.contextId);
           pins.use(state.pin());
-          const pass = await this.#once(state, pending);
+          const pass = await this.#once(state, pending, signal);
           if (pass !== undefined) passes.push(pass);
         } catch (error) {
           failures[0] ??= error;
         }
       });
-      if (passes.length > 0 || failures.length > 0 || only !== undefined) await store.wipe();
+      signal.throwIfAborted();
+      // A wipe can take minutes; closing the store ends it.
+      if (passes.length > 0 || failures.length > 0 || only !== undefined)
+        await orAborted(store.wipe(), signal);
       if (passes.length > 0) await this.#finish(passes);
       after = page.at(-1) ?? after;
       if (page.length < pendingPage) break;
@@ -89,18 +102,20 @@ export class Eraser {
     });
   }
 
-  #once(state: ErasedContext, pending: PendingErasure): Promise<Pass | undefined> {
+  #once(state: ErasedContext, pending: PendingErasure, signal: AbortSignal): Promise<Pass | undefined> {
     const name = `${pending.log} ${pending.sequence}`;
     const running =
-      this.#running.get(name) ?? this.#overwrite(state, pending).finally(() => this.#running.delete(name));
+      this.#running.get(name) ??
+      this.#overwrite(state, pending, signal).finally(() => this.#running.delete(name));
     this.#running.set(name, running);
     return running;
   }
 
-  /** Returns undefined if the record is not committed yet, or not the context's any more. */
+  /** Returns undefined if the record is not committed yet or not the context's any more, or if `signal` has fired. */
   async #overwrite(
     state: ErasedContext,
     { contextId, log, sequence }: PendingErasure,
+    signal: AbortSignal,
   ): Promise<Pass | undefined> {
     const { repairOrder } = this.#parts;
     const repairs = repairOrder.countOf(state);
@@ -122,7 +137,7 @@ export class Eraser {
       await this.#parts.clock.yield()
     ) {
       const page = await this.#page(state, log, after, erasure);
-      if (!stands()) return undefined;
+      if (!stands() || signal.aborted) return undefined;
       after = page.through;
       const isHidden = after === sequence - 1 && erasure.isWhole;
       if (page.tombstones.length > 0 || isHidden)

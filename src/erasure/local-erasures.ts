@@ -73,7 +73,7 @@ export class LocalErasures implements Erasures {
     for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
       const { cuts } = state;
       const log: number = state.head.log;
-      await this.#eraser.carryOut(log).catch(told);
+      await this.#eraser.carryOut({ log }).catch(told);
       await contexts.refresh(state).catch(told);
       const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(told);
       const isLeft = left?.log === log && left.sequence <= sequence;
@@ -82,9 +82,9 @@ export class LocalErasures implements Erasures {
     throw refused("ERASURE_UNFINISHED", "the history of the context has changed meanwhile");
   }
 
-  /** Carries out what came from other nodes, by loads, or before a crash. */
-  async finishPending(): Promise<void> {
-    if (await this.leads()) await this.#eraser.carryOut().catch(told);
+  /** Carries out what came from other nodes, by loads, or before a crash. `signal` leaves the rest pending. */
+  async finishPending(signal?: AbortSignal): Promise<void> {
+    if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(told);
   }
 
   /** Records the erasure of what is too old by one of the `rules`, in the contexts that this server leads. */

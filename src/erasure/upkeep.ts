@@ -8,6 +8,7 @@ import { asError, LedgerError } from "../core/errors.ts";
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import type { RetentionRule } from "../core/retention.ts";
+import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../tasks/background-job.ts";
 import type { Erasures } from "./erasures.ts";
 import type { LocalErasures } from "./local-erasures.ts";
 
@@ -21,50 +22,31 @@ export interface UpkeepParts {
 
 const restMsMin = 1000;
 const restMsMax = 3_600_000;
-const retryMsMax = 60_000;
-/** A restart of the storage, or a change of leaders, needs nobody's attention. */
-const failuresUntold = 2;
+const backoff = { firstMs: restMsMin, maxMs: 60_000 };
+/** Fewer failures in a row come from a restart of the storage or a change of leaders, and need no attention. */
+const failuresBeforeNotice = 3;
 
-/** Returns how to stop it. Work under way ends with the storage, and is taken up after the next start. */
-export function startUpkeep({ local, erasures, rules, clock, notices }: UpkeepParts): () => void {
-  const stopping = new AbortController();
-  const { signal } = stopping;
-
-  /** `work` returns how long to rest after it. */
-  function repeat(name: string, what: string, work: () => Promise<number>): void {
-    let failures = 0;
-    let cancel = (): void => {};
-    const after = (ms: number): void => {
-      if (signal.aborted) return;
-      cancel = clock.after(ms, () => {
-        work().then(succeeded, failed).catch(reportError);
-      });
-    };
-    const succeeded = (restMs: number): void => {
-      failures = 0;
-      notices.clear(name);
-      after(restMs);
-    };
-    const failed = (error: unknown): void => {
-      if (failures >= failuresUntold) notices.raise(name, { ok: true, detail: `${what}: ${causeOf(error)}` });
-      after(Math.min(retryMsMax, restMsMin * 2 ** failures));
-      failures += 1;
-    };
-    signal.addEventListener("abort", () => cancel());
-    after(restMsMin);
-  }
-
-  repeat("erasing", "an erasure is not finished", () => local.finishPending().then(() => restMsMin));
-  for (const [index, rule] of rules.entries()) {
-    if (rule.ageMs === Infinity) continue;
-    repeat(`retention-${index + 1}`, "old entries are not erased", async () => {
+/** A stop interrupts the work between two steps; the next start continues it. */
+export function startUpkeep({ local, erasures, rules, clock, notices }: UpkeepParts): BackgroundJob {
+  const start = (name: string, problem: string, run: JobSpec["run"]): BackgroundJob => {
+    const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
+    const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
+    return startJob({ clock, firstDelayMs: restMsMin, run, retry: { backoff, notice } });
+  };
+  const erasing = start("erasing", "an erasure is not finished", async (signal) => {
+    await local.finishPending(signal);
+    return restMsMin;
+  });
+  const expiring = rules.flatMap((rule, index) => {
+    if (rule.ageMs === Infinity) return [];
+    return start(`retention-${index + 1}`, "old entries are not erased", async (signal) => {
       if (!(await local.leads())) return restMsMin;
       await local.expire(rule, rules, erasures, signal);
       // Each round adds a record to a context that has something to erase.
       return Math.min(restMsMax, Math.max(restMsMin, rule.ageMs / 10));
     });
-  }
-  return () => stopping.abort();
+  });
+  return allJobs([erasing, ...expiring]);
 }
 
 /** The message of an error about a context has its id, which does not belong in a notice. */

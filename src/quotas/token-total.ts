@@ -8,11 +8,10 @@
 
 import { serverAuthor } from "../access/records.ts";
 import { usagePrefix } from "../core/own-contexts.ts";
-import { LedgerError } from "../core/errors.ts";
 import type { Quota } from "../core/quota.ts";
-import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import { decodeStored } from "../ledger/data-loss.ts";
+import { decodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { appendOwnRecord, OwnContextReader, type PagesSince } from "../own-contexts/own-context.ts";
 import type { Total } from "./account.ts";
 import { type Amount, amountOf, exceeded, minus, nothing, plus, type Unit, units } from "./amount.ts";
 
@@ -30,9 +29,9 @@ interface Claim extends Amount {
 export class TokenTotal implements Total {
   readonly #contextId: string;
   readonly #ledger: Pick<LedgerApi, "append" | "get">;
-  /** By all servers, up to `#cursor`. */
+  readonly #reader: OwnContextReader;
+  /** By all servers, up to the position of `#reader`. */
   #claimed = nothing;
-  #cursor: Uint8Array = new Uint8Array();
   /** Claimed by this server, and not used yet. */
   #held = nothing;
   #returning: Promise<unknown> = Promise.resolve();
@@ -40,6 +39,7 @@ export class TokenTotal implements Total {
   constructor(tokenId: string, ledger: Pick<LedgerApi, "append" | "get">) {
     this.#contextId = `${usagePrefix}${tokenId}`;
     this.#ledger = ledger;
+    this.#reader = new OwnContextReader(ledger, this.#contextId);
   }
 
   get used(): Amount {
@@ -90,44 +90,27 @@ export class TokenTotal implements Total {
     return Math.floor(Math.min(aheadOfLimit * limit, aheadOfRoom * (limit - this.#claimed[unit] - missing)));
   }
 
-  async #append(claim: Claim): Promise<number> {
-    const payload = encodeUtf8(JSON.stringify(claim));
-    const input = { key, payload, metadata: [], receivedLamport: 0n, idempotencyKey: crypto.randomUUID() };
-    return (await this.#ledger.append(this.#contextId, input, { minCopies: 0, author: serverAuthor }))
-      .sequence;
+  #append(claim: Claim): Promise<number> {
+    return appendOwnRecord(this.#ledger, this.#contextId, { key, value: claim, author: serverAuthor });
   }
 
   /** Reads new claims. The one at `ownSequence` is this server's. */
   async #read(ownSequence: number): Promise<void> {
-    const range = {
-      contextId: this.#contextId,
-      key,
-      afterSequence: 0n,
-      limit: 1000,
-      maxBytes: 1 << 20,
-      minSequence: BigInt(ownSequence),
-    };
-    try {
-      for (let more = true; more;) {
-        const page = await this.#ledger.get({ ...range, resumeToken: this.#cursor });
-        const claims = page.entries.map((row) => ({
-          sequence: row.sequence,
-          claim: claimOf(decodeStored(row).payload),
-        }));
-        for (const { sequence, claim } of claims) {
-          if (claim === undefined || exceeded(claim.limit, this.#claimed, claim) !== undefined) continue;
-          this.#claimed = plus(this.#claimed, claim);
-          if (sequence === ownSequence) this.#held = plus(this.#held, claim);
+    const collect = async (since: PagesSince, isRestart: boolean): Promise<void> => {
+      let claimed = isRestart ? nothing : this.#claimed;
+      let granted = nothing;
+      for await (const { entries } of since(key)) {
+        for (const { sequence, payload } of entries) {
+          const claim = claimOf(payload);
+          if (claim === undefined || exceeded(claim.limit, claimed, claim) !== undefined) continue;
+          claimed = plus(claimed, claim);
+          if (sequence === ownSequence) granted = claim;
         }
-        this.#cursor = page.resumeToken;
-        more = page.more;
       }
-    } catch (error) {
-      const isOtherHistory = error instanceof LedgerError && ["ABORTED", "OUT_OF_RANGE"].includes(error.code);
-      if (!isOtherHistory || this.#cursor.length === 0) throw error;
-      [this.#cursor, this.#claimed, this.#held] = [new Uint8Array(), nothing, nothing];
-      await this.#read(ownSequence);
-    }
+      this.#claimed = claimed;
+      this.#held = plus(isRestart ? nothing : this.#held, granted);
+    };
+    await this.#reader.readNew(collect, { minSequence: ownSequence });
   }
 }
 

@@ -1,41 +1,25 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { anonymous, type CallerSources } from "../access/caller.ts";
+import { anonymous } from "../access/caller.ts";
 import { Gate, type GateParts, type Policy } from "../access/gate.ts";
 import { Issuer } from "../access/issuer.ts";
 import { appendRecord, serverAuthor } from "../access/records.ts";
 import { RefusalTrail } from "../access/refusal-trail.ts";
-import { Register, type RegisterParts } from "../access/register.ts";
+import { Register } from "../access/register.ts";
 import { tokenCallers } from "../access/token-callers.ts";
 import { newToken } from "../access/token-text.ts";
 import type { HostPort, ServerConfig } from "../config.ts";
 import { asError, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
-import type { Log } from "../core/log.ts";
 import { accessService } from "../rpc/access-service.ts";
 import { accessLines } from "../rpc/metrics.ts";
-import type { Served } from "../rpc/router.ts";
 import { noteAdminPort } from "../system/admin-port.ts";
+import type { Feature } from "./feature.ts";
 import { keepFirstToken } from "./first-token.ts";
+import type { Foundation } from "./foundation.ts";
 
-interface AccessParts extends Pick<GateParts, "ledger" | "writesOf">, Omit<RegisterParts, "ledger"> {
-  readonly config: ServerConfig;
-  readonly log: Log;
-  readonly sources?: CallerSources;
-  /** If `admin.token` is missing, a new token is issued for it. */
-  readonly needsTokenFile?: boolean;
-  readonly olderServers: () => Promise<readonly string[]>;
-}
-
-export interface Access {
+export interface Access extends Feature {
   readonly gates: { readonly grpc: Gate; readonly http: Gate };
-  readonly service: Served;
-  /** Returns lines of `/metrics`. */
-  metrics(): string;
-  /** Tells commands on this machine which port `admin.token` is for. */
-  listensOn(httpPort: number): void;
-  /** Makes the first token if one is needed, and has it printed. Waits briefly for that: a cluster may not take entries yet. */
-  start(print: ((text: string) => void) | undefined): Promise<void>;
 }
 
 const startMs = 2000;
@@ -43,9 +27,19 @@ const tokenFileMs = 15_000;
 const retryMs = 250;
 const quietAttempts = 4;
 
-/** Puts together who may do what. */
-export function createAccess(parts: AccessParts): Access {
-  const { config, log, ledger, clock, notices, draining } = parts;
+/** Tokens, and the gates that check the callers of both listeners. */
+export function accessFeature(server: Foundation, callers: Pick<GateParts, "sources" | "writesOf">): Access {
+  const { config, log, ledger, clock, notices, draining, print, isLocalMemory } = server;
+  const parts = {
+    ledger,
+    clock,
+    notices,
+    draining,
+    log,
+    ...callers,
+    inherited: () => server.storage.store.inheritedAccess(),
+    olderServers: () => server.local.erasures.olderServers(),
+  };
   const register = new Register(parts);
   const issuer = new Issuer({ ...parts, register });
   const trail = new RefusalTrail(ledger, clock);
@@ -55,34 +49,36 @@ export function createAccess(parts: AccessParts): Access {
   const needsTokens = [config.grpc, config.http].some((address) => policyOf(config, address) === "everybody");
   return {
     gates: { grpc: gate(config.grpc), http: gate(config.http) },
-    service: accessService(issuer),
+    services: [accessService(issuer)],
     metrics: () => accessLines(trail.byReason),
-    listensOn(httpPort) {
-      const hasToken = existsSync(join(config.data, "admin.token"));
-      try {
-        if (needsTokens || hasToken) noteAdminPort(config.data, httpPort, draining);
-      } catch (error) {
-        if (hasToken)
-          log.warn("admin.port cannot be saved; commands need --token-file", {
-            error: systemErrorText(error),
-          });
-      }
-    },
-    async start(print) {
+    // Makes the first token if one is needed, but waits only briefly: a cluster may not take entries yet.
+    async started() {
+      notePort();
       if (needsTokens) for (const warning of warningsOf(config)) log.warn(warning);
       if (config.auth === "off" && !config.insecure && config.allowHost.length > 0)
         log.warn(
           "anyone who reaches the proxy of --allow-host may do everything; give --auth always to require tokens",
         );
       const late = Promise.withResolvers<void>();
-      const cancel = clock.after(parts.needsTokenFile ? tokenFileMs : startMs, late.resolve);
-      await Promise.race([prepare(print), late.promise]);
+      const cancel = clock.after(isLocalMemory ? tokenFileMs : startMs, late.resolve);
+      await Promise.race([prepare(), late.promise]);
       cancel();
     },
   };
 
+  /** Tells commands on this machine which port `admin.token` is for. */
+  function notePort(): void {
+    const hasToken = existsSync(join(config.data, "admin.token"));
+    try {
+      if (needsTokens || hasToken) noteAdminPort(config.data, server.ports().http, draining);
+    } catch (error) {
+      if (hasToken)
+        log.warn("admin.port cannot be saved; commands need --token-file", { error: systemErrorText(error) });
+    }
+  }
+
   /** Tries until it has succeeded or the server stops. Never rejects. */
-  async function prepare(print: ((text: string) => void) | undefined): Promise<void> {
+  async function prepare(): Promise<void> {
     const made = needsTokens ? newToken() : undefined;
     for (let attempt = 1; !draining.aborted; attempt += 1) {
       try {
@@ -92,7 +88,7 @@ export function createAccess(parts: AccessParts): Access {
           print?.(text);
           warnOfEarlierTokens();
         }
-        if (parts.needsTokenFile && !existsSync(join(config.data, "admin.token"))) {
+        if (isLocalMemory && !existsSync(join(config.data, "admin.token"))) {
           const another = newToken();
           await issuer.issueAdmin(another);
           keepFirstToken(another.text, config.data, log);

@@ -1,22 +1,24 @@
-import { type BackupParts, backupService } from "../backup/server/backup-service.ts";
+import { backupService } from "../backup/server/backup-service.ts";
 import { VerifiedBackups } from "../backup/server/verified-backups.ts";
 import { type Census, listStored } from "../ledger/census.ts";
-import type { Store } from "../ledger/store-port.ts";
-import type { Served } from "../rpc/router.ts";
-import type { Extension } from "./extension.ts";
+import type { BackgroundJob } from "../tasks/background-job.ts";
+import type { Feature } from "./feature.ts";
+import type { Foundation } from "./foundation.ts";
 
-export interface Backups {
-  readonly service: Served;
-  readonly verified: VerifiedBackups;
-}
-
-/** Returns what a server does for backups; `own` is what it has without an extension. */
-export function backupsOf(
-  own: Omit<BackupParts, "census"> & { readonly store: Store },
-  extension: Extension | undefined,
-): Backups {
-  const alone: Census = { memberIds: () => [], list: (range) => listStored(own.store, range) };
-  const parts = { ...own, ledger: extension?.ledger ?? own.ledger, census: extension?.census ?? alone };
+/** Answers the `backup` command, and reports the newest verified backup. */
+export function backupsFeature({ ledger, storage, signer, clock, hasher, extension }: Foundation): Feature {
+  const { store } = storage;
+  const alone: Census = { memberIds: () => [], list: (range) => listStored(store, range) };
+  const parts = { ledger, store, signer, clock, hasher, census: extension?.census ?? alone };
   const verified = new VerifiedBackups(parts);
-  return { verified, service: backupService(parts, verified) };
+  let following: BackgroundJob | undefined;
+  return {
+    services: [backupService(parts, verified)],
+    started() {
+      following = verified.follow();
+    },
+    metrics: () => verified.metrics(),
+    checks: () => verified.checks(),
+    close: async () => await following?.stop(),
+  };
 }

@@ -13,11 +13,9 @@ import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import type { Ledger, LedgerParts } from "../ledger/ledger.ts";
 import type { LastingStore } from "../store/replaceable-store.ts";
 import type { Groups } from "../groups/groups-port.ts";
-import type { Check } from "../rpc/health-service.ts";
-import type { Served } from "../rpc/router.ts";
-import type { RunningChild } from "../supervisor/spec.ts";
 import type { Renewals } from "../system/renewals.ts";
 import type { NodeIdentity } from "../proofs/keys/node-signer.ts";
+import type { Feature } from "./feature.ts";
 
 /** What the server tells an extension. Functions are called once the server runs, or its storage at least. */
 export interface ServerInside {
@@ -32,20 +30,14 @@ export interface ServerInside {
   readonly ports: () => { readonly grpc: number; readonly http: number };
   /** Whether this node can take appends now. */
   readonly canWrite: () => boolean;
-  /** Something that {@link Extension.checks} tells may have changed. */
+  /** Something that {@link Feature.checks} tells may have changed. */
   readonly changed: () => void;
   /** Fires when the server begins to stop. */
   readonly draining: AbortSignal;
 }
 
-/** A part of the supervision tree. */
-export interface ExtensionPart {
-  readonly name: string;
-  readonly stopTimeoutMs: number;
-  readonly start: () => Promise<RunningChild>;
-}
-
-export interface Extension {
+/** A feature that also takes the place of the ledger of a server alone. */
+export interface Extension extends Feature {
   /** Made from `ServerInside.ledgerParts`. */
   readonly local: Ledger;
   /** Answers clients. */
@@ -57,28 +49,12 @@ export interface Extension {
   readonly peerKeys: ((origin: string) => Promise<readonly string[]>) | undefined;
   /** Takes the place of the groups of a server alone. */
   readonly groups: Groups | undefined;
-  /** Served beside those of the ledger. */
-  readonly services: readonly Served[];
-  /** Started once the storage is open, before the listeners. */
-  readonly early: readonly ExtensionPart[];
-  /** Started after the listeners, and stopped before them. */
-  readonly late: readonly ExtensionPart[];
   /** A stop may take this long, whatever the grace of open calls is. */
   readonly goodByeMs: number;
   /** Resolves if the server cannot go on with its settings, and why. */
   readonly misfit: Promise<ConfigError>;
-  /** The storage was opened, and nobody is served yet. Rejects with LedgerError. */
-  opened(): Promise<void>;
-  /** Takes the checks of the server's parts; returns them with what it has to say. */
-  checks(parts: readonly Check[]): readonly Check[];
-  /** Returns what `/readyz?verbose` tells besides, as plain data. */
-  report(): object;
-  /** Returns lines of `/metrics`. */
-  metrics(): string;
   /** Ends watches that did not begin at the ledger of this node. */
   endWatches(error: LedgerError): void;
-  /** Returns what people are told at the start: a label, and where it is. */
-  places(): readonly (readonly [label: string, place: string])[];
 }
 
 export type JoinServer = (server: ServerInside) => Extension;

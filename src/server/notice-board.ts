@@ -1,7 +1,7 @@
 import type { Log, Notice, Notices } from "../core/log.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { Check, Readiness } from "../rpc/health-service.ts";
-import type { Extension } from "./extension.ts";
+import type { Feature } from "./feature.ts";
 import type { ChildState } from "../supervisor/spec.ts";
 
 /** How often the log says the same. */
@@ -52,9 +52,7 @@ export class NoticeBoard implements Notices {
 export interface TreeReadinessParts {
   readonly tree: () => ChildState;
   readonly ledger: Pick<Ledger, "appendTrouble" | "scrubbed">;
-  readonly extension: Pick<Extension, "checks"> | undefined;
-  /** Returns what `/readyz?verbose` tells besides. */
-  readonly report: () => object;
+  readonly features: readonly Feature[];
   readonly notices: Pick<NoticeBoard, "checks">;
 }
 
@@ -69,12 +67,19 @@ export class TreeReadiness implements Readiness {
   }
 
   checks(): readonly Check[] {
-    const { tree, ledger, extension, notices } = this.#parts;
+    const { tree, ledger, features, notices } = this.#parts;
     const detail = this.#draining ? "shutting down" : ledger.appendTrouble?.facts.reason;
     const appends =
       detail === undefined ? { name: "appends", ok: true } : { name: "appends", ok: false, detail };
-    const own = [...leaves(tree()), appends, integrity(ledger.scrubbed.damaged)];
-    return [...(extension?.checks(own) ?? own), ...notices.checks()];
+    const amended = (part: Check): Check =>
+      features.reduce((check, feature) => feature.amendCheck?.(check) ?? check, part);
+    return [
+      ...leaves(tree()).map(amended),
+      appends,
+      integrity(ledger.scrubbed.damaged),
+      ...features.flatMap((feature) => feature.checks?.() ?? []),
+      ...notices.checks(),
+    ];
   }
 
   verbose(): unknown {
@@ -83,7 +88,9 @@ export class TreeReadiness implements Readiness {
       ready: checks.every(({ ok }) => ok),
       degraded: checks.some(({ degraded }) => degraded),
       checks,
-      ...this.#parts.report(),
+      ...Object.fromEntries(
+        this.#parts.features.flatMap((feature) => Object.entries(feature.report?.() ?? {})),
+      ),
       tree: this.#parts.tree(),
     };
   }

@@ -5,34 +5,22 @@
  */
 
 import { hostname } from "node:os";
-import { JournalGroups, type ServerDescription } from "../groups/journal-groups.ts";
-import type { Groups } from "../groups/groups-port.ts";
-import type { LocalGroupsOptions } from "../groups/local-groups.ts";
-import type { Clock } from "../core/ports.ts";
-import type { NodeSigner } from "../proofs/keys/node-signer.ts";
+import type { ServerDescription } from "../groups/journal-groups.ts";
 import { metricLines } from "../rpc/exposition.ts";
-import type { Postgres } from "../store/postgres/postgres-store.ts";
+import type { Feature } from "./feature.ts";
+import { addressesOf, type Foundation } from "./foundation.ts";
 
-export interface OnPostgres {
-  readonly groups: Groups;
-  /** The storage was opened and the keys were read. Rejects with StoreOpenError. */
-  opened(): Promise<void>;
-  metrics(): string;
-}
-
-export function onPostgres(
-  postgres: Postgres,
-  signer: NodeSigner,
-  local: LocalGroupsOptions & { readonly clock: Clock },
-): OnPostgres {
+/** Returns undefined for a server on a file. */
+export function postgresFeature(server: Foundation): Feature | undefined {
+  const { postgres, signer } = server;
+  if (postgres === undefined) return undefined;
   const name = `${hostname()}-${postgres.processId.slice(0, 8)}`;
-  const describe = (): string => {
-    const { rpcAddress, httpAddress } = local.self();
-    return JSON.stringify({ name, rpcAddress, httpAddress } satisfies ServerDescription);
-  };
+  const describe = (): string => JSON.stringify({ name, ...addressesOf(server) } satisfies ServerDescription);
   return {
-    groups: new JournalGroups({ ...local, journal: postgres.journal }),
     opened: () => postgres.serve({ ...signer.keys, name: signer.logName, describe }),
+    // The listeners have their ports now. If this fails, the next heartbeat announces the ports.
+    started: () => postgres.announce().catch(() => {}),
+    report: () => ({ database: postgres.reading }),
     metrics() {
       const { primary, servers, copies, doesUpkeep, wakesBy, reconnects, conflicts } = postgres.reading;
       return metricLines({

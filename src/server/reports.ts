@@ -2,6 +2,25 @@ import { asError, type LedgerError } from "../core/errors.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { DamageObserver, DateObserver } from "../ledger/observer.ts";
 import type { Check } from "../rpc/health-service.ts";
+import type { SupervisionEvent } from "../supervisor/spec.ts";
+
+export function logSupervision(log: Log, event: SupervisionEvent): void {
+  const { kind, path } = event;
+  switch (kind) {
+    case "crashed":
+    case "stop-failed":
+      return log.error(`a part ${kind}`, { part: path, error: event.error, stack: event.error.stack });
+    case "gave-up":
+      return log.error(`a part ${kind}`, { part: path, error: event.error });
+    case "restarted":
+      return log.warn("a part was restarted", { part: path, tookMs: Math.round(event.tookMs) });
+    case "backing-off":
+      return log.warn("a part waits before it is restarted", { part: path, delayMs: event.delayMs });
+    case "started":
+    case "stopped":
+      return log.debug(`a part has ${kind}`, { part: path });
+  }
+}
 
 /** Returns an observer that tells of damage in the log, loudly; `changed` is called when readiness may have changed. */
 export function damageReports(log: Log, changed: () => void): DamageObserver {

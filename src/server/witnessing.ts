@@ -5,7 +5,7 @@
  */
 
 import type { ServerConfig } from "../config.ts";
-import { asError, LedgerError } from "../core/errors.ts";
+import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { isHttpUrl } from "../core/hosts.ts";
 import type { Log, Notices } from "../core/log.ts";
@@ -18,10 +18,12 @@ import type { Outsiders } from "../proofs/two-step-proofs.ts";
 import type { WitnessDoors } from "../rpc/http/witness-routes.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
 import type { Renewals } from "../system/renewals.ts";
+import { startJob } from "../tasks/background-job.ts";
 import { Cosigning } from "../witness/cosigning.ts";
 import { WitnessFiles } from "../witness/files.ts";
 import { Stamps } from "../witness/stamps.ts";
 import { Witness, type WitnessParts } from "../witness/witness.ts";
+import type { Feature } from "./feature.ts";
 import { fileProblem, followRuleFile, readSettingFile } from "./rule-file.ts";
 
 export interface WitnessingParts {
@@ -39,18 +41,17 @@ export interface WitnessingParts {
   readonly peerKeys: (origin: string) => Promise<readonly string[]>;
 }
 
-export interface Witnessing {
+export interface Witnessing extends Feature {
   /** Undefined if the node is only a witness for others. */
   readonly outsiders: Outsiders | undefined;
   readonly doors: WitnessDoors;
-  /** The storage is open, and nobody is served yet. */
-  readonly start: () => Promise<RunningChild>;
-  metrics(): string;
 }
+
+const stopTimeoutMs = 10_000;
 
 /** Throws ConfigError if a file that a setting names cannot be used. */
 export function witnessing(parts: WitnessingParts): Witnessing {
-  const { config, ledger } = parts;
+  const { config, ledger, clock } = parts;
   const { witnessPolicy, witnessLogs, timestampUrl: url, timestampIntervalMs: intervalMs } = config;
   const files = new WitnessFiles(config.data);
   const isRolledBack = (): boolean => cosigning.isStopped;
@@ -66,59 +67,33 @@ export function witnessing(parts: WitnessingParts): Witnessing {
     followPolicy(parts, witnessPolicy, (policy) => (cosigning.policy = policy));
   const stamps = new Stamps(parts);
   const isAsking = (witnessPolicy ?? url) !== undefined;
-  const round = async (signal: AbortSignal): Promise<void> => {
+  const roundMs = Math.min(config.witnessIntervalMs, url === undefined ? Infinity : intervalMs);
+  /** Returns the delay before the next round. */
+  const round = async (signal: AbortSignal): Promise<number> => {
+    const beganMs = clock.monotonicMs();
     const checkpoint = await cosigning.round(signal);
     if (checkpoint !== undefined && url !== undefined)
       await stamps.stampIfDue(checkpoint, { url, intervalMs }, signal);
+    return Math.max(0, beganMs + Math.min(roundMs, cosigning.earlyMs ?? Infinity) - clock.monotonicMs());
   };
-  const roundMs = Math.min(config.witnessIntervalMs, url === undefined ? Infinity : intervalMs);
+  const start = async (): Promise<RunningChild> => {
+    await witness?.start();
+    if (!isAsking) return { stop: async () => {} };
+    await cosigning.start();
+    // The first round begins at once: a ledger that was put back is to learn that before it signs much.
+    return startJob({ clock, run: round });
+  };
   return {
     outsiders: isAsking
       ? { cosigning, firstStamp: (origin, holds) => stamps.first(origin, holds) }
       : undefined,
     doors: { witness, cosigned: () => (witnessPolicy === undefined ? undefined : cosigning.newest) },
-    async start() {
-      await witness?.start();
-      if (!isAsking) return { crashed: new Promise<Error>(() => {}), stop: async () => {} };
-      await cosigning.start();
-      return startRounds(parts.clock, () => Math.min(roundMs, cosigning.earlyMs ?? Infinity), round);
-    },
+    early: [{ name: "witnessing", stopTimeoutMs, start }],
+    places: () => (witness?.verifierKey === undefined ? [] : [["key of this witness", witness.verifierKey]]),
     metrics: () =>
       (witnessPolicy === undefined ? "" : cosigning.metrics()) +
       (url === undefined ? "" : stamps.metrics()) +
       (witness?.metrics() ?? ""),
-  };
-}
-
-/** The first round begins at once: a ledger that was put back is to learn that before it signs much. */
-function startRounds(
-  clock: Clock,
-  intervalMs: () => number,
-  round: (signal: AbortSignal) => Promise<void>,
-): RunningChild {
-  const stopped = new AbortController();
-  const crashed = Promise.withResolvers<Error>();
-  let cancel = (): void => {};
-  const run = async (): Promise<void> => {
-    const beganMs = clock.monotonicMs();
-    try {
-      await round(stopped.signal);
-    } catch (error) {
-      return crashed.resolve(asError(error));
-    }
-    if (stopped.signal.aborted) return;
-    cancel = clock.after(Math.max(0, beganMs + intervalMs() - clock.monotonicMs()), () => {
-      running = run();
-    });
-  };
-  let running = run();
-  return {
-    crashed: crashed.promise,
-    async stop() {
-      stopped.abort();
-      cancel();
-      await running;
-    },
   };
 }
 

@@ -7,7 +7,7 @@
 import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
 import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
-import { coalesced } from "./coalesced.ts";
+import { singleFlight } from "../tasks/serial.ts";
 import { dataPaths, fileBytes, requireFinishedCopy } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
@@ -70,8 +70,8 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
     commit: (commit) => access.write((writer, nextLog) => writer.commit(commit, nextLog)),
     discard: (log, after) => access.write((writer) => writer.discard(log, after)),
     erase: (steps) => access.write((writer) => writer.erase(steps)),
-    wipe: coalesced(() => access.wipe()),
-    compact: coalesced(() => access.write((writer) => writer.compact())),
+    wipe: singleFlight(() => access.wipe()),
+    compact: singleFlight(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),
     abort: () => (ended = access.end("abort")),
   };

@@ -7,14 +7,13 @@
 
 import { asError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
-import { limits } from "../core/limits.ts";
 import type { Notices } from "../core/log.ts";
 import { timestampsPrefix } from "../core/own-contexts.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import { decodeStored } from "../ledger/data-loss.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { appendOwnRecord, OwnContextReader } from "../own-contexts/own-context.ts";
 import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
 import { parseCheckpoint } from "../proofs/tlog/checkpoint.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
@@ -64,9 +63,8 @@ export class Stamps {
       if (Math.abs(nowMs - this.#stampedMs) >= intervalMs) {
         const response = await this.#ask(url, checkpoint, withDeadline(signal));
         const time = new Date(readTimestamp(response).timeMs);
-        const payload = encodeUtf8(JSON.stringify({ time, checkpoint, response: response.toBase64() }));
-        const entry = { key: "stamp", payload, metadata: [], receivedLamport: 0n, idempotencyKey: "" };
-        await ledger().append(timestampsPrefix + origin, entry, { minCopies: 0 });
+        const value = { time, checkpoint, response: response.toBase64() };
+        await appendOwnRecord(ledger(), timestampsPrefix + origin, { key: "stamp", value });
         this.#stampedMs = nowMs;
       }
       notices.clear(notice);
@@ -117,18 +115,9 @@ export class Stamps {
   /** Returns undefined if there is no such entry, or it cannot be read, or is no stamp: older versions let clients append there. */
   async #read(origin: string, sequence: number | "newest"): Promise<StoredStamp | undefined> {
     const { ledger, hasher } = this.#parts;
-    const [contextId, newestFirst] = [timestampsPrefix + origin, sequence === "newest"];
-    const afterSequence = sequence === "newest" ? 0n : BigInt(sequence - 1);
-    const page = { key: "", limit: 1, maxBytes: limits.readPageBytes, minSequence: 0n };
+    const reader = new OwnContextReader(ledger(), timestampsPrefix + origin);
     try {
-      const { entries } = await ledger().get({
-        ...page,
-        contextId,
-        newestFirst,
-        afterSequence,
-        resumeToken: new Uint8Array(),
-      });
-      const entry = entries[0] && decodeStored(entries[0]);
+      const entry = sequence === "newest" ? (await reader.newest()).entries[0] : await reader.at(sequence);
       if (entry === undefined) return undefined;
       const stored = JSON.parse(decodeUtf8(entry.payload)) as Record<"checkpoint" | "response", string>;
       const [checkpoint, response] = [stored.checkpoint, Uint8Array.fromBase64(stored.response)];

@@ -27,6 +27,7 @@ import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
 import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
 import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
+import { KeyedSerialQueue } from "../tasks/serial.ts";
 import { keyFile, type WitnessFiles } from "./files.ts";
 import { witnessLines } from "./metrics.ts";
 
@@ -51,7 +52,7 @@ export class Witness {
   readonly #parts: WitnessParts;
   #key: SigningKey | undefined;
   /** By origin: a request is checked and stored before the next one is looked at. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #turns = new KeyedSerialQueue();
   /** By origin: the root that was logged last as inconsistent. Anybody can repeat a request. */
   readonly #logged = new Map<string, string>();
   /** By origin: what this process has stored, and when. */
@@ -132,11 +133,9 @@ export class Witness {
     if (request.oldSize > size)
       return { status: 400, text: `the old size ${request.oldSize} is above the size ${size}` };
 
-    const turn = (this.#turns.get(origin) ?? Promise.resolve()).then(() =>
+    return await this.#turns.run(origin, () =>
       this.#advance(request, signed, checkpoint).catch((error: unknown) => this.#failed(origin, error)),
     );
-    this.#turns.set(origin, turn);
-    return await turn;
   }
 
   async #advance({ oldSize, hashes }: AddCheckpoint, note: Note, second: Checkpoint): Promise<WitnessAnswer> {

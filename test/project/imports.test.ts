@@ -21,14 +21,19 @@ const connect = ["@bufbuild/protobuf", "@bufbuild/protobuf/", "@connectrpc/conne
 /** Files of this machine, as every part uses them. */
 const files = ["system/admin-port.ts", "system/file-access.ts", "system/replace-file.ts"];
 
+/** Every folder may import this file. */
+const everywhere = "tasks/serial.ts";
+
 const rules: Readonly<Record<string, Rule>> = {
   core: { mayUse: none, packages: none },
+  tasks: { mayUse: ["core"], packages: none },
+  "own-contexts": { mayUse: ["core", "ledger"], packages: ["node:crypto"] },
   supervisor: { mayUse: ["core"], packages: none },
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
   system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "node:"] },
   ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure"], packages: none },
-  erasure: { mayUse: ["core", "ledger", "proofs", "damage", "system/in-lanes.ts"], packages: none },
+  erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
   snapshots: { mayUse: ["core", "ledger", "proofs", "damage"], packages: none },
   damage: { mayUse: ["core", "ledger", "proofs", "store"], packages: ["node:"] },
@@ -40,7 +45,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "ledger", "proofs", "damage", "store", "system", "erasure/carry-out-offline.ts"],
     packages: ["bun:sqlite", "node:"],
   },
-  access: { mayUse: ["core", "ledger", "proofs", "snapshots"], packages: ["node:"] },
+  access: { mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots"], packages: ["node:"] },
   backup: {
     mayUse: [
       "core",
@@ -48,6 +53,8 @@ const rules: Readonly<Record<string, Rule>> = {
       "proofs",
       "damage",
       "copy",
+      "own-contexts",
+      "tasks",
       "erasure/carry-out-offline.ts",
       "store/data-directory.ts",
       "system",
@@ -57,7 +64,7 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: [...connect, "node:"],
   },
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
-  quotas: { mayUse: ["core", "access", "ledger", "snapshots"], packages: none },
+  quotas: { mayUse: ["core", "access", "ledger", "own-contexts", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
   otel: {
     mayUse: ["core", "access", "ledger", "rpc", "client/split-value.ts", "system/in-lanes.ts"],
@@ -73,7 +80,7 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["@modelcontextprotocol/", "node:"],
   },
   witness: {
-    mayUse: ["core", "ledger", "proofs", "rpc/exposition.ts", "rpc/http/witness-routes.ts"],
+    mayUse: ["core", "ledger", "own-contexts", "proofs", "rpc/exposition.ts", "rpc/http/witness-routes.ts"],
     packages: ["node:"],
   },
   console: { mayUse: none, packages: none },
@@ -101,6 +108,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: [
       ...["core", "config.ts", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "gen", "server/extension.ts", "server/repeatedly.ts"],
+      "server/feature.ts",
     ],
     packages: [...connect, "bun:sqlite", "node:"],
   },
@@ -122,6 +130,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "backup/backup-tools.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
+      "tasks/or-aborted.ts",
       ...files,
     ],
     // proto/ is the project's own folder: the executable carries the text of its files.
@@ -130,7 +139,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
-      ...["identity", "quotas", "witness", "mcp/memory-address.ts"],
+      ...["identity", "quotas", "witness", "tasks", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],
@@ -276,5 +285,7 @@ function allowed(reference: string, top: string, rule: Rule): boolean {
     );
   }
   const inside = reference.slice("src/".length);
-  return [top, ...rule.mayUse].some((target) => inside === target || inside.startsWith(`${target}/`));
+  return [top, everywhere, ...rule.mayUse].some(
+    (target) => inside === target || inside.startsWith(`${target}/`),
+  );
 }

@@ -54,6 +54,7 @@ for (const part of [
   "watch",
   "log",
   "scrub",
+  "erasure",
   "replication",
   "servers/grpc",
   "servers/http",

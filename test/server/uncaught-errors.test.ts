@@ -16,7 +16,7 @@ async function run(...args: readonly string[]): Promise<{ code: number; out: str
   }
 }
 
-test("a failure that nobody waits for restarts the part in which it happens, whichever of the eight that is", async () => {
+test("a failure that nobody waits for restarts the part in which it happens, whichever of the nine that is", async () => {
   const { out, err } = await run("test/server/failing-parts.ts");
   expect({ out: JSON.parse(out || "null"), err }).toEqual({
     out: {
@@ -26,6 +26,7 @@ test("a failure that nobody waits for restarts the part in which it happens, whi
         "ledger/watch": 2,
         "ledger/log": 1,
         "ledger/scrub": 1,
+        "ledger/erasure": 1,
         "ledger/replication": 1,
         "ledger/servers/grpc": 2,
         "ledger/servers/http": 2,

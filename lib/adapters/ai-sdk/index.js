@@ -5,7 +5,7 @@
  */
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
-import { InOrder } from "../in-order.js";
+import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { requiredNameOf } from "../names.js";
 import { follow } from "./follow.js";
 import { produce } from "./produce.js";
@@ -30,7 +30,7 @@ export function createResumableStreamContext(options) {
         return new StreamLog(ledger, await contextOf(id));
     };
     // Retries after an outage land in any order, and a stop or a deletion must find the stream that was started before it.
-    const changes = new InOrder();
+    const changes = new KeyedSerialQueue();
     const inOrder = (id, change, skipCharacters) => changes.run(id, async () => await change(await open(id, skipCharacters)));
     const openSettled = async (id, skipCharacters) => {
         await changes.settled(id);

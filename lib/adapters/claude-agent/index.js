@@ -5,7 +5,7 @@
  */
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
-import { InOrder } from "../in-order.js";
+import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { Summaries } from "./summaries.js";
 import { appendLines, isLine } from "./transcript.js";
@@ -16,7 +16,7 @@ export class LedgerSessionStore {
     #ledger;
     #prefix;
     #summaries;
-    #writes = new InOrder();
+    #writes = new KeyedSerialQueue();
     constructor(options) {
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";

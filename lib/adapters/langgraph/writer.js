@@ -4,7 +4,7 @@
  * @module
  */
 import { erasureKey } from "../erase.js";
-import { InOrder } from "../in-order.js";
+import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
 import { checkpointKey, entryOf } from "./layout.js";
 import { Recent } from "./recent.js";
@@ -12,7 +12,7 @@ const rememberedMax = 10_000;
 export class CheckpointWriter {
     #outbox;
     #values;
-    #order = new InOrder();
+    #order = new KeyedSerialQueue();
     /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
     #parents = new Recent(rememberedMax);
     /** The greatest checkpoint id that was seen in each namespace. */

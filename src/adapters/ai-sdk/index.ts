@@ -6,7 +6,7 @@
 
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
-import { InOrder } from "../in-order.ts";
+import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
@@ -76,7 +76,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     return new StreamLog(ledger, await contextOf(id));
   };
   // Retries after an outage land in any order, and a stop or a deletion must find the stream that was started before it.
-  const changes = new InOrder();
+  const changes = new KeyedSerialQueue();
   const inOrder = <T>(
     id: string,
     change: (log: StreamLog) => Promise<T>,

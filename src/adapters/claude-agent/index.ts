@@ -7,7 +7,7 @@
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
-import { InOrder } from "../in-order.ts";
+import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
 import { Summaries } from "./summaries.ts";
@@ -26,7 +26,7 @@ export class LedgerSessionStore {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
   readonly #summaries: Summaries | undefined;
-  readonly #writes = new InOrder();
+  readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
     this.#ledger = connect(options);

@@ -7,7 +7,7 @@
 import type { ChannelVersions, Checkpoint, CheckpointMetadata } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { erasureKey } from "../erase.ts";
-import { InOrder } from "../in-order.ts";
+import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import type { ChannelValues } from "./channel-values.ts";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
 import { checkpointKey, entryOf, type Namespace, type Thread } from "./layout.ts";
@@ -45,7 +45,7 @@ const rememberedMax = 10_000;
 export class CheckpointWriter {
   readonly #outbox: Outbox;
   readonly #values: ChannelValues;
-  readonly #order = new InOrder();
+  readonly #order = new KeyedSerialQueue();
   /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
   readonly #parents = new Recent<Parent>(rememberedMax);
   /** The greatest checkpoint id that was seen in each namespace. */

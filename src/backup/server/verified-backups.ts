@@ -4,11 +4,10 @@
  * @module
  */
 
-import { limits } from "../../core/limits.ts";
-import { encodeUtf8 } from "../../core/utf8.ts";
-import { decodeStored } from "../../ledger/data-loss.ts";
+import { appendOwnRecord, OwnContextReader } from "../../own-contexts/own-context.ts";
 import { metricLines } from "../../rpc/exposition.ts";
 import type { Check } from "../../rpc/health-service.ts";
+import { type BackgroundJob, startJob } from "../../tasks/background-job.ts";
 import type { BackupParts } from "./backup-service.ts";
 
 const contextId = "converge-ledger/backups";
@@ -40,23 +39,18 @@ export class VerifiedBackups {
     this.#parts = parts;
   }
 
-  /** Reads what was recorded, and what other nodes record until `signal` fires. */
-  follow(signal: AbortSignal): void {
+  /** Reads the newest record, and then those of other nodes. */
+  follow(): BackgroundJob {
     const { ledger, clock } = this.#parts;
-    let cancel = (): void => {};
-    const look = async (): Promise<void> => {
-      try {
+    return startJob({
+      clock,
+      run: async () => {
         if (this.#seen === undefined || ledger.hasOthers) await this.#read();
-      } catch {
-        // Other lines of /readyz say why the ledger does not answer.
-      }
-      if (!signal.aborted) cancel = clock.after(pollMs, begin);
-    };
-    const begin = (): void => {
-      look().catch(reportError);
-    };
-    signal.addEventListener("abort", () => cancel());
-    begin();
+        return pollMs;
+      },
+      // No notice: other lines of /readyz say why the ledger does not answer.
+      retry: { backoff: { firstMs: pollMs, maxMs: pollMs } },
+    });
   }
 
   /** Rejects with LedgerError or StoreError. */
@@ -67,12 +61,7 @@ export class VerifiedBackups {
     await this.#read();
     if (takenAtMs < (this.#newest?.takenAtMs ?? 0)) return;
     const metadata = [[takenAtName, new Date(takenAtMs).toISOString()]] as const;
-    const entry = { key, payload: encodeUtf8(JSON.stringify(sums)), metadata };
-    await this.#parts.ledger.append(
-      contextId,
-      { ...entry, receivedLamport: 0n, idempotencyKey: "" },
-      { minCopies: 0 },
-    );
+    await appendOwnRecord(this.#parts.ledger, contextId, { key, value: sums, metadata });
     await this.#read();
   }
 
@@ -100,12 +89,9 @@ export class VerifiedBackups {
       this.#seen ??= 0;
       return;
     }
-    const { entries, latestSequence } = await ledger.get({
-      ...{ contextId, key, newestFirst: true, limit: 1, maxBytes: limits.readPageBytes },
-      ...{ afterSequence: 0n, minSequence: 0n, resumeToken: new Uint8Array() },
-    });
+    const { entries, latestSequence } = await new OwnContextReader(ledger, contextId).newest(key);
     this.#seen = latestSequence;
-    for (const { metadata, appendedAtNs } of entries.map((row) => decodeStored(row))) {
+    for (const { metadata, appendedAtNs } of entries) {
       const takenAtMs = Date.parse(new Map(metadata).get(takenAtName) ?? "");
       if (!Number.isNaN(takenAtMs))
         this.#newest = { takenAtMs, verifiedAtMs: Number(appendedAtNs / 1_000_000n) };

@@ -18,7 +18,7 @@ import { GossipNode, type GossipNodeOptions } from "./gossip-node.ts";
 import { HandOver } from "./hand-over.ts";
 import { isOwnPlace } from "./seeds.ts";
 import type { RunFile } from "../peers/run-file.ts";
-import { Turns } from "../replication/parts.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import { refusals } from "../swim/wire/messages.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
@@ -81,7 +81,7 @@ export class GossipCluster implements Cluster {
   /** Whether the part that gossips runs, be it that this node has left. */
   #isOn = false;
   /** The last of what begins and ends lives, one after the other: two at a time would want the same port. */
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
 
   constructor(options: GossipClusterOptions) {
     this.#options = options;

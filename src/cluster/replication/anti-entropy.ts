@@ -1,5 +1,6 @@
 import { othersAlive } from "../rules/view.ts";
-import { logFailure, pageMax, type ReplicationInside, type ReplicationParts, Turns } from "./parts.ts";
+import { logFailure, pageMax, type ReplicationInside, type ReplicationParts } from "./parts.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import type { Digested } from "./context-replica.ts";
 import { bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
 import type { BucketsRequest, BucketsResult, DigestEntry, PeerCalls } from "../rules/peer-messages.ts";
@@ -157,7 +158,7 @@ type Counted = Omit<Digested, "isSaved">;
  */
 export class DigestKeeper {
   readonly #parts: DigestKeeperParts;
-  readonly #turns = new Turns();
+  readonly #turns = new SerialQueue();
   readonly #digests = new Map<string, Digest>();
   /** Contexts that are not in the sums as they are, with what is. */
   readonly #dirty = new Map<string, Counted | undefined>();

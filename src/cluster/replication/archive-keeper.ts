@@ -1,14 +1,8 @@
 import { hasReason } from "../rules/failures.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import type { ForkExchange } from "./fork-exchange.ts";
-import {
-  askHolding,
-  logFailure,
-  type ReplicationInside,
-  replicationTiming,
-  RetriedWork,
-  Turns,
-} from "./parts.ts";
+import { askHolding, logFailure, type ReplicationInside, replicationTiming, RetriedWork } from "./parts.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import { notHome } from "./refusals.ts";
 import type { Replicas } from "./replicas.ts";
 import type { Replication } from "./replication.ts";
@@ -39,7 +33,7 @@ const retryMsMax = 30_000;
  */
 export class ArchiveKeeper {
   readonly #parts: ArchiveKeeperParts;
-  readonly #merging = new Turns();
+  readonly #merging = new SerialQueue();
   readonly #offering: RetriedWork;
   #pending = 0;
 

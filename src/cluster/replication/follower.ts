@@ -6,7 +6,8 @@ import { adopt, cut } from "./adoption.ts";
 import { Leader, type LeaderUses } from "./leader.ts";
 import { LocalCopy } from "./local-copy.ts";
 import type { ReplicationCounts } from "./open-contexts.ts";
-import { askHolding, type ReplicationParts, Turns } from "./parts.ts";
+import { askHolding, type ReplicationParts } from "./parts.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import type {
   AdoptRequest,
   Holding,
@@ -39,7 +40,7 @@ export class Follower extends LocalCopy {
   /** This node as the leader, while it is: until a later one is heard of. */
   readonly leader: Leader;
   /** Histories of other nodes that are taken, one after the other. */
-  readonly adoptions = new Turns();
+  readonly adoptions = new SerialQueue();
   readonly uses: ContextUses;
 
   constructor(parts: ReplicationParts, state: ContextState, uses: ContextUses) {

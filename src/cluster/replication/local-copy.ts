@@ -1,5 +1,6 @@
 import { packedHashes } from "./incoming-rows.ts";
-import { type ReplicationParts, replicationTiming, Turns } from "./parts.ts";
+import { type ReplicationParts, replicationTiming } from "./parts.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import { deposed } from "./refusals.ts";
 import { type SharedContext, sharedOf } from "./shared-context.ts";
 import { type Epoch, noEpoch, sameEpoch } from "../rules/epoch.ts";
@@ -20,7 +21,7 @@ export class LocalCopy {
   readonly state: ContextState;
   readonly parts: ReplicationParts;
   /** What is written about the context, one after the other. */
-  readonly turns = new Turns();
+  readonly turns = new SerialQueue();
   /** The edge of the tree over all entries, if it is known. */
   #tip: { readonly frontier: Frontier; readonly root: Uint8Array } | undefined;
   #cancelSave: (() => void) | undefined;

@@ -6,7 +6,7 @@
 
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import { type Compacted, DatabaseError, type ErasureStep, type StoreNews } from "../../ledger/store-port.ts";
-import { coalesced } from "../coalesced.ts";
+import { singleFlight } from "../../tasks/serial.ts";
 import { type Query, records } from "./connection.ts";
 import type { Database } from "./database.ts";
 import { theRow } from "./presence.ts";
@@ -34,7 +34,7 @@ export async function erase(query: Query, steps: readonly ErasureStep[]): Promis
 /** Returns a function that tells of erasures since its last call. The first call only notes where they stand. */
 export function erasureNews(query: Query, erased: StoreNews["erased"]): () => Promise<void> {
   let seen: bigint | null = null;
-  return coalesced(async () => {
+  return singleFlight(async () => {
     const rows = await query<[bigint, Buffer | null]>(
       "SELECT * FROM ledger.erased_since($1, $2)",
       seen,

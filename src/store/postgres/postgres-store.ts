@@ -16,7 +16,7 @@ import {
   type StoreNews,
   type WholeStore,
 } from "../../ledger/store-port.ts";
-import { coalesced } from "../coalesced.ts";
+import { singleFlight } from "../../tasks/serial.ts";
 import { copyUnfinished } from "../data-directory.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
@@ -195,8 +195,8 @@ export class Postgres implements OtherWriters {
         this.#hints.erased();
         await this.#lookForErasures();
       },
-      wipe: coalesced(() => wipe(database)),
-      compact: coalesced(() => compact(database)),
+      wipe: singleFlight(() => wipe(database)),
+      compact: singleFlight(() => compact(database)),
     };
   }
 

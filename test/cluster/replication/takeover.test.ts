@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Follower } from "../../../src/cluster/replication/follower.ts";
-import { Turns } from "../../../src/cluster/replication/parts.ts";
+import { SerialQueue } from "../../../src/tasks/serial.ts";
 import { CatchUp, takeOver } from "../../../src/cluster/replication/takeover.ts";
 import type { Holding, PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";
@@ -14,7 +14,7 @@ const position = { latest: 5, root };
 
 test("a takeover asks the holders that stand when it promises itself, not those it began with", async () => {
   const fake = new FakeParts();
-  const turns = new Turns();
+  const turns = new SerialQueue();
   const begun: (readonly string[])[] = [];
   const leader = {
     ...{ heard: later, seesPromises: () => true, hear: () => {} },

@@ -1,0 +1,25 @@
+import { parseRetention } from "../core/retention.ts";
+import { startUpkeep } from "../erasure/upkeep.ts";
+import { erasureService } from "../rpc/erasure-service.ts";
+import type { Feature } from "./feature.ts";
+import type { Foundation } from "./foundation.ts";
+
+const stopTimeoutMs = 10_000;
+
+/** Erasure on request, and in the background for pending records and for `--retain`. */
+export function erasureFeature({ config, clock, notices, extension, local: ledger }: Foundation): Feature {
+  const local = ledger.erasures;
+  const erasures = extension?.erasures ?? local;
+  const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
+  return {
+    services: [erasureService(erasures, local)],
+    early: [
+      {
+        name: "erasure",
+        stopTimeoutMs,
+        start: async () => startUpkeep({ local, erasures, rules, clock, notices }),
+      },
+    ],
+    places: () => config.retain.map((rule) => ["retain", rule]),
+  };
+}

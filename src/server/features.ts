@@ -1,0 +1,38 @@
+/**
+ * The features of a server. A new one is a function that returns a {@link Feature}, and a line in the list here.
+ *
+ * @module
+ */
+
+import { accessFeature, type Access } from "./access.ts";
+import { backupsFeature } from "./backups.ts";
+import { callerSources } from "./caller-sources.ts";
+import { erasureFeature } from "./erasure.ts";
+import type { Feature } from "./feature.ts";
+import type { Foundation } from "./foundation.ts";
+import { groupsFeature } from "./groups.ts";
+import { postgresFeature } from "./on-postgres.ts";
+import { quotasFeature } from "./tenant-limits.ts";
+
+export interface Features {
+  /** In the order in which they start. */
+  readonly features: readonly Feature[];
+  readonly gates: Access["gates"];
+}
+
+/** Rejects with ConfigError if a file that a setting names cannot be used. */
+export async function createFeatures(server: Foundation): Promise<Features> {
+  const quotas = quotasFeature(server);
+  const access = accessFeature(server, { sources: await callerSources(server), writesOf: quotas.writesOf });
+  const features = [
+    postgresFeature(server),
+    erasureFeature(server),
+    server.extension,
+    groupsFeature(server),
+    backupsFeature(server),
+    server.witnessing,
+    quotas,
+    access,
+  ];
+  return { features: features.filter((feature) => feature !== undefined), gates: access.gates };
+}

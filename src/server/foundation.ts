@@ -1,0 +1,129 @@
+/**
+ * The ledger of a server with its store, keys and clock: everything that features build on.
+ *
+ * @module
+ */
+
+import { formatHostPort, type ServerConfig } from "../config.ts";
+import type { Hasher } from "../core/hasher.ts";
+import type { Log } from "../core/log.ts";
+import type { Clock } from "../core/ports.ts";
+import { loadHasher } from "../hash/load-hasher.ts";
+import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
+import { Ledger } from "../ledger/ledger.ts";
+import type { OpenStore } from "../ledger/store-port.ts";
+import { NodeSigner } from "../proofs/keys/node-signer.ts";
+import type { PrometheusMetrics } from "../rpc/metrics.ts";
+import type { Postgres } from "../store/postgres/postgres-store.ts";
+import { ReplaceableStore } from "../store/replaceable-store.ts";
+import { createZstd, inflate } from "../system/decoders.ts";
+import { Renewals } from "../system/renewals.ts";
+import { systemRandom } from "../system/system-clock.ts";
+import type { Extension, ServerInside } from "./extension.ts";
+import type { NoticeBoard } from "./notice-board.ts";
+import { plugged } from "./plugged.ts";
+import { damageReports, dateReports, RefusalLog, WriteAbility } from "./reports.ts";
+import type { Witnessing } from "./witnessing.ts";
+
+export interface FoundationOptions {
+  readonly config: ServerConfig;
+  readonly log: Log;
+  readonly build: { readonly version: string; readonly runtime: string };
+  /** Opens the storage; called once for every start of that part. Rejects with StoreOpenError. */
+  readonly openStore: () => Promise<OpenStore>;
+  /** Set if `openStore` opens this database. */
+  readonly postgres?: Postgres | undefined;
+  /** Takes the warnings of all parts. */
+  readonly notices: NoticeBoard;
+  /** Shows text that must not be in the log: the first token. */
+  readonly print?: (text: string) => void;
+  /** Set if no person runs this server: it has `admin.token` before it is started, a new one if that was lost. */
+  readonly isLocalMemory?: boolean;
+}
+
+/** Links to the rest of the server. The functions are called once the storage is open. */
+export interface ServerLinks extends Pick<ServerInside, "ports" | "changed" | "draining"> {
+  readonly clock: Clock;
+  readonly onCommit: PrometheusMetrics["commit"];
+}
+
+export interface Foundation extends FoundationOptions, ServerLinks {
+  readonly hasher: Hasher;
+  readonly signer: NodeSigner;
+  readonly renewals: Renewals;
+  readonly storage: ReplaceableStore;
+  readonly ledgerParts: ServerInside["ledgerParts"];
+  /** The ledger on this node's store. */
+  readonly local: Ledger;
+  /** Answers clients: the local ledger, or the extension's. */
+  readonly ledger: LedgerApi & StoredKeys;
+  readonly extension: Extension | undefined;
+  readonly witnessing: Witnessing | undefined;
+}
+
+/** Opens nothing yet. Rejects with ConfigError if a file that a setting names cannot be used. */
+export async function createFoundation(options: FoundationOptions, links: ServerLinks): Promise<Foundation> {
+  const { config, log, notices, postgres } = options;
+  const { clock } = links;
+  const renewals = new Renewals(clock, notices);
+  const storage = new ReplaceableStore();
+  const hasher = await loadHasher();
+  const { data: directory, keyFile, logName, nodeName } = config;
+  const isShared = postgres !== undefined;
+  const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
+  const base = { ...options, ...links, renewals, storage, hasher, signer };
+  const witnessing: Witnessing | undefined =
+    (config.witnessPolicy ?? config.witnessLogs ?? config.timestampUrl) === undefined
+      ? undefined
+      : (await import("./witnessing.ts")).witnessing({
+          ...base,
+          random: systemRandom,
+          ledger: () => ledger,
+          peerKeys: async (origin) => (await extension?.peerKeys?.(origin)) ?? [],
+        });
+  const ability = new WriteAbility({
+    trouble: () => local.appendTrouble,
+    damaged: () => local.scrubbed.damaged,
+  });
+  const refusals = new RefusalLog({ log, notices, nowMs: () => clock.monotonicMs() });
+  const ledgerParts: ServerInside["ledgerParts"] = {
+    store: storage.store,
+    others: postgres,
+    clock,
+    random: systemRandom,
+    hasher,
+    zstd: createZstd(),
+    inflate,
+    observer: {
+      commit(commit) {
+        ability.committed();
+        refusals.committed();
+        links.onCommit(commit);
+      },
+      refused: (error) => refusals.refused(error),
+      ...damageReports(log, links.changed),
+      ...dateReports(log, notices),
+    },
+    signer,
+    outsiders: witnessing?.outsiders,
+    scrubRate: config.scrubRate,
+  };
+  const extension = plugged[0]?.({
+    ...base,
+    ledgerParts,
+    version: options.build.version,
+    identity: () => ({ ...signer.identity, logName: signer.logName }),
+    canWrite: () => ability.isAble,
+  });
+  const local: Ledger = extension?.local ?? new Ledger(ledgerParts);
+  const ledger: Foundation["ledger"] = extension?.ledger ?? local;
+  return { ...base, ledgerParts, local, ledger, extension, witnessing };
+}
+
+/** Returns the addresses of the listeners, once they listen. */
+export function addressesOf({ config, ports }: Foundation): { rpcAddress: string; httpAddress: string } {
+  return {
+    rpcAddress: formatHostPort({ ...config.grpc, port: ports().grpc }),
+    httpAddress: formatHostPort({ ...config.http, port: ports().http }),
+  };
+}

@@ -1,0 +1,54 @@
+import { refused } from "../core/reasons.ts";
+import { shuttingDown } from "../rpc/shutdown.ts";
+import type { SupervisionTree } from "../supervisor/supervision-tree.ts";
+import type { Clock } from "../core/ports.ts";
+import type { Feature } from "./feature.ts";
+import type { Foundation } from "./foundation.ts";
+import type { Listeners } from "./listening.ts";
+
+/** For {@link Feature.close}, before the grace period. */
+const closeMs = 500;
+/** The end of the grace period, in which calls that are cut tell their clients so. */
+const lastWordsMs = 250;
+/** After the grace period: for the last answers, and for closing the storage. */
+const lastStepsMs = 1500;
+
+export interface RunningServer {
+  readonly foundation: Foundation;
+  readonly features: readonly Feature[];
+  readonly listening: Listeners;
+  readonly tree: SupervisionTree;
+  /** Aborted when the grace period begins. */
+  readonly draining: AbortController;
+  /** Aborted when open calls are cut. */
+  readonly over: AbortController;
+}
+
+/** Closes the features, ends watches, lets calls end within the grace period, and stops all parts. Never rejects. */
+export async function stopGracefully(server: RunningServer): Promise<void> {
+  const { features, listening, tree, draining, over } = server;
+  const { config, log, clock, local, extension } = server.foundation;
+  await endsWithin(clock, closeMs, Promise.all(features.map(async (feature) => await feature.close?.())));
+  draining.abort(shuttingDown());
+  const goingAway = refused("SHUTTING_DOWN", "the server is shutting down");
+  local.endWatches(goingAway);
+  extension?.endWatches(goingAway);
+  const cancelCut = clock.after(Math.max(0, config.drainMs - lastWordsMs), () => over.abort(shuttingDown()));
+  // The listeners stop together, so that they share the grace period; the tree stops its parts one after another.
+  const stopped = Promise.all([
+    listening.grpc.running?.stop(config.drainMs),
+    listening.http.running?.stop(config.drainMs),
+    tree.stop(),
+  ]);
+  const graceMs = Math.max(config.drainMs, extension?.goodByeMs ?? 0);
+  // No acknowledged entry depends on an orderly end.
+  if (!(await endsWithin(clock, graceMs + lastStepsMs, stopped)))
+    log.warn("the stop was cut short: a part did not end in time", { tree: tree.state() });
+  cancelCut();
+}
+
+async function endsWithin(clock: Clock, limitMs: number, work: Promise<unknown>): Promise<boolean> {
+  const late = Promise.withResolvers<false>();
+  const cancel = clock.after(limitMs, () => late.resolve(false));
+  return await Promise.race([work.then(() => true), late.promise]).finally(cancel);
+}
