@@ -1,5 +1,6 @@
 import { mkdir, symlink } from "node:fs/promises";
 import { freePort } from "../../scripts/bench/run/free-port.ts";
+import { goCache } from "../../scripts/steps/go-cache.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { linkPackages } from "../support/linked-packages.ts";
@@ -27,6 +28,7 @@ export async function openPageFolder(): Promise<PageFolder> {
   const env = {
     PATH: `${path}/bin:${process.env["PATH"] ?? ""}`,
     HOME: path,
+    ...goCache,
     CONVERGE_LEDGER_HTTP: `127.0.0.1:${ports[8080]}`,
     CONVERGE_LEDGER_GRPC: `127.0.0.1:${ports[50051]}`,
     CONVERGE_LEDGER_URL: `http://127.0.0.1:${ports[8080]}`,
@@ -55,7 +57,9 @@ export async function openPageFolder(): Promise<PageFolder> {
     imports ||= command.imports;
     const script = scriptOf(atPorts(`${block.first}${command.shell}`, ports), block.line);
     const child = Bun.spawn(["bash", "-c", script], {
-      ...{ cwd: path, env, detached: true },
+      cwd: path,
+      env,
+      detached: true,
       stdio: ["ignore", "pipe", "pipe"],
     });
     groups.push(child.pid);

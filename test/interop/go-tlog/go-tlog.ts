@@ -7,6 +7,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { goCache } from "../../../scripts/steps/go-cache.ts";
 import { capture } from "../../../scripts/steps/run.ts";
 import { lines } from "../../support/lines.ts";
 
@@ -59,9 +60,8 @@ async function missing(): Promise<string | undefined> {
 export async function buildGo(source: string, directory: string): Promise<string> {
   const program = join(directory, "program");
   const env = {
-    CGO_ENABLED: "0",
+    ...goCache,
     GO111MODULE: "off",
-    GOCACHE: join(directory, "cache"),
     GOFLAGS: "",
     GOPATH: packages,
     GOPROXY: "off",

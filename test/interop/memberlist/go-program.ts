@@ -6,6 +6,7 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { goCache } from "../../../scripts/steps/go-cache.ts";
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { capture } from "../../../scripts/steps/run.ts";
 
@@ -33,10 +34,8 @@ async function build(): Promise<string> {
   mkdirSync(directory, { recursive: true });
   const program = join(directory, "memberlist-peer");
   const env = {
-    // Without cgo, Go compiles much of its standard library anew.
-    CGO_ENABLED: Bun.which("gcc") === null ? "0" : "1",
+    ...goCache,
     GO111MODULE: "off",
-    GOCACHE: join(directory, "go-cache"),
     GOFLAGS: "",
     GOPATH: packages,
     GOPROXY: "off",
