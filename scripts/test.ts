@@ -1,31 +1,45 @@
 /**
- * Runs the tests from a fresh checkout: installs what is missing, and builds the executable they drive. Arguments go to
- * `bun test`: `npm test -- rpc/proofs` runs the files with that in their paths, and builds only what they ask for. The checks of
- * scripts/check.ts are tests too.
+ * Runs the tests from a fresh checkout: installs what is missing, and builds the executable they drive.
+ *
+ *   npm test                       the quick tier
+ *   npm test -- --all              both tiers; the checks of scripts/check.ts are in the long one
+ *   npm test -- rpc/proofs         the files of both tiers with that in their paths; builds only what they ask for
+ *   npm test -- --without-peers    with only Node, git and basic commands on the PATH
+ *
+ * Other arguments go to `bun test`.
  *
  * @module
  */
 
+import { barePath } from "./steps/bare-path.ts";
+import { goCache, warmGoCache } from "./steps/go-cache.ts";
 import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun, run } from "./steps/run.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
+import { longTier, timingsFile } from "./steps/test-tiers.ts";
 
 /** More than there are cores in small machines: a test of servers mostly waits for them. */
 const workers = 6;
-/** How long each file takes, so that the longest begin first. `npm test -- --update-timings` measures them anew. */
-const timings = "test/timings.json";
 
-const options = Bun.argv.slice(2);
-if (options.every((option) => option.startsWith("-"))) await mustRun([bun, "scripts/build.ts"]);
-else {
+const given = Bun.argv.slice(2);
+const [wantsAll, hidesPeers] = [given.includes("--all"), given.includes("--without-peers")];
+const options = given.filter((option) => option !== "--all" && option !== "--without-peers");
+const hasPattern = options.some((option) => !option.startsWith("-"));
+
+if (hasPattern) {
   await installDependencies();
   await mustRun([bun, "scripts/wasm.ts"]);
-}
+} else await mustRun([bun, "scripts/build.ts"]);
 await installFrameworks();
+if (wantsAll && !hidesPeers) await warmGoCache();
+
 // Every file gets its own process state: files that share one have been seen to leak into each other.
-const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timings}`];
+const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timingsFile}`];
+const leftOut = wantsAll || hasPattern ? [] : longTier.map((pattern) => `--path-ignore-patterns=${pattern}`);
 using environment = testEnvironment();
+using path = hidesPeers ? barePath() : undefined;
+const env = { ...environment.env, ...goCache, ...(path && { PATH: path.PATH }) };
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
-process.exitCode = await run([bun, "test", ...settings, ...options], { env: environment.env });
+process.exitCode = await run([bun, "test", ...settings, ...leftOut, ...options], { env });

@@ -10,8 +10,7 @@ import { projectRoot } from "../../scripts/steps/project.ts";
 const name = String.raw`@?converge-ledger(?![\w.-])`;
 const flags = String.raw`(?: +-(?!-no-install\b)[\w=-]*)`;
 const downloads = [
-  // The command alone in backticks names the launcher, and tells nobody to run it.
-  String.raw`\bnpx +${name}(?!\x60)`,
+  String.raw`\bnpx +${name}`,
   String.raw`\bnpx${flags}+ +${name}`,
   String.raw`\b(?:bunx|bun x|npm exec|npm x|pnpx|(?:pnpm|yarn) dlx)${flags}* +${name}`,
   String.raw`\b(?:npm|pnpm|yarn|bun|deno) +(?:install|i|add)(?: +[\w@/{},=.-]+)*? +${name}`,
@@ -44,7 +43,7 @@ test.each([
 });
 
 test("no page, example, help text or message downloads the package by its name", async () => {
-  const patterns = ["README.md", "{bin,console,deploy,docs,examples,proto,scripts,src}/**/*"];
+  const patterns = ["*.md", "{bin,console,deploy,docs,examples,proto,scripts,src}/**/*"];
   const paths = patterns.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync({ cwd: projectRoot })]);
   expect(paths).toEqual(expect.arrayContaining(["README.md", "docs/mcp.md", "bin/converge-ledger.js"]));
   const found: string[] = [];

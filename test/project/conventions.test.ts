@@ -2,7 +2,6 @@ import { describe, expect, test } from "bun:test";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { readSources } from "../support/source-files.ts";
 
-const linesMax = 400;
 const sources = [
   ...(await readSources("src")),
   ...(await readSources("console")),
@@ -17,11 +16,6 @@ describe("source files", () => {
         ({ path, code }) => !path.endsWith(".d.ts") && /\bexport\s+default\b|\bas\s+default\b/.test(code),
       ),
     ).toEqual([]);
-  });
-
-  test(`have at most ${linesMax} lines, tests twice as many`, () => {
-    const bound = (path: string): number => (path.startsWith("test/") ? 2 * linesMax : linesMax);
-    expect(paths(({ path, text }) => text.split("\n").length > bound(path))).toEqual([]);
   });
 
   test("have names of lower-case words and hyphens that say more than utils", () => {

@@ -1,0 +1,58 @@
+/**
+ * The two tiers of tests. The long tier is listed here; all other files are the quick tier, which must pass within 4 minutes on 2 cores.
+ *
+ * @module
+ */
+
+import { projectRoot } from "./project.ts";
+
+/** The duration of each file, so that the longest begin first. `npm test -- --all --update-timings` measures them. */
+export const timingsFile = "test/timings.json";
+
+const longFolders = [
+  "bench",
+  "console",
+  "deploy",
+  "docs",
+  "e2e",
+  "examples",
+  "interop",
+  "package",
+  "postgres",
+  "sim",
+  "trials",
+];
+
+/** Files of other folders that take about 15 s or more. */
+const longFiles = [
+  "adapters/ai-sdk/browser",
+  "adapters/langgraph/saver",
+  "adapters/langgraph/validation",
+  "backup/commands",
+  "cli/executable",
+  "cli/export/export",
+  "client/restarts",
+  "cluster/membership/gossip-cluster",
+  "cluster/replication/repair",
+  "damage/verification",
+  "erasure/cluster",
+  "project/check",
+  "quotas/servers",
+  "rpc/fast-paths",
+  "store/kill",
+  "store/power-loss",
+  "store/wipe",
+  "witness/cosigned",
+];
+
+/** Glob patterns from the project's root. */
+export const longTier: readonly string[] = [
+  ...longFolders.map((folder) => `test/${folder}/**`),
+  ...longFiles.map((file) => `test/${file}.test.ts`),
+];
+
+/** Returns the paths of the test files of both tiers, from the project's root. */
+export function testFiles(): string[] {
+  const paths = new Bun.Glob("test/**/*.test.{ts,tsx}").scanSync(projectRoot);
+  return [...paths].filter((path) => !path.includes("/node_modules/")).toSorted();
+}
