@@ -369,6 +369,9 @@ export class Admission {
   #letIn(): void {
     this.#isLetIn = true;
     this.#givesWayTo = undefined;
+    // Nodes that were passed over refuse the calls of this process until they are told of it.
+    for (const nodeId of this.#parts.others() ?? [])
+      if (!this.#settled.has(nodeId)) this.#settleWith(nodeId).catch(reportError);
     this.#parts.onDecided();
   }
 

@@ -28,6 +28,8 @@ interface Process {
   /** The nodes that it sees; all unless given. */
   sees: readonly string[] | undefined;
   isUp: boolean;
+  /** It is a live member for the others, and answers none of their claims. */
+  isSilent?: boolean;
   /** It ends before so many more writes are done. */
   writesLeft: number;
 }
@@ -97,7 +99,7 @@ class World {
     await this.#travel();
     const there = this.processes.filter((one) => one.isUp && one.nodeId === to);
     const target = there[Math.floor(this.#random() * there.length)];
-    if (target === undefined || !from.isUp) throw unreachable;
+    if (target === undefined || target.isSilent === true || !from.isUp) throw unreachable;
     const verdict = await target.admission.answer(from.nodeId, claim);
     await this.#travel();
     if (!target.isUp || !from.isUp) throw unreachable;
@@ -354,6 +356,19 @@ test("a process that is refused while it asks the others is not let in", async (
     await world.advance(500);
     expect(admission.isLetIn).toBe(admission.refusal === undefined);
   }
+});
+
+test("a node that was passed over while it did not answer learns of the process when it answers again", async () => {
+  const { world, n } = await cluster(1);
+  const [x] = world.processes as [Process];
+  n.isUp = false;
+  x.isSilent = true;
+  const back = await again(world, n.disk);
+  await world.advance(4000);
+  expect([back.admission.isLetIn, isKnownTo(x, back)]).toEqual([true, false]);
+  x.isSilent = false;
+  await world.advance(1000);
+  expect(isKnownTo(x, back)).toBe(true);
 });
 
 function isKnownTo(other: Process, { nodeId, admission }: Process): boolean {
