@@ -5,8 +5,8 @@
  * @module
  */
 
-import { reservedMetadataPrefix } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
+import { isOwnContext } from "../core/own-contexts.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Quota } from "../core/quota.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
@@ -101,7 +101,7 @@ export class PrefixTotal implements Total {
       });
       pages += 1;
       for (const { contextId, head, hiddenAt = 0 } of contexts)
-        if (isPrefix ? !contextId.startsWith(reservedMetadataPrefix) : contextId === prefix)
+        if (isPrefix ? !isOwnContext(contextId) : contextId === prefix)
           sum = plus(sum, { entries: head.latest - hiddenAt, bytes: head.bytes });
       const last = contexts.at(-1);
       if (!isPrefix || !more || last === undefined) break;

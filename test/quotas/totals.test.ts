@@ -225,3 +225,20 @@ test("a claim is not repeated because of a copy that lacks it", async () => {
     "allowed",
   ]);
 });
+
+test("a server that starts after 5,000 claims allows the rest of the total", async () => {
+  const world = quotaWorld([]);
+  const claim = { key: "claimed", payload: '{"entries":1,"bytes":0,"limit":{}}' };
+  await Promise.all(Array.from({ length: 5000 }, () => append(world.ledger, usage, claim)));
+  const reasons: string[] = [];
+  for (let i = 0; i < 11; i += 1) reasons.push(await world.append("a", tokenOf(5010)));
+  expect(reasons).toEqual([...Array<string>(10).fill("allowed"), "QUOTA_EXCEEDED"]);
+});
+
+test("a client's context from before its prefix was reserved counts towards the total of *", async () => {
+  const { ledger, clock } = ledgerWorld();
+  for (const id of ["converge-ledger/old", usage]) await appendMany(ledger, id, 2);
+  const total = new PrefixTotal("*", ledger, clock);
+  await total.refresh();
+  expect(total.used.entries).toBe(2);
+});
