@@ -27,7 +27,7 @@ export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "re
 }
 
 interface CarryOutOptions {
-  readonly log?: number;
+  readonly log?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
