@@ -39,7 +39,9 @@ class EntryView {
         const shown = withoutSalt(Object.entries(metadata));
         const readable = readPayload(payload, metadata[typeName]);
         return {
-            ...{ sequence: Number(sequence), time: this.time.toISOString(), key },
+            sequence: Number(sequence),
+            time: this.time.toISOString(),
+            key,
             ...(erased !== undefined
                 ? { erased: readableMark(erased) }
                 : readable.kind === "json"
@@ -48,7 +50,8 @@ class EntryView {
                         ? { text: readable.text }
                         : { payload: base64(payload) }),
             ...(shown.length === 0 ? {} : { metadata: Object.fromEntries(shown) }),
-            ...{ id, hash: hex(contentHash) },
+            id,
+            hash: hex(contentHash),
         };
     }
 }

@@ -9,7 +9,9 @@ export function entryMessage(entry) {
         throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload`);
     const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
     return {
-        ...{ ...entry, payload, metadata: { ...type, ...metadata } },
+        ...entry,
+        payload,
+        metadata: { ...type, ...metadata },
         idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
     };
 }

@@ -52,7 +52,9 @@ export async function* splitValue(value) {
         for (const part of held.splice(0)) {
             parts += 1;
             yield {
-                ...{ key: partsKey, payload: part, metadata: { part: String(parts) } },
+                key: partsKey,
+                payload: part,
+                metadata: { part: String(parts) },
                 idempotencyKey: `${idempotencyKey}#${parts}`,
             };
         }

@@ -136,7 +136,9 @@ function storedValue(open) {
     };
     const text = async () => decodeUtf8(await bytes());
     return {
-        ...{ [Symbol.asyncIterator]: open, bytes, text },
+        [Symbol.asyncIterator]: open,
+        bytes,
+        text,
         json: async () => JSON.parse(await text()),
         stream() {
             const pieces = open();

@@ -111,7 +111,8 @@ async function verify(
     ...store,
     contexts: (startAfter, limit) => store.list({ prefix: "", startAfter, limit }),
     // Both were derived from the entries a moment ago.
-    ...{ misplacedIds: () => [], signedHeads: () => [] },
+    misplacedIds: () => [],
+    signedHeads: () => [],
   };
   const unseen = new Map(backup.logs);
   for await (const step of verifyStore(whole, hasher)) {

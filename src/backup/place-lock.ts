@@ -60,7 +60,8 @@ function held(place: Place, run: string, number: number): PlaceLock {
       .catch(() => {});
   }, aliveMs);
   return {
-    ...{ number, run },
+    number,
+    run,
     async requireHeld() {
       if ((await place.read(`${run}.lock`)) === undefined)
         throw new Error(`another backup took over ${place.name} while this one stood still; run it again`);

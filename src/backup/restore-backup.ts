@@ -135,7 +135,12 @@ export async function restoreBackup(
   const origin = nodeOrigin(`${logName}/${nodeName}`, generation);
   const [verifierKey = ""] = publicKeysOf(keys).map((key) => formatVerifierKey(origin, key, hasher));
   return {
-    ...{ ...summaryOf(backup), generation, verifierKey, keyFile, isNewKey: known === undefined, logName },
+    ...summaryOf(backup),
+    generation,
+    verifierKey,
+    keyFile,
+    isNewKey: known === undefined,
+    logName,
     hasTokens: await hasTokens(store),
     nodeName: nodeName === derivedNodeName(ledgerId) ? undefined : nodeName,
   };

@@ -18,7 +18,9 @@ export function entryMessage(entry: NewEntry): EntryMessage {
     throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload`);
   const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
   return {
-    ...{ ...entry, payload, metadata: { ...type, ...metadata } },
+    ...entry,
+    payload,
+    metadata: { ...type, ...metadata },
     idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
 }

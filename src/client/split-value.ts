@@ -82,7 +82,9 @@ export async function* splitValue(value: NewValue): AsyncGenerator<SplitEntry, v
     for (const part of held.splice(0)) {
       parts += 1;
       yield {
-        ...{ key: partsKey, payload: part, metadata: { part: String(parts) } },
+        key: partsKey,
+        payload: part,
+        metadata: { part: String(parts) },
         idempotencyKey: `${idempotencyKey}#${parts}`,
       };
     }

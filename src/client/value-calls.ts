@@ -206,7 +206,9 @@ function storedValue(open: () => AsyncGenerator<Uint8Array, void>): StoredValue 
   };
   const text = async (): Promise<string> => decodeUtf8(await bytes());
   return {
-    ...{ [Symbol.asyncIterator]: open, bytes, text },
+    [Symbol.asyncIterator]: open,
+    bytes,
+    text,
     json: async <T>() => JSON.parse(await text()) as T,
     stream() {
       const pieces = open();

@@ -73,7 +73,11 @@ export class ClusterNode {
     const running = (): Running => this.#current;
     const routing = (): ContextRouting => this.#running?.replication ?? this.#nowhere;
     const parts: ClusterParts = {
-      ...{ local, clock, hasher, random: Math.random, timing: clusterTiming },
+      local,
+      clock,
+      hasher,
+      random: Math.random,
+      timing: clusterTiming,
       stored: (range) => listStored(server.ledgerParts.store, range),
       get routing() {
         return routing();
@@ -156,7 +160,10 @@ export class ClusterNode {
       return { crashed: new Promise<Error>(() => {}), stop: async () => await admission.end() };
     const counts: CountsAsNode = (other, run) => admission?.counts(other, run) ?? true;
     const network = new PeerNetwork({
-      ...{ nodeId, gossipLabel: config.gossipLabel, log, counts },
+      nodeId,
+      gossipLabel: config.gossipLabel,
+      log,
+      counts,
       ...(admission === undefined ? {} : { run: admission.run }),
       ring: () => this.#keys.ring,
       addressOf: (other) =>
@@ -175,7 +182,12 @@ export class ClusterNode {
     });
     const relays: Relays = new Relays({ peers: network, view, clock, handlers: () => handlers });
     const groups = new ClusterGroups({
-      ...{ view, clock, cluster, routing: replication, peers: relays, random: Math.random },
+      view,
+      clock,
+      cluster,
+      routing: replication,
+      peers: relays,
+      random: Math.random,
       roster: () => ledger.roster.members(),
       watchersOf: (contextId) => ledger.watchersOf(contextId) + this.ledger.watchersElsewhere(contextId),
     });
@@ -236,9 +248,17 @@ export class ClusterNode {
       throw this.#unavailable();
     };
     return {
-      ...{ isWritable: no, isCurrent: no, isUnsure: no, copiesOf: unavailable, copied: unavailable },
-      ...{ route: unavailable, locate: unavailable, keepers: unavailable, relocate: unavailable },
-      ...{ lead: unavailable, readable: unavailable },
+      isWritable: no,
+      isCurrent: no,
+      isUnsure: no,
+      copiesOf: unavailable,
+      copied: unavailable,
+      route: unavailable,
+      locate: unavailable,
+      keepers: unavailable,
+      relocate: unavailable,
+      lead: unavailable,
+      readable: unavailable,
     };
   }
 

@@ -54,7 +54,9 @@ export async function openSource(place: string, access: Access): Promise<Source>
     const look = async (): Promise<[string[], string]> => theRow(await postgres.execute(sourceSql));
     const [keys, opened] = await look();
     return {
-      ...{ store, publicKeys: keys.flatMap((key) => unhex(key) ?? []), generation: undefined },
+      store,
+      publicKeys: keys.flatMap((key) => unhex(key) ?? []),
+      generation: undefined,
       [Symbol.asyncDispose]: () => store.close(),
       async requireUnused() {
         if ((await look())[1] === opened) return;
@@ -80,7 +82,8 @@ export async function openTarget(place: string, access: Access): Promise<Target>
   if (isPostgresUrl(place)) {
     const { postgres, store } = await openDatabase(place, access, true);
     return {
-      ...{ store, [Symbol.asyncDispose]: () => store.close() },
+      store,
+      [Symbol.asyncDispose]: () => store.close(),
       async begin(ledgerId, publicKeys) {
         if (!(await postgres.beginCopy(ledgerId, publicKeys))) throw inUse(place);
       },
@@ -97,7 +100,8 @@ export async function openTarget(place: string, access: Access): Promise<Target>
   const paths = dataPaths(place);
   const store = await openSqliteStore({ directory: place, workerUrl: access.workerUrl, isCopy: true });
   return {
-    ...{ store, [Symbol.asyncDispose]: () => store.close() },
+    store,
+    [Symbol.asyncDispose]: () => store.close(),
     async begin(ledgerId) {
       if ((await store.query("read the roster", "SELECT 1 FROM roster")).length > 1) throw ofCluster(place);
       replaceFile(paths.unfinishedCopy, "");

@@ -81,7 +81,8 @@ export class DamageList implements KnownDamage {
   /** What is damaged of entries. */
   get byLog(): readonly DamagedLog[] {
     return [...this.#byLog].map(([log, sequences]) => ({
-      ...{ contextId: this.#contextIds.get(log), log },
+      contextId: this.#contextIds.get(log),
+      log,
       sequences: [...sequences],
     }));
   }

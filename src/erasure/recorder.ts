@@ -130,7 +130,9 @@ export class Recorder {
 function within({ latest }: Head, sequence: bigint, field: string): number {
   if (sequence <= latest) return Number(sequence);
   throw refused("SEQUENCE_ABOVE_HEAD", `${field} ${sequence} is above the context's newest, ${latest}`, {
-    ...{ field, value: sequence, limit: latest },
+    field,
+    value: sequence,
+    limit: latest,
     remedy: `use a sequence from 1 to ${latest}`,
   });
 }

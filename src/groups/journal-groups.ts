@@ -86,7 +86,9 @@ export class JournalGroups implements Groups {
     const listed = await journal.servers().catch((error: unknown) => Promise.reject(fromStoreError(error)));
     const servers = listed.map(([nodeId, description]): GroupServer => ({
       ...(JSON.parse(description) as ServerDescription),
-      ...{ nodeId, state: "alive", isHome: nodeId === journal.serverId },
+      nodeId,
+      state: "alive",
+      isHome: nodeId === journal.serverId,
     }));
     const counts = await this.#countWatchers(contextId, servers);
     const watchers = servers.flatMap(({ nodeId, name }) => {

@@ -60,7 +60,11 @@ export async function readAnswer(
     let page: readonly StoredEntry[];
     try {
       page = await pages.page({
-        ...{ after, through, key, newestFirst, bytesMax: limits.readPageBytes },
+        after,
+        through,
+        key,
+        newestFirst,
+        bytesMax: limits.readPageBytes,
         entriesMax: Math.min(limits.readPageEntries, entriesMax - entries.length),
       });
     } catch (error) {
@@ -149,7 +153,11 @@ async function restBytes(pages: AnswerPages, terms: AnswerTerms, bytesMax: numbe
   while (after < through && count < entriesMax) {
     if (count > 0) await pages.turns.next();
     const page = await pages.lengths({
-      ...{ after, through, key, newestFirst, lengthsOnly: true },
+      after,
+      through,
+      key,
+      newestFirst,
+      lengthsOnly: true,
       entriesMax: Math.min(lengthsPageEntries, entriesMax - count),
       bytesMax: limits.answerBytesMax,
     });

@@ -77,7 +77,9 @@ export class Committer {
     this.#readsProve = parts.others === undefined;
     this.recentLeaves = new RecentLeaves(parts.store);
     this.#rebaser = new Rebaser({
-      ...{ store: parts.store, others: parts.others, observer: parts.observer },
+      store: parts.store,
+      others: parts.others,
+      observer: parts.observer,
       // First, because other writers wait for them.
       requeue: (units) => {
         this.#queue = units.concat(this.#queue);
@@ -114,7 +116,10 @@ export class Committer {
     return new Promise((resolve, reject) => {
       let planned: Planned = {};
       this.enqueue({
-        ...{ state: undefined, entries: 0, bytes: 0, ...unit },
+        state: undefined,
+        entries: 0,
+        bytes: 0,
+        ...unit,
         plan: () => {
           planned = plan?.() ?? planned;
         },

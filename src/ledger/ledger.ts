@@ -133,7 +133,10 @@ export class Ledger implements LedgerApi {
     this.#watches = new WatchRegistry({ clock, read: (state, range) => this.#reader.page(state, range) });
     const dates = new DatesAhead(clock, observer);
     this.#committer = new Committer({
-      ...{ store, others, clock, hasher },
+      store,
+      others,
+      clock,
+      hasher,
       observer: {
         ...heads,
         dated: (contextId, appendedAtNs) => dates.saw(contextId, appendedAtNs),
@@ -166,8 +169,14 @@ export class Ledger implements LedgerApi {
     });
     this.#proofs = createProofs({ ...shared, others, signer, verification, outsiders: parts.outsiders });
     this.inside = {
-      ...{ ...shared, appender: this.#appender, damage, verification, repairOrder: new RepairOrder() },
-      ...{ proofs: this.#proofs, watches: this.#watches, loader: this.#loader },
+      ...shared,
+      appender: this.#appender,
+      damage,
+      verification,
+      repairOrder: new RepairOrder(),
+      proofs: this.#proofs,
+      watches: this.#watches,
+      loader: this.#loader,
       advanced: (state, rows) => this.#advanced(state, rows),
     };
     this.erasures = new LocalErasures({ ...this.inside, others, waits: this.#waits });

@@ -239,7 +239,11 @@ export class Reader {
       tooLarge: () => answerTooLarge(state.id),
     };
     return await readAnswer(pages, {
-      ...{ after, through, maxBytes, newestFirst, hold },
+      after,
+      through,
+      maxBytes,
+      newestFirst,
+      hold,
       key: key === "" ? undefined : key,
       entriesMax: limit === 0 ? Number.POSITIVE_INFINITY : limit,
       isLong: (head?.bytes ?? 0) >= limits.readPageBytes,

@@ -13,9 +13,16 @@ import { anyValue, type Field, type Scalar, type Shape } from "./schema.ts";
 
 const [varint, eightBytes, withLength, groupStart, groupEnd, fourBytes] = [0, 1, 2, 3, 4, 5];
 const wireTypes: Readonly<Record<Scalar, number>> = {
-  ...{ text: withLength, id: withLength, bytes: withLength },
-  ...{ bool: varint, uint32: varint, enum: varint, int64: varint },
-  ...{ fixed32: fourBytes, fixed64: eightBytes, double: eightBytes },
+  text: withLength,
+  id: withLength,
+  bytes: withLength,
+  bool: varint,
+  uint32: varint,
+  enum: varint,
+  int64: varint,
+  fixed32: fourBytes,
+  fixed64: eightBytes,
+  double: eightBytes,
 };
 
 /** Repairs invalid UTF-8: a line that was cut within a character must not cost its batch. */

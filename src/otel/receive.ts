@@ -77,7 +77,9 @@ function prefixOf({ headers }: Request): string {
   const [value, limit] = [utf8Length(prefix), limits.otlpPrefixBytesMax];
   if (value > limit)
     throw refused("PARAMETER_INVALID", `${prefixHeader} has ${value} bytes, more than ${limit}`, {
-      ...{ field: prefixHeader, value, limit },
+      field: prefixHeader,
+      value,
+      limit,
       remedy: "choose a shorter prefix",
     });
   checkContextId(prefix);

@@ -196,7 +196,9 @@ export class NodeLog {
     const entries = leaves.length;
     const bytes = leaves.reduce((sum, { record }) => sum + record.length, 0);
     await committer.write({
-      ...{ state, entries, bytes },
+      state,
+      entries,
+      bytes,
       extras: { logged: leaves.map(({ contextId, size }) => ({ contextId, size })) },
       plan() {
         if (!areCurrent()) throw headMoved(nodeLogId);

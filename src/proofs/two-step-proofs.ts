@@ -105,7 +105,9 @@ export class TwoStepProofs {
       (await trees.inclusion({ log, size: checkpointIn(note).size }, leaf.sequence - 1)).hashes;
     const tree = { log: context.head?.log ?? 0, size: parseHeadRecord(leaf.wire).size };
     const extra = formatTwoSteps({
-      ...{ headRecord: leaf.wire, entryRecord: record, hashes: (await trees.inclusion(tree, index)).hashes },
+      headRecord: leaf.wire,
+      entryRecord: record,
+      hashes: (await trees.inclusion(tree, index)).hashes,
       stamp: stamp && { ...stamp, hashes: await pathTo(stamp.checkpoint) },
     });
     const logs = (await signer.verifierKeys(origin)).map((key) => parseVerifierKey(key, hasher));

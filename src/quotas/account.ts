@@ -79,7 +79,10 @@ export class Account<Kind extends Total = Total> {
       "RATE_LIMITED",
       `${this.#label} is limited to ${limit} ${unit} a second, and ${value} were written just now`,
       {
-        ...{ field: `${unit}/s`, value, limit, retryAfterMs },
+        field: `${unit}/s`,
+        value,
+        limit,
+        retryAfterMs,
         remedy: `retry in ${retryAfterMs} ms`,
       },
     );

@@ -59,7 +59,9 @@ export function listenerParts(parts: {
     { host }: HostPort,
     port: number,
   ): Pick<Parameters<typeof startGrpcListener>[0], "host" | "port" | "tls" | "isHostAllowed"> => ({
-    ...{ host, port, tls: tls() },
+    host,
+    port,
+    tls: tls(),
     isHostAllowed: hostCheck(host, config.allowHost),
   });
   const grpc: Listening = {

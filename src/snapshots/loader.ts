@@ -289,7 +289,9 @@ class Load {
     const to = { ...this.#to, log: this.#staging.log };
     const { committer } = this.#parts;
     await publish(committer, {
-      ...{ state: this.#state, base: this.#base, to },
+      state: this.#state,
+      base: this.#base,
+      to,
       refuse: (planned) =>
         failIfExists ? alreadyExists(contextId, planned?.latest ?? 0) : headMoved(contextId),
     });

@@ -71,8 +71,16 @@ function open(
       requests.expect(awakeMs);
     });
     const parts: OpenWriter = {
-      ...{ db, writer, wal, upkeep, wiper: new Wiper({ db, writer, wal }), jobs, fileWatch },
-      ...{ packed: shared.packed, requests, signalCommitted: signalSender(shared.reply) },
+      db,
+      writer,
+      wal,
+      upkeep,
+      wiper: new Wiper({ db, writer, wal }),
+      jobs,
+      fileWatch,
+      packed: shared.packed,
+      requests,
+      signalCommitted: signalSender(shared.reply),
     };
     requests.expect(0);
     return parts;

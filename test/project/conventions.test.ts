@@ -18,6 +18,10 @@ describe("source files", () => {
     ).toEqual([]);
   });
 
+  test("of src write properties out, and spread no object literal to save lines", () => {
+    expect(paths(({ path, code }) => path.startsWith("src/") && code.includes("...{"))).toEqual([]);
+  });
+
   test("have names of lower-case words and hyphens that say more than utils", () => {
     const good = /^(?:[a-z0-9]+(?:-[a-z0-9]+)*)(?:\.[a-z]+)*\.tsx?$/;
     const vague = /^(?:utils?|helpers?|common|types|misc)\.tsx?$/;

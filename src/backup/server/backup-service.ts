@@ -54,7 +54,8 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
   const requireNode = (value: string): void => {
     if (value === signer.identity.nodeId) return;
     throw refused("BACKUP_OF_OTHER_LEDGER", "the backup began with another node than this one", {
-      ...{ field: "node_id", value: value.slice(0, 64) },
+      field: "node_id",
+      value: value.slice(0, 64),
       remedy: "give --url the address of one node, and not that of a load balancer",
     });
   };
@@ -79,7 +80,11 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
         throw refused("BACKUP_INCOMPLETE", `a backup could miss entries: no answer from ${value}`, { value });
       }
       const logs = contexts.map(({ contextId, head: { latest, bytes, lamport, createdAtNs } }) => ({
-        ...{ contextId, size: BigInt(latest), bytes: BigInt(bytes), lamport, createdAtNs },
+        contextId,
+        size: BigInt(latest),
+        bytes: BigInt(bytes),
+        lamport,
+        createdAtNs,
       }));
       return { logs, more };
     },

@@ -37,7 +37,10 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
     const { config } = await loadSettings(io, "server", flags);
     await using bar = new PhaseProgress(io.stderr, json);
     const { keyFile, ...sums } = await tools.copy({
-      ...{ from, to, keyFile: config.keyFile, passwordFile: config.storePasswordFile },
+      from,
+      to,
+      keyFile: config.keyFile,
+      passwordFile: config.storePasswordFile,
       progress: (phase, done, total) => bar.tell(phase, done, total),
     });
     await bar.clear();

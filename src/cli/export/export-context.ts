@@ -43,7 +43,9 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
   const superseded = withNodeLog ? await checkHeads(job, head, tree) : undefined;
   const files = {
     ...carriedFiles,
-    ...{ "proof.tlog-proof": text, checkpoint: parseEvidence(text).checkpoint, policy },
+    "proof.tlog-proof": text,
+    checkpoint: parseEvidence(text).checkpoint,
+    policy,
     ...(stamp && { "stamp.checkpoint": stamp.checkpoint, "stamp.tsr": stamp.response }),
   };
   for (const [name, content] of Object.entries(files)) await folder.write(name, content);
@@ -59,8 +61,14 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
   const cosigners = proven.cosigners?.map(({ name }) => name) ?? [];
   const stampTime = stamp && new Date(stamp.timeMs).toISOString();
   const facts = {
-    ...{ directory, contextId, entries: String(size), erased: String(erased), root: root.toBase64() },
-    ...{ origin: checkpoint.origin, cosigners, ...defined({ stampTime }) },
+    directory,
+    contextId,
+    entries: String(size),
+    erased: String(erased),
+    root: root.toBase64(),
+    origin: checkpoint.origin,
+    cosigners,
+    ...defined({ stampTime }),
     ...(withNodeLog && { nodeLogSize: String(checkpoint.size), supersededHeads: String(superseded) }),
   };
   const summary = [

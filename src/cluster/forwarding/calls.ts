@@ -162,7 +162,13 @@ export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, r
       const { receipts, durability } = fromBinary(AppendBatchResponseSchema, body);
       const { copies = 1, holders = 1 } = durability ?? {};
       return receipts.map(({ id, sequence, appendedAtNs, lamport, contentHash, duplicate }) => ({
-        ...{ id, appendedAtNs, lamport, contentHash, duplicate, copies, holders },
+        id,
+        appendedAtNs,
+        lamport,
+        contentHash,
+        duplicate,
+        copies,
+        holders,
         sequence: Number(sequence),
       }));
     },

@@ -41,7 +41,10 @@ export class ClusterAppends {
 
   append(contextId: string, input: AppendInput, terms: WriteTerms): Promise<Appended> {
     return this.#append({
-      ...{ contextId, inputs: [input], terms, call: forwardedAppend },
+      contextId,
+      inputs: [input],
+      terms,
+      call: forwardedAppend,
       given: ([checked = input]) => checked,
       local: () =>
         this.#parts.local.append(contextId, input, { minCopies: 0, salt: terms.salt, author: terms.author }),
@@ -56,7 +59,10 @@ export class ClusterAppends {
     terms: WriteTerms,
   ): Promise<readonly Receipt[]> {
     return this.#append({
-      ...{ contextId, inputs, terms, call: forwardedBatch },
+      contextId,
+      inputs,
+      terms,
+      call: forwardedBatch,
       given: (checked) => checked,
       local: () =>
         this.#parts.local.appendBatch(contextId, inputs, {
@@ -96,14 +102,13 @@ export class ClusterAppends {
     try {
       for (const { bytes } of checked) account.add(bytes);
       return await this.#forwarder.atHome({
-        ...{
-          contextId,
-          call,
-          input: { contextId, given, minCopies, salt: terms.salt === true, author: terms.author },
-          terms,
-          writes: true,
-        },
-        ...{ retryMs: this.#parts.timing.appendRetryMs, answerMs: this.#parts.timing.forwardMs },
+        contextId,
+        call,
+        input: { contextId, given, minCopies, salt: terms.salt === true, author: terms.author },
+        terms,
+        writes: true,
+        retryMs: this.#parts.timing.appendRetryMs,
+        answerMs: this.#parts.timing.forwardMs,
         mayRepeat: (error) => this.#mayRepeat(write, error),
         here: async () => {
           await this.#prepare(contextId, minCopies);

@@ -160,8 +160,13 @@ export class ClusterLoads {
     const { contextId } = input;
     checkContextId(contextId);
     return await this.#forwarder.atHome({
-      ...{ contextId, call: forwardedLoad, input: { kind: "begin", input }, terms, writes: false },
-      ...{ retryMs: this.#parts.timing.appendRetryMs, answerMs: this.#parts.timing.forwardMs },
+      contextId,
+      call: forwardedLoad,
+      input: { kind: "begin", input },
+      terms,
+      writes: false,
+      retryMs: this.#parts.timing.appendRetryMs,
+      answerMs: this.#parts.timing.forwardMs,
       mayRepeat: (error) => mayAppendAgain(error, false, this.#parts),
       here: async () => {
         try {

@@ -133,8 +133,13 @@ export class ClusterErasures implements Erasures {
     const { contextId } = input;
     const { timing } = this.#parts;
     return this.#forwarder.atHome({
-      ...{ contextId, call: forwardedErase, input, terms, writes: true },
-      ...{ retryMs: timing.appendRetryMs, answerMs: timing.waitingReadMs },
+      contextId,
+      call: forwardedErase,
+      input,
+      terms,
+      writes: true,
+      retryMs: timing.appendRetryMs,
+      answerMs: timing.waitingReadMs,
       mayRepeat: (error) => mayAppendAgain(error, input.idempotencyKey !== "", this.#parts),
       here: async () => {
         const { routing } = this.#parts;

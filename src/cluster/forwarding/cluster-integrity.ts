@@ -240,10 +240,17 @@ export const forwardedTile: ForwardedCall<TileCall, Tile> = messageCall(
   { question: TileRequestSchema, answer: TileAnswerSchema },
   {
     toQuestion: ({ contextId, level, index, width }: TileCall) => ({
-      ...{ contextId, entries: level === undefined, level: level ?? 0, index: BigInt(index), width },
+      contextId,
+      entries: level === undefined,
+      level: level ?? 0,
+      index: BigInt(index),
+      width,
     }),
     toInput: ({ contextId, entries, level, index, width }) => ({
-      ...{ contextId, level: entries ? undefined : level, index: Number(index), width },
+      contextId,
+      level: entries ? undefined : level,
+      index: Number(index),
+      width,
     }),
     toAnswer: ({ bytes, isFull }: Tile) => ({ content: bytes, full: isFull }),
     toOutput: ({ content, full }) => ({ bytes: content, isFull: full }),

@@ -51,7 +51,10 @@ export class ClusterReads {
     const { local, routing, view } = this.#parts;
     const answerMs = minSequence > 0n ? this.#parts.timing.waitingReadMs : this.#parts.timing.forwardMs;
     const reading = {
-      ...{ contextId, call: forwardedGet, input: request, answerMs },
+      contextId,
+      call: forwardedGet,
+      input: request,
+      answerMs,
       local: () => local.get(request, terms.signal),
     };
     if (request.anyCopy === true) {
@@ -121,7 +124,11 @@ export class ClusterReads {
     const beganMs = clock.monotonicMs();
     try {
       return await this.#forwarder.atHome({
-        ...{ ...reading, terms, answerMs, writes: false, retryMs: this.#parts.timing.readRetryMs },
+        ...reading,
+        terms,
+        answerMs,
+        writes: false,
+        retryMs: this.#parts.timing.readRetryMs,
         mayRepeat: (error) => {
           // A node that has just started hears from its cluster soon, or not for long.
           if (hasReason(error, "NOT_JOINED"))

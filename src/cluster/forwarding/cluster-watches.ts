@@ -105,7 +105,9 @@ export class ClusterWatches {
     const source = await this.#openAny(request, nodes);
     const proxy: WatchProxy = new WatchProxy(
       {
-        ...{ request, sink, hasher: this.#parts.hasher },
+        request,
+        sink,
+        hasher: this.#parts.hasher,
         resume: (rest, failure) => this.#resume(rest, failure, () => this.#proxies.has(proxy)),
         onOver: () => {
           this.#proxies.delete(proxy);
@@ -127,7 +129,10 @@ export class ClusterWatches {
     const open = async (): Promise<WatchSource> =>
       await this.#openAny(request, await this.#parts.routing.locate(contextId));
     return await askAgain(open, {
-      ...{ clock, random, timing, forMs: timing.watchResumeMs },
+      clock,
+      random,
+      timing,
+      forMs: timing.watchResumeMs,
       mayRepeat: (error) => mayGoOn(error) && isWanted(),
       prepare: async (error) => {
         if (isHomeless(error)) await this.#parts.routing.relocate(contextId);

@@ -58,7 +58,9 @@ export class Forwarder {
     let unknown: unknown;
     try {
       return await askAgain(() => this.#once(asked, beganMs), {
-        ...{ clock, random, timing },
+        clock,
+        random,
+        timing,
         // The answer has to get there in time.
         forMs: timeoutMs === undefined ? retryMs : timeoutMs - Math.min(timeoutMs / 10, wayBackMs),
         mayRepeat(error) {

@@ -131,7 +131,9 @@ export class ClusterGroups implements Groups {
     const { view, routing } = this.#parts;
     const [{ members }, watchers] = await Promise.all([
       askHome(this.#homes, {
-        ...{ contextId, signal, writes: false },
+        contextId,
+        signal,
+        writes: false,
         ask: (home) =>
           this.#ask(home, "group", { contextId }, signal, { timeoutMs: this.#timing.callMs, signal }),
       }),
@@ -143,7 +145,9 @@ export class ClusterGroups implements Groups {
 
   async broadcast(contextId: string, message: GroupMessage, signal: AbortSignal): Promise<number> {
     const { members } = await askHome(this.#homes, {
-      ...{ contextId, signal, writes: true },
+      contextId,
+      signal,
+      writes: true,
       ask: (home) =>
         this.#ask(home, "broadcast", { contextId, message }, signal, { timeoutMs: this.#timing.callMs }),
     });
@@ -203,7 +207,11 @@ export class ClusterGroups implements Groups {
     if (known !== undefined) return known;
     const { clock, random } = this.#parts;
     const link: GroupLink = new GroupLink({
-      ...{ home, clock, random, seats: this.#seats, timing: this.#timing },
+      home,
+      clock,
+      random,
+      seats: this.#seats,
+      timing: this.#timing,
       open: (session, signal) => this.#open(home, session, signal),
       announce: (request, signal) =>
         this.#ask(home, "announce", request, signal, { timeoutMs: this.#timing.callMs, signal }),

@@ -51,7 +51,10 @@ export async function askHome<Answer>(
   };
   try {
     return await askAgain(askOnce, {
-      ...{ clock, random, timing, forMs: timing.retryMs },
+      clock,
+      random,
+      timing,
+      forMs: timing.retryMs,
       mayRepeat: (error) => !signal.aborted && hasReason(error, ...nothingDone, ...(writes ? [] : lost)),
       prepare: async (error) => {
         if (hasReason(error, "NOT_HOME")) await relocate(contextId);

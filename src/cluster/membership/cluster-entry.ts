@@ -49,7 +49,10 @@ export class ClusterEntry {
     const { runs, clock, log } = options;
     if (runs !== undefined)
       this.admission = new Admission({
-        ...{ runs, clock, log, random: Math.random },
+        runs,
+        clock,
+        log,
+        random: Math.random,
         address: () => hooks.life()?.address ?? "",
         others: () => this.#othersHere(),
         othersKnown: () => this.#otherIds(othersOf(hooks.life())).length,

@@ -253,7 +253,10 @@ export class GossipCluster implements Cluster {
     const { name, nodeId, tags } = self();
     const life = await GossipNode.start({
       ...this.#options,
-      ...{ name, seeds, incarnation: first, counters: this.#counts },
+      name,
+      seeds,
+      incarnation: first,
+      counters: this.#counts,
       gossip: { ...gossip, port: this.#port },
       tags: (host) => ({ ...tags(host), isLeaving: this.#handOver.isWanted, phase: this.#entry.phase }),
       remembered: roster.members().filter((member) => member.nodeId !== nodeId),

@@ -98,7 +98,11 @@ export class GossipNode {
     const seedsTried = seedLog(log, () => performance.now());
     this.#sinceMs = new Map(remembered.map(({ name, lastAliveMs }) => [name, lastAliveMs]));
     const driver = new GossipDriver({
-      ...{ gossip, advertise, counters, onPeerConnection, isAllNeeded },
+      gossip,
+      advertise,
+      counters,
+      onPeerConnection,
+      isAllNeeded,
       streamTimeoutMs: timingProfiles[profile].streamTimeoutMs,
       createMachine: (endpoint) => (this.#made = makeSwim(options, endpoint)),
       onMember: ({ change, member }) => {

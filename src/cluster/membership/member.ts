@@ -159,18 +159,21 @@ export function encodeMemberTags(tags: MemberTags): Uint8Array {
   const range =
     protocolMin === undefined || protocolMax === undefined ? undefined : `${protocolMin}-${protocolMax}`;
   const all = {
-    ...{ id: nodeId, rpc: rpcAddress, http: httpAddress, v: version, log: logName, p: range },
-    ...{
-      r: replicas?.toString(),
-      w: writeCopies,
-      // To versions that do not know `lv` a node that leaves is one that cannot write: so all agree on who is home instead.
-      cw: isLeaving === true ? "0" : textOf(canWrite),
-      lv: isLeaving === true ? (textOf(canWrite) ?? "1") : undefined,
-      ka: keepsAlone === true ? "1" : undefined,
-      pl: placedAmong,
-      ru: run,
-      ph: phase,
-    },
+    id: nodeId,
+    rpc: rpcAddress,
+    http: httpAddress,
+    v: version,
+    log: logName,
+    p: range,
+    r: replicas?.toString(),
+    w: writeCopies,
+    // To versions that do not know `lv` a node that leaves is one that cannot write: so all agree on who is home instead.
+    cw: isLeaving === true ? "0" : textOf(canWrite),
+    lv: isLeaving === true ? (textOf(canWrite) ?? "1") : undefined,
+    ka: keepsAlone === true ? "1" : undefined,
+    pl: placedAmong,
+    ru: run,
+    ph: phase,
   };
   const given = Object.entries(all).filter((pair): pair is [string, string] => pair[1] !== undefined);
   const writer = new MsgpackWriter(limits.memberMetaBytesMax).byte(magic).map(given.length);

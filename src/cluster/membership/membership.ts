@@ -60,7 +60,13 @@ export function createMembership(
   const keys = openKeys(config.gossipKeyFile);
   const { replicas, writeCopies } = config;
   const cluster = new GossipCluster({
-    ...{ runs, self, clock, log, keys, ledger, onChange: changed },
+    runs,
+    self,
+    clock,
+    log,
+    keys,
+    ledger,
+    onChange: changed,
     gossip: config.gossip,
     advertise: config.gossipAdvertise,
     label: config.gossipLabel,
@@ -89,7 +95,10 @@ function tagsOf(server: ServerInside, node: ClusterNode | undefined, host: strin
     logName,
     protocolMin: peerProtocol.min,
     protocolMax: peerProtocol.max,
-    ...{ replicas, writeCopies, canWrite: canWrite(), keepsAlone },
+    replicas,
+    writeCopies,
+    canWrite: canWrite(),
+    keepsAlone,
     ...(placedAmong === undefined ? {} : { placedAmong }),
   };
 }

@@ -110,7 +110,10 @@ export class Acceptor {
       this.#forget(nodeId);
     };
     new Callee(this.#shared, {
-      ...{ connection, allowances: asking, handlers: this.#options.handlers, onEnded },
+      connection,
+      allowances: asking,
+      handlers: this.#options.handlers,
+      onEnded,
       counts: () => this.#options.counts(nodeId, run),
       onIdle: () => this.#forget(nodeId),
     }).start(rest);

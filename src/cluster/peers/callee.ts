@@ -119,7 +119,10 @@ export class Callee {
       return this.#refuse(id, busy(this.#shared.self().nodeId, text), kind);
     }
     const task: Task = {
-      ...{ id, kind, isStream, allowance },
+      id,
+      kind,
+      isStream,
+      allowance,
       serve: async () => {
         if (call !== undefined) await this.#call(task, call);
         if (stream !== undefined) await this.#stream(task, stream);

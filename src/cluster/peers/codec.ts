@@ -87,9 +87,15 @@ const fact = convert(
   }),
 );
 const peerError = message({
-  ...{ code: field(1, uint(), 0), message: field(2, words, ""), reason: field(3, words, "") },
-  ...{ field: optional(4, words), value: optional(5, fact), limit: optional(6, fact) },
-  ...{ remedy: optional(7, words), sequence: optional(8, uint()), retryAfterMs: optional(9, uint()) },
+  code: field(1, uint(), 0),
+  message: field(2, words, ""),
+  reason: field(3, words, ""),
+  field: optional(4, words),
+  value: optional(5, fact),
+  limit: optional(6, fact),
+  remedy: optional(7, words),
+  sequence: optional(8, uint()),
+  retryAfterMs: optional(9, uint()),
 });
 
 /** Returns an error as another node reads it with {@link readError}: its code, sentence and facts; long text is cut. */
@@ -97,7 +103,13 @@ export function writeError({ code, message: whole, facts }: LedgerError): Uint8A
   const { reason, field: at, value, limit, remedy, sequence, retryAfterMs } = facts;
   const ending = remedy === undefined ? "" : `; ${remedy}`;
   return encode(peerError, {
-    ...{ code: codeNumbers[code], reason, field: at, value, limit, remedy, sequence },
+    code: codeNumbers[code],
+    reason,
+    field: at,
+    value,
+    limit,
+    remedy,
+    sequence,
     message: whole.endsWith(ending) ? whole.slice(0, whole.length - ending.length) : whole,
     retryAfterMs: retryAfterMs === undefined ? undefined : Math.ceil(retryAfterMs),
   });

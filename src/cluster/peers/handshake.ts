@@ -287,7 +287,9 @@ function refused(
   const range = { value: `${min}-${max}`, limit: `${versions.min}-${versions.max}` };
   const facts: Readonly<Record<RefusalReason, ErrorFacts>> = {
     versions: {
-      ...{ reason: "PEER_VERSIONS_DIFFER", ...range, remedy: "update the older one, release by release" },
+      reason: "PEER_VERSIONS_DIFFER",
+      ...range,
+      remedy: "update the older one, release by release",
     },
     label: { reason: "PEER_LABELS_DIFFER", remedy: same("--gossip-label") },
     node: { reason: "PEER_NODES_DIFFER" },

@@ -80,14 +80,19 @@ const row = counted(
 );
 const rows = (at: number): Field<readonly PeerRow[]> => list(at, row, limits.peerRowsMax);
 const offered = message({
-  ...{ contentHash: field(1, hash), wire: field(2, bytes(limits.entryWireBytesMax, 1)) },
+  contentHash: field(1, hash),
+  wire: field(2, bytes(limits.entryWireBytesMax, 1)),
   sequence: field(3, uint(Number.MAX_SAFE_INTEGER, 1)),
 });
 
 const holding = convert(
   message({
-    ...{ position: field(1, position), holders: holders(2), promised: field(3, epoch, noEpoch) },
-    ...{ accepted: field(4, epoch, noEpoch), committed: number(5), leaving: field(6, bool, false) },
+    position: field(1, position),
+    holders: holders(2),
+    promised: field(3, epoch, noEpoch),
+    accepted: field(4, epoch, noEpoch),
+    committed: number(5),
+    leaving: field(6, bool, false),
   }),
   ({ position: end, ...rest }): Holding => ({ ...end, ...rest }),
   ({ latest, root, ...rest }) => ({ position: { latest, root }, ...rest }),
@@ -97,8 +102,12 @@ const upTo = message({ latest: number(1) });
 const refused = message({ promised: field(1, epoch, noEpoch) });
 const notHolder = message({ holders: holders(1) });
 const result = choice<ReplicateResult>({
-  ...{ stored: [1, upTo], refused: [2, refused], gap: [3, upTo], behind: [4, upTo] },
-  ...{ "not-holder": [5, notHolder], busy: [6, nothing] },
+  stored: [1, upTo],
+  refused: [2, refused],
+  gap: [3, upTo],
+  behind: [4, upTo],
+  "not-holder": [5, notHolder],
+  busy: [6, nothing],
 });
 
 /** Several requests begin so. */
@@ -106,7 +115,10 @@ const begun = { contextId: field(1, contextId), epoch: field(2, epoch, noEpoch),
 
 const item = message({
   ...begun,
-  ...{ after: number(4), rootAfter: field(5, hash), rows: rows(6), committed: number(7) },
+  after: number(4),
+  rootAfter: field(5, hash),
+  rows: rows(6),
+  committed: number(7),
 });
 
 const run = message({
@@ -123,8 +135,11 @@ const buckets = convert(
 );
 
 const digestEntry = message({
-  ...{ contextId: field(1, contextId), latest: number(2), committed: number(3) },
-  ...{ accepted: field(4, epoch, noEpoch), item: field(5, hash, noBytes) },
+  contextId: field(1, contextId),
+  latest: number(2),
+  committed: number(3),
+  accepted: field(4, epoch, noEpoch),
+  item: field(5, hash, noBytes),
 });
 
 const secondsMax = Number(limits.timeNsMax / nsPerSecond) - 1;
@@ -140,9 +155,13 @@ const time = convert(message({ seconds: seconds(1), nanoseconds: nanoseconds(2) 
 
 const fork = convert(
   message({
-    ...{ after: number(1), count: number(2), hashes: hashes(3, limits.forkHashesMax) },
-    ...{ winner: field(4, epoch, noEpoch), loser: field(5, epoch, noEpoch) },
-    ...{ seconds: seconds(6), nanoseconds: nanoseconds(7) },
+    after: number(1),
+    count: number(2),
+    hashes: hashes(3, limits.forkHashesMax),
+    winner: field(4, epoch, noEpoch),
+    loser: field(5, epoch, noEpoch),
+    seconds: seconds(6),
+    nanoseconds: nanoseconds(7),
   }),
   ({ seconds: whole, nanoseconds: part, ...rest }): PeerFork => {
     if (rest.hashes.length > rest.count * hashBytes)
@@ -179,8 +198,10 @@ const member = convert(
 );
 const members = (at: number): Field<readonly GroupMember[]> => list(at, member, limits.groupMembersMax);
 const groupMessage = message<GroupMessage>({
-  ...{ id: field(1, digits(16)), fromMemberId: field(2, memberId, "") },
-  ...{ payload: field(3, bytes(limits.groupPayloadBytesMax), noBytes), sentAtNs: field(4, time, 0n) },
+  id: field(1, digits(16)),
+  fromMemberId: field(2, memberId, ""),
+  payload: field(3, bytes(limits.groupPayloadBytesMax), noBytes),
+  sentAtNs: field(4, time, 0n),
 });
 
 const announced = message({
@@ -202,7 +223,9 @@ const refusal = convert(
 
 const body = field(1, bytes(limits.peerMessageBytesMax), noBytes);
 export const relay = message<RelayRequest>({
-  ...{ from: field(1, nodeId), to: field(2, nodeId), call: number(3, 255) },
+  from: field(1, nodeId),
+  to: field(2, nodeId),
+  call: number(3, 255),
   body: field(4, bytes(limits.peerMessageBytesMax), noBytes),
 });
 
@@ -251,7 +274,9 @@ export const messages: Messages = {
   rows: [
     5,
     message({
-      ...{ contextId: field(1, contextId), after: number(2), through: number(3) },
+      contextId: field(1, contextId),
+      after: number(2),
+      through: number(3),
       bytesMax: number(4, limits.peerMessageBytesMax),
     }),
     message({ rows: rows(1) }),
@@ -261,14 +286,16 @@ export const messages: Messages = {
     7,
     message({ all: field(1, hash), buckets: field(2, bytes(256 * hashBytes, 256 * hashBytes), noBytes) }),
     choice<DigestResult>({
-      ...{ equal: [1, nothing], differs: [2, nothing] },
+      equal: [1, nothing],
+      differs: [2, nothing],
       buckets: [3, message({ differing: field(1, buckets, []) })],
     }),
   ],
   buckets: [
     8,
     message({
-      ...{ buckets: field(1, buckets, []), startAfter: field(2, text(limits.contextIdBytesMax), "") },
+      buckets: field(1, buckets, []),
+      startAfter: field(2, text(limits.contextIdBytesMax), ""),
       limit: number(3, limits.peerBucketEntriesMax),
     }),
     message({
@@ -279,7 +306,9 @@ export const messages: Messages = {
   offer: [
     9,
     message({
-      ...{ contextId: field(1, contextId), forkedAfter: number(2), epoch: field(3, epoch, noEpoch) },
+      contextId: field(1, contextId),
+      forkedAfter: number(2),
+      epoch: field(3, epoch, noEpoch),
       rows: list(4, offered, limits.peerRowsMax),
     }),
     message({ settled: field(1, bool, false) }),
@@ -289,7 +318,8 @@ export const messages: Messages = {
   forward: [
     12,
     message({
-      ...{ hops: number(1, 255), method: field(2, text(limits.peerMethodBytesMax, 1)) },
+      hops: number(1, 255),
+      method: field(2, text(limits.peerMethodBytesMax, 1)),
       body: field(3, bytes(limits.peerMessageBytesMax), noBytes),
     }),
     message({ body }),
@@ -298,7 +328,8 @@ export const messages: Messages = {
   announce: [
     14,
     message({
-      ...{ session: number(1), number: number(2) },
+      session: number(1),
+      number: number(2),
       items: list(3, announced, limits.groupAnnounceGroupsMax),
     }),
     message({ refusals: list(1, refusal, limits.peerRowsMax) }),
@@ -314,11 +345,14 @@ export const messages: Messages = {
   claim: [
     19,
     message({
-      ...{ stage: field(1, stage), run: field(2, placedRun) },
-      ...{ after: optional(3, message(ownRun)), isLetIn: field(4, bool, false) },
+      stage: field(1, stage),
+      run: field(2, placedRun),
+      after: optional(3, message(ownRun)),
+      isLetIn: field(4, bool, false),
     }),
     choice<RunVerdict>({
-      ...{ granted: [1, nothing], busy: [2, nothing] },
+      granted: [1, nothing],
+      busy: [2, nothing],
       known: [3, message({ known: field(1, placedRun), isRunning: field(2, bool, false) })],
     }),
   ],

@@ -96,7 +96,8 @@ export class PeerNetwork implements Peers {
         after: (afterMs, ring_) => this.#timers.after(afterMs, ring_),
       },
       timing: { ...peerTiming, ...options.timing },
-      ...{ counters: this.counters, log },
+      counters: this.counters,
+      log,
     };
     this.#acceptor = new Acceptor(this.#shared, {
       handlers: () => this.#handlers,
@@ -284,7 +285,9 @@ export class PeerNetwork implements Peers {
 
   #newLink(nodeId: string): PeerLink {
     return new PeerLink(this.#shared, {
-      ...{ nodeId, random: this.#options.random ?? Math.random, onIdle: () => this.#links.delete(nodeId) },
+      nodeId,
+      random: this.#options.random ?? Math.random,
+      onIdle: () => this.#links.delete(nodeId),
       dial: (signal) => {
         const address = this.#options.addressOf(nodeId);
         return address === undefined ? undefined : this.#dial(nodeId, address, { signal });

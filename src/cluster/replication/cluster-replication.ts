@@ -54,7 +54,9 @@ export class ClusterReplication implements ReplicationView {
     );
     const forks = await this.#forksOf(contextId, limits.forksPerContextMax);
     return {
-      ...{ contextId, holders, homeNodeId: ableHolder(nodeIds, view) },
+      contextId,
+      holders,
+      homeNodeId: ableHolder(nodeIds, view),
       copiesRequired: copiesRequired(rules.writeCopies, nodeIds.length),
       isForked: await this.#isForked(contextId, nodeIds, answers),
       forks: forks.length,
@@ -68,8 +70,12 @@ export class ClusterReplication implements ReplicationView {
       const replica = await this.#ledger.replicas.replica(contextId);
       const { holders = [view.selfId], accepted, committed = 0, leaving = false } = replica ?? {};
       return {
-        ...{ contextId, holderNodeIds: [...holders], homeNodeId: ableHolder(holders, view) ?? "" },
-        ...{ epoch: epochMessage(accepted), latestSequence: BigInt(head.latest), leaving },
+        contextId,
+        holderNodeIds: [...holders],
+        homeNodeId: ableHolder(holders, view) ?? "",
+        epoch: epochMessage(accepted),
+        latestSequence: BigInt(head.latest),
+        leaving,
         committedSequence: BigInt(Math.max(committed, head.latest)),
       };
     });
@@ -129,7 +135,10 @@ export class ClusterReplication implements ReplicationView {
     const state: MemberState | undefined = isSelf ? "alive" : member?.state;
     const archives = isSelf ? await this.#ledger.replicas.archives(contextId) : [];
     return {
-      ...{ nodeId, isSelf, state, canWrite: view.canWrite(nodeId) },
+      nodeId,
+      isSelf,
+      state,
+      canWrite: view.canWrite(nodeId),
       name: member?.name ?? known?.name,
       rpcAddress: member?.tags.rpcAddress ?? known?.rpcAddress,
       copy: "error" in answer ? answer : { ...answer, pendingArchives: archives.length },
@@ -176,7 +185,10 @@ export function aloneReplication(
       );
       const { name, tags: { rpcAddress, canWrite = true } = {} } = self() ?? {};
       const holder: HolderStatus = {
-        ...{ nodeId: selfId(), name, rpcAddress, canWrite },
+        nodeId: selfId(),
+        name,
+        rpcAddress,
+        canWrite,
         state: "alive",
         isSelf: true,
         copy: { latest, committed: latest, root, leaving: false, pendingArchives: 0 },

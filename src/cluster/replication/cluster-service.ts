@@ -197,7 +197,10 @@ function holderMessage(
 ): MessageInitShape<typeof HolderSchema> {
   const { nodeId, name = "", rpcAddress = "", state, isSelf, canWrite, copy } = holder;
   return {
-    ...{ nodeId, name, rpcAddress, isSelf },
+    nodeId,
+    name,
+    rpcAddress,
+    isSelf,
     state: memberStateNumber(state),
     isHome: nodeId === homeNodeId,
     readOnly: !canWrite,
@@ -214,8 +217,11 @@ function copyMessage(copy: CopyStatus, latest: number) {
     latestSequence: BigInt(copy.latest),
     committedSequence: BigInt(copy.committed),
     lag: BigInt(latest - copy.latest),
-    ...{ promised: epochMessage(promised), accepted: epochMessage(accepted) },
-    ...{ root, leaving, pendingArchives },
+    promised: epochMessage(promised),
+    accepted: epochMessage(accepted),
+    root,
+    leaving,
+    pendingArchives,
   };
 }
 

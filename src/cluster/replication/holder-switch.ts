@@ -103,7 +103,10 @@ export class HolderSwitch {
     await copy.holdPromise(lead.epoch, (now) => copy.save({ ...now, promised: epoch }));
     const own = { nodeId: selfId, ...(await copy.holding()) };
     const { candidates } = await askForPromises(parts, {
-      ...{ contextId, epoch, holders: lead.holders, own },
+      contextId,
+      epoch,
+      holders: lead.holders,
+      own,
       seen: (other) => leader.hear(other),
     });
     if (candidates.some(({ accepted }) => compareEpochs(accepted, lead.epoch) > 0)) throw deposed(contextId);

@@ -66,8 +66,12 @@ export function checkedRows(
     return { ...row, key: content.key, findableId };
   });
   const to = {
-    ...{ log: base?.log ?? store.newLog(), latest: first + rows.length - 1 },
-    ...{ lamport, appendedAtNs, bytes, createdAtNs: base?.createdAtNs ?? clock.nowNs() },
+    log: base?.log ?? store.newLog(),
+    latest: first + rows.length - 1,
+    lamport,
+    appendedAtNs,
+    bytes,
+    createdAtNs: base?.createdAtNs ?? clock.nowNs(),
   };
   return { entries, to, bytes: wireBytes };
 }

@@ -88,8 +88,14 @@ export class Leader {
     const { view, rules } = this.#copy.parts;
     const required = copiesRequired(rules.writeCopies, holders.length);
     const lead = new Lead({
-      ...{ contextId: this.#copy.contextId, selfId: view.selfId, epoch, holders, required },
-      ...{ start, committed, bufferBytesMax: limits.leadBufferBytesMax },
+      contextId: this.#copy.contextId,
+      selfId: view.selfId,
+      epoch,
+      holders,
+      required,
+      start,
+      committed,
+      bufferBytesMax: limits.leadBufferBytesMax,
     });
     this.#lead = lead;
     this.#isStalled = false;

@@ -102,7 +102,8 @@ export class Repairs {
       }
       const troubled = damage.troubledContexts.filter((contextId) => contextId !== nodeLogId);
       return [...new Set([...sequences.keys(), ...troubled])].map((contextId) => ({
-        ...{ contextId, sequences: sequences.get(contextId) ?? [] },
+        contextId,
+        sequences: sequences.get(contextId) ?? [],
         isTroubled: troubled.includes(contextId),
       }));
     });

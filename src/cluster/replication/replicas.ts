@@ -152,8 +152,12 @@ export class Replicas {
       const log = store.newLog();
       const removals = [{ contextId: state.id, from, to, archive: log }];
       const archive: Archive = {
-        ...{ contextId: state.id, log, first: after + 1, last: from.latest },
-        ...{ accepted: replica.accepted, archivedAtNs: clock.nowNs() },
+        contextId: state.id,
+        log,
+        first: after + 1,
+        last: from.latest,
+        accepted: replica.accepted,
+        archivedAtNs: clock.nowNs(),
       };
       const also: ClusterWrite[] = [{ kind: "archive", archive }, written(replica)];
       if (fork !== undefined) also.push({ kind: "fork", fork });

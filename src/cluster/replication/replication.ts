@@ -268,7 +268,9 @@ export class Replication {
   get reading() {
     const { takeovers, forks, repairs } = this.#counts;
     return {
-      ...{ takeovers, forks, repairs },
+      takeovers,
+      forks,
+      repairs,
       comparisons: this.#antiEntropy.counts,
       holderChanges: this.#rebalancer.counts,
       led: this.#contexts.led,

@@ -62,7 +62,10 @@ export class Exchanges {
   join(to: Endpoint, request: number): void {
     this.#exchange(to, true, (failure, members) =>
       this.#node.outbox.push({
-        ...{ kind: "join-ended", request, error: failure?.reason, members },
+        kind: "join-ended",
+        request,
+        error: failure?.reason,
+        members,
         ...(failure?.isRefusal === true ? { isRefused: true } : {}),
       }),
     );

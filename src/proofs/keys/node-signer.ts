@@ -65,7 +65,9 @@ export class NodeSigner implements CheckpointSigner {
         const isMissing = error instanceof LedgerError && error.facts.reason === "NODE_KEY_MISSING";
         throw isMissing && isShared ? sharedKeyMissing(keyPath(this.#options)) : error;
       }),
-      ...{ store, clock, notices },
+      store,
+      clock,
+      notices,
     });
     this.#keys = keys.current();
     const generation = Math.max(before?.generation ?? firstGeneration, asked ?? firstGeneration);
@@ -81,7 +83,9 @@ export class NodeSigner implements CheckpointSigner {
     const nodeId = await store.nodeId();
     const nodeName = this.#options.nodeName ?? derivedNodeName(nodeId);
     this.#signer = createCheckpointSigner({
-      ...{ logName: `${logName}/${nodeName}`, keys, hasher },
+      logName: `${logName}/${nodeName}`,
+      keys,
+      hasher,
       onContradiction: () => notices.raise("signed-history", { ok: true, detail: contradiction }),
     });
     this.#identity = { nodeId: hex(nodeId), nodeName };

@@ -21,8 +21,13 @@ export interface FollowTiming extends FinderTiming {
 
 export const followTiming: FollowTiming = {
   ...finderTiming,
-  ...{ catchingUpMax: 4, slowMs: 200, waitingMax: 1024, waitingElsewhereMax: 64 },
-  ...{ retryMsMin: 100, retryMsMax: 30_000, failuresUntold: 6 },
+  catchingUpMax: 4,
+  slowMs: 200,
+  waitingMax: 1024,
+  waitingElsewhereMax: 64,
+  retryMsMin: 100,
+  retryMsMax: 30_000,
+  failuresUntold: 6,
 };
 
 /** How contexts are looked for that only other nodes keep. */

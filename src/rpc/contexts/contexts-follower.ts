@@ -246,7 +246,11 @@ export class ContextsFollower implements FoundContexts {
     const { followed } = live;
     const newest = { afterSequence: 2n ** 64n - 1n, limit: 1, maxBytes: 1, minSequence: 0n };
     const { resumeToken } = await this.#ledger.get({
-      ...{ ...newest, contextId: followed.contextId, key: "", resumeToken: new Uint8Array(0), anyCopy: true },
+      ...newest,
+      contextId: followed.contextId,
+      key: "",
+      resumeToken: new Uint8Array(0),
+      anyCopy: true,
     });
     if (followed.live !== live || this.#isOver) return;
     followed.from = parseResumeToken(resumeToken, "resume_token");

@@ -131,7 +131,10 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
   }
 
   const servers = new SuccessiveServers({
-    ...{ hostname: options.host, port: options.port, tls: options.tls, fetch },
+    hostname: options.host,
+    port: options.port,
+    tls: options.tls,
+    fetch,
     open: (place) => withKeepAlive(() => open(place)),
   });
   const vanished = new VanishedClients({

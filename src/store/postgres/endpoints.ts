@@ -58,8 +58,15 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
       client: (onclose) =>
         new SQL(`postgres://localhost/?sslmode=${sslmode}&channel_binding=${channel_binding}`, {
           ...(isSocket ? { path: host } : { hostname: host, ...tlsOf(given) }),
-          ...{ port, username, database, password: password(), connectionTimeout, onclose },
-          ...{ max: 1, bigint: true, prepare: given.prepare !== "false" },
+          port,
+          username,
+          database,
+          password: password(),
+          connectionTimeout,
+          onclose,
+          max: 1,
+          bigint: true,
+          prepare: given.prepare !== "false",
           connection: { application_name, ...(options === undefined ? {} : { options }) },
         }),
     };

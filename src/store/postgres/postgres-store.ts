@@ -93,7 +93,8 @@ export class Postgres implements OtherWriters {
     const query = this.#lane("signal");
     this.#presence = new Presence({ ...this.#options, processId, news: () => this.#news });
     this.#hints = new Hints({
-      ...{ processId, query },
+      processId,
+      query,
       contextChanged: (contextId) => this.#news?.changed(contextId),
       groupsChanged: () => this.journal.changed(),
       erased: () => {
@@ -116,8 +117,12 @@ export class Postgres implements OtherWriters {
   get reading(): PostgresReading {
     const { servers, doesUpkeep, durability } = this.#presence;
     return {
-      ...{ primary: this.#database?.primary?.endpoint.name, servers, doesUpkeep, copies: durability.copies },
-      ...{ reconnects: this.#database?.losses ?? 0, conflicts: this.#conflicts },
+      primary: this.#database?.primary?.endpoint.name,
+      servers,
+      doesUpkeep,
+      copies: durability.copies,
+      reconnects: this.#database?.losses ?? 0,
+      conflicts: this.#conflicts,
       wakesBy: this.#hints.arrive === false ? "polling" : "notifications",
     };
   }
@@ -185,7 +190,10 @@ export class Postgres implements OtherWriters {
         if (found.size > 0) await confirm();
         return found;
       },
-      ...{ crashed: crash.promise, close, abort, [Symbol.asyncDispose]: close },
+      crashed: crash.promise,
+      close,
+      abort,
+      [Symbol.asyncDispose]: close,
       nodeId: async () => new Uint8Array(presence.ledgerId ?? []),
       newLog: () => presence.newLog(),
       commit: (commit) => this.#commit(database, commit),

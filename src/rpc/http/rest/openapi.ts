@@ -136,7 +136,9 @@ export function openApi(routes: readonly Route[], version: string): Json {
 
 function operationOf({ name, template, summary, description, parameters, body, answers }: Route): Json {
   const inPath = [...template.matchAll(/\{(\w+)\}/g)].map(([, path = ""]) => ({
-    ...{ name: path, in: "path", required: true },
+    name: path,
+    in: "path",
+    required: true,
     schema: path === "sequence" ? { ...whole, minimum: 1 } : text,
   }));
   return {

@@ -66,7 +66,9 @@ export async function readEntries(read: Asked): Promise<Response> {
   const last = query.number("last");
   const limit = last ?? query.number("limit");
   const range: Range = {
-    ...{ contextId: read.contextId, key: query.text("key") ?? "", minSequence: 0n },
+    contextId: read.contextId,
+    key: query.text("key") ?? "",
+    minSequence: 0n,
     ...(await startOf(read)),
     beforeSequence: BigInt(query.text("before") ?? 0),
     newestFirst: last !== undefined || query.text("order") === "desc",
@@ -274,7 +276,9 @@ export const contextsParameters: readonly QueryParameter[] = [
   {
     name: "limit",
     schema: {
-      ...{ type: "integer", minimum: 1, maximum: limits.listContextsMax },
+      type: "integer",
+      minimum: 1,
+      maximum: limits.listContextsMax,
       default: limits.listContextsDefault,
     },
     guesses: ["n", "count", "size", "per_page", "max"],

@@ -84,15 +84,21 @@ export interface Route {
 
 export const routes: readonly Route[] = [
   {
-    ...{ method: "GET", template: "/v1/contexts", operation: "ListContexts" },
-    ...{ name: "listContexts", summary: "List contexts in the byte order of their ids" },
+    method: "GET",
+    template: "/v1/contexts",
+    operation: "ListContexts",
+    name: "listContexts",
+    summary: "List contexts in the byte order of their ids",
     parameters: contextsParameters,
     answers: { 200: { description: "A page of contexts.", content: { "application/json": "Contexts" } } },
     answer: listContexts,
   },
   {
-    ...{ method: "GET", template: "/v1/contexts/{context}/entries", operation: "Get" },
-    ...{ name: "readEntries", summary: "Read entries, oldest first unless asked otherwise" },
+    method: "GET",
+    template: "/v1/contexts/{context}/entries",
+    operation: "Get",
+    name: "readEntries",
+    summary: "Read entries, oldest first unless asked otherwise",
     parameters: entriesParameters,
     answers: {
       200: {
@@ -104,8 +110,11 @@ export const routes: readonly Route[] = [
     answer: readEntries,
   },
   {
-    ...{ method: "POST", template: "/v1/contexts/{context}/entries", operation: "Append" },
-    ...{ name: "append", summary: "Append the body as one entry, or an entry for each of its lines" },
+    method: "POST",
+    template: "/v1/contexts/{context}/entries",
+    operation: "Append",
+    name: "append",
+    summary: "Append the body as one entry, or an entry for each of its lines",
     description: `Metadata is given as headers Ledger-Meta-NAME, or as ${metadataPrefix}NAME= in the query.`,
     parameters: appendParameters,
     body: { "application/json": undefined, "*/*": undefined, "application/x-ndjson": "Line" },
@@ -122,8 +131,11 @@ export const routes: readonly Route[] = [
     answer: append,
   },
   {
-    ...{ method: "GET", template: "/v1/contexts/{context}/entries/{sequence}", operation: "Get" },
-    ...{ name: "readPayload", summary: "Read the payload of one entry, as it was stored" },
+    method: "GET",
+    template: "/v1/contexts/{context}/entries/{sequence}",
+    operation: "Get",
+    name: "readPayload",
+    summary: "Read the payload of one entry, as it was stored",
     parameters: [],
     answers: {
       200: { description: "The payload, with its own type.", content: { "*/*": undefined } },
@@ -132,8 +144,11 @@ export const routes: readonly Route[] = [
     answer: readPayloadOf,
   },
   {
-    ...{ method: "GET", template: "/v1/contexts/{context}", operation: "GetContext" },
-    ...{ name: "describeContext", summary: "Describe a context" },
+    method: "GET",
+    template: "/v1/contexts/{context}",
+    operation: "GetContext",
+    name: "describeContext",
+    summary: "Describe a context",
     parameters: [],
     answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
     answer: describeContext,
