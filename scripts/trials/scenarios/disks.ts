@@ -46,7 +46,8 @@ async function spoiled(
 ): Promise<readonly string[]> {
   const home = trial.cluster.node(0);
   await trial.load();
-  // The oldest page of entries is damaged, and must not be the newest too: SQLite adds no row to a table whose last page is damaged.
+  // The oldest page of entries is damaged, and must not be the newest too: SQLite adds no row to a table whose last page is damaged,
+  // and the entries there may be superseded after the restart. No node can repair those, so their archive would never settle.
   await until("entries are acknowledged", busyMsMax, async () => trial.recorder.acknowledgedSince(0) > 200);
   // A regular end moves everything into the main file: damage in the log of a crash would only shorten the log.
   await home.end();

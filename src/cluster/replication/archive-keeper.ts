@@ -14,8 +14,6 @@ import { decodeEntry } from "../../core/entry-wire.ts";
 import { entryOf } from "../../core/erasure.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { limits } from "../../core/limits.ts";
-import { isFromDamage } from "../../damage/verification-page.ts";
-import { entryDamaged } from "../../ledger/data-loss.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 
 export interface ArchiveKeeperParts extends Omit<ReplicationInside, "locations" | "counts"> {
@@ -132,7 +130,7 @@ export class ArchiveKeeper {
 
   async #offer(archive: Archive): Promise<boolean> {
     const { contextId, first, last } = archive;
-    const { replicas, view, peers, routing, forks, log } = this.#parts;
+    const { replicas, view, peers, routing, forks } = this.#parts;
     try {
       const replica = await this.#parts.contexts.open(contextId);
       const leader = replica.terms && homeOf(await routing.holdersOf(contextId), view);
@@ -146,16 +144,8 @@ export class ArchiveKeeper {
       if (next?.log !== archive.log) return false;
       let isSettled = true;
       for (let after = first - 1; after < last;) {
-        const rows = await readPiece(replicas, archive, after);
-        const isDamaged = rows.length === 0 || replicas.damagedIn(contextId, rows).length > 0;
-        // Acknowledged entries are superseded only by a fork. The others are promised to nobody, and no node can repair them.
-        if (isDamaged && (await replicas.forks(contextId, 1)).length === 0) {
-          const facts = { contextId, entries: last - after };
-          if (isSettled)
-            log.warn("superseded entries that were never acknowledged are damaged, and dropped", facts);
-          return isSettled;
-        }
-        if (rows.length === 0) throw entryDamaged(after + 1);
+        const rows = await replicas.afterErasures(archive, await nextPiece(replicas, archive, after));
+        if (rows.length === 0) return false;
         const offer = { contextId, forkedAfter: first - 1, epoch, rows };
         const settled =
           leader === view.selfId
@@ -166,7 +156,7 @@ export class ArchiveKeeper {
       }
       return isSettled;
     } catch (error) {
-      logFailure(log, "an archive was not taken", error, { context: contextId });
+      logFailure(this.#parts.log, "an archive was not taken", error, { context: contextId });
       if (hasReason(error, "NOT_HOME")) await routing.relocate(contextId).catch(() => {});
       return false;
     }
@@ -191,20 +181,6 @@ function rowsById(rows: OfferRequest["rows"]): {
     }
   }
   return { ids, isReadable };
-}
-
-/** Returns the next piece of an archive with its erasures carried out; no entries if the file is damaged there. */
-async function readPiece(
-  replicas: Replicas,
-  archive: Archive,
-  after: number,
-): Promise<readonly StoredEntry[]> {
-  try {
-    return await replicas.afterErasures(archive, await nextPiece(replicas, archive, after));
-  } catch (error) {
-    if (!isFromDamage(error)) throw error;
-    return [];
-  }
 }
 
 /** A batch, and the beginning of what follows it, which shows that it ends there. */

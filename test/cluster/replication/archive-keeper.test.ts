@@ -30,7 +30,6 @@ test.each([
     const replicas = {
       archives: async () => archives,
       afterErasures: async (_: Archive, rows: unknown) => rows,
-      damagedIn: () => [],
       archived: async () => [{ sequence: 1, contentHash: new Uint8Array(32), wire: new Uint8Array(1) }],
       settleArchives: async () => void (archives = []),
     };
@@ -95,7 +94,6 @@ test("what had its place before is offered before, also what is lost on the way 
   const replicas = {
     archives: async () => archives,
     afterErasures: async (_: Archive, rows: unknown) => rows,
-    damagedIn: () => [],
     archived: async ({ first }: Archive) => [
       { sequence: first, contentHash: new Uint8Array(32), wire: new Uint8Array(1) },
     ],
