@@ -61,7 +61,7 @@ export class Eraser {
 
   /**
    * Carries out the committed records of one log, or of all. One that fails does not hold up the others. When `signal` fires, this
-   * rejects after the current pages, and unfinished records stay pending.
+   * rejects at once, and unfinished records stay pending.
    */
   async carryOut({ log: only, signal = new AbortController().signal }: CarryOutOptions = {}): Promise<void> {
     const { store, contexts } = this.#parts;
@@ -77,7 +77,8 @@ export class Eraser {
         try {
           const state = await contexts.load(pending.contextId);
           pins.use(state.pin());
-          const pass = await this.#once(state, pending, signal);
+          // The run may be that of a client's call, which this signal does not end.
+          const pass = await orAborted(this.#once(state, pending, signal), signal);
           if (pass !== undefined) passes.push(pass);
         } catch (error) {
           failures[0] ??= error;

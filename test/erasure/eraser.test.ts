@@ -67,7 +67,7 @@ test("carrying out one log leaves the records of others alone", async () => {
   const { ledger, store } = await worldOf(1);
   await appendMany(ledger, "d", 1);
   for (const contextId of ["c", "d"]) await ledger.erasures.record(request(contextId, 1));
-  await new Eraser(ledger["inside"]).carryOut((await store.head("c"))?.log);
+  await new Eraser(ledger["inside"]).carryOut({ log: (await store.head("c"))?.log });
   expect([await shape(ledger, "c"), await shape(ledger, "d")]).toEqual(["- R", "p1 R"]);
 });
 

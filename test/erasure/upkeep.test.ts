@@ -5,7 +5,7 @@ import { outcomeOf } from "../support/ledger-clock.ts";
 import { appendMany, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";
 import { until } from "../support/until.ts";
-import { request } from "./erasing.ts";
+import { never, request } from "./erasing.ts";
 
 /** A ledger with an erasure that is recorded and not carried out, and its upkeep. */
 async function pendingErasure() {
@@ -21,7 +21,7 @@ async function pendingErasure() {
     await clock.advance(delayMs);
     await until("the next run is scheduled", () => clock.pending === 1);
   };
-  return { store, clock, notices, upkeep, pending, runAfter };
+  return { local, store, clock, notices, upkeep, pending, runAfter };
 }
 
 test("the third failure in a row raises a notice, and the finished erasure clears it", async () => {
@@ -43,4 +43,14 @@ test("a stop does not wait for a long wipe, and leaves the erasure pending", asy
   await clock.advance(1000);
   await until("the wipe has begun", () => wipe.mock.calls.length === 1);
   expect([await outcomeOf(upkeep.stop()), await pending(), clock.pending]).toEqual([undefined, 1, 0]);
+});
+
+test("a stop does not wait for an erasure that a client's call carries out", async () => {
+  const { local, store, clock, upkeep } = await pendingErasure();
+  const erase = spyOn(store, "erase").mockImplementation(() => new Promise(() => {}));
+  void local.finish("c", 3, never);
+  await until("the call writes", () => erase.mock.calls.length === 1);
+  await clock.advance(1000);
+  await outcomeOf(new Promise(() => {}));
+  expect(await outcomeOf(upkeep.stop())).toBeUndefined();
 });
