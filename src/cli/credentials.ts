@@ -133,7 +133,7 @@ function tokenOfFile(source: string, path: string): Pick<Credentials, "token" | 
   return { token: current([path], read), hint: `the token came from ${path}` };
 }
 
-async function findTls({
+export async function findTls({
   ca,
   clientCert,
   clientKey = clientCert,

@@ -10,7 +10,7 @@ import { isAbsolute, join, resolve } from "node:path";
 import { configFile, configFileField, type Resolved, type Setting, tokenVariable } from "../config.ts";
 import { assert } from "../core/assert.ts";
 import type { CliIo } from "./cli-io.ts";
-import { loadCredentials, refuseServerFlags } from "./credentials.ts";
+import { findTls, loadCredentials, refuseServerFlags } from "./credentials.ts";
 import { UsageError } from "./errors.ts";
 import { type Flags, loadSettings } from "./options.ts";
 
@@ -21,8 +21,9 @@ export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean)
   if (isLocal) refuseServerFlags(resolved);
   // The local memory has its own token.
   const settings = resolved.settings.filter(({ field }) => !isLocal || field.name !== "tokenFile");
-  // Reading the files also refuses a token that stands in the place of its file's name.
-  if (!isLocal) await loadCredentials({ ...io, env: { ...io.env, [tokenVariable]: undefined } }, resolved);
+  // Reading the files also refuses a token or key that stands in the place of its file's name.
+  if (isLocal) await findTls(resolved.config);
+  else await loadCredentials({ ...io, env: { ...io.env, [tokenVariable]: undefined } }, resolved);
   // The setting would name a file whose token has other rights than the one in use.
   const tokenFile = settings.find(({ field, text }) => field.name === "tokenFile" && text !== undefined);
   if (tokenFile !== undefined && tokenFile.from !== "flag" && io.env[tokenVariable])

@@ -47,6 +47,11 @@ for (const { name, command } of [
     },
   );
 
+test("a file of TLS that cannot be read is refused for the local memory too", async () => {
+  using home = temporaryDirectory();
+  expect(await print(home.path, ["--ca", "missing.pem"])).toMatchObject({ code: 2, stdout: "" });
+});
+
 describe("with a shared server", () => {
   let server: GuardedServer;
   let token = "";
