@@ -25,24 +25,36 @@ const longFolders = [
 
 /** Files of other folders that take about 15 s or more. */
 const longFiles = [
+  "access/tokens",
   "adapters/ai-sdk/browser",
+  "adapters/langgraph/example",
   "adapters/langgraph/saver",
   "adapters/langgraph/validation",
+  "adapters/mcp/clients",
+  "adapters/mcp/local-memory",
+  "adapters/mcp/print-config",
+  "adapters/otel/answers",
+  "adapters/otel/exporters",
   "backup/commands",
   "cli/executable",
   "cli/export/export",
   "client/restarts",
+  "client/values",
+  "client/verified-client",
   "cluster/membership/gossip-cluster",
   "cluster/replication/repair",
   "damage/verification",
   "erasure/cluster",
   "project/check",
+  "project/start",
+  "project/without-cluster",
   "quotas/servers",
   "rpc/fast-paths",
   "store/kill",
   "store/power-loss",
   "store/wipe",
   "witness/cosigned",
+  "witness/several-servers",
 ];
 
 /** Glob patterns from the project's root. */
