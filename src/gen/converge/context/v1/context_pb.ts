@@ -24,7 +24,8 @@ export const file_converge_context_v1_context: GenFile = /*@__PURE__*/
 export type Entry = Message<"converge.context.v1.Entry"> & {
   /**
    * 32 lower-case hexadecimal digits, unique in the context: a UUIDv7, or derived from the
-   * idempotency key. Loaded entries keep the id of their snapshot, of 1 to 128 bytes.
+   * idempotency key. Entries loaded under their snapshot's context id keep their ids, of 1 to 128
+   * bytes. Under another context id they get new ones.
    *
    * @generated from field: string id = 1;
    */
@@ -192,7 +193,8 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
   /**
    * At most 128 bytes. A second append with the same key to the same context returns the first
    * one's entry with duplicate set; with other content it returns ALREADY_EXISTS. Keys are
-   * remembered permanently, also those of erased entries. Empty means none.
+   * remembered permanently, also those of erased entries, and by a Load under the same context id.
+   * A copy that is loaded under another context id forgets them. Empty means none.
    *
    * @generated from field: string idempotency_key = 6;
    */
@@ -560,6 +562,9 @@ export const SnapshotMetadataSchema: GenMessage<SnapshotMetadata> = /*@__PURE__*
  */
 export type LoadRequest = Message<"converge.context.v1.LoadRequest"> & {
   /**
+   * If this is not the context id of the snapshot, the entries get new ids and hashes, and their
+   * idempotency keys are forgotten: a retry of an earlier append adds a second entry to the copy.
+   *
    * @generated from field: string context_id = 1;
    */
   contextId: string;
