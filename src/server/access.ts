@@ -47,10 +47,17 @@ export function accessFeature(server: Foundation, callers: Pick<GateParts, "sour
   const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail) };
   const gate = (address: HostPort): Gate => new Gate({ ...shared, policy: policyOf(config, address) });
   const needsTokens = [config.grpc, config.http].some((address) => policyOf(config, address) === "everybody");
+  /** Until the first token is there, or a notice says why not: a node that waits for its cluster must be reachable. */
+  let isPreparing = needsTokens;
+  const prepared = (): void => {
+    isPreparing = false;
+    server.changed();
+  };
   return {
     gates: { grpc: gate(config.grpc), http: gate(config.http) },
     services: [accessService(issuer)],
     metrics: () => accessLines(trail.byReason),
+    checks: () => (isPreparing ? [{ name: "tokens", ok: false, detail: "starting" }] : []),
     // Makes the first token if one is needed, but waits only briefly: a cluster may not take entries yet.
     async started() {
       notePort();
@@ -93,10 +100,14 @@ export function accessFeature(server: Foundation, callers: Pick<GateParts, "sour
           await issuer.issueAdmin(another);
           keepFirstToken(another.text, config.data, log);
         }
+        prepared();
         return notices.clear("tokens");
       } catch (error) {
         const detail = `they are not set up yet: ${asError(error).message}`;
-        if (attempt > quietAttempts && !draining.aborted) notices.raise("tokens", { ok: true, detail });
+        if (attempt > quietAttempts && !draining.aborted) {
+          prepared();
+          notices.raise("tokens", { ok: true, detail });
+        }
         await new Promise<void>((resolve) => clock.after(retryMs, resolve));
       }
     }

@@ -60,6 +60,7 @@ export interface TreeReadinessParts {
 export class TreeReadiness implements Readiness {
   readonly #parts: TreeReadinessParts;
   readonly #listeners = new Set<() => void>();
+  #isStarting = true;
   #draining = false;
 
   constructor(parts: TreeReadinessParts) {
@@ -74,6 +75,7 @@ export class TreeReadiness implements Readiness {
     const amended = (part: Check): Check =>
       features.reduce((check, feature) => feature.amendCheck?.(check) ?? check, part);
     return [
+      ...(this.#isStarting ? [{ name: "start", ok: false, detail: "starting" }] : []),
       ...leaves(tree()).map(amended),
       appends,
       integrity(ledger.scrubbed.damaged),
@@ -103,6 +105,12 @@ export class TreeReadiness implements Readiness {
   /** Something may have changed. */
   changed(): void {
     for (const listener of this.#listeners) listener();
+  }
+
+  /** The start has ended: all parts run, and all features have started. */
+  started(): void {
+    this.#isStarting = false;
+    this.changed();
   }
 
   /** From now on the server is not ready, so that load balancers stop sending to it. */

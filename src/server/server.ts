@@ -116,6 +116,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   await tree.start();
   renewals.start();
   for (const feature of features) await feature.started?.();
+  readiness.started();
   const guard = guardDescriptors(foundation, listening);
   const stop = async (): Promise<void> => {
     guard.stop();
