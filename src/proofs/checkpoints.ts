@@ -45,11 +45,13 @@ export class Checkpoints {
 
   /** Returns a checkpoint that covers everything committed now. Rejects with LedgerError or StoreError. */
   async sign(state: ContextState): Promise<SignedCheckpoint> {
+    const { signer } = this.#parts;
+    // Before the store notes a new state as signed: a backup signs the noted state again.
+    if (signer.refusal !== undefined) throw signer.refusal;
     const wanted = state.head?.latest ?? 0;
     using _ = state.pin();
     const { size, root, generation } =
       wanted === 0 ? await this.#empty(state) : await this.#advance(state, wanted);
-    const { signer } = this.#parts;
     const origin = this.#originOf(state.id, generation);
     return { size, root, origin, note: await signer.sign(origin, checkpointBody({ origin, size, root })) };
   }

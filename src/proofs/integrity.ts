@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { LedgerError } from "../core/errors.ts";
 import type { Hash, ProfileName } from "../core/hasher.ts";
 
 /** A context's log, or the node's log of logs. */
@@ -111,6 +112,8 @@ export interface Integrity {
 
 /** Signs checkpoints with the keys of this node. */
 export interface CheckpointSigner {
+  /** Set while `sign` refuses every new state. */
+  readonly refusal?: LedgerError | undefined;
   /** What origins begin with: `<log name>/<node name>`. */
   readonly logName: string;
   /**

@@ -14,13 +14,13 @@ import { parseDecimal } from "../proofs/tlog/checkpoint.ts";
 import { type Cosignature, cosignaturesOf } from "../proofs/tlog/cosignature.ts";
 import type { Witness } from "../proofs/tlog/policy.ts";
 import { type NoteSignature, parseNote } from "../proofs/tlog/signed-note.ts";
-import { type Answer, post } from "./post.ts";
+import { type Answer, post } from "./call-outsider.ts";
 
 export type Outcome =
   | { readonly kind: "cosigned"; readonly line: NoteSignature }
-  /** It has cosigned a larger log under this origin. */
+  /** It says that it has cosigned a larger log under this origin. */
   | { readonly kind: "ahead"; readonly size: number }
-  /** `forked`: it has cosigned another history. `refused`: asking again will not help. `away`: it may. `busy`: it wants a pause. */
+  /** `forked`: it says that it has cosigned another history. `refused`: asking again will not help. `away`: it may. `busy`: it wants a pause. */
   | { readonly kind: "forked" | "refused" | "away" | "busy"; readonly why: string };
 
 export interface Question {
@@ -71,7 +71,7 @@ function outcomeOf(answer: Answer, witness: Witness, { note }: SignedCheckpoint,
     return { kind: "refused", why: "its answer has no valid cosignature by the key in the policy" };
   }
   if (status === 408 || status === 429) return { kind: "busy", why: `it answers ${said(answer)}` };
-  // What has never named a size may be no witness at all, and must not stop the signing.
+  // What has never named a size may be no witness at all.
   if ((status === 409 || status === 422) && oldSize > 0)
     return { kind: "forked", why: `has cosigned ${oldSize} leaves that are not those of this log` };
   const remedy =

@@ -7,16 +7,16 @@
 import { LedgerError, systemErrorText } from "../core/errors.ts";
 import type { Hash } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import type { Integrity, SignedCheckpoint } from "../proofs/integrity.ts";
+import type { SignedCheckpoint } from "../proofs/integrity.ts";
 import { meetsQuorum, noWitnesses, type Policy, type Witness } from "../proofs/tlog/policy.ts";
 import { formatNote, parseNote } from "../proofs/tlog/signed-note.ts";
 import { askWitness, type Outcome, verifiedCosignatures } from "./ask-witness.ts";
 import { cosigningLines } from "./metrics.ts";
-import { withDeadline } from "./post.ts";
+import { withDeadline } from "./call-outsider.ts";
+import { differenceFromLog, fetchOwnCheckpoint } from "./rollback-proof.ts";
 import { SigningStop, type SigningStopParts } from "./signing-stop.ts";
 
 export interface CosigningParts extends SigningStopParts {
-  readonly integrity: () => Integrity;
   /** The public key of this node as a witness, if it is one: it does not cosign itself. */
   readonly ownKey: () => Uint8Array | undefined;
 }
@@ -102,7 +102,7 @@ export class Cosigning {
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
       this.failure = this.isStopped
-        ? "this node signs nothing, because a witness has cosigned another history"
+        ? "this node signs no new state, because a witness has cosigned another history"
         : error.message;
       this.#tell(this.isStopped ? [] : [this.failure]);
       return undefined;
@@ -122,7 +122,7 @@ export class Cosigning {
   async #review(): Promise<string> {
     const { origin } = await this.#parts.integrity().verifierKeys(node);
     if (this.newest?.startsWith(`${origin}\n`) === false) this.#newest = undefined;
-    await this.#stop.review(origin, this.#policy.witnesses);
+    await this.#stop.review(origin);
     return origin;
   }
 
@@ -137,29 +137,42 @@ export class Cosigning {
     );
     return await Promise.all(
       asked.map(async (witness) => {
-        const outcome = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, {
+        const answer = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, {
           checkpoint,
           proofFrom,
           signal,
         });
+        const outcome = await this.#checked(answer, witness, checkpoint.origin, signal);
         if (outcome.kind === "cosigned") this.#sizes.set(witness.name, checkpoint.size);
         else this.#sizes.delete(witness.name);
-        await this.#stopIfContradicted(checkpoint.origin, witness, outcome);
         return [witness, outcome] as const;
       }),
     );
   }
 
-  async #stopIfContradicted(origin: string, witness: Witness, outcome: Outcome): Promise<void> {
-    if (outcome.kind === "forked") await this.#stop.begin(origin, witness, outcome.why);
-    if (outcome.kind !== "ahead") return;
-    const { size } = await this.#parts.integrity().treeHead(node, undefined, "rfc6962");
-    if (outcome.size > size)
-      await this.#stop.begin(
-        origin,
-        witness,
-        `has cosigned ${outcome.size} leaves, and the log has only ${size}`,
-      );
+  /** Stops the signing if a witness that claims another history can prove it. Either way that witness counts as refusing. */
+  async #checked(outcome: Outcome, witness: Witness, origin: string, signal: AbortSignal): Promise<Outcome> {
+    if (outcome.kind !== "forked" && outcome.kind !== "ahead") return outcome;
+    const { signer } = this.#parts;
+    const integrity = this.#parts.integrity();
+    const { size } = await integrity.treeHead(node, undefined, "rfc6962");
+    // Another server on the same database came first.
+    if (outcome.kind === "ahead" && outcome.size <= size) return outcome;
+    const proof = await fetchOwnCheckpoint(witness, { origin, signer, signal });
+    const difference = proof && (await differenceFromLog(proof, integrity));
+    if (proof !== undefined && difference !== undefined) {
+      await this.#stop.begin(origin, witness, difference, proof);
+      return { kind: "refused", why: difference };
+    }
+    const claim =
+      outcome.kind === "ahead"
+        ? `has cosigned ${outcome.size} leaves, and the log has only ${size}`
+        : outcome.why;
+    const remedy = "find out whether this ledger was put back, or the witness is faulty";
+    return {
+      kind: "refused",
+      why: `it says that it ${claim}, but serves no such checkpoint of this log; ${remedy}`,
+    };
   }
 
   async #conclude(checkpoint: SignedCheckpoint): Promise<string | undefined> {

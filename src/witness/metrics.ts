@@ -17,7 +17,7 @@ export function cosigningLines({ size, seconds, isStopped, outcomes }: Cosigning
     );
   return metricLines({
     signing_stopped: [
-      "1 if nothing is signed because a witness has cosigned another history.",
+      "1 if no new state is signed because a witness has proven another history.",
       Number(isStopped),
     ],
     cosigned_size: ["Leaves of the newest checkpoint of the log of logs that meets the quorum.", size],

@@ -20,7 +20,7 @@ import { parseNote } from "../proofs/tlog/signed-note.ts";
 import { answersRequest, readTimestamp, timestampRequest } from "../proofs/tlog/timestamp.ts";
 import type { Stamp } from "../proofs/tlog/two-steps.ts";
 import { stampLines } from "./metrics.ts";
-import { post, withDeadline } from "./post.ts";
+import { post, withDeadline } from "./call-outsider.ts";
 
 export interface StampsParts {
   readonly ledger: () => Pick<LedgerApi, "append" | "get">;
@@ -105,7 +105,7 @@ export class Stamps {
       timestampRequest(digest, nonce),
       signal,
     );
-    if (status !== 200) throw new Error(`--timestamp-url answers with the status ${status}`);
+    if (status < 200 || status > 299) throw new Error(`--timestamp-url answers with the status ${status}`);
     if (!answersRequest(readTimestamp(body), digest, nonce))
       throw new Error("the authority has answered another request");
     verifyTimestamp(body);

@@ -38,6 +38,7 @@ export interface MemoryServer extends Pick<LedgerWorld, "ledger" | "store" | "cl
   readonly directory: string;
   readonly keyFile: string;
   readonly nodeId: string;
+  readonly signer: NodeSigner;
   readonly census: Census;
   readonly verified: VerifiedBackups;
   readonly calls: BackupServer;
@@ -73,6 +74,7 @@ export async function memoryServer(idByte = 1): Promise<MemoryServer> {
     ledger,
     store,
     clock,
+    signer,
     census,
     verified,
     calls,

@@ -86,16 +86,16 @@ test("only damage is reported with its context and the remedy for backups", asyn
   expect(await failureOf(server.calls.readBackupLogs(request))).toBe(other);
 });
 
-test("the last signed checkpoint stands in for a new one only if the disk fails", async () => {
+test("the last signed checkpoint stands in for a new one only if the disk fails or signing is stopped", async () => {
   using server = await memoryServer();
   const { source } = await server.calls.beginBackup({});
   const checkpoint = spyOn(server.ledger.integrity, "checkpoint");
-  for (const reason of ["DISK_FULL", "STORAGE_FAILED"] as const) {
+  for (const reason of ["DISK_FULL", "STORAGE_FAILED", "SIGNED_HISTORY_CHANGED"] as const) {
     checkpoint.mockRejectedValueOnce(refused(reason, "no write"));
     expect((await server.calls.beginBackup({})).source?.checkpoint).toBe(source?.checkpoint);
   }
-  checkpoint.mockRejectedValueOnce(refused("SIGNED_HISTORY_CHANGED", "another history"));
-  expect(await factsOf(server.calls.beginBackup({}))).toMatchObject({ reason: "SIGNED_HISTORY_CHANGED" });
+  checkpoint.mockRejectedValueOnce(refused("OVERLOADED", "busy"));
+  expect(await factsOf(server.calls.beginBackup({}))).toMatchObject({ reason: "OVERLOADED" });
 });
 
 test("a verification of another ledger, or from the future, is not recorded", async () => {

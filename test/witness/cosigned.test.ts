@@ -7,6 +7,7 @@ import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { parseKeyText, signEd25519 } from "../../src/proofs/keys/ed25519.ts";
+import { sizeType } from "../../src/proofs/tlog/add-checkpoint.ts";
 import { cosignedMessage } from "../../src/proofs/tlog/cosignature.ts";
 import { formatVerifierKey, keyTypes } from "../../src/proofs/tlog/verifier-key.ts";
 import { clientTools } from "../cli/client-tools.ts";
@@ -114,6 +115,8 @@ test.each(["is behind", "has grown otherwise"])(
         expect(await client.integrity.checkpoint(log).catch(readFailure)).toMatchObject({
           reason: "SIGNED_HISTORY_CHANGED",
         });
+      expect(await run("backup", "backup")).toMatchObject({ code: 0 });
+      expect(await run("backup", "verify", "backup")).toMatchObject({ code: 0 });
       ledger.witness.signal("SIGCONT");
     }
     const { stdout: newKey } = await runExecutable([
@@ -215,6 +218,61 @@ test("witnesses that answer nonsense or nothing neither count nor stop anything"
   server.signal("SIGTERM");
   expect(await server.exited).toBe(0);
   released.resolve(new Response());
+});
+
+test("a witness that claims another history without proof counts as refusing, and stops nothing", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { run, folder, server, witness } = ledger;
+  await appendAndProve(ledger, "demo");
+  const own = await (await fetch(`${server.url}/tlog/node/cosigned`)).text();
+  const ofContext = (await run("checkpoint", "demo")).stdout;
+  const size = (text: string): Response =>
+    new Response(text, { status: 409, headers: { "content-type": sizeType } });
+  const claims: [said: string, answer: (request: string) => Response, served: string][] = [
+    ["999999 leaves", () => size("999999\n"), ""],
+    ["777 leaves", () => size("777\n"), own.replace("\n1\n", "\n777\n")],
+    ["888 leaves", () => size("888\n"), ofContext],
+    [
+      "1 leaves that are not",
+      (request) => (request.startsWith("old 0") ? size("1\n") : new Response("", { status: 422 })),
+      own,
+    ],
+  ];
+  let claim = claims[0];
+  await using spare = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: async (request) =>
+      (request.method === "POST" ? claim?.[1](await request.text()) : undefined) ?? new Response(claim?.[2]),
+  });
+  const key = formatVerifierKey("spare", new Uint8Array(32), await loadHasher(), keyTypes.witness);
+  await Bun.write(
+    `${folder}/policy`,
+    `${await witnessLine("outsider", witness.url)}witness spare ${key} ${spare.url.origin}\nquorum outsider\n`,
+  );
+  for (claim of claims) {
+    const said = `spare: it says that it has cosigned ${claim[0]}`;
+    await until(said, async () => (await readyz(server)).includes(said));
+    await appendAndProve(ledger, "demo");
+  }
+  expect(await metric(server, 'witness_refused{witness="spare"}')).toBe(1);
+  expect(await run("backup", "backup")).toMatchObject({ code: 0 });
+});
+
+test("a stop that a released version has noted without a proof ends at the start", async () => {
+  await using ledger = await startWitnessedLedger();
+  const { server } = ledger;
+  await appendAndProve(ledger, "demo");
+  await server.kill();
+  const stop = `${server.data}/witness/signing-stopped`;
+  const publicKey = await Bun.file(`${ledger.witness.data}/witness/witness.key`).text().then(parseKeyText);
+  await Bun.write(
+    stop,
+    `converge.local/ledger\n${publicKey.active[0]?.publicKey.toHex()}\nwitness outsider has cosigned 9 leaves\n`,
+  );
+  await using _ = await restart(ledger);
+  await appendAndProve(ledger, "demo");
+  expect(await Bun.file(stop).exists()).toBe(false);
 });
 
 test.each([

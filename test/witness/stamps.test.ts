@@ -79,6 +79,28 @@ describe.skipIf(!hasOpenssl)("trusted time (needs openssl)", () => {
     expect(authority.requests()).toBe(1);
   });
 
+  test("a stamp counts with the status 201", async () => {
+    await using authority = await startAuthority();
+    await using creating = Bun.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      fetch: async (request) =>
+        new Response((await authority.stamp(await request.bytes())).slice(), { status: 201 }),
+    });
+    await using server = await startServerProcess({
+      flags: ["--timestamp-url", creating.url.href, ...often],
+    });
+    const client = createLedgerClient({ url: server.url });
+    await client.append("demo", "facts", "hello");
+    const { evidence, policy } = await until("it is stamped", async () => {
+      const proven = await client.integrity.proveCosigned("demo", { sequence: 1n });
+      return parseTwoSteps(parseEvidence(proven.evidence).record).stamp !== undefined && proven;
+    });
+    expect(
+      (await verifyEvidence(evidence, { policy, hasher: await loadPortableHasher() })).stamp,
+    ).toBeDefined();
+  });
+
   test("a stamp of something else is not kept", async () => {
     await using authority = await startAuthority();
     const replayed = await authority.stamp(timestampRequest(new Uint8Array(32), new Uint8Array(8).fill(1)));

@@ -12,15 +12,17 @@ import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
 import { checkText } from "../../core/validate.ts";
 import { type BackupRange, BackupService } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import type { Census } from "../../ledger/census.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import { fromStoreError } from "../../ledger/store-failure.ts";
-import { nodeLogId, type Store, type StoredEntry } from "../../ledger/store-port.ts";
+import { nodeLogId, type SignedHead, type Store, type StoredEntry } from "../../ledger/store-port.ts";
 import { signedHeadOf } from "../../proofs/checkpoints.ts";
 import type { LogName } from "../../proofs/integrity.ts";
 import type { NodeSigner } from "../../proofs/keys/node-signer.ts";
+import { emptyRoot } from "../../proofs/merkle/tree-profile.ts";
 import { checkpointBody } from "../../proofs/tlog/checkpoint.ts";
 import { firstGeneration, nodeOrigin } from "../../proofs/tlog/origin.ts";
 import { type Served, served } from "../../rpc/router.ts";
@@ -118,7 +120,7 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
         );
       }
       const { origin } = await ledger.integrity.verifierKeys(nodeLog);
-      return { note: await signer.sign(origin, sealText(hex(hash))) };
+      return { note: await signer.signForBackup(origin, sealText(hex(hash))) };
     },
 
     async recordVerifiedBackup({ memberIds: theirs, takenAtMs, contexts, entries }) {
@@ -158,22 +160,27 @@ function namingDamage({ contextId }: BackupRange): (error: unknown) => never {
   };
 }
 
-/** A disk that takes no writes is a reason for a backup: then the state that was signed last will do. */
-async function newestCheckpoint({
-  ledger,
-  store,
-  signer,
-}: BackupParts): Promise<{ origin: string; note: string }> {
+/** A server that cannot sign a new state for these reasons needs a backup all the more. */
+const signingStops = ["DISK_FULL", "STORAGE_FAILED", "SIGNED_HISTORY_CHANGED", "NEW_GENERATION_FAILED"];
+
+/** Falls back to the state that was signed last, or to the empty state if the log lacks that: neither contradicts anything new. */
+async function newestCheckpoint(parts: BackupParts): Promise<{ origin: string; note: string }> {
+  const { ledger, store, signer, hasher } = parts;
   try {
     return await ledger.integrity.checkpoint(nodeLog);
   } catch (error) {
-    const isDisk =
-      error instanceof LedgerError && ["DISK_FULL", "STORAGE_FAILED"].includes(error.facts.reason);
-    const signed = isDisk ? await store.signedHead(nodeLogId) : undefined;
+    const isStopped = error instanceof LedgerError && signingStops.includes(error.facts.reason);
+    const signed = isStopped ? await store.signedHead(nodeLogId) : undefined;
     if (signed === undefined) throw error;
+    const state = (await hasState(parts, signed)) ? signed : { size: 0, root: emptyRoot(hasher) };
     const origin = nodeOrigin(signer.logName, signed.generation);
-    return { origin, note: await signer.sign(origin, checkpointBody({ ...signed, origin })) };
+    return { origin, note: await signer.signForBackup(origin, checkpointBody({ ...state, origin })) };
   }
+}
+
+async function hasState({ ledger, store }: BackupParts, { size, root }: SignedHead): Promise<boolean> {
+  if (size > ((await store.head(nodeLogId))?.latest ?? 0)) return false;
+  return sameBytes((await ledger.integrity.treeHead(nodeLog, BigInt(size), "rfc6962")).root, root);
 }
 
 async function pageOf(parts: BackupParts, range: BackupRange, signal: AbortSignal) {

@@ -38,7 +38,7 @@ export interface NodeIdentity {
 
 /** The signer of a node whose name and keys are in its data directory: it can sign once the storage was opened. */
 export class NodeSigner implements CheckpointSigner {
-  /** Set while a witness contradicts this ledger: nothing is signed then. */
+  /** Set while a witness proves that this ledger lacks a state that it has signed. */
   contradiction: LedgerError | undefined;
   readonly #options: NodeSignerOptions;
   #signer: CheckpointSigner | undefined;
@@ -113,10 +113,18 @@ export class NodeSigner implements CheckpointSigner {
     return this.#begun.logName;
   }
 
+  get refusal(): LedgerError | undefined {
+    return this.#obstacle ?? this.contradiction;
+  }
+
   async sign(origin: string, body: string): Promise<string> {
-    const obstacle = this.#obstacle ?? this.contradiction;
-    if (obstacle !== undefined) throw obstacle;
+    if (this.refusal !== undefined) throw this.refusal;
     return await this.#begun.sign(origin, body);
+  }
+
+  /** Signs in spite of a refusal. Only for a text that states nothing new about a log: a seal, or a checkpoint that was signed before. */
+  signForBackup(origin: string, body: string): Promise<string> {
+    return this.#begun.sign(origin, body);
   }
 
   verifierKeys(origin: string): Promise<readonly string[]> {

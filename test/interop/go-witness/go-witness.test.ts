@@ -37,7 +37,7 @@ test.skipIf(goLacks !== undefined)(
     }
     await using fork = await startServerProcess({ data: `${path}/fork`, flags });
     await until("it is refused", () =>
-      fork.stderr().includes("witness go has cosigned 3 leaves that are not those"),
+      fork.stderr().includes("not what it has signed: witness go has cosigned 3 leaves that are not those"),
     );
     expect(await run("prove", "a", "--url", fork.url)).toMatchObject({ code: 1, stdout: "" });
   },

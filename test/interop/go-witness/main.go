@@ -29,6 +29,7 @@ type witness struct {
 	private ed25519.PrivateKey
 	id      uint32
 	seen    tlog.Tree
+	signed  string
 }
 
 func (w *witness) Name() string    { return name }
@@ -72,6 +73,7 @@ func (w *witness) add(request string) (status int, answer string) {
 		}
 	}
 	w.seen = tlog.Tree{N: size, Hash: root}
+	w.signed = signed
 	cosigned, err := note.Sign(&note.Note{Text: opened.Text}, w)
 	if err != nil {
 		return 500, err.Error()
@@ -80,6 +82,12 @@ func (w *witness) add(request string) (status int, answer string) {
 }
 
 func (w *witness) ServeHTTP(response http.ResponseWriter, request *http.Request) {
+	if request.URL.Path == fmt.Sprintf("/below/%x/checkpoint", sha256.Sum256([]byte(w.log.Name()))) {
+		w.Lock()
+		defer w.Unlock()
+		io.WriteString(response, w.signed)
+		return
+	}
 	if request.Method != "POST" || request.URL.Path != "/below/add-checkpoint" {
 		http.NotFound(response, request)
 		return

@@ -8,27 +8,24 @@ export interface Answer {
 
 /** How long all calls to one outsider may take in a round. */
 const answerMs = 10_000;
+const uncompressed = { "accept-encoding": "identity" };
 
 export function withDeadline(signal: AbortSignal): AbortSignal {
   return AbortSignal.any([signal, AbortSignal.timeout(answerMs)]);
 }
 
 /** Calls an outsider: follows no redirection, and reads a bounded answer. Rejects with an Error that says why there is none. */
-export async function post(
-  url: string,
-  type: string,
-  body: Uint8Array,
-  signal: AbortSignal,
-): Promise<Answer> {
-  const headers = { "content-type": type, "accept-encoding": "identity" };
-  const response = await fetch(url, {
-    method: "POST",
-    headers,
-    body,
-    signal,
-    redirect: "manual",
-    decompress: false,
-  });
+export function post(url: string, type: string, body: Uint8Array, signal: AbortSignal): Promise<Answer> {
+  return call(url, { method: "POST", headers: { "content-type": type, ...uncompressed }, body, signal });
+}
+
+/** Like {@link post}, without a body. */
+export function get(url: string, signal: AbortSignal): Promise<Answer> {
+  return call(url, { headers: uncompressed, signal });
+}
+
+async function call(url: string, request: RequestInit): Promise<Answer> {
+  const response = await fetch(url, { ...request, redirect: "manual", decompress: false });
   const pieces: Uint8Array[] = [];
   let bytes = 0;
   for await (const piece of response.body ?? []) {
