@@ -11,6 +11,8 @@ export interface Caller extends Tenant {
   /** The metadata `converge-ledger/by` of what it appends, at most 1 KiB; empty for none. */
   readonly author: string;
   readonly scopes: Scopes;
+  /** How to get a missing scope, if a new token of the ledger is not the way. */
+  readonly scopeRemedy?: string;
   readonly expiresAtMs?: number | undefined;
   /** Returns why it is no longer accepted, such as a revocation. Asked for every call, and while its streams are open. */
   readonly refusal?: () => LedgerError | undefined;

@@ -22,5 +22,6 @@ export function decide(caller: Caller, need: Need, nowMs: number): LedgerError |
   return refused("SCOPE_MISSING", `${quote(name)} lacks the scope ${quote(scope)}`, {
     field: "scope",
     value: scope.slice(0, 256),
+    ...(caller.scopeRemedy !== undefined && { remedy: caller.scopeRemedy }),
   });
 }

@@ -142,6 +142,11 @@ const server = {
   ),
   oidcAudience: setting(anyName, undefined, "the audience that those tokens must be for"),
   oidcClaim: setting(anyName, "scope", "the claim that holds their scopes"),
+  oidcScopes: setting(
+    path("FILE"),
+    undefined,
+    "scopes by their subject: lines like sub=system:serviceaccount:ci:job append:ci/*",
+  ),
   limit: setting(
     quotaRules,
     [],

@@ -53,6 +53,7 @@ const companions = [
   ["tlsClientScopes", "tlsClientCa"],
   ["oidcIssuer", "oidcAudience"],
   ["oidcAudience", "oidcIssuer"],
+  ["oidcScopes", "oidcIssuer"],
 ] as const;
 
 /** Returns what is wrong with server settings that are all right one by one. */

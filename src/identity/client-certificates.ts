@@ -6,10 +6,11 @@
 
 import type { PeerCertificate, TLSSocket } from "node:tls";
 import type { Caller } from "../access/caller.ts";
-import { parseScopes, type Scopes, scopeText } from "../access/scopes.ts";
+import type { Scopes } from "../access/scopes.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { outsideNames } from "./outside-caller.ts";
+import { distinctScopes, parseScopeRule } from "./scope-rules.ts";
 
 export interface SubjectRule {
   /** Such as `CN=planner`. A certificate must have all of them. */
@@ -21,21 +22,19 @@ const subjectNames = ["CN", "O", "OU", "C", "ST", "L", "DC", "UID", "serialNumbe
 const alternativeNames = ["DNS", "URI", "email"];
 const names = [...subjectNames, ...alternativeNames];
 
-/** Reads a line such as `O=Example,CN=planner read:team/*`. Words with blanks stand in double quotes. Throws an Error that says why not. */
+/** Reads a line such as `O=Example,CN=planner read:team/*`. Throws an Error that says why not. */
 export function parseSubjectRule(line: string): SubjectRule {
-  if (line.split('"').length % 2 === 0) throw new Error("a double quote is not closed");
-  const [subject = "", ...scopes] = (line.match(/(?:"[^"]*"|[^\s"]+)+/g) ?? []).map((word) =>
-    word.replaceAll('"', ""),
-  );
-  const attributes = subject.split(/, ?(?=\w+=)/).map((attribute) => {
+  return parseScopeRule(line, (subject) => ({ attributes: parseAttributes(subject) }));
+}
+
+function parseAttributes(subject: string): string[] {
+  return subject.split(/, ?(?=\w+=)/).map((attribute) => {
     const [, given = "", value] = /^(\w+)=(.+)$/.exec(attribute) ?? [];
     const name = names.find((known) => known.toLowerCase() === given.toLowerCase());
     if (name === undefined)
       throw new Error(`${quote(attribute)} is not NAME=VALUE with one of the names ${names.join(", ")}`);
     return `${name}=${value}`;
   });
-  if (scopes.length === 0) throw new Error(`${quote(subject)} needs a scope after it, such as read:team/*`);
-  return { attributes, scopes: parseScopes(scopes) };
 }
 
 export class ClientCertificates {
@@ -104,5 +103,5 @@ function scopesOf(rules: readonly SubjectRule[], attributes: ReadonlySet<string>
   const scopes = rules.flatMap((rule) =>
     rule.attributes.every((one) => attributes.has(one)) ? rule.scopes : [],
   );
-  return [...new Map(scopes.map((scope) => [scopeText(scope), scope])).values()];
+  return distinctScopes(scopes);
 }

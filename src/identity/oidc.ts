@@ -13,17 +13,22 @@ import {
   JWTClaimValidationFailed,
   JWTExpired,
 } from "jose/errors";
+import { decodeJwt } from "jose/jwt/decode";
 import { jwtVerify } from "jose/jwt/verify";
 import type { Caller } from "../access/caller.ts";
 import { parseScope, type Scopes } from "../access/scopes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
+import type { Log } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
 import { IssuerKeys, type IssuerParts, type KeySet } from "./issuer-keys.ts";
 import { outsideNames } from "./outside-caller.ts";
+import { distinctScopes } from "./scope-rules.ts";
+import { scopesOfSub, type SubRule } from "./sub-rules.ts";
 
 interface OidcParts extends IssuerParts {
   readonly audience: string;
   readonly claim: string;
+  readonly log: Log;
 }
 
 /** Of all tokens that are remembered as verified. */
@@ -31,12 +36,16 @@ const cachedLengthMax = 8 * 1024 * 1024;
 /** The issuer's clock may be ahead by this much. Expiry is exact. */
 const aheadSeconds = 60;
 const dateMsMax = 8.64e15;
+/** Between two lines of the log about tokens that do not fit the settings. */
+const warnMs = 60_000;
 
 export class Oidc {
   readonly keys: IssuerKeys;
+  rules: readonly SubRule[] = [];
   readonly #parts: OidcParts;
   readonly #cache = new Map<string, Caller>();
   #cachedLength = 0;
+  #warnedAtMs = -Infinity;
 
   constructor(parts: OidcParts) {
     this.#parts = parts;
@@ -64,7 +73,7 @@ export class Oidc {
         );
       caller = await this.#verify(token);
     }
-    if (caller === undefined) throw invalid("is not signed with a key of the issuer");
+    if (caller === undefined) throw unknownSigner(token, this.keys.current?.issuer ?? this.#parts.issuer);
     if (!this.#cache.delete(token)) this.#cachedLength += token.length;
     this.#cache.set(token, caller);
     for (const oldest of this.#cache.keys()) {
@@ -79,7 +88,7 @@ export class Oidc {
   async #verify(token: string): Promise<Caller | undefined> {
     const keys = this.keys.current;
     if (keys === undefined) return undefined;
-    const { audience, claim } = this.#parts;
+    const { audience } = this.#parts;
     let payload: JWTPayload | undefined;
     try {
       payload = await verified(token, keys.find, {
@@ -91,23 +100,48 @@ export class Oidc {
     } catch (error) {
       if (error instanceof JWTExpired) throw refused("TOKEN_EXPIRED", "the token has expired");
       if (error instanceof JWTClaimValidationFailed && error.claim === "aud")
-        throw invalid(`is not for the audience ${quote(audience)}`);
+        throw this.#warned(otherAudience(error.payload, audience));
+      if (error instanceof JWTClaimValidationFailed && error.claim === "iss")
+        throw this.#warned(otherIssuer(error.payload, keys.issuer));
       throw invalid(
         `is not accepted (${error instanceof JOSEError ? error.message.slice(0, 128) : "its key cannot be used"})`,
       );
     }
-    if (payload === undefined) return undefined;
+    return payload && this.#callerOf(payload, keys);
+  }
+
+  #callerOf(payload: JWTPayload, keys: KeySet): Caller {
     const { sub, exp = 0 } = payload;
     if (typeof sub !== "string" || sub === "") throw invalid('has no "sub" claim');
+    // Entra and Okta have `scp` in the place of the standard claim.
+    const isScp = this.#parts.claim === "scope" && !("scope" in payload) && "scp" in payload;
+    const claim = isScp ? "scp" : this.#parts.claim;
+    let { rules } = this;
+    const ruled = scopesOfSub(rules, sub);
     return {
       ...outsideNames("oidc", sub),
-      scopes: scopesIn(payload, claim),
+      scopes: distinctScopes([...scopesIn(payload, claim), ...ruled]),
+      scopeRemedy: `get a token with that scope in the claim ${quote(claim)}; the server's --oidc-claim names another claim, and --oidc-scopes gives scopes by "sub"`,
       expiresAtMs: Math.min(Math.floor(1000 * exp), dateMsMax),
-      refusal: () =>
-        this.keys.current === keys
-          ? undefined
-          : refused("CREDENTIALS_CHANGED", "the issuer of the token has other keys now"),
+      refusal: () => {
+        if (this.keys.current !== keys)
+          return refused("CREDENTIALS_CHANGED", "the issuer of the token has other keys now");
+        if (rules !== this.rules && !Bun.deepEquals(ruled, scopesOfSub(this.rules, sub)))
+          return refused("CREDENTIALS_CHANGED", "the subject of the token has other scopes now");
+        rules = this.rules;
+        return undefined;
+      },
     };
+  }
+
+  /** Logs the refusal of a token that the issuer has signed: the settings may be wrong. */
+  #warned(refusal: LedgerError): LedgerError {
+    const { clock, log } = this.#parts;
+    if (clock.monotonicMs() - this.#warnedAtMs >= warnMs) {
+      this.#warnedAtMs = clock.monotonicMs();
+      log.warn("a token with a signature of --oidc-issuer was refused", { detail: refusal.message });
+    }
+    return refusal;
   }
 }
 
@@ -150,6 +184,32 @@ export function scopesIn(payload: object, claim: string): Scopes {
   });
 }
 
-function invalid(why: string): LedgerError {
-  return refused("JWT_INVALID", `the token ${why}`);
+function unknownSigner(token: string, issuer: string): LedgerError {
+  try {
+    const payload = decodeJwt(token);
+    if (payload.iss !== issuer) return otherIssuer(payload, issuer);
+  } catch {
+    // Its claims cannot be read, and explain nothing.
+  }
+  return invalid("is not signed with a key of the issuer");
+}
+
+function otherIssuer({ iss }: JWTPayload, issuer: string): LedgerError {
+  const remedy = "get a token of that issuer, or give the server the token's issuer as --oidc-issuer";
+  return invalid(`has ${claimText("iss", iss)}, and the server's issuer is ${quote(issuer)}`, { remedy });
+}
+
+function otherAudience({ aud }: JWTPayload, audience: string): LedgerError {
+  return invalid(
+    `is not for the audience ${quote(audience)} of --oidc-audience: it has ${claimText("aud", aud)}`,
+  );
+}
+
+function claimText(name: string, value: unknown): string {
+  const texts = [value].flat().filter((one) => typeof one === "string");
+  return texts.length === 0 ? `no claim "${name}"` : `the claim "${name}" ${quote(texts.join(" "))}`;
+}
+
+function invalid(why: string, facts: { readonly remedy?: string } = {}): LedgerError {
+  return refused("JWT_INVALID", `the token ${why}`, facts);
 }

@@ -16,11 +16,11 @@ export function socketOf(connection: object): TLSSocket | undefined {
   return connection as TLSSocket;
 }
 
-/** A client without a good certificate may still have a token, so the handshake lets it pass. */
+/** A client without a good certificate may still have a token, so the handshake lets it pass. An authority need not be a root. */
 export function secureOptions({ cert, key, ca }: Tls): TlsOptions {
   return ca === undefined
     ? { cert, key }
-    : { cert, key, ca: [...ca], requestCert: true, rejectUnauthorized: false };
+    : { cert, key, ca: [...ca], requestCert: true, rejectUnauthorized: false, allowPartialTrustChain: true };
 }
 
 /**

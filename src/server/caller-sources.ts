@@ -37,11 +37,17 @@ async function byCertificate(parts: SourceParts): Promise<CallerSources["certifi
   };
 }
 
-async function byIssuer({ config, clock, notices, draining }: SourceParts): Promise<CallerSources["bearer"]> {
-  const { oidcIssuer: issuer, oidcAudience: audience, oidcClaim: claim } = config;
+async function byIssuer(parts: SourceParts): Promise<CallerSources["bearer"]> {
+  const { config, clock, notices, log, draining } = parts;
+  const { oidcIssuer: issuer, oidcAudience: audience, oidcClaim: claim, oidcScopes: path } = config;
   if (issuer === undefined || audience === undefined) return undefined;
   const { Oidc } = await import("../identity/oidc.ts");
-  const oidc = new Oidc({ issuer, audience, claim, clock, notices });
+  const oidc = new Oidc({ issuer, audience, claim, clock, notices, log });
+  if (path !== undefined) {
+    const { parseSubRule } = await import("../identity/sub-rules.ts");
+    const file = { field: "oidcScopes", flag: "--oidc-scopes", path };
+    followRuleFile(parts, file, parseSubRule, (rules) => (oidc.rules = rules));
+  }
   // The server starts without its issuer too.
   oidc.keys.refresh().catch(reportError);
   draining.addEventListener("abort", () => oidc.keys.stop());

@@ -7,6 +7,7 @@ import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule, quotaText } from "../../src/core/quota.ts";
 import { parseSubjectRule } from "../../src/identity/client-certificates.ts";
 import { scopesIn } from "../../src/identity/oidc.ts";
+import { parseSubRule, scopesOfSub } from "../../src/identity/sub-rules.ts";
 
 const words = (...units: string[]) =>
   fc.string({ unit: fc.constantFrom(...units, " ", '"', ",", "*", "=", "\0", "é"), maxLength: 6 });
@@ -65,6 +66,18 @@ test("no rule for subjects matches every certificate", () => {
       const rule = attempt(() => parseSubjectRule(`${subject} read:*`));
       if (rule instanceof Error) expect(rule).not.toBeInstanceOf(TypeError);
       else expect(rule.attributes.join()).toMatch(/^(?:CN|O)=./);
+    }),
+  );
+});
+
+test("no rule on sub matches a subject that continues a name", () => {
+  for (const bad of ["sub=* read:*", "sub=repo:a* read:*", "sub=repo:*/a read:*", "repo:a read:*", "sub=a"])
+    expect(() => parseSubRule(bad)).toThrow(/^"/);
+  fc.assert(
+    fc.property(words("a", ":", "/", ":*"), (pattern) => {
+      const rule = attempt(() => parseSubRule(`sub=${pattern} read:*`));
+      if (rule instanceof Error) expect(rule).not.toBeInstanceOf(TypeError);
+      else expect(scopesOfSub([rule], `${rule.sub.replace(/[:/]$/, "")}x:y`)).toEqual([]);
     }),
   );
 });

@@ -8,6 +8,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { canSign } from "../support/self-signed.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { makeCertificate } from "../support/timestamp-authority.ts";
 import { patienceMs, until } from "../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -153,5 +154,20 @@ describe.skipIf(!canSign)("client certificates (needs openssl)", () => {
       async () => (await append(open, "b")) === "CERTIFICATE_INVALID",
     );
     expect(await append(clients("foreign"), "b")).toBe("ok");
+  });
+
+  test("an intermediate authority is trusted without its root, and the root's other authorities are not", async () => {
+    const authority = "basicConstraints=critical,CA:true";
+    await makeCertificate(folder, "root", authority);
+    for (const team of ["ours", "theirs"]) {
+      await makeCertificate(folder, team, authority, "root");
+      await makeCertificate(folder, `of-${team}`, "extendedKeyUsage=clientAuth", team);
+      writeFileSync(at(`of-${team}`), text(`of-${team}.pem`) + text(`${team}.pem`) + text("root.pem"));
+    }
+    writeFileSync(at("scopes"), "O=Test append:b");
+    writeFileSync(at("trusted"), text("ours.pem"));
+    const ours = clients("of-ours");
+    await until("the intermediate is trusted", async () => (await append(ours, "b")) === "ok");
+    expect(await append(clients("of-theirs"), "b")).toBe("CERTIFICATE_INVALID");
   });
 });

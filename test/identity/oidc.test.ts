@@ -1,9 +1,13 @@
 import { afterAll, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT, UnsecuredJWT } from "jose";
+import { decide } from "../../src/access/decide.ts";
+import { onContext, scopeText } from "../../src/access/scopes.ts";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
 import { Oidc } from "../../src/identity/oidc.ts";
+import { parseSubRule } from "../../src/identity/sub-rules.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { silentLog } from "../support/silent-log.ts";
@@ -55,13 +59,15 @@ function verifier(address = issuer) {
   let nowMs = 0;
   const clock = { monotonicMs: () => (nowMs += 1000), after: () => () => {} };
   const notices = new NoticeBoard(silentLog, () => 0);
-  const oidc = new Oidc({ issuer: address, audience: "ledger", claim: "scope", clock, notices });
+  const logged: unknown[] = [];
+  const log = { ...silentLog, warn: (_: string, facts?: object) => void logged.push(facts) };
+  const oidc = new Oidc({ issuer: address, audience: "ledger", claim: "scope", clock, notices, log });
   const ask = async (token: string | Promise<string>): Promise<string> =>
     await Promise.resolve(oidc.identify(await token)).then(
       ({ name }) => name,
       (error: LedgerError) => error.facts.reason,
     );
-  return { oidc, ask, notices };
+  return { oidc, ask, notices, logged };
 }
 
 test("only a signed token of the issuer for this audience passes", async () => {
@@ -81,6 +87,53 @@ test("only a signed token of the issuer for this audience passes", async () => {
   const shared = new SignJWT(claims).setProtectedHeader({ alg: "HS256" }).sign(new Uint8Array(32));
   for (const token of [...wrong, sign({}, second), shared, new UnsecuredJWT(claims).encode(), "a.b.c"])
     expect(await ask(token)).toBe("JWT_INVALID");
+});
+
+test("a refusal names the issuer or audience of the token and of the server; the log has the first that the issuer signed", async () => {
+  const { oidc, logged } = verifier();
+  const said = async (token: Promise<string>): Promise<string> =>
+    await Promise.resolve(oidc.identify(await token)).then(() => "accepted", String);
+  const otherIssuer = `has the claim "iss" "https://sts.example/", and the server's issuer is "${issuer}"`;
+  expect(await said(sign({ iss: "https://sts.example/" }, second))).toContain(otherIssuer);
+  expect(logged).toEqual([]);
+  expect(await said(sign({ iss: "https://sts.example/" }))).toContain(otherIssuer);
+  expect(await said(sign({ aud: "api://x" }))).toContain(
+    '"ledger" of --oidc-audience: it has the claim "aud" "api://x"',
+  );
+  expect(logged).toEqual([{ detail: expect.stringContaining(otherIssuer) }]);
+});
+
+test.each([
+  [{ scope: undefined, scp: "read:b" }, ["read:b"], "scp"],
+  [{ scope: undefined, scp: ["read:b"] }, ["read:b"], "scp"],
+  [{ scope: "openid", scp: "read:b" }, [], "scope"],
+  [{ scope: undefined, roles: ["read:b"] }, [], "scope"],
+])("a token with %j has the scopes %j, and a refusal names the claim %s", async (changed, scopes, claim) => {
+  const caller = await verifier().oidc.identify(await sign(changed));
+  expect(caller.scopes.map(scopeText)).toEqual(scopes);
+  expect(decide(caller, onContext("append", "b"), 0)?.message).toContain(
+    `in the claim "${claim}"; the server's --oidc-claim`,
+  );
+});
+
+test("rules on sub give scopes, and a change of them ends the callers that it concerns", async () => {
+  const { oidc } = verifier();
+  oidc.rules = ["sub=repo:example/* read:ci/*", "sub=repo:example/a append:ci/a"].map(parseSubRule);
+  const subs = ["repo:example/a", "repo:example/ab", "repo:example-of-a-stranger/a"];
+  const callers = await Promise.all(
+    subs.map(async (sub) => await oidc.identify(await sign({ sub, scope: undefined }))),
+  );
+  expect(callers.map(({ scopes }) => scopes.map(scopeText))).toEqual([
+    ["read:ci/*", "append:ci/a"],
+    ["read:ci/*"],
+    [],
+  ]);
+  oidc.rules = oidc.rules.slice(0, 1);
+  expect(callers.map((caller) => caller.refusal?.()?.facts.reason)).toEqual([
+    "CREDENTIALS_CHANGED",
+    undefined,
+    undefined,
+  ]);
 });
 
 test("keys are rotated, and outlast an issuer that is down", async () => {
@@ -110,6 +163,11 @@ test("an issuer that has another name is not trusted", async () => {
 
 test("a server starts without its issuer; scopes and limits hold, and a watch outlives its tokens", async () => {
   published = undefined;
+  using folder = temporaryDirectory();
+  await Bun.write(
+    `${folder.path}/scopes`,
+    "\uFEFF# jobs\r\n\r\nsub=system:serviceaccount:agents:* append:jobs\r\n",
+  );
   await using server = await startServerProcess({
     flags: [
       "--auth",
@@ -118,6 +176,8 @@ test("a server starts without its issuer; scopes and limits hold, and a watch ou
       issuer,
       "--oidc-audience",
       "ledger",
+      "--oidc-scopes",
+      `${folder.path}/scopes`,
       "--limit",
       "token:* entries=2",
     ],
@@ -129,6 +189,10 @@ test("a server starts without its issuer; scopes and limits hold, and a watch ou
   const host = { url: server.url, token: await sign() };
   expect(await callTool(host, "recall", { context: "a" })).toContain("oidc:planner");
   expect(await client.append("b", "k", "1").catch(readFailure)).toMatchObject({ reason: "SCOPE_MISSING" });
+  const job = await sign({ sub: "system:serviceaccount:agents:job", scope: undefined });
+  expect(await createLedgerClient({ url: server.url, token: job }).append("jobs", "k", "1")).toMatchObject({
+    entry: { sequence: 1n },
+  });
   let asked = 0;
   const token = () => sign(asked++ === 0 ? { exp: Date.now() / 1000 + 5 } : {});
   const entries = createLedgerClient({ url: server.url, token }).entries("a");
