@@ -6,6 +6,7 @@
 
 import { readFailure } from "../../src/client/failure.ts";
 import type { PageRange } from "../../src/client/read-pages.ts";
+import { SearchedText, spellingsOf } from "../../src/core/text-search.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 
 export type Get = (range: PageRange) => AsyncIterable<Entry>;
@@ -39,17 +40,11 @@ export const windowBound: Bound = { entries: 200, bytes: 12 * 2 ** 20 };
 const searchBound: Bound = { entries: 5000, bytes: 64 * 2 ** 20 };
 
 export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
-  // JSON escapes quotes, and some writers escape everything beyond ASCII. The page shows spaces that it may not have.
-  const quoted = JSON.stringify(search).slice(1, -1);
-  const ascii = quoted.replaceAll(
-    /[^ -~]/g,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  // The page shows spaces that the stored JSON may not have.
   const pattern = new RegExp(
-    [search, quoted, ascii]
+    spellingsOf(search)
       .map((text) => text.replaceAll(/[^\w]/g, "\\$&").replaceAll(/[:,]\\ /g, "$&?"))
       .join("|"),
-    "i",
   );
   const decoder = new TextDecoder();
   const textsOf = (entry: Entry): string[] => [
@@ -58,7 +53,8 @@ export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
     decoder.decode(entry.payload),
   ];
   return (entry) =>
-    (key === "" || entry.key === key) && (search === "" || textsOf(entry).some((text) => pattern.test(text)));
+    (key === "" || entry.key === key) &&
+    (search === "" || textsOf(entry).some((text) => new SearchedText(text).matches(pattern)));
 }
 
 /** Yields up to `limit` entries of a range, and the sequence in place of a damaged one. */

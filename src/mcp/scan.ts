@@ -8,6 +8,7 @@ import type { LedgerEntry } from "../client/index.ts";
 import { partListType, partsKeyPrefix } from "../client/split-value.ts";
 import { limits } from "../core/limits.ts";
 import { typeName, utf8Of } from "../core/readable-payload.ts";
+import { SearchedText, spellingsOf } from "../core/text-search.ts";
 import { utf8Length } from "../core/utf8.ts";
 import { Page } from "./answer-size.ts";
 import { readingTurn } from "./reading-turns.ts";
@@ -33,7 +34,7 @@ export interface Found {
 }
 
 export async function scan(call: Call, search: Search): Promise<Found> {
-  const words = folded(search.words ?? "").match(/\S+/g) ?? [];
+  const words = (search.words?.match(/\S+/g) ?? []).map(spellingsOf);
   if (words.length > limits.mcpWordsMax)
     throw wrongArgument("words", `has ${words.length} words`, `give at most ${limits.mcpWordsMax}`);
   using _ = await readingTurn(call);
@@ -77,20 +78,11 @@ function isHidden({ erased, key, metadata }: LedgerEntry): boolean {
   return erased !== undefined || (key.startsWith(partsKeyPrefix) && "part" in metadata);
 }
 
-/** Returns the byte of the payload at which the first of the words stands; undefined unless key and payload have them all. */
-function firstMatch({ key, payload, metadata }: LedgerEntry, words: readonly string[]): number | undefined {
+/** Returns a byte of the payload shortly before the first of the words; undefined unless key and payload have them all. */
+function firstMatch({ key, payload, metadata }: LedgerEntry, words: readonly string[][]): number | undefined {
   if (words.length === 0) return 0;
   const text = metadata[typeName] === partListType ? "" : (utf8Of(payload) ?? "");
-  const searched = folded(`${text} ${key}`);
-  let first = Infinity;
-  for (const word of words) {
-    first = Math.min(first, searched.indexOf(word));
-    if (first < 0) return undefined;
-  }
-  return first > text.length ? 0 : utf8Length(text.slice(0, first));
-}
-
-/** Keeps every character at its index: only İ gets longer in lower case. Σ has two lower cases, by its place in a word. */
-function folded(text: string): string {
-  return text.replaceAll("İ", "i").toLowerCase().replaceAll("ς", "σ");
+  const [inText, inKey] = [new SearchedText(text), new SearchedText(key)];
+  if (!words.every((spellings) => inKey.includes(spellings) || inText.includes(spellings))) return undefined;
+  return utf8Length(text.slice(0, inText.placeOf(words.flat())));
 }

@@ -96,6 +96,11 @@ test("a time leads to the first readable entry since then, or to the newest", as
   );
 });
 
+test("a search ignores the normal form, and the case of escaped letters", () => {
+  const entry = create(EntrySchema, { payload: Buffer.from(String.raw`{"city":"MU\u0308NCHEN"}`) });
+  expect(matcher({ key: "", search: '"city": "münchen' })(entry)).toBe(true);
+});
+
 test("a search takes any text literally, and finds it in JSON too", () => {
   const finds = (search: string, text: string): boolean =>
     matcher({ key: "", search })(create(EntrySchema, { payload: Buffer.from(text) }));
