@@ -6,7 +6,7 @@ import type { Entry, Erased } from "../gen/converge/context/v1/context_pb.ts";
 import type { WriteCopies } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { sayWhyEmpty, tellReset } from "./notices.ts";
 import type { Schemas, Session } from "./session.ts";
-import { escapeText, payloadText, timeText, valueName } from "./text.ts";
+import { authorText, escapeText, metadataText, payloadText, timeText, valueName } from "./text.ts";
 
 /** How entries are written: for people, as ProtoJSON lines, or as nothing but their payloads. */
 const entryFormats = ["text", "json", "raw"] as const;
@@ -57,14 +57,13 @@ function entryLine(entry: Entry): string {
     escapeText(entry.key),
     entry.erased === undefined ? payloadText(entry.payload) : erasedText(entry.erased),
   ];
-  const metadata = withoutSalt(Object.entries(entry.metadata)).toSorted(([a], [b]) => (a < b ? -1 : 1));
-  if (metadata.length > 0)
-    columns.push(metadata.map(([name, value]) => escapeText(`${name}=${value}`)).join(" "));
+  const metadata = withoutSalt(Object.entries(entry.metadata));
+  if (metadata.length > 0) columns.push(metadataText(metadata));
   return columns.join("\t");
 }
 
 function erasedText({ erasedAtNs, by, reason }: Erased): string {
-  return escapeText(`(erased ${timeText(erasedAtNs)} by ${by}${reason === "" ? "" : `: ${reason}`})`);
+  return `(erased ${timeText(erasedAtNs)} by ${authorText(by)}${reason === "" ? "" : `: ${escapeText(reason)}`})`;
 }
 
 /** Prints an answer: as JSON if that is wanted, else as the text that `textOf` makes of it. */

@@ -1,3 +1,5 @@
+import { authorMetadataName, type Metadata } from "../core/entry.ts";
+import { reservedPrefix } from "../core/own-contexts.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
 import type { Epoch } from "../gen/converge/ledger/v1/cluster_pb.ts";
 
@@ -10,12 +12,55 @@ const unsafe =
 
 const shortForms: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 
-/** Returns text that fits one line of a terminal and does nothing else there; `\n`, `\t`, `\r`, `\\` and `\u{hex}` stand for what was replaced. */
+/**
+ * Returns text that fits one line of a terminal, does nothing else there, and is not found by a search for an author; `\n`, `\t`,
+ * `\r`, `\\` and `\u{hex}` stand for what was replaced.
+ */
 export function escapeText(text: string): string {
-  return text.replaceAll(
-    unsafe,
-    (char) => shortForms[char] ?? `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`,
-  );
+  return text
+    .replaceAll(unsafe, (char) => shortForms[char] ?? codeEscape(char))
+    .replaceAll(`${authorMetadataName}=`, `${authorMetadataName}${codeEscape("=")}`);
+}
+
+function codeEscape(char: string): string {
+  return `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`;
+}
+
+/** Blanks, characters that are drawn as one, and the signs around names and values. */
+const separator = /[\s\p{Default_Ignorable_Code_Point}\u{2800}="]/u;
+
+function quotedText(text: string): string {
+  return `"${escapeText(text).replaceAll('"', '\\"')}"`;
+}
+
+/** Returns one word of a list that blanks separate: in double quotes if it could be read as several. */
+function wordText(text: string): string {
+  return separator.test(text) ? quotedText(text) : escapeText(text);
+}
+
+export function scopesText(scopes: readonly string[]): string {
+  return scopes.map(wordText).join(" ");
+}
+
+/** The usual author, `NAME (TOKEN_ID)`, needs no quotes: its second word cannot be read as a pair. */
+export function authorText(author: string): string {
+  const [, name = author] = /^(.+) \([a-z\d]+\)$/.exec(author) ?? [];
+  return separator.test(name) ? quotedText(author) : escapeText(author);
+}
+
+/** Returns `name=value`. Different pairs never print alike, and none prints like two. */
+export function pairText(name: string, value: string): string {
+  if (name === authorMetadataName) return `${name}=${authorText(value)}`;
+  // Such as my-converge-ledger/by, or the author's name with a Cyrillic letter or another slash.
+  const looksReserved =
+    name.includes(reservedPrefix, 1) || (/[^ -~]/.test(name) && /[\p{S}/]|by$/u.test(name));
+  return `${name === "" || looksReserved ? quotedText(name) : wordText(name)}=${wordText(value)}`;
+}
+
+/** Returns the pairs in the order of their names, separated by blanks. */
+export function metadataText(metadata: Metadata): string {
+  const sorted = metadata.toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return sorted.map(([name, value]) => pairText(name, value)).join(" ");
 }
 
 const base64Mark = "base64:";
@@ -28,8 +73,8 @@ export function payloadText(payload: Uint8Array): string {
   const text = readText(payload);
   if (text === undefined) return `${base64Mark}${payload.toBase64()}`;
   const escaped = escapeText(text);
-  // What looks like the mark is not the mark.
-  return escaped.startsWith(base64Mark) ? `\\u{62}${escaped.slice(1)}` : escaped;
+  // Text must not pass for binary data, or for the mark of an erased entry.
+  return /^(?:base64:|\(erased )/.test(escaped) ? `${codeEscape(escaped)}${escaped.slice(1)}` : escaped;
 }
 
 function readText(payload: Uint8Array): string | undefined {
@@ -76,6 +121,7 @@ export function row(cells: readonly (string | number | bigint)[]): string {
 
 /** Returns `-` for nothing, else text that does nothing to a terminal. */
 export function textOrDash(text: string): string {
+  if (text === "-") return codeEscape(text);
   return text === "" ? "-" : escapeText(text);
 }
 

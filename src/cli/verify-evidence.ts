@@ -1,6 +1,7 @@
 import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
 import { defined } from "../core/defined.ts";
 import type { EntryRecord } from "../core/entry.ts";
+import type { Metadata } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
@@ -12,7 +13,7 @@ import type { CliIo } from "./cli-io.ts";
 import type { EvidenceChoice } from "./commands/verify.ts";
 import { InputError } from "./errors.ts";
 import { readAll, readInput, readText } from "./input.ts";
-import { escapeText, timeText } from "./text.ts";
+import { escapeText, pairText, timeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
 import { readKeyOptions } from "./verify-files.ts";
 
@@ -83,8 +84,8 @@ async function readPayload(io: CliIo, path: string): Promise<Uint8Array> {
   throw new InputError(path, `it has more than ${limits.payloadBytesMax} bytes, and no payload has`);
 }
 
-/** A name and its value. */
-type Line = readonly [name: string, value: string | number | bigint];
+/** A name and its value, or a pair of metadata. */
+type Line = readonly [name: string, value: string | number | bigint | Metadata[number]];
 
 /** Returns what evidence proves, a name and a value on each line. `payloadFile` is what its payload was compared with. */
 function provenText(proven: Proven, payloadFile: string | undefined): string {
@@ -110,7 +111,11 @@ function provenText(proven: Proven, payloadFile: string | undefined): string {
     ...shown.map((sentence): Line => ["this shows", sentence]),
     ...notShown.map((sentence): Line => ["not proven", sentence]),
   ];
-  return lines.map(([name, value]) => `${name}\t${escapeText(String(value))}\n`).join("");
+  return lines.map(lineText).join("");
+}
+
+function lineText([name, value]: Line): string {
+  return `${name}\t${typeof value === "object" ? pairText(...value) : escapeText(String(value))}\n`;
 }
 
 function timeLine({ timeMs, authority, isTrusted }: SignedTime): Line {
@@ -126,7 +131,7 @@ function entryLines(record: EntryRecord, payloadFile: string | undefined): Line[
     ["key", key],
     ["time", timeText(appendedAtNs)],
     ["lamport", lamport],
-    ...metadata.map(([name, value]): [string, string] => ["metadata", `${name}=${value}`]),
+    ...metadata.map((pair): Line => ["metadata", pair]),
     ["payload", `${payloadBytes} bytes, ${compared}`],
     ["payload SHA-256", hex(payloadHash)],
   ];

@@ -1,9 +1,18 @@
 import { create } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
+import fc from "fast-check";
 import { formatEntry } from "../../../src/cli/print.ts";
 import { progressLine } from "../../../src/cli/progress.ts";
 import * as schemas from "../../../src/cli/schemas.ts";
-import { escapeText, payloadText, sizeText, timeText } from "../../../src/cli/text.ts";
+import {
+  escapeText,
+  metadataText,
+  payloadText,
+  scopesText,
+  textOrDash,
+  sizeText,
+  timeText,
+} from "../../../src/cli/text.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../src/core/utf8.ts";
 import { EntrySchema } from "../../../src/gen/converge/context/v1/context_pb.ts";
 
@@ -55,6 +64,59 @@ describe("formatEntry()", () => {
     expect(line.split("\t")).toHaveLength(5);
     expect(line.slice(0, -1).replaceAll("\t", "")).toMatch(/^[\x20-\x7e]*$/);
   });
+});
+
+describe("metadataText()", () => {
+  test.each([
+    ["a", "1 b=2", 'a="1 b=2"'],
+    ["a=1 b", "2", '"a=1 b"=2'],
+    ["", "", '""='],
+    ["größe", "C:\\x", "größe=C:\\\\x"],
+    ["a", 'say "x"', String.raw`a="say \"x\""`],
+    ["a", "1\u3164b", 'a="1\u3164b"'],
+    ["converge-ledger/by", "admin (k3x7q2m5ab)", "converge-ledger/by=admin (k3x7q2m5ab)"],
+    ["converge-ledger/by", "admin (k3x7q2m5ab) z (abc)", 'converge-ledger/by="admin (k3x7q2m5ab) z (abc)"'],
+    ["my-converge-ledger/by", "admin", '"my-converge-ledger/by"=admin'],
+    ["converge\u2010ledger/by", "admin", '"converge\u2010ledger/by"=admin'],
+  ])("of %j and %j is %s", (name, value, expected) => {
+    expect(metadataText([[name, value]])).toBe(expected);
+  });
+
+  const text = fc.string({ unit: fc.constantFrom("a", " ", "=", '"', "\\", "converge-ledger/by") });
+
+  test("can be read back", () => {
+    const word = String.raw`("(?:[^"\\]|\\.)*"|[^ ="]*)`;
+    const read = (printed = ""): string =>
+      printed
+        .replace(/^"(.*)"$/, "$1")
+        .replaceAll(/\\(u\{3d\}|.)/g, (_, char: string) => (char.length > 1 ? "=" : char));
+    fc.assert(
+      fc.property(fc.dictionary(text, text), (metadata) => {
+        const pairs = metadataText(Object.entries(metadata)).matchAll(
+          new RegExp(`${word}=${word}(?: |$)`, "gy"),
+        );
+        expect(Object.fromEntries(pairs.map(([, name, value]) => [read(name), read(value)]))).toEqual(
+          metadata,
+        );
+      }),
+    );
+  });
+
+  test("a search for an author finds no text of a writer", () => {
+    fc.assert(
+      fc.property(text, text, (name, value) => {
+        const metadata = { [`a${name}`]: value };
+        const forged = create(EntrySchema, { key: value, payload: encodeUtf8(value), metadata });
+        expect(decodeUtf8(formatEntry(schemas, forged, "text", value))).not.toContain("converge-ledger/by=");
+      }),
+    );
+  });
+});
+
+test("a scope does not pass for two, a name for none, or a payload for an erasure", () => {
+  expect(scopesText(["read:a grant", "operate"])).toBe('"read:a grant" operate');
+  expect([textOrDash(""), textOrDash("-")]).toEqual(["-", "\\u{2d}"]);
+  expect(payloadText(encodeUtf8("(erased by admin)"))).toBe("\\u{28}erased by admin)");
 });
 
 test.each([
