@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { patternHint } from "../../src/core/context-pattern.ts";
 import { Shaped, shapeOf } from "../payload/shaped.tsx";
 import { ProofBadge, TrustedKey, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
@@ -129,7 +130,7 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
           isOpen && (
             <p class="card">
               {latest === 0n
-                ? "This context has no entries yet. They appear here as they are appended."
+                ? `This context has no entries yet${patternHint(contextId)}. They appear here as they are appended.`
                 : `No matching entry so far.${wanted.key && " A key must match as a whole."}`}
             </p>
           )

@@ -1,6 +1,6 @@
-import { parsePastTime, sequenceBefore } from "../../src/core/windows-from-end.ts";
+import { parseTime } from "../../src/core/time-text.ts";
+import { sequenceBefore } from "../../src/core/windows-from-end.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { localTime } from "../shell/format.ts";
 import { type Get, readStretch } from "./stretch.ts";
 
 /** Reads `17`, `#17` and `1,700`. */
@@ -13,10 +13,10 @@ export function parseSequence(text: string): bigint | undefined {
 export async function findSequence(get: Get, text: string, latest: bigint): Promise<bigint> {
   const named = parseSequence(text);
   if (named !== undefined) return named;
-  const timeMs = parseTime(text);
-  if (timeMs === undefined)
+  const timeNs = parseTime(text, Date.now());
+  if (timeNs === undefined)
     throw new Error(
-      "Jump to a sequence like 17, a time like 2026-12-24 18:30, or how long ago, like 30m, 1h or 2d.",
+      "Jump to a sequence like 17, a time in UTC like 2026-12-24 18:30, or how long ago, like 30m, 1h or 2d.",
     );
   const newestThrough = async (through: bigint): Promise<Entry | undefined> => {
     const { entries, after } = await readStretch(
@@ -28,19 +28,9 @@ export async function findSequence(get: Get, text: string, latest: bigint): Prom
     );
     return entries[0] ?? (after > 0n ? await newestThrough(after) : undefined);
   };
-  const search = sequenceBefore(timeMs);
+  const search = sequenceBefore(timeNs);
   let step = search.next();
   while (step.done !== true)
     step = search.next(await newestThrough(step.value === 0n ? latest : step.value - 1n));
   return step.value < latest ? step.value + 1n : latest;
-}
-
-function parseTime(text: string): number | undefined {
-  if (/^\d\d?:\d\d/.test(text))
-    return parseTime(localTime(new Date()).slice(0, 11) + text.replace(/^\d:/, "0$&"));
-  const [day] = /^\d{4}-\d\d-\d\d/.exec(text) ?? [];
-  // Browsers read 31 February as a day in March.
-  if (day !== undefined && new Date(day).getUTCDate() !== Number(day.slice(8))) return undefined;
-  // A date alone would be taken for UTC, and the page shows local times.
-  return parsePastTime(text === day ? `${day}T00:00` : text.replace(" ", "T"), Date);
 }

@@ -52,7 +52,7 @@ export function Finder({ wanted, state, open }: Props): JSX.Element {
       <form class="row" role="search" onSubmit={onSubmit}>
         <Field label="Search" name="search" hint="Text in entries" given={wanted.search} />
         <Field label="Key" name="key" hint="All keys" given={wanted.key} />
-        <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30" given={`${wanted.at ?? ""}`} />
+        <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30Z" given={`${wanted.at ?? ""}`} />
         <button>Show</button>
       </form>
       <Problem text={problem} />

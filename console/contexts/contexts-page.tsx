@@ -82,7 +82,7 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
             ["Last change", "number wide"],
           ]}
         >
-          {rowsOf(shown, wanted.prefix)}
+          {rowsOf(shown)}
         </Table>
       )}
       {next !== undefined && (
@@ -97,7 +97,7 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
   );
 }
 
-function rowsOf({ contexts, cut, grewMs }: Shown, prefix: string): JSX.Element[] {
+function rowsOf({ contexts, cut, grewMs, prefix }: Shown): JSX.Element[] {
   return contexts.flatMap((context, index) => {
     const id = context.contextId;
     const folders = foldersOf(id, prefix);

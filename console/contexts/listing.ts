@@ -4,6 +4,8 @@
  * @module
  */
 
+import { listedPrefix } from "../../src/client/context-pattern.ts";
+import { folded } from "../../src/core/text-search.ts";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { ledger } from "../shell/server.ts";
 
@@ -13,6 +15,8 @@ const perFolderMax = 12;
 const callsMax = 10;
 
 export interface Listing {
+  /** Without the star of a pattern. */
+  readonly prefix: string;
   readonly contexts: ContextInfo[];
   /** Folders that have more than is listed. */
   readonly cut: Set<string>;
@@ -29,8 +33,19 @@ export interface Wanted {
   readonly filter: string;
 }
 
-export async function readListing({ prefix, after, filter }: Wanted, signal: AbortSignal): Promise<Listing> {
-  const listing: Listing = { contexts: [], cut: new Set(), unanswered: new Set(), searched: 0, next: after };
+export async function readListing(
+  { prefix: given, after, filter }: Wanted,
+  signal: AbortSignal,
+): Promise<Listing> {
+  const prefix = await listedPrefix({ client: ledger, signal }, given);
+  const listing: Listing = {
+    prefix,
+    contexts: [],
+    cut: new Set(),
+    unanswered: new Set(),
+    searched: 0,
+    next: after,
+  };
   const { contexts, cut, unanswered } = listing;
   const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
   const limit = filter === "" ? shownMax + 1 : 1000;
@@ -51,7 +66,7 @@ export async function readListing({ prefix, after, filter }: Wanted, signal: Abo
       if (folder !== undefined && contexts.at(-perFolderMax)?.contextId.startsWith(folder) === true) {
         cut.add(folder);
         if (id < `${folder}\u{d800}`) listing.next = `${folder}\u{10ffff}`;
-      } else if (id.toLowerCase().includes(filter.toLowerCase())) contexts.push(context);
+      } else if (folded(id).includes(folded(filter))) contexts.push(context);
     }
     if (listing.searched - before < limit) listing.next = undefined;
   }

@@ -18,10 +18,7 @@ export function dateOf(ns: bigint): Date {
   return new Date(Number(ns / 1_000_000n));
 }
 
-/** Returns `2026-12-25 11:22:10` in the time zone of the browser. */
-export function localTime(date: Date): string {
-  return new Date(date.getTime() - 60_000 * date.getTimezoneOffset())
-    .toISOString()
-    .slice(0, 19)
-    .replace("T", " ");
+/** Returns `2026-12-25 11:22:10Z`, in UTC like every time that is typed. */
+export function utcTime(date: Date): string {
+  return `${date.toISOString().slice(0, 19).replace("T", " ")}Z`;
 }

@@ -7,7 +7,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { withoutControls } from "../../src/core/utf8.ts";
-import { dateOf, localTime } from "./format.ts";
+import { dateOf, utcTime } from "./format.ts";
 
 export interface Parent {
   readonly children?: ComponentChildren;
@@ -54,8 +54,8 @@ export function Badge({ tone, children }: Parent & { readonly tone: Tone }): JSX
 export function Time({ ns }: { readonly ns: bigint }): JSX.Element {
   const date = dateOf(ns);
   return (
-    <time dateTime={date.toISOString()} title={date.toISOString()}>
-      {localTime(date)}
+    <time dateTime={date.toISOString()} title={date.toString()}>
+      {utcTime(date)}
     </time>
   );
 }

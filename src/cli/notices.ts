@@ -1,5 +1,6 @@
 import type { Failure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
+import { patternHint } from "../core/context-pattern.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
@@ -48,11 +49,20 @@ export async function sayWhyEmpty(session: Session, asked: Asked): Promise<void>
   signal.throwIfAborted();
   if (latest === undefined) return;
   const context = `context ${escapeText(contextId)}`;
-  if (latest === 0n) await notify(session, "empty", `${context} has no entries`);
+  if (latest === 0n) await notify(session, "empty", noEntriesText(contextId));
   else if (after > latest)
     await notify(session, "empty", `${context} has no entry ${after}: its newest is ${latest}`);
   else if (key !== "" && after === 0n)
     await notify(session, "empty", `${context} has no entries with the key ${escapeText(key)}`);
+}
+
+export function noEntriesText(contextId: string): string {
+  return escapeText(`context ${contextId} has no entries${patternHint(contextId)}`);
+}
+
+export function noContextsText(prefix: string): string {
+  const hint = prefix.includes("*") ? "; * is a wildcard only at the end of a prefix" : "";
+  return `no context begins with ${escapeText(prefix)}${hint}`;
 }
 
 /** Returns a context's newest sequence, 0 if it has no entries. */

@@ -1,3 +1,5 @@
+import { dayMs, parseDuration } from "./time-text.ts";
+
 /** How long the entries of some contexts are kept. */
 export interface RetentionRule {
   /** A context id, or a prefix with `*` at its end. */
@@ -8,22 +10,16 @@ export interface RetentionRule {
   readonly ageMs: number;
 }
 
-/** Without `m`: whoever means months by it would lose entries after minutes. */
-const unitMs: Readonly<Record<string, number>> = { s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+const ageMsMin = 1000;
+const ageMsMax = 999_999 * dayMs;
 
 /** Reads `PATTERN=AGE`, such as `traces/*=30d`; returns undefined for anything else, and for a prefix whose `*` was forgotten. */
 export function parseRetention(text: string): RetentionRule | undefined {
-  const [, pattern, age, count, unit = ""] =
-    /^([^*\p{Cc}]*\*?)=(forever|([1-9]\d{0,5})(s|min|h|d))$/u.exec(text) ?? [];
-  if (
-    pattern === undefined ||
-    pattern === "" ||
-    pattern.endsWith("/") ||
-    age === undefined ||
-    !pattern.isWellFormed()
-  )
-    return undefined;
-  return { pattern, age, ageMs: count === undefined ? Infinity : Number(count) * (unitMs[unit] ?? 0) };
+  const [, pattern = "", age = ""] = /^([^*\p{Cc}]*\*?)=(\w+)$/u.exec(text) ?? [];
+  if (pattern === "" || pattern.endsWith("/") || !pattern.isWellFormed()) return undefined;
+  if (age === "forever") return { pattern, age, ageMs: Infinity };
+  const ageMs = parseDuration(age) ?? 0;
+  return ageMs >= ageMsMin && ageMs <= ageMsMax ? { pattern, age, ageMs } : undefined;
 }
 
 /** Returns the rule of a context: that with its id, else that with the longest prefix; of two alike the one that keeps longer. */

@@ -1,3 +1,4 @@
+import { listedPrefix } from "../client/context-pattern.ts";
 import { reservedPrefix } from "../core/own-contexts.ts";
 import type { ContextInfo } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { Page } from "./answer-size.ts";
@@ -15,13 +16,14 @@ interface Listed<Item> {
 export async function listContexts<Item>(
   { client, signal }: Call,
   {
-    prefix = "",
+    prefix: given = "",
     after = "",
     limit,
   }: { prefix?: string | undefined; after: string | undefined; limit: number },
   show: (context: ContextInfo) => Item,
 ): Promise<Listed<Item>> {
-  const page = new Page<Item>(limit, { prefix });
+  const prefix = await listedPrefix({ client, signal }, given);
+  const page = new Page<Item>(limit, { prefix: given });
   let [cursor, count, isPartial] = [after, 0, false];
   const onUnanswered = (): void => {
     isPartial = true;

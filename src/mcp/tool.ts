@@ -26,42 +26,88 @@ export interface Tool {
 
 type Parameter = { description: string } & (
   | { type: "string"; default?: string; maxLength?: number }
-  | { type: "integer"; default?: number; minimum: number; maximum?: number }
+  | { type: "integer"; default?: number; maximum?: number }
+  | { type: "boolean"; default: false }
 );
+
+interface ValueTypes {
+  string: string;
+  integer: number;
+  boolean: boolean;
+}
+
+/** Of each type, the value that means "not given". Some hosts make a model fill in every argument. */
+const emptyValues: ValueTypes = { string: "", integer: 0, boolean: false };
 
 type Arguments<Table extends Record<string, Parameter>, Needed> = {
   readonly [Name in keyof Table]:
-    | (Table[Name]["type"] extends "string" ? string : number)
+    | ValueTypes[Table[Name]["type"]]
     | (Name extends Needed ? never : Table[Name] extends { default: unknown } ? never : undefined);
 };
 
+interface About<Table, Needed extends string> extends Omit<Definition, "inputSchema"> {
+  readonly properties: Table;
+  readonly required?: Needed[];
+  /**
+   * Arguments for which programs send 0 and mean it. Their 0 is "not given" only in a call that is filled in: one that has a boolean
+   * argument, or 0 for another integer.
+   */
+  readonly literalZeros?: readonly string[];
+}
+
 export function tool<Table extends Record<string, Parameter>, Needed extends string = never>(
-  about: Omit<Definition, "inputSchema"> & { readonly properties: Table; readonly required?: Needed[] },
-  run: (values: Arguments<Table, Needed>, call: Call) => Promise<object>,
+  about: About<Table, Needed>,
+  run: (values: Arguments<Table, Needed>, call: Call, isFilledIn: boolean) => Promise<object>,
 ): Tool {
-  const { properties, required = [], ...rest } = about;
+  const { properties, required = [], literalZeros = [], ...rest } = about;
+  const parameters = Object.entries(properties);
+  const schemas = parameters.map(([name, parameter]) => {
+    const isRequired = required.some((each) => each === name);
+    const schema = {
+      ...(!isRequired && { default: emptyValues[parameter.type] }),
+      ...(parameter.type === "integer" && { minimum: 0 }),
+      ...parameter,
+    };
+    return [name, schema] as const;
+  });
   return {
     definition: {
       ...rest,
-      inputSchema: { type: "object", properties, required, additionalProperties: false },
+      inputSchema: {
+        type: "object",
+        properties: Object.fromEntries(schemas),
+        required,
+        additionalProperties: false,
+      },
     },
     async run(given, call) {
       const unknown = Object.keys(given).find((name) => !Object.hasOwn(properties, name));
       if (unknown !== undefined)
         throw wrongArgument(quote(unknown), "is unknown", `use ${Object.keys(properties).join(", ")}`);
+      const checked = parameters.map(([name, parameter]) => ({
+        name,
+        parameter,
+        value: valueOf(name, parameter, given[name]),
+      }));
+      const isFilledIn = checked.some(({ name, parameter, value }) =>
+        parameter.type === "boolean" ? name in given : value === 0 && !literalZeros.includes(name),
+      );
       const values = Object.fromEntries(
-        Object.entries(properties).map(([name, parameter]) => [name, valueOf(name, parameter, given[name])]),
+        checked.map(({ name, parameter, value }) => {
+          const isGiven = value !== undefined && !(value === 0 && isFilledIn);
+          return [name, isGiven ? value : parameter.default];
+        }),
       );
       const missing = required.find((name) => values[name] === undefined);
       if (missing !== undefined) throw wrongArgument(missing, "is missing or empty", "give it a value");
-      return await run(values as Arguments<Table, Needed>, call);
+      return await run(values as Arguments<Table, Needed>, call, isFilledIn);
     },
   };
 }
 
-/** Models often send null or "" for what they leave out, and digits in quotes. */
-function valueOf(name: string, parameter: Parameter, given: unknown): string | number | undefined {
-  if (given === undefined || given === null || given === "") return parameter.default;
+/** Models often send null or "" for what they leave out, and digits or truth values in quotes. */
+function valueOf(name: string, parameter: Parameter, given: unknown): string | number | boolean | undefined {
+  if (given === undefined || given === null || given === "") return undefined;
   const wrong = (remedy: string): LedgerError =>
     wrongArgument(name, `is ${quote(typeof given === "string" ? given : JSON.stringify(given))}`, remedy);
   if (parameter.type === "string") {
@@ -70,11 +116,15 @@ function valueOf(name: string, parameter: Parameter, given: unknown): string | n
     if (given.length > maxLength) throw wrong(`give at most ${maxLength} characters`);
     return given;
   }
-  const { minimum, maximum = Number.MAX_SAFE_INTEGER } = parameter;
+  if (parameter.type === "boolean") {
+    if (given === true || given === "true") return true;
+    if (given === false || given === "false" || given === 0) return false;
+    throw wrong("give true or false");
+  }
+  const { maximum = Number.MAX_SAFE_INTEGER } = parameter;
   const value = typeof given === "string" && /^\d+$/.test(given) ? Number(given) : given;
-  if (typeof value === "number" && Number.isInteger(value) && value >= minimum && value <= maximum)
-    return value;
-  throw wrong(`give a whole number from ${minimum} to ${maximum}`);
+  if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= maximum) return value;
+  throw wrong(`give a whole number from 0 to ${maximum}`);
 }
 
 export function wrongArgument(field: string, fault: string, remedy: string): LedgerError {

@@ -61,7 +61,7 @@ describe("tail 'PREFIX*'", () => {
   test("means a context whose own name ends with a * if there is one", async () => {
     await add("agents/a", "another");
     expect((await tail("agents/*", "--format", "raw")).out).toBe("another");
-    expect((await tail("agents/*", "--exact")).err).toBe("context agents/* has no entries\n");
+    expect((await tail("agents/*", "--exact")).err).toStartWith("context agents/* has no entries;");
     await add("agents/*", "one");
     expect((await tail("agents/*", "--format", "raw")).out).toBe("one");
   });

@@ -444,7 +444,7 @@ describe("retention", () => {
     });
   });
 
-  test.each(["", "=1d", "a", "a=1", "a=0d", "a=1.5d", "a=1M", "a=6m", "a/=1d", "*a=1d", "a**=1d", "a=1d\n"])(
+  test.each(["", "=1d", "a", "a=1", "a=0d", "a=1.5d", "a=1M", "a=6mo", "a/=1d", "*a=1d", "a**=1d", "a=1d\n"])(
     "%p is no rule",
     (text) => {
       expect(parseRetention(text)).toBeUndefined();

@@ -3,6 +3,7 @@ import { defined } from "../../core/defined.ts";
 import type { Fork } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { sayWhyEmpty } from "../notices.ts";
+import { refusePattern } from "../patterns.ts";
 import { printAnswer } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { epochText, escapeText, row, timeText } from "../text.ts";
@@ -37,6 +38,7 @@ async function listForks(
   options: ForksOptions,
 ): Promise<void> {
   const { client, signal } = session;
+  if (contextId !== undefined) await refusePattern(session, contextId);
   let isEmpty = true;
   const range = { signal, hashes: options.hashes ?? false, ...defined({ contextId }) };
   for await (const fork of client.cluster.forks(range)) {

@@ -1,16 +1,18 @@
 import { Command, Option } from "commander";
-import { parsePastTime, pastTimeAdvice, sequenceBefore } from "../../core/windows-from-end.ts";
+import { parseTime, timeAdvice } from "../../core/time-text.ts";
+import { sequenceBefore } from "../../core/windows-from-end.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { count, sequence } from "../options.ts";
+import { exactOption, type ExactOptions, refusePattern } from "../patterns.ts";
 import { addEntryOptions, chosenFormat, type EntryOptions, printRange } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 
-interface GetOptions extends SessionOptions, EntryOptions {
+interface GetOptions extends SessionOptions, EntryOptions, ExactOptions {
   readonly after: bigint;
   readonly before: bigint;
-  /** Milliseconds since 1970. */
-  readonly since?: number;
+  /** Nanoseconds since 1970. */
+  readonly since?: bigint;
   readonly limit?: number;
   readonly newestFirst?: boolean;
 }
@@ -25,17 +27,16 @@ Examples:
 Text columns, separated by tabs: sequence, time, key, payload, metadata.`;
 
 function sequenceNotTime(text: string): bigint {
-  if (/^\d+[smhd]$|^\d{4}-\d\d-\d\d/.test(text))
+  if (parseTime(text, Date.now()) !== undefined)
     throw new UsageError(
       `--after takes a sequence, and ${JSON.stringify(text)} is a time; use --since ${text}`,
     );
   return sequence(text);
 }
 
-/** Parses a time, as {@link parsePastTime} does. */
-function since(text: string): number {
-  const time = parsePastTime(text, Date);
-  if (time === undefined) throw new UsageError(`${JSON.stringify(text)} is no time; ${pastTimeAdvice}`);
+function since(text: string): bigint {
+  const time = parseTime(text, Date.now());
+  if (time === undefined) throw new UsageError(`${JSON.stringify(text)} is no time; ${timeAdvice}`);
   return time;
 }
 
@@ -57,25 +58,27 @@ export function getCommand(io: CliIo): Command {
     )
     .option(
       "--since <TIME>",
-      "only entries of the last 30m, 1h or 2d, or since a date like 2026-12-24",
+      "only entries of the last 30m, 1h or 2d, or since a time like 2026-12-24T18:30, in UTC unless it names an offset",
       since,
     )
     .option("-n, --limit <N>", "at most this many entries", count)
-    .option("--newest-first", "begin with the newest entry");
+    .option("--newest-first", "begin with the newest entry")
+    .addOption(exactOption());
   return serverCommand(io, addEntryOptions(command), examples, getEntries);
 }
 
 async function getEntries(session: Session, contextId: string, options: GetOptions): Promise<void> {
-  const { before, since: timeMs, limit = Infinity, key = "", newestFirst = false } = options;
-  const start = timeMs === undefined ? 0n : await sequenceAt(session, contextId, timeMs);
+  if (options.exact !== true) await refusePattern(session, contextId);
+  const { before, since: timeNs, limit = Infinity, key = "", newestFirst = false } = options;
+  const start = timeNs === undefined ? 0n : await sequenceAt(session, contextId, timeNs);
   const after = start > options.after ? start : options.after;
   const range = { contextId, key, after, before, limit, newestFirst };
   await printRange(session, range, chosenFormat(options));
 }
 
 /** Returns the newest sequence before a time. */
-async function sequenceAt({ client, signal }: Session, contextId: string, timeMs: number): Promise<bigint> {
-  const search = sequenceBefore(timeMs);
+async function sequenceAt({ client, signal }: Session, contextId: string, timeNs: bigint): Promise<bigint> {
+  const search = sequenceBefore(timeNs);
   let step = search.next();
   while (step.done !== true) {
     const [newest] = await client.last(contextId, { limit: 1, before: step.value, signal });

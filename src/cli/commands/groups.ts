@@ -11,6 +11,7 @@ import { argumentBytes, type CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { readAll, readInput } from "../input.ts";
 import { metadataPair } from "../options.ts";
+import { warnOfPattern } from "../patterns.ts";
 import { printAnswer } from "../print.ts";
 import {
   addServerOptions,
@@ -19,7 +20,7 @@ import {
   type SessionOptions,
   withSession,
 } from "../session.ts";
-import { escapeText, payloadText, row, textOrDash, timeText, valueName } from "../text.ts";
+import { escapeText, metadataText, payloadText, row, textOrDash, timeText, valueName } from "../text.ts";
 
 const actions = ["members", "join", "send"] as const;
 type Action = (typeof actions)[number];
@@ -69,6 +70,7 @@ export function groupsCommand(io: CliIo): Command {
       if (action === "send" && text === undefined)
         throw new UsageError('missing TEXT: give the message as text or as - ("" is empty)');
       await withSession(io, options, async (session) => {
+        await warnOfPattern(session, context);
         if (text !== undefined) await sendToGroup(session, context, text, options.memberId);
         else await (action === "join" ? joinGroup : showGroup)(session, context, options);
       });
@@ -89,8 +91,7 @@ function groupLines(
   const lines = [
     ...members.map((member) => {
       const { nodeId, joinedAtNs, metadata } = member;
-      const pairs = Object.entries(metadata).sort(([a], [b]) => (a < b ? -1 : 1));
-      const said = pairs.map(([name, value]) => escapeText(`${name}=${value}`)).join(" ");
+      const said = metadataText(Object.entries(metadata));
       return [...groupMemberCells("member", member), textOrDash(nodeId), timeText(joinedAtNs), said];
     }),
     ...servers.map(({ nodeId, name, rpcAddress, state, isHome }) => [

@@ -2,6 +2,7 @@ import { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { addSettings, loadSettings } from "../options.ts";
+import { warnOfPattern } from "../patterns.ts";
 import { addServerOptions, logChoice, type SessionOptions, withSession } from "../session.ts";
 import { escapeText } from "../text.ts";
 import type { LogKeys } from "../../proofs/integrity.ts";
@@ -37,7 +38,9 @@ export function keyCommand(io: CliIo, tools: Tools): Command {
       const log = await tools.storedKeys(config, context);
       return await io.stdout.write(keysText(log, options.json ?? false));
     }
-    await withSession(io, options, async ({ client, json, signal }) => {
+    await withSession(io, options, async (session) => {
+      const { client, json, signal } = session;
+      if (context !== undefined) await warnOfPattern(session, context);
       const { origin, verifierKeys } = await client.integrity.verifierKeys(logChoice(context), { signal });
       await io.stdout.write(keysText({ origin, keys: verifierKeys }, json));
     });

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
-import { notify } from "../notices.ts";
+import { noContextsText, notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { printAnswer } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
@@ -24,11 +24,13 @@ Text columns, separated by tabs: context, newest sequence, bytes, time of the ne
 export function lsCommand(io: CliIo): Command {
   const command = new Command("ls")
     .description("list contexts in the byte order of their ids")
-    .argument("[PREFIX]", "only contexts whose ids begin with this", "")
+    .argument("[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", "")
     .option("-n, --limit <N>", "at most this many", count)
     .option("--start-after <CTX>", "only contexts after this id");
-  return serverCommand(io, command, examples, async (session, prefix: string, options: LsOptions) => {
+  return serverCommand(io, command, examples, async (session, given: string, options: LsOptions) => {
     const { client, signal } = session;
+    const { listedPrefix } = await import("../../client/context-pattern.ts");
+    const prefix = await listedPrefix(session, given);
     const { limit = Infinity, startAfter = "" } = options;
     const unanswered = new Set<string>();
     const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
@@ -37,8 +39,7 @@ export function lsCommand(io: CliIo): Command {
       isEmpty = false;
       await printAnswer(session, context, contextLine);
     }
-    if (isEmpty && prefix !== "" && startAfter === "")
-      await notify(session, "empty", `no context begins with ${escapeText(prefix)}`);
+    if (isEmpty && prefix !== "" && startAfter === "") await notify(session, "empty", noContextsText(prefix));
     if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
   });
 }

@@ -2,13 +2,14 @@ import { Command } from "commander";
 import { hex } from "../../core/hex.ts";
 import type { SnapshotSummary } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
-import { notify } from "../notices.ts";
+import { noEntriesText, notify } from "../notices.ts";
 import { binaryToTerminal, openOutput, standardOutput } from "../output.ts";
+import { exactOption, type ExactOptions, refusePattern } from "../patterns.ts";
 import { Progress } from "../progress.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
-import { countText, escapeText, sizeText } from "../text.ts";
+import { countText, sizeText } from "../text.ts";
 
-interface SnapshotOptions extends SessionOptions {
+interface SnapshotOptions extends SessionOptions, ExactOptions {
   readonly output: string;
   readonly force?: boolean;
 }
@@ -27,7 +28,8 @@ export function snapshotCommand(io: CliIo): Command {
       "-o, --output <FILE>",
       "where to write; - is standard output; pipes and devices are written into",
     )
-    .option("--force", "replace the file if it is a regular file that exists");
+    .option("--force", "replace the file if it is a regular file that exists")
+    .addOption(exactOption());
   return serverCommand(io, command, examples, saveSnapshot);
 }
 
@@ -35,6 +37,7 @@ export function snapshotCommand(io: CliIo): Command {
 async function saveSnapshot(session: Session, contextId: string, options: SnapshotOptions): Promise<void> {
   const { io, json, schemas, signal } = session;
   const { output, force: replace = false } = options;
+  if (options.exact !== true) await refusePattern(session, contextId);
   let summary: SnapshotSummary;
   const said = (): string =>
     json
@@ -51,8 +54,7 @@ async function saveSnapshot(session: Session, contextId: string, options: Snapsh
     await file.publish();
     await io.stdout.write(said());
   }
-  if (summary.sequence === 0n)
-    await notify(session, "empty", `context ${escapeText(contextId)} has no entries`);
+  if (summary.sequence === 0n) await notify(session, "empty", noEntriesText(contextId));
 }
 
 async function receive(

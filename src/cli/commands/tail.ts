@@ -6,16 +6,16 @@ import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
-import { latestSequence, notify, sayWhyEmpty, tellReset } from "../notices.ts";
+import { latestSequence, noContextsText, notify, sayWhyEmpty, tellReset } from "../notices.ts";
 import { count } from "../options.ts";
+import { exactOption, type ExactOptions } from "../patterns.ts";
 import { addEntryOptions, chosenFormat, type EntryOptions, EntryPrinter, printRange } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText } from "../text.ts";
 
-interface TailOptions extends SessionOptions, EntryOptions {
+interface TailOptions extends SessionOptions, EntryOptions, ExactOptions {
   readonly limit: number;
   readonly follow?: boolean;
-  readonly exact?: boolean;
 }
 
 const examples = `
@@ -38,7 +38,7 @@ export function tailCommand(io: CliIo): Command {
     .argument("<CTX>", "the context, or 'PREFIX*' for all whose ids begin with PREFIX")
     .option("-n, --limit <N>", "how many of the last entries", count, 10)
     .option("-f, --follow", "wait for new entries and print them")
-    .option("--exact", "CTX is the id of one context, also if it ends with a *");
+    .addOption(exactOption());
   return serverCommand(io, addEntryOptions(command), examples, tail);
 }
 
@@ -46,8 +46,14 @@ async function tail(session: Session, context: string, options: TailOptions): Pr
   const mayBePrefix = context.endsWith("*") && options.exact !== true;
   // Ids may end with a star: scripts that name such a context get it.
   const isPrefix = mayBePrefix && (await latestSequence(session.client, context, session.signal)) === 0n;
-  if (isPrefix) await tailContexts(session, context.slice(0, -1), options);
+  if (isPrefix) await tailContexts(session, await prefixOf(session, context), options);
   else await tailEntries(session, context, options);
+}
+
+/** The text before the last star may end with stars too, as in `agents/**`. */
+async function prefixOf(session: Session, pattern: string): Promise<string> {
+  const { listedPrefix } = await import("../../client/context-pattern.ts");
+  return await listedPrefix(session, pattern.slice(0, -1));
 }
 
 /** Prints the last entries, and with `follow` those to come. */
@@ -138,7 +144,7 @@ async function tailContexts(session: Session, prefix: string, options: TailOptio
   const items = options.follow ? client.watchAll({ prefix, key, after: "now", signal }) : undefined;
   const early = items === undefined ? [] : await untilCaughtUp(items);
   const contexts = await Array.fromAsync(client.list({ prefix, signal }));
-  if (contexts.length === 0) await notify(session, "empty", `no context begins with ${escapeText(prefix)}`);
+  if (contexts.length === 0) await notify(session, "empty", noContextsText(prefix));
   const last = limit === 0 ? [] : await findLastOfContexts(client, contexts, { key, limit, signal });
   for (const { contextId, entry } of last) await printer.print(entry, contextId);
   await printer.flush();

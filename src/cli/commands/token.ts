@@ -2,13 +2,14 @@ import { Argument, Command, InvalidArgumentError } from "commander";
 import { allScopes, parseScopes, scopeText } from "../../access/scopes.ts";
 import { asError } from "../../core/errors.ts";
 import { parseQuota, quotaText } from "../../core/quota.ts";
+import { dayMs, durationUnits, parseDuration } from "../../core/time-text.ts";
 import type { TokenInfo } from "../../gen/converge/ledger/v1/access_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { collect } from "../options.ts";
 import { printAnswer } from "../print.ts";
 import { addServerOptions, type Session, type SessionOptions, withSession } from "../session.ts";
-import { escapeText, row, textOrDash, timeText, valueName } from "../text.ts";
+import { escapeText, row, scopesText, textOrDash, timeText, valueName } from "../text.ts";
 
 interface TokenOptions extends SessionOptions {
   readonly allow?: readonly string[];
@@ -130,26 +131,23 @@ async function revoke(session: Session, id: string, options: TokenOptions): Prom
 async function whoAmI(session: Session): Promise<void> {
   const caller = await session.client.access.whoAmI({ signal: session.signal });
   await printAnswer(session, caller, ({ id, name, expiresAtNs, scopes, limits }) =>
-    row(
-      [id, name, endText(expiresAtNs), scopes.join(" "), ...(limits === "" ? [] : [limits])].map(textOrDash),
-    ),
+    row([
+      ...[id, name, endText(expiresAtNs)].map(textOrDash),
+      scopesText(scopes) || "-",
+      ...limitCells(limits),
+    ]),
   );
 }
 
 function tokenLine({ schemas }: Session, info: TokenInfo): string {
   const state = valueName(schemas.TokenState[info.state]);
   const end = endText(info.expiresAtNs, info.revokedAtNs);
-  return row(
-    [
-      info.id,
-      info.name,
-      state,
-      end,
-      info.issuedBy,
-      info.scopes.join(" "),
-      ...(info.limits === "" ? [] : [info.limits]),
-    ].map(escapeText),
-  );
+  const cells = [info.id, info.name, state, end, info.issuedBy].map(escapeText);
+  return row([...cells, scopesText(info.scopes), ...limitCells(info.limits)]);
+}
+
+function limitCells(limits: string): string[] {
+  return limits === "" ? [] : [escapeText(limits)];
 }
 
 /** Returns the earliest of the times that are set, to the second. */
@@ -158,11 +156,8 @@ function endText(...timesNs: readonly bigint[]): string {
   return first === undefined ? "never" : `${timeText(first).slice(0, 19)}Z`;
 }
 
-const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
-
 function seconds(text: string): number {
-  const [, count, unit = ""] = /^(\d+)([smhd])$/.exec(text) ?? [];
-  const value = Number(count) * (unitSeconds[unit] ?? 0);
-  if (value >= 1 && value <= 36_500 * 86_400) return value;
-  throw new InvalidArgumentError("Write a whole number and s, m, h or d, from 1s to 36500d.");
+  const ms = parseDuration(text) ?? 0;
+  if (ms >= 1000 && ms <= 36_500 * dayMs) return Math.ceil(ms / 1000);
+  throw new InvalidArgumentError(`Write a whole number and ${durationUnits}, from 1s to 36500d.`);
 }

@@ -40,6 +40,7 @@ test("pages have every entry once, in both directions, however much escaping add
   expect(await found({ context, after: 0, limit: "2", key: null })).toEqual(all);
   expect(await found({ context, sequence: 3 })).toEqual([3]);
   expect((await call("prove", { context })).note).toContain("too long");
+  expect(await call("prove", { context, sequence: 0 })).toMatchObject({ sequence: 30 });
 });
 
 test("next and read_on need no other arguments", async () => {
@@ -142,7 +143,7 @@ test.each([
   ["remember", { text: { a: 1 } }, "give a string"],
   ["remember", { text: "a", context: "c".repeat(50_000) }, "1024"],
   ["recall", { query: "a" }, "use context, key, words"],
-  ["recall", { limit: 201 }, "from 1 to 200"],
+  ["recall", { limit: 201 }, "from 0 to 200"],
   ["recall", { sequence: 9 }, "has 0 entries"],
   ["recall", { words: "a ".repeat(13) }, "at most 12"],
   ["follow", { after: 9 }, "leave it out"],

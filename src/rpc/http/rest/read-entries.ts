@@ -4,11 +4,13 @@ import { LedgerError, quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { contentType } from "../../../core/readable-payload.ts";
-import { parsePastTime, pastTimeAdvice, sequenceBefore } from "../../../core/windows-from-end.ts";
+import { parseTime, timeAdvice } from "../../../core/time-text.ts";
+import { sequenceBefore } from "../../../core/windows-from-end.ts";
 import { decodeStored, decodeUnerased } from "../../../ledger/data-loss.ts";
 import type { ContextInfo, GetRequest } from "../../../ledger/ledger-api.ts";
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
+import { listedPrefix, refusePattern } from "../context-pattern.ts";
 import { entryJson, isKnown, jsonAnswer, timeText } from "./answers.ts";
 import { acceptsLines, type QueryParameter, wrongParameter } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
@@ -41,7 +43,7 @@ export const entriesParameters: readonly QueryParameter[] = [
     schema: { type: "string" },
     guesses: ["time", "from_time", "start_time"],
     description:
-      "only entries appended since a time: 30m, 1h or 2d ago, or a time in UTC like 2026-12-24T18:30",
+      "only entries appended since a time: 30m, 1h or 2d ago, or a time like 2026-12-24T18:30, in UTC unless it names an offset",
   },
   { name: "key", schema: { type: "string" }, description: "only entries with this key" },
   {
@@ -63,6 +65,7 @@ type Range = Required<Omit<GetRequest, "maxBytes" | "hold" | "anyCopy">>;
 /** Answers a page of entries, or, to clients that accept them, a line for each entry that was asked for. */
 export async function readEntries(read: Asked): Promise<Response> {
   const { query, request } = read;
+  await refusePattern(read.ledger, read.contextId);
   const last = query.number("last");
   const limit = last ?? query.number("limit");
   const range: Range = {
@@ -96,11 +99,11 @@ async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resu
 
 /** Returns the newest sequence before a time. */
 async function sequenceAt({ ledger, contextId, request }: Asked, since: string): Promise<bigint> {
-  // Answers show UTC, so a time without a zone is one of those.
-  const timeMs = parsePastTime(/T[\d:.]+$/.test(since) ? `${since}Z` : since, Date);
-  if (timeMs === undefined) throw wrongParameter("since", since, "is no time", pastTimeAdvice);
+  const timeNs = parseTime(since, Date.now());
+  if (timeNs === undefined)
+    throw wrongParameter("since", since, "is no time", `${timeAdvice}; in a URL, + is written %2B`);
   const all = { contextId, key: "", afterSequence: 0n, minSequence: 0n, resumeToken: new Uint8Array(0) };
-  const search = sequenceBefore(timeMs);
+  const search = sequenceBefore(timeNs);
   let step = search.next();
   while (step.done !== true) {
     const newest = { ...all, beforeSequence: step.value, newestFirst: true, limit: 1, maxBytes: 1 };
@@ -236,6 +239,7 @@ export async function readPayloadOf({
   contextId,
   sequence,
 }: Asked): Promise<Response> {
+  await refusePattern(ledger, contextId);
   const one = { key: "", limit: 1, maxBytes: 1, minSequence: 0n, resumeToken: new Uint8Array(0) };
   using outgoing = new OutgoingAnswer(answers);
   const hold = (bytes: number): void => outgoing.add(bytes);
@@ -287,7 +291,7 @@ export const contextsParameters: readonly QueryParameter[] = [
 ];
 
 export async function listContexts({ ledger, query }: Asked): Promise<Response> {
-  const prefix = query.text("prefix") ?? "";
+  const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
   const limit = query.number("limit") ?? limits.listContextsDefault;
   const page = await ledger.list({ prefix, startAfter: query.text("after") ?? "", limit });
   const last = page.contexts.at(-1)?.contextId;
