@@ -5,6 +5,7 @@ import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/pe
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { parseQuotaRule } from "../core/quota.ts";
 import { parseRetention } from "../core/retention.ts";
+import { durationUnits, parseDuration } from "../core/time-text.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
 
@@ -122,7 +123,7 @@ export const retentionRules: Kind<readonly string[]> = list(
   "a context or a prefix with *, =, and an age in s, min, h or d, or forever",
   (value) =>
     parseRetention(value) === undefined
-      ? { remedy: "write it like 'traces/*=30d': a prefix ends with *, and an age with s, min, h or d" }
+      ? { remedy: `write it like 'traces/*=30d': a prefix ends with *, and an age with ${durationUnits}` }
       : { value },
 );
 
@@ -191,13 +192,16 @@ export function wholeNumber(unit: keyof typeof units, min: number, max: number):
   const remedy = `write a whole number of ${what} from ${min} to ${max}`;
   const inBounds = (value: number): Reading<number> =>
     Number.isInteger(value) && value >= min && value <= max ? { value } : { remedy };
+  const withUnit = (given: string): number =>
+    (unit === "ms" ? parseDuration(given) : undefined) ?? Number.NaN;
   return {
     placeholder,
     accepts: `${min} to ${max}`,
     unit,
     isList: false,
-    fromText: single((value) => inBounds(/^\d{1,15}$/.test(value) ? Number(value) : Number.NaN)),
-    fromToml: (value) => inBounds(typeof value === "number" ? value : Number.NaN),
+    fromText: single((value) => inBounds(/^\d{1,15}$/.test(value) ? Number(value) : withUnit(value))),
+    fromToml: (value) =>
+      inBounds(typeof value === "number" ? value : withUnit(typeof value === "string" ? value : "")),
     toText: String,
   };
 }

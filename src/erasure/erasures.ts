@@ -7,6 +7,7 @@
 import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
+import { patternHint } from "../core/context-pattern.ts";
 import { refused } from "../core/reasons.ts";
 import { checkContextId, checkIdempotencyKey, checkText } from "../core/validate.ts";
 
@@ -78,7 +79,7 @@ export function checkErase({ contextId, from, to, reason, idempotencyKey }: Eras
 /** Returns NOT_FOUND for a context without entries. */
 export function nothingToErase(contextId: string): LedgerError {
   const remedy = "name one context by its exact id, and a range with from and to";
-  return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries`, {
+  return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries${patternHint(contextId)}`, {
     field: "context_id",
     value: contextId,
     remedy,

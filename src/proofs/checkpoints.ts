@@ -1,3 +1,4 @@
+import { patternHint } from "../core/context-pattern.ts";
 import { refused } from "../core/reasons.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
@@ -205,7 +206,7 @@ export const signedHistoryRemedy =
   "if its data directory was restored from a copy, begin a new signing generation there with `converge-ledger keygen --restored` and start it again; if not, find the damage with `converge-ledger verify`";
 
 export function contextNotFound(contextId: string): LedgerError {
-  return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries`, {
+  return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries${patternHint(contextId)}`, {
     field: "context_id",
     value: contextId,
   });

@@ -59,3 +59,20 @@ test("plain HTTP lists a pattern, and refuses to read one", async () => {
     expect([answer.status, await answer.text()]).toEqual([404, expect.stringContaining("?prefix=agents%2F")]);
   }
 });
+
+test.each(["checkpoint", "prove", "verify"])("%s says that a star is no wildcard", async (command) => {
+  expect(await cli(command, "agents/*")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('the prefix "agents/"'),
+  });
+});
+
+test("a watch of a pattern begins with advice", async () => {
+  const leaving = new AbortController();
+  const { body } = await fetch(`${url}/v1/contexts/agents/*/watch`, { signal: leaving.signal });
+  const first = await body?.getReader().read();
+  leaving.abort();
+  expect(Buffer.from(first?.value ?? []).toString()).toContain(
+    ": * is not a wildcard here; list the contexts",
+  );
+});

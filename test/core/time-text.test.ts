@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
+import { wholeNumber } from "../../src/config/kinds.ts";
 import { parseRetention } from "../../src/core/retention.ts";
 import { parseDuration, parseTime } from "../../src/core/time-text.ts";
 
@@ -65,12 +66,17 @@ test("a day is read if the calendar has it", () => {
   );
 });
 
-test("a duration means the same as a time ago and as an age", () => {
+test("a duration means the same as a time ago, an age and a setting", () => {
   const units = fc.constantFrom(...Object.entries({ s: 1, m: 60, min: 60, h: 3600, d: 86_400 }));
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 99_999 }), units, (count, [unit, seconds]) => {
       const ms = 1000 * count * seconds;
       expect(parseDuration(`${count}${unit}`)).toBe(ms);
+      const setting = wholeNumber("ms", 0, Number.MAX_SAFE_INTEGER);
+      expect([setting.fromText([`${count}${unit}`]), setting.fromToml(`${count}${unit}`)]).toEqual([
+        { value: ms },
+        { value: ms },
+      ]);
       expect(parseRetention(`a=${count}${unit}`)?.ageMs).toBe(ms);
       expect(parseTime(`${count}${unit}`, nowMs)).toBe(BigInt(nowMs - ms) * 1_000_000n);
     }),

@@ -16,6 +16,7 @@ import type { SharedLedger } from "../shared-ledger.ts";
 import type { ForkRecord } from "../store/tables.ts";
 import { asError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { patternHint } from "../../core/context-pattern.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
@@ -46,7 +47,7 @@ export class ClusterReplication implements ReplicationView {
     if (!answers.some((answer) => !("error" in answer)))
       throw refused(
         "CONTEXT_NOT_FOUND",
-        `no replica that answered has context ${quote(contextId)}`,
+        `no replica that answered has context ${quote(contextId)}${patternHint(contextId)}`,
         ofContext(contextId),
       );
     const holders = await Promise.all(

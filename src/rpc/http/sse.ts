@@ -16,6 +16,7 @@ import type { LedgerApi, WatchRequest } from "../../ledger/ledger-api.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
 import { toConnectError } from "../connect-error.ts";
 import { OpenWatch } from "../fast/direct-calls.ts";
+import { patternAdvice } from "./context-pattern.ts";
 import { EventStream } from "./event-stream.ts";
 import { errorResponse } from "./fast-fetch.ts";
 import { type Parameter, readQuery, unescaped, type SlipReports } from "./query.ts";
@@ -91,6 +92,9 @@ export async function watchOverSse(parts: SseParts, request: Request, escapedId:
         remedy: "leave one of them out",
       });
     if (await beginOrReset(watch, ledger, asked, sink)) watch.wake();
+    // Not refused: the context may begin later, and an EventSource would not come back.
+    const advice = await patternAdvice(ledger, asked.contextId);
+    if (advice !== undefined) stream.write(encodeUtf8(`: * is not a wildcard here; ${advice}\n\n`));
   } catch (error) {
     const told = toConnectError(error);
     watch.end(told);
