@@ -7,7 +7,7 @@ import { type Entry, entryBytes, movedMetadata } from "../core/entry.ts";
 import { type Erasure, erasureRecord, recordedErasure } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
-import { timeOfEntry } from "../erasure/eraser.ts";
+import { timeOfEntry } from "../erasure/record-checks.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import { Ledger, type LedgerParts } from "../ledger/ledger.ts";
 import type { StoredContext, StoredEntry } from "../ledger/store-port.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type Erasure, erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
+import { erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgePage, readRawPage } from "../damage/verification-page.ts";
 import type { ContextState } from "../ledger/context-state.ts";
@@ -14,6 +14,7 @@ import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
+import { applies, RecordChains } from "./record-checks.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
 
@@ -50,13 +51,15 @@ export class Eraser {
   /** Entries that this process has erased. */
   erased = 0;
   readonly #parts: EraserParts;
+  readonly #chains: RecordChains;
   readonly #running = new Map<string, Promise<Pass | undefined>>();
   /** What the next commit writes. */
   #next: { readonly steps: ErasureStep[]; readonly written: Promise<void> } | undefined;
   #writing: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: EraserParts) {
+  constructor(parts: EraserParts, chains: RecordChains = new RecordChains(parts)) {
     this.#parts = parts;
+    this.#chains = chains;
   }
 
   /**
@@ -131,6 +134,10 @@ export class Eraser {
     const erasure = await this.#recordAt(contextId, log, sequence);
     if (erasure === undefined) return pass;
     await this.#parts.loader.abandonOvertaken(contextId);
+    const leavesNothing =
+      erasure.isWhole &&
+      erasure.to === sequence - 1 &&
+      (await this.#chains.reachesStart(contextId, log, erasure));
     let damaged: number | undefined;
     for (
       let after = await this.#begun(contextId, log, erasure);
@@ -140,7 +147,7 @@ export class Eraser {
       const page = await this.#page(state, log, after, erasure);
       if (!stands() || signal.aborted) return undefined;
       after = page.through;
-      const isHidden = after === sequence - 1 && erasure.isWhole;
+      const isHidden = after === erasure.to && leavesNothing;
       if (page.tombstones.length > 0 || isHidden)
         await this.#write({ log, tombstones: page.tombstones, ...(isHidden && { hiddenAt: sequence }) });
       this.erased += page.tombstones.length;
@@ -224,26 +231,4 @@ interface ErasedPage {
   readonly through: number;
   readonly tombstones: ErasureStep["tombstones"][number][];
   readonly left: { readonly sequence: number; readonly detail: string }[];
-}
-
-/** Tells if a log has the entries that an erasure is meant for. Rejects with StoreError. */
-export async function applies(
-  parts: Pick<LedgerInside, "store" | "hasher">,
-  contextId: string,
-  log: number,
-  { to, lastAtNs }: Erasure,
-): Promise<boolean> {
-  return lastAtNs === 0n || [0n, lastAtNs].includes(await timeOfEntry(parts, contextId, log, to));
-}
-
-/** Returns when an entry was appended; 0 if it is damaged. Rejects with StoreError. */
-export async function timeOfEntry(
-  { store, hasher }: Pick<LedgerInside, "store" | "hasher">,
-  contextId: string,
-  log: number,
-  sequence: number,
-): Promise<bigint> {
-  const page = await readRawPage(store, { log, after: sequence - 1, through: sequence });
-  const [verdict] = judgePage(contextId, page, sequence - 1, hasher);
-  return verdict?.problem === undefined ? (verdict?.content?.appendedAtNs ?? 0n) : 0n;
 }

@@ -5,26 +5,31 @@ import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
-import { applies } from "./eraser.ts";
+import { applies, type RecordChains } from "./record-checks.ts";
+
+export interface ExpiryParts extends Pick<LedgerInside, "store" | "clock" | "hasher"> {
+  readonly chains: RecordChains;
+}
 
 /** Who erases by age. */
 const by = "retention";
 
 /**
- * Returns the erasure of what a context has kept for too long, if there is any. Reads those entries and few more. Rejects with
- * StoreError.
+ * Returns the erasure of what a context has kept for too long, if there is any. Entries up to `oldThrough` are too old whatever their
+ * times say. Reads those entries and few more. Rejects with StoreError.
  */
 export async function expired(
-  { store, clock, hasher }: Pick<LedgerInside, "store" | "clock" | "hasher">,
+  { store, clock, hasher, chains }: ExpiryParts,
   { contextId, head: { log, latest } }: StoredContext,
   { age, ageMs }: RetentionRule,
+  oldThrough: number,
 ): Promise<Omit<Erasure, "erasedAtNs"> | undefined> {
   const beforeNs = clock.nowNs() - BigInt(ageMs) * 1_000_000n;
   let from = 1;
   for await (const earlier of erasuresOf(store, { log, after: 0, through: latest, newestFirst: true })) {
     if (earlier.by !== by && !earlier.isWhole) continue;
     if (!(await applies({ store, hasher }, contextId, log, earlier))) continue;
-    from = earlier.to + 1;
+    if (await chains.reachesStart(contextId, log, earlier)) from = earlier.to + 1;
     break;
   }
   let [to, lastAtNs, isDue] = [0, 0n, false];
@@ -49,7 +54,7 @@ export async function expired(
       // The time of a damaged entry is not to be trusted: it goes with the next one.
       if (content === undefined || problem !== undefined) continue;
       const isRecord = erasureIn(row) !== undefined;
-      if (!isRecord && content.appendedAtNs > beforeNs) return found();
+      if (!isRecord && row.sequence > oldThrough && content.appendedAtNs > beforeNs) return found();
       [to, lastAtNs] = [row.sequence, content.appendedAtNs];
       isDue ||= !isRecord;
     }

@@ -1,3 +1,4 @@
+import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
@@ -10,13 +11,19 @@ import type { OtherWriters, Store, StoredContext } from "../ledger/store-port.ts
 import { inLanes } from "../system/in-lanes.ts";
 import { Eraser } from "./eraser.ts";
 import { checkErase, type EraseInput, type EraseResult, type Erasures, type Recorded } from "./erasures.ts";
-import { expired } from "./expired.ts";
+import { expired, type ExpiryParts } from "./expired.ts";
+import { FutureTimes } from "./future-times.ts";
+import { relistHidden } from "./hidden-contexts.ts";
+import { RecordChains } from "./record-checks.ts";
 import { Recorder } from "./recorder.ts";
 
 interface ErasureParts extends LedgerInside {
   readonly others: OtherWriters | undefined;
   readonly waits: SequenceWaits;
 }
+
+/** Is told of a context in which retention cannot follow its rule, and of the cause. */
+export type OnDelayed = (contextId: string, cause: string) => void;
 
 /** Contexts whose age is looked at together, so that their records share a commit. */
 const lanes = 16;
@@ -28,11 +35,15 @@ export class LocalErasures implements Erasures {
   readonly #parts: ErasureParts;
   readonly #recorder: Recorder;
   readonly #eraser: Eraser;
+  readonly #expiry: ExpiryParts;
+  readonly #futureTimes = new WeakMap<RetentionRule, FutureTimes>();
 
   constructor(parts: ErasureParts) {
     this.#parts = parts;
     this.#recorder = new Recorder(parts);
-    this.#eraser = new Eraser(parts);
+    const chains = new RecordChains(parts);
+    this.#eraser = new Eraser(parts, chains);
+    this.#expiry = { store: parts.store, clock: parts.clock, hasher: parts.hasher, chains };
     this.olderServers = async () => (await parts.others?.olderServers()) ?? [];
   }
 
@@ -87,13 +98,21 @@ export class LocalErasures implements Erasures {
     if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(told);
   }
 
+  /** Puts contexts back on the lists that are hidden although they have entries. */
+  relistHidden(signal: AbortSignal): Promise<void> {
+    return relistHidden(this.#expiry, signal).catch(told);
+  }
+
   /** Records the erasure of what is too old by one of the `rules`, in the contexts that this server leads. */
   async expire(
     rule: RetentionRule,
     rules: readonly RetentionRule[],
     leader: Pick<Erasures, "leads">,
     signal: AbortSignal,
+    onDelayed: OnDelayed = () => {},
   ): Promise<void> {
+    const futureTimes = this.#futureTimes.get(rule) ?? new FutureTimes(this.#parts, rule.ageMs);
+    this.#futureTimes.set(rule, futureTimes);
     const isPrefix = rule.pattern.endsWith("*");
     const range = isPrefix
       ? { prefix: rule.pattern.slice(0, -1), limit: limits.listContextsDefault }
@@ -103,10 +122,14 @@ export class LocalErasures implements Erasures {
     const expireOne = async (context: StoredContext): Promise<void> => {
       const { contextId } = context;
       if (isOwnContext(contextId) || retentionOf(rules, contextId) !== rule) return;
-      const erasure = await expired(this.#parts, context, rule);
+      if (futureTimes.isFarAhead(context)) onDelayed(contextId, "entries are dated in the future");
+      const erasure = await expired(this.#expiry, context, rule, await futureTimes.oldThrough(context));
       if (erasure === undefined || signal.aborted || !(await leader.leads(contextId))) return;
       await (allErase ??= this.requireAllErase());
-      await this.#recorder.append(contextId, erasure);
+      await this.#recorder.append(contextId, erasure).catch((error: unknown) => {
+        if (!(error instanceof LedgerError) || !error.facts.reason.endsWith("_EXHAUSTED")) throw error;
+        onDelayed(contextId, `it takes no erasure record (${error.facts.reason})`);
+      });
     };
     for (let startAfter = "", more = true; more && !signal.aborted; await this.#parts.clock.yield()) {
       const page = await listContexts(this.#parts, this.#parts.contexts.sharing, { ...range, startAfter });
@@ -116,6 +139,7 @@ export class LocalErasures implements Erasures {
       startAfter = page.contexts.at(-1)?.contextId ?? startAfter;
       more = page.more && isPrefix;
     }
+    futureTimes.endRound();
     if (failures.length > 0) told(failures[0]);
   }
 

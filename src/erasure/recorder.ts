@@ -6,8 +6,8 @@ import { refused } from "../core/reasons.ts";
 import { readRawPage } from "../damage/verification-page.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { Head, StoredEntry } from "../ledger/store-port.ts";
-import { applies, timeOfEntry } from "./eraser.ts";
 import { type EraseInput, nothingToErase, type Recorded } from "./erasures.ts";
+import { applies, timeOfEntry } from "./record-checks.ts";
 
 type RecorderParts = Pick<LedgerInside, "store" | "contexts" | "appender" | "clock" | "hasher">;
 
@@ -25,7 +25,7 @@ export class Recorder {
     const { contextId, by, reason, idempotencyKey } = input;
     const { head } = await this.#parts.contexts.load(contextId);
     if (head === undefined) throw nothingToErase(contextId);
-    const retried = await this.#retried(input);
+    const retried = await this.#retried(input, head);
     if (retried !== undefined) return retried;
     const from = within(head, input.from ?? 1n, "from_sequence");
     const to = within(head, input.to ?? BigInt(head.latest), "to_sequence");
@@ -35,12 +35,7 @@ export class Recorder {
       return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
     const lastAtNs = await timeOfEntry(this.#parts, contextId, head.log, to);
     try {
-      const recordSequence = await this.append(
-        contextId,
-        { from, to, lastAtNs, isWhole, by, reason },
-        idempotencyKey,
-      );
-      return { from, to, recordSequence, duplicate: false };
+      return await this.append(contextId, { from, to, lastAtNs, isWhole, by, reason }, idempotencyKey);
     } catch (error) {
       if (!(error instanceof LedgerError) || error.facts.reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
       throw refused(
@@ -52,27 +47,28 @@ export class Recorder {
     }
   }
 
-  /** Resolves with the sequence of the record once it is committed. */
+  /** Resolves once the record is committed. */
   async append(
     contextId: string,
     erasure: Omit<Erasure, "erasedAtNs">,
     idempotencyKey = "",
-  ): Promise<number> {
+  ): Promise<Recorded> {
     const nowNs = this.#parts.clock.nowNs();
     // The time tells one erasure from another.
     this.#lastNs = nowNs > this.#lastNs ? nowNs : this.#lastNs + 1n;
     return await this.#append(contextId, { ...erasure, erasedAtNs: this.#lastNs }, idempotencyKey);
   }
 
-  async #append(contextId: string, erasure: Erasure, idempotencyKey: string): Promise<number> {
+  async #append(contextId: string, erasure: Erasure, idempotencyKey: string): Promise<Recorded> {
     const contents = erasureRecord(erasure);
     const input = { ...contents, bytes: entryBytes(contents), receivedLamport: 0n, idempotencyKey };
     const [appended] = await this.#parts.appender.append(contextId, [input]);
-    return appended?.sequence ?? 0;
+    const { sequence = 0, duplicate = false } = appended ?? {};
+    return { from: erasure.from, to: erasure.to, recordSequence: sequence, duplicate };
   }
 
   /** A retry must not erase what was appended since its first attempt. */
-  async #retried(input: EraseInput): Promise<Recorded | undefined> {
+  async #retried(input: EraseInput, { log }: Head): Promise<Recorded | undefined> {
     const { contextId, idempotencyKey } = input;
     const row = await this.#find(contextId, idempotencyKey);
     if (row === undefined) return undefined;
@@ -80,14 +76,14 @@ export class Recorder {
     if (
       first === undefined ||
       first.from !== Number(input.from ?? 1) ||
-      first.to !== Number(input.to ?? first.to)
+      first.to !== Number(input.to ?? first.to) ||
+      !(await applies(this.#parts, contextId, log, first))
     ) {
       const text = `idempotency_key ${quote(idempotencyKey)} belongs to the entry at sequence ${row.sequence}, which is not this erasure`;
       throw refused("IDEMPOTENCY_KEY_REUSED", text, { field: "idempotency_key", value: idempotencyKey });
     }
     // It may not be committed yet.
-    const recordSequence = await this.#append(contextId, first, idempotencyKey);
-    return { from: first.from, to: first.to, recordSequence, duplicate: true };
+    return { ...(await this.#append(contextId, first, idempotencyKey)), duplicate: true };
   }
 
   async #find(contextId: string, idempotencyKey: string): Promise<StoredEntry | undefined> {

@@ -213,8 +213,10 @@ export interface ErasureStep {
   readonly tombstones: readonly Tombstone[];
   /** This record is carried out, or is none. */
   readonly done?: number;
-  /** The context is off lists while this is its newest sequence. Only grows, but for truncations. */
+  /** The context is off lists while this is its newest sequence. Only grows, but for truncations and `wronglyHiddenAt`. */
   readonly hiddenAt?: number;
+  /** Sets `hiddenAt` to 0 if it has this value. */
+  readonly wronglyHiddenAt?: number;
 }
 
 /** A row that was written with `erasureKey`, or that follows a repaired row, and that no step has called done since. */

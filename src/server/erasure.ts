@@ -1,13 +1,15 @@
 import { parseRetention } from "../core/retention.ts";
-import { startUpkeep } from "../erasure/upkeep.ts";
+import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
 import { erasureService } from "../rpc/erasure-service.ts";
+import { allJobs } from "../tasks/background-job.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 
 const stopTimeoutMs = 10_000;
 
 /** Erasure on request, and in the background for pending records and for `--retain`. */
-export function erasureFeature({ config, clock, notices, extension, local: ledger }: Foundation): Feature {
+export function erasureFeature(server: Foundation): Feature {
+  const { config, clock, notices, log, extension, local: ledger } = server;
   const local = ledger.erasures;
   const erasures = extension?.erasures ?? local;
   const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
@@ -17,7 +19,11 @@ export function erasureFeature({ config, clock, notices, extension, local: ledge
       {
         name: "erasure",
         stopTimeoutMs,
-        start: async () => startUpkeep({ local, erasures, rules, clock, notices }),
+        start: async () =>
+          allJobs([
+            startUpkeep({ local, erasures, rules, clock, notices, log }),
+            startRelisting({ local, clock }),
+          ]),
       },
     ],
     places: () => config.retain.map((rule) => ["retain", rule]),

@@ -30,6 +30,7 @@ import {
 } from "./format/load-reader.ts";
 import type { LoadedEntry } from "./format/snapshot-entry.ts";
 import { damagedSnapshot } from "./format/snapshot-error.ts";
+import { checkLoadedRecord } from "./loaded-record.ts";
 import { publish, type StagedEntry, Staging } from "./staging.ts";
 
 export interface LoadInput {
@@ -221,6 +222,7 @@ class Load {
     for (const entry of added) {
       const erasure = entry.key === erasureKey ? erasureIn(entry) : undefined;
       if (erasure === undefined) continue;
+      checkLoadedRecord(entry, erasure);
       if (erasure.from <= (this.#base?.latest ?? 0) && this.#input.mayErase === false) {
         const text = `entry ${entry.sequence} of the snapshot erases entries that context ${quote(this.#state.id)} has`;
         throw refused("SNAPSHOT_ERASES", text, { field: "snapshot", sequence: entry.sequence });

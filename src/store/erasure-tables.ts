@@ -53,9 +53,10 @@ export class ErasureWriter {
   }
 
   /** `isOfContext` if a head names the log. */
-  erase({ log, tombstones, done, hiddenAt = 0 }: ErasureStep, isOfContext: boolean): void {
+  erase({ log, tombstones, done, hiddenAt = 0, wronglyHiddenAt }: ErasureStep, isOfContext: boolean): void {
     const bytes = this.#entries.erase(log, tombstones);
     if (done !== undefined) this.#sql.done.run(log, done);
+    if (wronglyHiddenAt !== undefined) this.#sql.unhide.run(log, wronglyHiddenAt);
     if (bytes > 0 || (hiddenAt > 0 && isOfContext)) this.#sql.add.run(log, bytes, hiddenAt);
     if (bytes > 0 && isOfContext) this.#sql.count.run(bytes);
   }
@@ -102,6 +103,7 @@ function prepareAll(db: Database) {
       `INSERT INTO erased (log, bytes, hidden_at) VALUES (?, ?, ?) ON CONFLICT (log)
        DO UPDATE SET bytes = bytes + excluded.bytes, hidden_at = max(hidden_at, excluded.hidden_at)`,
     ),
+    unhide: prepare("UPDATE erased SET hidden_at = 0 WHERE log = ? AND hidden_at = ?"),
     deleteErased: prepare("DELETE FROM erased WHERE log = ?"),
     count: prepare("UPDATE erasure_state SET erased_bytes = erased_bytes + ? WHERE one = 1"),
   };

@@ -67,6 +67,16 @@ export function testStoreErasure(withStore: (use: (store: Store) => Promise<void
         expect((await store.erased([log])).get(log)).toEqual({ bytes: 16, hiddenAt: 4 });
       }));
 
+    test("removes hiddenAt only if the step names its value", () =>
+      withStore(async (store) => {
+        const { log } = await append(store, "c", 4);
+        await store.erase([{ log, tombstones: [sampleTombstone(log, 1)], hiddenAt: 4 }]);
+        await store.erase([{ log, tombstones: [], wronglyHiddenAt: 3 }]);
+        expect((await store.erased([log])).get(log)).toEqual({ bytes: 16, hiddenAt: 4 });
+        await store.erase([{ log, tombstones: [], wronglyHiddenAt: 4 }]);
+        expect((await store.erased([log])).get(log)).toEqual({ bytes: 16, hiddenAt: 0 });
+      }));
+
     test("leaves an entry findable by its id at every moment, beside commits", () =>
       withStore(async (store) => {
         for (let i = 0; i < 10; i += 1) {

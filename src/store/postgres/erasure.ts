@@ -14,7 +14,11 @@ import { theRow } from "./presence.ts";
 /** If more contexts than this have changed, the news does not name them. */
 const namedMax = 1000;
 
+const unhideSql = "UPDATE ledger.erased SET hidden_at = 0 WHERE log = $1 AND hidden_at = $2";
+
 export async function erase(query: Query, steps: readonly ErasureStep[]): Promise<void> {
+  for (const { log, wronglyHiddenAt } of steps)
+    if (wronglyHiddenAt !== undefined) await query(unhideSql, log, wronglyHiddenAt);
   await query(
     "SELECT ledger.erase($1, $2)",
     records(steps, ({ log, tombstones, done, hiddenAt = 0 }) => [log, tombstones.length, done, hiddenAt]),
