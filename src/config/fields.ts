@@ -219,6 +219,11 @@ const server = {
   corsOrigin: setting(origins, [], "let web pages of this origin call the API; * for all"),
   /** In lower case; IPv6 addresses in brackets. */
   allowHost: setting(hostNames, [], "host name that the server answers to, in addition to loopback names"),
+  compressAnswers: setting(
+    oneOf("requested", "accepted"),
+    "requested",
+    "which large answers are compressed: those to compressed requests, or all whose client accepts it",
+  ),
   watchHeartbeatMs: setting(
     wholeNumber("ms", limits.heartbeatMsMin, limits.heartbeatMsMax),
     15_000,

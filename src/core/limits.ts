@@ -127,6 +127,8 @@ export const limits = {
 
   /** How long the rest of a request that is refused may take; then it is answered all the same. */
   refusedRequestMsMax: 30_000,
+  /** How long it may pause. */
+  refusedRequestSilenceMs: 2000,
 
   /** Streams of one connection to the port for gRPC; another is refused. */
   grpcConnectionStreamsMax: 1000,

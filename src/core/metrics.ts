@@ -9,6 +9,10 @@ export type Protocol = "grpc" | "grpc-web" | "connect" | "sse" | "http";
 /** How a call ended. `UNKNOWN` is a failure that is no LedgerError. */
 export type CallCode = "OK" | "UNKNOWN" | ErrorCode;
 
+/** Why the server has given up a connection of a client. */
+export const cutReasons = ["silent", "stalled", "unreachable", "flood"] as const;
+export type CutReason = (typeof cutReasons)[number];
+
 /**
  * Takes note of what the server does. Every method is cheap enough for every call and never throws.
  * Nothing here takes a value that a client can choose, so the number of series is bounded.
@@ -27,6 +31,7 @@ export interface Metrics {
   watcher(protocol: Protocol, change: 1 | -1): void;
   /** An answer over gRPC was larger than what clients take unless they are told otherwise. */
   largeGrpcAnswer(operation: Operation): void;
+  connectionCut(reason: CutReason): void;
   /** A part of the server was started again after a crash. `child` is its path in the supervision tree. */
   childRestarted(child: string): void;
 }

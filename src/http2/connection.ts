@@ -11,10 +11,12 @@ import {
   frameType,
   payloadBytesMax,
   setting,
+  streamIdMax,
   windowBytesMax,
 } from "./frames.ts";
 import { HeaderDecoder, tableBytesMax } from "./hpack.ts";
-import { Sender, type Wire } from "./sender.ts";
+import { Keepalive } from "./keepalive.ts";
+import { progressPing, Sender, type Wire } from "./sender.ts";
 import { OpenStream, type Stream, type StreamHost } from "./stream.ts";
 
 const ownSettings = Uint8Array.from(
@@ -30,6 +32,7 @@ const sharedBytesMax = 64 * 1024;
 /** Clients measure the bandwidth with a ping for each answer, so every frame that does work allows some that do none. */
 const idleFramesPerUseful = 4;
 const wakingPing = new Uint8Array(8);
+const goAwayPing = Buffer.from("stopping");
 
 export interface ConnectionEvents {
   /** A request has begun. */
@@ -42,6 +45,7 @@ export interface ConnectionEvents {
 export class Connection implements StreamHost {
   readonly wire: Wire;
   readonly sender: Sender;
+  readonly keepalive: Keepalive;
   readonly #events: ConnectionEvents;
   readonly #reader = new FrameReader((frame) => this.#take(frame));
   readonly #decoder = new HeaderDecoder();
@@ -66,13 +70,11 @@ export class Connection implements StreamHost {
   #unsettled: OpenStream[] = [];
   #mayShare = false;
   #lastId = 0;
-  /** The last stream that is served, once GOAWAY was sent. */
+  /** The last stream that is served, once the final GOAWAY was sent. */
   #finalId: number | undefined;
+  #awaitsGoAwayEcho = false;
   #window: number = limits.grpcConnectionWindowBytes;
   #consumedBytes = 0;
-  #unansweredPing: Uint8Array | undefined;
-  /** Bytes of requests since the client was last asked for a sign of life. */
-  #uploadedBytes = 0;
   #isWaking = false;
   /** The client has sent GOAWAY. */
   #isLeaving = false;
@@ -82,12 +84,18 @@ export class Connection implements StreamHost {
     this.wire = wire;
     this.#events = events;
     this.sender = new Sender(wire);
+    this.keepalive = new Keepalive(this.sender);
     this.sender.control(frameType.settings, 0, 0, ownSettings);
     this.sender.control(frameType.windowUpdate, 0, 0, uint32(this.#window - defaultWindowBytes));
   }
 
   get streams(): Stream[] {
     return [...this.#streams.values()];
+  }
+
+  /** The client has not read as far as the first GOAWAY, which waits behind data. */
+  get isBehind(): boolean {
+    return this.#awaitsGoAwayEcho && this.keepalive.hasBacklog;
   }
 
   /** Takes bytes of the socket, which must not be changed afterwards. Throws only what a handler of a stream throws. */
@@ -109,15 +117,10 @@ export class Connection implements StreamHost {
     }
   }
 
-  /** Asks the client for a sign of life. Returns false if it has given none since the last time. */
-  ping(): boolean {
-    // On a slow link the echo waits behind an upload.
-    const isUploading = this.#uploadedBytes >= payloadBytesMax;
-    this.#uploadedBytes = 0;
-    if (this.#unansweredPing !== undefined) return isUploading;
-    this.#unansweredPing = crypto.getRandomValues(new Uint8Array(8));
-    this.sender.control(frameType.ping, 0, 0, this.#unansweredPing);
-    return true;
+  /** The socket has room again. */
+  drained(): void {
+    this.keepalive.tookBytes();
+    this.sender.drained();
   }
 
   wake(): void {
@@ -126,8 +129,20 @@ export class Connection implements StreamHost {
     this.#isWaking = true;
   }
 
+  /**
+   * Asks the client to begin no more streams, and calls {@link goAway} after a round trip, so that those on their way are served.
+   * [RFC 9113, 6.8](https://www.rfc-editor.org/rfc/rfc9113#section-6.8)
+   */
+  announceGoAway(): void {
+    if (this.#finalId !== undefined) return;
+    this.#awaitsGoAwayEcho = true;
+    this.sender.control(frameType.goAway, 0, 0, Buffer.concat([uint32(streamIdMax), uint32(errorCode.none)]));
+    this.sender.control(frameType.ping, 0, 0, goAwayPing);
+  }
+
   /** Accepts no more streams, and ends the socket after the last answer. */
   goAway(): void {
+    if (this.#finalId !== undefined) return;
     this.#sendGoAway(errorCode.none, "");
     for (const stream of this.#streams.values()) stream.closeAfterAnswer();
     this.#closeIfDone();
@@ -232,7 +247,7 @@ export class Connection implements StreamHost {
     const isLast = (flags & flag.endStream) !== 0;
     const size = end - start;
     this.#window -= length;
-    this.#uploadedBytes += size;
+    this.keepalive.uploaded(size);
     if (this.#window < 0)
       throw new ConnectionError(errorCode.flowControl, "the connection's window is exceeded");
     if (size > 0) this.#usefulFrames += 1;
@@ -293,13 +308,17 @@ export class Connection implements StreamHost {
     const payload = Buffer.from(bytes.subarray(start, end));
     if (!(flags & flag.ack)) this.sender.control(frameType.ping, flag.ack, 0, payload);
     else if (payload.equals(wakingPing)) this.#isWaking = false;
-    else if (this.#unansweredPing !== undefined && payload.equals(this.#unansweredPing))
-      this.#unansweredPing = undefined;
+    else if (payload.equals(progressPing)) this.keepalive.tookBytes();
+    else if (this.#awaitsGoAwayEcho && payload.equals(goAwayPing)) {
+      this.#awaitsGoAwayEcho = false;
+      this.goAway();
+    } else this.keepalive.echoed(payload);
   }
 
   #windowUpdate({ id, bytes, start }: Frame): void {
     const { sender } = this;
     const more = uint31(bytes, start);
+    this.keepalive.tookBytes();
     if (id === 0) {
       if (more === 0) throw violation("a window cannot grow by 0");
       if (sender.window === 0) sender.schedule();

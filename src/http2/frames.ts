@@ -47,6 +47,7 @@ export const frameHeadBytes = 9;
 export const payloadBytesMax = 16_384;
 export const defaultWindowBytes = 65_535;
 export const windowBytesMax = 2 ** 31 - 1;
+export const streamIdMax = 2 ** 31 - 1;
 
 /** A fault of the client that ends its connection. The code and the message are sent in GOAWAY. */
 export class ConnectionError extends Error {

@@ -1,9 +1,11 @@
 import type { Server, Socket } from "node:net";
 import { Connection } from "./connection.ts";
+import { errorCode } from "./frames.ts";
+import { type KeepaliveFailure, keepaliveMs } from "./keepalive.ts";
 import type { Stream } from "./stream.ts";
 
-/** A client is asked for a sign of life this often, and dropped if it gives none until the next time. TCP alone takes minutes. */
-const keepaliveMs = 15_000;
+/** At a stop, calls on their way get this long to arrive if the client does not confirm that it sends no more. */
+const roundTripMsMax = 1000;
 /** A connection that is over lives on this long, so that its client can read why. */
 const lastWordsMs = 250;
 /** The answers of calls that are cut get this long to leave. */
@@ -16,6 +18,8 @@ export interface Service {
   cut(stream: Stream): void;
   /** A connection has ended by a fault of its client or of the network. */
   failed(error: Error): void;
+  /** The server gives a connection up. */
+  dropped(reason: KeepaliveFailure | "flood", socket: Socket): void;
 }
 
 /** Speaks HTTP/2 on every connection of a TCP or TLS server, and knows them all, so that the server can be closed for certain. */
@@ -41,29 +45,50 @@ export class OpenConnections {
     });
   }
 
+  /** True if a client owes the echo of a ping. */
+  get awaitsEcho(): boolean {
+    return this.#connections.keys().some(({ keepalive }) => keepalive.awaitsEcho);
+  }
+
   /**
-   * Accepts no more connections and no more calls; resolves when every connection has ended: those without a call at
-   * once, the others with their last call, or at the end of the grace.
+   * Accepts no more connections, and after a round trip no more calls; resolves when every connection has ended: with its last
+   * call, or at the end of the grace.
    */
   async close(graceMs: number): Promise<void> {
     this.#allClosed = Promise.withResolvers();
     this.#server.close();
-    for (const socket of this.#accepted.values()) socket.destroy();
-    for (const connection of this.#connections.keys()) connection.goAway();
+    for (const connection of this.#connections.keys()) connection.announceGoAway();
+    const lastCall = setTimeout(() => this.#refuseCalls(), Math.min(roundTripMsMax, graceMs / 2));
     const cut = setTimeout(
       () => {
         for (const connection of this.#connections.keys()) this.#cut(connection);
       },
       graceMs === 0 ? 0 : graceMs + lastWordsMs,
     );
-    if (this.#connections.size > 0) await this.#allClosed.promise;
+    this.#resolveIfAllClosed();
+    await this.#allClosed.promise;
+    clearTimeout(lastCall);
     clearTimeout(cut);
+  }
+
+  #refuseCalls(): void {
+    for (const socket of this.#accepted.values()) socket.destroy();
+    this.#accepted.clear();
+    for (const connection of this.#connections.keys()) connection.goAway();
+    this.#resolveIfAllClosed();
+  }
+
+  #resolveIfAllClosed(): void {
+    if (this.#connections.size === 0 && this.#accepted.size === 0) this.#allClosed?.resolve();
   }
 
   #accept(socket: Socket): void {
     const ends = endsOf(socket);
     this.#accepted.set(ends, socket);
-    socket.once("close", () => this.#accepted.get(ends) === socket && this.#accepted.delete(ends));
+    socket.once("close", () => {
+      if (this.#accepted.get(ends) === socket) this.#accepted.delete(ends);
+      this.#resolveIfAllClosed();
+    });
   }
 
   #serve(socket: Socket, tcp: Socket): void {
@@ -76,25 +101,32 @@ export class OpenConnections {
       stream: (stream) => service.stream(stream),
       failed(error) {
         service.failed(error);
+        if (error.code === errorCode.enhanceYourCalm) service.dropped("flood", tcp);
         linger();
       },
     });
     this.#connections.set(connection, tcp);
-    const keepalive = setInterval(() => connection.ping() || this.#cut(connection), keepaliveMs);
+    const keepalive = setInterval(() => {
+      const failure = connection.keepalive.check();
+      if (failure === undefined) return;
+      service.dropped(failure, tcp);
+      this.#cut(connection);
+    }, keepaliveMs);
     socket.on("data", (bytes: Buffer) => connection.receive(bytes));
-    socket.on("drain", () => connection.sender.drained());
+    socket.on("drain", () => connection.drained());
     socket.on("error", (error) => service.failed(error));
     // A client that leaves by itself may still be taking its last answer. The keepalive bounds that.
-    socket.once("finish", () => this.#allClosed !== undefined && linger());
+    // So may one that is behind, and its echo to a closed socket would reset the connection. The grace bounds that.
+    socket.once("finish", () => this.#allClosed !== undefined && !connection.isBehind && linger());
     socket.once("end", () => socket.destroy());
     socket.once("close", () => {
       clearInterval(keepalive);
       clearTimeout(lingering);
       this.#connections.delete(connection);
-      if (this.#connections.size === 0) this.#allClosed?.resolve();
+      this.#resolveIfAllClosed();
       connection.lost();
     });
-    if (this.#allClosed !== undefined) connection.goAway();
+    if (this.#allClosed !== undefined) connection.announceGoAway();
   }
 
   /** The socket is reset: a client that was told GOAWAY and sees the connection end in good order may go on waiting. */

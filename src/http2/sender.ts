@@ -36,6 +36,12 @@ export const pieceBytes = 64 * 1024;
 const burstBytes = 512 * 1024;
 /** About this much is written at once. On a slow link a ping waits behind it. */
 const writeBytes = 2 * pieceBytes;
+/**
+ * A client with a wider window than this, such as nginx, may read for hours without a WINDOW_UPDATE, and the buffers of the system hide
+ * megabytes of its progress. So it gets a {@link progressPing} with each write of a backlog, whose echo shows that it reads.
+ */
+const wideWindowBytes = 16 * 1024 * 1024;
+export const progressPing = Buffer.from("progress");
 const emptyTable = Uint8Array.of(0x20);
 
 /** Shared by all connections: it is filled and emptied without any other code running in between. */
@@ -47,6 +53,8 @@ export class Sender {
   initialWindow = defaultWindowBytes;
   /** Frames of streams that were sent so far. */
   dataFrames = 0;
+  /** The bytes in those frames. */
+  bodyBytes = 0;
   /** The client has lowered the size of its header table, which the next header block must confirm. */
   owesTableSize = false;
   readonly #wire: Wire;
@@ -56,6 +64,7 @@ export class Sender {
   readonly #starved = new Queue<Outgoing>();
   /** Bytes that were sent since this last waited for the event loop. */
   #burstBytes = 0;
+  #nextProgressPingAt = writeBytes;
   #isScheduled = false;
   #isBlocked = false;
   #isClosed = false;
@@ -162,8 +171,15 @@ export class Sender {
     this.owesTableSize = false;
   }
 
+  #writeProgressPing(): void {
+    this.#nextProgressPingAt = this.bodyBytes + writeBytes;
+    if (this.initialWindow > wideWindowBytes) writer.frame(frameType.ping, 0, 0, progressPing);
+  }
+
   #writeData(stream: Outgoing, length: number, endsWithBody: boolean): void {
+    if (this.bodyBytes >= this.#nextProgressPingAt) this.#writeProgressPing();
     this.dataFrames += 1;
+    this.bodyBytes += length;
     this.window -= length;
     stream.credit -= length;
     stream.bodyBytes -= length;

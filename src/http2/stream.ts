@@ -26,7 +26,7 @@ export interface Stream {
   respond(headers: Uint8Array): boolean;
   /** Keeps the bytes by reference. False asks to wait for `onDrain`, and is certain from `pieceBytes` on. */
   write(bytes: Uint8Array): boolean;
-  /** Ends the answer after what was written. The rest of the request is thrown away. */
+  /** Ends the answer after what was written. The rest of the request is thrown away, and reset if it pauses or goes on for long. */
   end(trailers?: Uint8Array): void;
   /** Tells a client that has not ended its request to stop, once the answer is sent. */
   closeAfterAnswer(): void;
@@ -64,6 +64,9 @@ export class OpenStream implements Stream {
   #consumedBytes = 0;
   #closesAfterAnswer = false;
   #isForgotten = false;
+  /** Runs while the answer is sent and the request has not ended. */
+  #silence: Timer | undefined;
+  #answeredMs = 0;
 
   constructor(host: StreamHost, id: number, head: RequestHead) {
     this.#host = host;
@@ -169,6 +172,8 @@ export class OpenStream implements Stream {
   /** Bytes of the request are no longer held here, so the client may send as many more. */
   consumed(bytes: number): void {
     this.#host.consumed(bytes);
+    if (this.#silence !== undefined && performance.now() - this.#answeredMs < limits.refusedRequestMsMax)
+      this.#silence.refresh();
     this.#consumedBytes += bytes;
     if (this.#consumedBytes < limits.grpcStreamWindowBytes / 4 || this.body.isComplete || this.#isForgotten)
       return;
@@ -184,10 +189,17 @@ export class OpenStream implements Stream {
       if (this.body.isComplete) this.#forget();
       // Not always: some clients lose an answer if they are stopped while they send.
       else if (this.#closesAfterAnswer) this.reset(errorCode.none);
+      else if (!this.#isForgotten) this.#resetAfterSilence();
     } else if (this.isWritable && this.outgoing.bodyBytes === 0) {
       this.outgoing.owesDrain = false;
       this.onDrain?.();
     }
+  }
+
+  /** A client that never ends its request would keep one of the connection's places for ever. */
+  #resetAfterSilence(): void {
+    this.#answeredMs = performance.now();
+    this.#silence ??= setTimeout(() => this.reset(errorCode.none), limits.refusedRequestSilenceMs).unref();
   }
 
   #offer(): void {
@@ -197,6 +209,8 @@ export class OpenStream implements Stream {
 
   #forget(): void {
     this.#isForgotten = true;
+    if (this.#silence !== undefined) clearTimeout(this.#silence);
+    this.#silence = undefined;
     this.#host.forget(this.outgoing.id);
   }
 

@@ -1,4 +1,4 @@
-import type { Compression } from "@connectrpc/connect/protocol";
+import type { Compression, UniversalServerRequest } from "@connectrpc/connect/protocol";
 import { compressionBrotli, compressionGzip } from "@connectrpc/connect-node";
 import type { DescMethod } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
@@ -12,6 +12,28 @@ export const compressions: readonly Compression[] = [compressionGzip, compressio
  * in, compressing them costs more than sending them.
  */
 export const compressBytesMin = 64 * 1024;
+
+/**
+ * Which answers are compressed: those to requests that were compressed themselves, or all whose client accepts it. Nearly every client
+ * library accepts gzip unasked, and compressing costs several times the CPU of a read.
+ */
+export type CompressAnswers = "requested" | "accepted";
+
+const encodingHeaders = ["grpc-encoding", "content-encoding", "connect-content-encoding"];
+const acceptHeaders = ["grpc-accept-encoding", "accept-encoding", "connect-accept-encoding"];
+
+/** Returns a request that accepts no compressed answer, unless it is compressed itself. */
+export function acceptingOnlyIfCompressed(request: UniversalServerRequest): UniversalServerRequest {
+  const encodings =
+    request.method === "GET"
+      ? [new URL(request.url).searchParams.get("compression")]
+      : encodingHeaders.map((name) => request.header.get(name));
+  const isCompressed = encodings.some((encoding) => compressionOf(encoding) !== undefined);
+  if (isCompressed || !acceptHeaders.some((name) => request.header.has(name))) return request;
+  const header = new Headers(request.header);
+  for (const name of acceptHeaders) header.delete(name);
+  return { ...request, header };
+}
 
 /** Returns how an answer is compressed for a client that accepts these names, separated by commas. */
 export function answerCompression(accepted: string | null | undefined): Compression | undefined {

@@ -1,4 +1,11 @@
-import type { CallCode, Metrics, Operation, Protocol } from "../core/metrics.ts";
+import {
+  type CallCode,
+  type CutReason,
+  cutReasons,
+  type Metrics,
+  type Operation,
+  type Protocol,
+} from "../core/metrics.ts";
 import type { Clock } from "../core/ports.ts";
 import type { ScrubReading } from "../damage/scrubber.ts";
 import type { Totals } from "../ledger/store-port.ts";
@@ -62,6 +69,7 @@ export class PrometheusMetrics implements Metrics {
   );
   readonly #restarts = new Map<string, number>();
   readonly #largeGrpcAnswers = new Map<string, number>();
+  readonly #cuts = new Map<CutReason, number>(cutReasons.map((reason) => [reason, 0]));
 
   constructor(sources: MetricSources) {
     this.#sources = sources;
@@ -87,6 +95,10 @@ export class PrometheusMetrics implements Metrics {
 
   largeGrpcAnswer(operation: Operation): void {
     this.#largeGrpcAnswers.set(operation, (this.#largeGrpcAnswers.get(operation) ?? 0) + 1);
+  }
+
+  connectionCut(reason: CutReason): void {
+    this.#cuts.set(reason, (this.#cuts.get(reason) ?? 0) + 1);
   }
 
   childRestarted(child: string): void {
@@ -125,6 +137,10 @@ export class PrometheusMetrics implements Metrics {
         large_grpc_answers_total: [
           "Answers over gRPC above the 4 MiB that clients take by default.",
           by("operation", this.#largeGrpcAnswers),
+        ],
+        connections_cut_total: [
+          "Connections of clients that the server has given up.",
+          by("reason", this.#cuts),
         ],
         watchers: ["Open watches.", by("protocol", this.#watchers)],
         watched_contexts: ["Contexts with at least one watch.", watches.contexts],

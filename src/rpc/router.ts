@@ -17,7 +17,12 @@ import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
 import { ServerReflection as ReflectionV1Alpha } from "../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import { compressBytesMin, compressions } from "./compression.ts";
+import {
+  acceptingOnlyIfCompressed,
+  type CompressAnswers,
+  compressBytesMin,
+  compressions,
+} from "./compression.ts";
 import { createContextService } from "./context-service.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
@@ -80,6 +85,7 @@ export interface RouterParts {
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
+  readonly compressAnswers: CompressAnswers;
   readonly log: Pick<Log, "warn">;
 }
 
@@ -132,7 +138,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
           request.method === "GET"
             ? answerQuery(request, method, guarded)
             : answerBody(request, method, incoming, guarded),
-        )(sent);
+        )(parts.compressAnswers === "accepted" ? sent : acceptingOnlyIfCompressed(sent));
       };
       const isStream = method.methodKind !== "unary";
       return [

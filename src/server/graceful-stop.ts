@@ -5,11 +5,14 @@ import type { Clock } from "../core/ports.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import type { Listeners } from "./listening.ts";
+import { repeatedly } from "./repeatedly.ts";
 
 /** For {@link Feature.close}, before the grace period. */
 const closeMs = 500;
 /** The end of the grace period, in which calls that are cut tell their clients so. */
 const lastWordsMs = 250;
+/** Watches that were on their way begin after the stop has, and are ended within this time. */
+const watchSweepMs = 100;
 /** After the grace period: for the last answers, and for closing the storage. */
 const lastStepsMs = 1500;
 
@@ -31,8 +34,10 @@ export async function stopGracefully(server: RunningServer): Promise<void> {
   await endsWithin(clock, closeMs, Promise.all(features.map(async (feature) => await feature.close?.())));
   draining.abort(shuttingDown());
   const goingAway = refused("SHUTTING_DOWN", "the server is shutting down");
-  local.endWatches(goingAway);
-  extension?.endWatches(goingAway);
+  const cancelSweep = repeatedly(clock, watchSweepMs, () => {
+    local.endWatches(goingAway);
+    extension?.endWatches(goingAway);
+  });
   const cancelCut = clock.after(Math.max(0, config.drainMs - lastWordsMs), () => over.abort(shuttingDown()));
   // The listeners stop together, so that they share the grace period; the tree stops its parts one after another.
   const stopped = Promise.all([
@@ -45,6 +50,7 @@ export async function stopGracefully(server: RunningServer): Promise<void> {
   if (!(await endsWithin(clock, graceMs + lastStepsMs, stopped)))
     log.warn("the stop was cut short: a part did not end in time", { tree: tree.state() });
   cancelCut();
+  cancelSweep();
 }
 
 async function endsWithin(clock: Clock, limitMs: number, work: Promise<unknown>): Promise<boolean> {

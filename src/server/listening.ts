@@ -49,11 +49,12 @@ export function listenerParts(parts: {
 }): Listeners {
   const { config, log, gates, metrics, readiness, shutdown, answers, notices } = parts;
   const budget = requestBudget();
-  const handlers = createRpcHandlers({ ...parts, budget });
+  const { compressAnswers } = config;
+  const handlers = createRpcHandlers({ ...parts, budget, compressAnswers });
   const tls = followTls(parts, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
-  const common = { metrics, handlers, shutdown, budget, answers, notices, log };
+  const common = { metrics, handlers, shutdown, budget, answers, compressAnswers, notices, log };
   /** What a listener is opened with now: a restarted one shows the certificate that was read last. */
   const place = (
     { host }: HostPort,

@@ -20,6 +20,7 @@ function world() {
     commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const clock = new LedgerClock();

@@ -267,26 +267,6 @@ describe("a connection", () => {
     ]);
   });
 
-  test("takes an upload that goes on as a sign of life, but no trickle", async () => {
-    const client = new MemoryClient();
-    client.open();
-    client.connection.ping();
-    for (const bytes of [16_384, 16_384, 100]) {
-      await client.send(raw(DATA, 0, 1, zeros(bytes)));
-      expect(client.connection.ping()).toBe(bytes > 100);
-    }
-  });
-
-  test("takes the echo of its own ping as a sign of life, and no other", async () => {
-    const client = new MemoryClient();
-    expect((await client.send(ping)).at(-1)).toMatchObject({ flags: ACK, payload: ping.subarray(9) });
-    client.connection.ping();
-    const [asked] = await client.send(raw(PING, ACK, 0, zeros(8)));
-    expect(client.connection.ping()).toBe(false);
-    await client.send(raw(PING, ACK, 0, asked?.payload ?? zeros(0)));
-    expect(client.connection.ping()).toBe(true);
-  });
-
   test.each<[string, number, (id: number) => Buffer[]]>([
     ["pings", limits.grpcIdleFramesMax, () => [ping]],
     ["priorities", limits.grpcIdleFramesMax, (id) => [raw(PRIORITY, 0, id, zeros(5))]],

@@ -23,6 +23,7 @@ async function stalled(isSecure: boolean, allowHalfOpen = false) {
     stream: begun.resolve,
     cut: () => told.push("cut"),
     failed() {},
+    dropped() {},
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const place = { host: "127.0.0.1", port: (server.address() as net.AddressInfo).port, allowHalfOpen };

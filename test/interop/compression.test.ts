@@ -23,7 +23,7 @@ let server: ServerProcess;
 let clients: OpenClients;
 
 beforeAll(async () => {
-  server = await startServerProcess();
+  server = await startServerProcess({ flags: ["--compress-answers", "accepted"] });
   clients = await openClients(server);
   const [kind] = clientKinds.filter(({ lacks }) => lacks === undefined);
   if (kind !== undefined)

@@ -451,8 +451,8 @@ function comparable({ status, headers, body, trailers }: Reply): object {
 
 /** Sends one call to two servers in the same state and returns both answers, and what each counted. */
 async function both(protocol: Protocol, one: Case, change: (call: Call) => Call = (call) => call) {
-  await using direct = await startListeners();
-  await using general = await startListeners({ corsOrigins: [origin] });
+  await using direct = await startListeners({ compressAnswers: "accepted" });
+  await using general = await startListeners({ compressAnswers: "accepted", corsOrigins: [origin] });
   for (const server of [direct, general]) await one.before?.(server);
   const call = change(protocol.plain(one));
   const answering = [protocol.call(direct, call), protocol.call(general, protocol.general(call))];

@@ -27,6 +27,7 @@ function clientOf(integrity: Integrity) {
     commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const transport = createRouterTransport(

@@ -34,7 +34,7 @@ const service = "/converge.context.v1.ContextService";
 let server: Listening;
 
 beforeAll(async () => {
-  server = await startListeners();
+  server = await startListeners({ compressAnswers: "accepted" });
   const random = (bytes: number): Uint8Array => {
     const payload = new Uint8Array(bytes);
     for (let at = 0; at < bytes; at += 65_536) crypto.getRandomValues(payload.subarray(at, at + 65_536));

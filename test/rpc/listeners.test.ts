@@ -338,7 +338,7 @@ test("an AppendStream that was refused is over although its client has not ended
       ":path": "/converge.ledger.v1.LedgerService/AppendStream",
       "content-type": "application/grpc",
     });
-    const trailers = new Promise<http2.IncomingHttpHeaders>((resolve) => stream.once("trailers", resolve));
+    const trailers = new Promise<http2.IncomingHttpHeaders>((resolve) => stream.once("response", resolve));
     const closed = new Promise<void>((resolve) => stream.once("close", resolve));
     stream.resume();
     const compressed = 1;

@@ -20,10 +20,12 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
     commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const never = new AbortController().signal;
   const takeFast = createFastGrpc({
+    compressAnswers: "requested",
     metrics,
     shutdown: { draining: never, over: never },
     budget: requestBudget(),

@@ -10,6 +10,7 @@ import { startGrpcListener } from "../../src/rpc/grpc/listener.ts";
 import type { Rooms } from "../../src/rpc/grpc/unsent.ts";
 import { startHttpListener } from "../../src/rpc/http/listener.ts";
 import type { Tls } from "../../src/rpc/listeners.ts";
+import type { CompressAnswers } from "../../src/rpc/compression.ts";
 import type { Check } from "../../src/rpc/health-service.ts";
 import { answerBudget, type ByteBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/rpc/router.ts";
@@ -63,6 +64,7 @@ export async function startListeners(
     tls?: Tls;
     answers?: ByteBudget;
     rooms?: Rooms;
+    compressAnswers?: CompressAnswers;
   } = {},
 ): Promise<Listening> {
   const { seed = 1, corsOrigins = [], allowHost = [], services = () => [] } = options;
@@ -79,6 +81,7 @@ export async function startListeners(
     commit: () => {},
     watcher: (protocol, change) => void watching.set(protocol, (watching.get(protocol) ?? 0) + change),
     largeGrpcAnswer: (operation) => void largeAnswers.push(operation),
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const readiness = {
@@ -90,7 +93,7 @@ export async function startListeners(
     },
   };
   const budget = requestBudget();
-  const { answers = answerBudget() } = options;
+  const { answers = answerBudget(), compressAnswers = "requested" } = options;
   const shutdown = { draining: new AbortController().signal, over: new AbortController().signal };
   const ledger = options.answering ?? world.ledger;
   const watchersOf = (contextId: string): number => world.ledger.watchersOf(contextId);
@@ -108,6 +111,7 @@ export async function startListeners(
     shutdown,
     budget,
     answers,
+    compressAnswers,
     log,
   };
   const handlers = counted(createRpcHandlers(parts), general);
@@ -125,6 +129,7 @@ export async function startListeners(
     shutdown,
     budget,
     answers,
+    compressAnswers,
     notices: { raise: () => {}, clear: () => {} },
   };
   const grpc = await startGrpcListener({ ...common, ...(options.rooms && { rooms: options.rooms }) });
@@ -191,6 +196,7 @@ export interface Reply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
+  /** Of a gRPC answer with trailers only, they are the headers. */
   readonly trailers: Readonly<Record<string, string>>;
 }
 
@@ -247,7 +253,7 @@ export async function callHttp2(port: number, call: Call): Promise<Reply> {
           status: Number(status),
           headers: texts(rest),
           body: Buffer.concat(chunks),
-          trailers: texts(trailers),
+          trailers: texts("grpc-status" in rest ? rest : trailers),
         });
       };
       stream.on("response", (got) => (answer = got));

@@ -39,6 +39,8 @@ export class Connection {
   readonly #reader = new RecordReader((record) => this.#receiveRecord(record));
   #user: ConnectionUser | undefined;
   #heardMs: number;
+  /** When a message was last queued, or earlier: taken from `#heardMs`, which saves reading the clock for each. */
+  #spokeMs: number;
   #cancelTimer: () => void = () => undefined;
   #pings = 0;
   /** The socket takes nothing at the moment. */
@@ -51,7 +53,7 @@ export class Connection {
     this.#socket = socket;
     this.session = session;
     this.#room = { before: 4, after: session.sealer === undefined ? 0 : tagBytes };
-    this.#heardMs = shared.clock.nowMs();
+    this.#heardMs = this.#spokeMs = shared.clock.nowMs();
   }
 
   get isEnded(): boolean {
@@ -83,6 +85,7 @@ export class Connection {
   /** Sends with what else is sent in this turn. Dropped if the connection has ended. */
   send(message: Outgoing): void {
     if (this.#ending !== undefined) return;
+    this.#spokeMs = this.#heardMs;
     this.#queue.push(message);
     this.#flushSoon();
     this.#boundQueue();
@@ -91,6 +94,7 @@ export class Connection {
   /** Sends a message without bytes before all others. */
   sendUrgent(kind: number, id: number, prefix: Uint8Array = none): void {
     if (this.#ending !== undefined) return;
+    this.#spokeMs = this.#heardMs;
     this.#queue.pushUrgent({ kind, id, prefix });
     this.#flushSoon();
     this.#boundQueue();
@@ -109,6 +113,11 @@ export class Connection {
     this.#reader.close();
     this.#socket.destroy();
     if (ending.kind === "violation") this.#shared.counters.violations += 1;
+    if (ending.kind === "violation" || ending.kind === "silent")
+      this.#shared.log.warn("a connection to another node was cut", {
+        node: this.session.nodeId,
+        reason: ending.text,
+      });
     this.#user?.onEnded(ending);
   }
 
@@ -118,6 +127,8 @@ export class Connection {
     this.#shared.counters.bytesIn += bytes.length;
     if (!this.#reader.read(bytes))
       this.#violated(`a record is empty or longer than ${limits.peerRecordBytesMax} bytes`);
+    // On a slow link the other side's ping waits behind its data, so it gets the answer without asking.
+    if (this.#heardMs - this.#spokeMs >= this.#shared.timing.pingMs / 2) this.sendUrgent(frameKind.pong, 0);
   }
 
   #receiveRecord(record: Uint8Array): void {
@@ -174,7 +185,10 @@ export class Connection {
     if (silentMs >= timing.silentMs)
       return this.end({ kind: "silent", text: `nothing was heard for ${timing.silentMs} ms` });
     const hasAsked = silentMs >= timing.pingMs;
-    if (hasAsked) this.sendUrgent(frameKind.ping, (this.#pings += 1));
+    if (hasAsked) {
+      this.sendUrgent(frameKind.ping, (this.#pings += 1));
+      this.#spokeMs += silentMs;
+    }
     const dueMs = Math.min(timing.silentMs, hasAsked ? silentMs + timing.pingMs : timing.pingMs);
     this.#cancelTimer = clock.after(Math.max(1, dueMs - silentMs), () => this.#watch());
   }

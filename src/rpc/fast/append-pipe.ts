@@ -85,7 +85,8 @@ export class AppendPipe {
         ends.pause(false);
       },
     });
-    draining.addEventListener("abort", drain);
+    if (draining.aborted) queueMicrotask(drain);
+    else draining.addEventListener("abort", drain);
     over.addEventListener("abort", cut);
   }
 

@@ -16,7 +16,7 @@ import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { type Shutdown, shuttingDown } from "../shutdown.ts";
-import { answerCompression, compressBytesMin } from "../compression.ts";
+import { answerCompression, type CompressAnswers, compressBytesMin } from "../compression.ts";
 import { toConnectError, timerMsMax } from "../connect-error.ts";
 import { AppendPipe } from "../fast/append-pipe.ts";
 import {
@@ -43,6 +43,9 @@ import {
 } from "./unsent.ts";
 import type { Pass } from "../../access/pass.ts";
 
+/** A stream without a message gets its headers after this time, because its client may wait for them. Until then a refusal can be retried. */
+const streamHeadersMs = 50;
+
 /** Hands a stream to the general path, with what has been read of its body. */
 type General = (received?: Buffer) => void;
 
@@ -52,6 +55,7 @@ export interface FastGrpcParts {
   readonly budget: ByteBudget;
   readonly rooms: Rooms;
   readonly large: LargeAnswers;
+  readonly compressAnswers: CompressAnswers;
 }
 
 /** Returns a function that serves a stream, or hands it to the general path. */
@@ -138,7 +142,9 @@ class GrpcCall implements BodyReader, DirectCall {
     this.#parts.large.message(operation, bytes);
     writeFrameHeader(frame, 0, bytes);
     const compression =
-      bytes >= compressBytesMin ? answerCompression(this.#stream.header("grpc-accept-encoding")) : undefined;
+      bytes >= compressBytesMin && this.#parts.compressAnswers === "accepted"
+        ? answerCompression(this.#stream.header("grpc-accept-encoding"))
+        : undefined;
     if (compression === undefined) return answerOk(this.#stream, frame, unsent);
     answerCompressed(this.#stream, frame.subarray(frameHeaderBytes), unsent, compression).catch(reportError);
   }
@@ -189,9 +195,12 @@ async function watchOverGrpc(
     watch.count("CANCELLED");
   });
   const write = (frame: Uint8Array): boolean => {
-    if (early === undefined) return writer.write(frame);
-    early.push(frame);
-    return true;
+    if (early !== undefined) {
+      early.push(frame);
+      return true;
+    }
+    stream.respond(grpcHeaders);
+    return writer.write(frame);
   };
   const writeLarge = (span: Span): boolean => {
     try {
@@ -211,11 +220,12 @@ async function watchOverGrpc(
   } catch (error) {
     return watch.end(error);
   }
-  if (!stream.respond(grpcHeaders)) return watch.count("CANCELLED");
+  if (!stream.isWritable) return watch.count("CANCELLED");
   const first = early;
   early = undefined;
-  for (const frame of first) writer.write(frame);
+  for (const frame of first) write(frame);
   watch.wake();
+  respondSoon(stream);
 }
 
 /** Serves one AppendStream on a stream until either side ends it. */
@@ -228,7 +238,10 @@ function appendStreamOverGrpc(
   const pipe: AppendPipe = new AppendPipe(
     { ...parts, pass, protocol: "grpc", timeoutMs },
     {
-      write: (frames) => writer.write(frames),
+      write(frames) {
+        stream.respond(grpcHeaders);
+        return writer.write(frames);
+      },
       pause: (isPaused) => stream.body.pause(isPaused),
       finished: (error) => endCall(stream, error),
     },
@@ -236,10 +249,14 @@ function appendStreamOverGrpc(
   const cut = (error: ConnectError): void => pipe.end(error);
   const writer = new PacedWriter(stream, parts.rooms.appends, { drained: () => pipe.resume(), cut });
   stream.onClose(() => pipe.gone());
-  if (!stream.respond(grpcHeaders)) return pipe.gone();
+  respondSoon(stream);
   // A client may keep its half open although it has its answer.
   stream.closeAfterAnswer();
   stream.body.read({ data: (piece) => pipe.push(piece), end: () => pipe.inputEnded() });
+}
+
+function respondSoon(stream: Stream): void {
+  if (!stream.hasResponded) setTimeout(() => stream.respond(grpcHeaders), streamHeadersMs);
 }
 
 function isPlain({ head }: Stream): boolean {

@@ -11,7 +11,8 @@ import { toConnectError, withoutEndlessDeadline } from "../connect-error.ts";
 import { formError, refusal, rpcPath } from "../http/refusals.ts";
 import type { MethodHandler } from "../router.ts";
 import {
-  spellMessage,
+  answerTrailersOnly,
+  completeErrorTrailers,
   type LargeAnswers,
   MessageMeter,
   endCall,
@@ -142,8 +143,12 @@ async function sendAnswer(
       }
       if (!stream.isWritable) return;
     }
+  if (trailer?.has("grpc-message") === true) {
+    completeErrorTrailers(trailer);
+    if (!stream.hasResponded && isGrpc(stream))
+      return answerTrailersOnly(stream, [...(header ?? []), ...trailer], status);
+  }
   respond(stream, status, header);
-  if (trailer !== undefined) spellMessage(trailer);
   const trailers = headerBlock(trailer ?? []);
   stream.end(trailers.length > 0 ? trailers : undefined);
 }
@@ -169,11 +174,11 @@ export function refuse(stream: Stream, status: number, error: unknown): void {
   if (isGrpc(stream)) {
     // Some clients read no words of an answer with another status. A web page, whose host is refused, cannot send "te".
     const seen = status === 421 && stream.header("te") === undefined ? status : 200;
-    if (
-      stream.respond(headerBlock([grpcType, ...Object.entries(errorTrailers(toConnectError(error)))], seen))
-    )
-      stream.end();
-    return;
+    return answerTrailersOnly(
+      stream,
+      [grpcType, ...Object.entries(errorTrailers(toConnectError(error)))],
+      seen,
+    );
   }
   const { method, path } = stream.head;
   const url = `http://localhost${path.startsWith("/") ? path : "/"}`;

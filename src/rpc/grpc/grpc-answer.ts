@@ -1,6 +1,7 @@
 import type { ConnectError } from "@connectrpc/connect";
 import type { Compression } from "@connectrpc/connect/protocol";
-import { setTrailerStatus } from "@connectrpc/connect/protocol-grpc";
+import { findTrailerError, setTrailerStatus } from "@connectrpc/connect/protocol-grpc";
+import { RetryInfoSchema } from "../../gen/google/rpc/error_details_pb.ts";
 import { toConnectError } from "../connect-error.ts";
 import { framed, frameHeaderBytes } from "../fast/plain-answers.ts";
 import { headerBlock } from "../../http2/hpack.ts";
@@ -47,15 +48,37 @@ export async function answerCompressed(
 
 /** Ends a call after what it has sent, if anything, with a good end or an error. */
 export function endCall(stream: Stream, error?: ConnectError): void {
+  if (error !== undefined && !stream.hasResponded)
+    return answerTrailersOnly(stream, [grpcType, ...Object.entries(errorTrailers(error))]);
   stream.respond(grpcHeaders);
   stream.end(error === undefined ? okTrailers : headerBlock(Object.entries(errorTrailers(error))));
+}
+
+/**
+ * Fails a call with one header block. Clients and proxies take separate headers to mean that the call has begun, and do not retry it.
+ * [gRFC A6](https://github.com/grpc/proposal/blob/master/A6-client-retries.md#when-retries-are-valid)
+ */
+export function answerTrailersOnly(
+  stream: Stream,
+  fields: readonly (readonly [string, string])[],
+  status = 200,
+): void {
+  if (stream.respond(headerBlock(fields, status))) stream.end();
 }
 
 /** Returns the trailers that carry an error with its details. */
 export function errorTrailers(error: ConnectError): Record<string, string> {
   const trailers = setTrailerStatus(new Headers(), error);
-  spellMessage(trailers);
+  completeErrorTrailers(trailers);
   return Object.fromEntries(trailers);
+}
+
+/** Adds to the trailers that Connect writes for an error the delay of its RetryInfo, in the field that retry policies read. */
+export function completeErrorTrailers(trailers: Headers): void {
+  spellMessage(trailers);
+  const delay = findTrailerError(trailers)?.findDetails(RetryInfoSchema)[0]?.retryDelay;
+  if (delay === undefined) return;
+  trailers.set("grpc-retry-pushback-ms", String(Number(delay.seconds) * 1000 + Math.ceil(delay.nanos / 1e6)));
 }
 
 /**
@@ -63,7 +86,7 @@ export function errorTrailers(error: ConnectError): Record<string, string> {
  * percent-encoded. Connect encodes more, and some clients leave a part of that encoded.
  * [gRPC over HTTP2, Percent-Encoded](https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#responses)
  */
-export function spellMessage(trailers: Headers): void {
+function spellMessage(trailers: Headers): void {
   const message = trailers.get("grpc-message");
   if (message === null) return;
   const encoded = decodeURIComponent(message).replace(/[^ -$&-~]+/g, (part) => encodeURIComponent(part));

@@ -22,6 +22,9 @@ import { LargeAnswers } from "./grpc-answer.ts";
 import { type Rooms, roomsOf } from "./unsent.ts";
 import type { Pass } from "../../access/pass.ts";
 import type { Gate } from "../../access/gate.ts";
+import { ConnectionCuts } from "../connection-cuts.ts";
+import { VanishedClients } from "../http/vanished-clients.ts";
+import { stopAccepting } from "../stop-accepting.ts";
 import { toConnectError } from "../connect-error.ts";
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 
@@ -46,10 +49,13 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   const { tls, log } = options;
   const secure = tls && createSecureServer({ ...secureOptions(tls), ALPNProtocols: ["h2"] });
   const server = secure ?? createServer();
+  const cuts = new ConnectionCuts("grpc", options);
   const connections = new OpenConnections(server, secure !== undefined, {
     stream: createDispatcher(options),
     cut: cutCall,
     failed: (error) => log.debug("a connection failed", { error }),
+    dropped: (reason, { remoteAddress = "", remotePort = 0 }) =>
+      cuts.record(reason, remoteAddress, remotePort),
   });
   secure?.on("tlsClientError", (error, socket) => {
     log.debug("a TLS handshake failed", { error });
@@ -57,12 +63,25 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   });
   await once(server.listen(options.port, options.host), "listening");
   const crashed = new Promise<Error>((resolve) => server.on("error", resolve));
+  const local = server.address() as AddressInfo;
+  // The keepalive is patient with a client that has a backlog; one that cannot be reached is found sooner.
+  const vanished = new VanishedClients({
+    port: local.port,
+    isBusy: () => connections.awaitsEcho,
+    hasStream: () => true,
+    onCut: (address, port) => cuts.record("unreachable", address, port),
+  });
+  const stop = async (graceMs: number): Promise<void> => {
+    if (options.shutdown.draining.aborted) await stopAccepting(local);
+    await connections.close(graceMs);
+    vanished.stop();
+  };
   let stopped: Promise<void> | undefined;
   return {
-    port: (server.address() as AddressInfo).port,
+    port: local.port,
     crashed,
     ...(secure && tls && { renew: renewalOf(secure, tls) }),
-    stop: (graceMs) => (stopped ??= connections.close(graceMs)),
+    stop: (graceMs) => (stopped ??= stop(graceMs)),
   };
 }
 

@@ -21,7 +21,7 @@ import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { ByteBudget } from "../byte-budget.ts";
 import type { Shutdown } from "../shutdown.ts";
-import { answerCompression, compressBytesMin } from "../compression.ts";
+import { answerCompression, type CompressAnswers, compressBytesMin } from "../compression.ts";
 import { deadlineExceeded, toConnectError, timerMsMax } from "../connect-error.ts";
 import { AppendPipe } from "../fast/append-pipe.ts";
 import {
@@ -47,6 +47,7 @@ export interface FastFetchParts {
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
+  readonly compressAnswers: CompressAnswers;
 }
 
 /** Answers a request on the general path; `body` is its body, if that was read. */
@@ -125,7 +126,12 @@ class ConnectCall implements DirectCall {
   }
 
   answer(_: Operation, message: Uint8Array<ArrayBuffer>): void {
-    this.#resolve(unaryResponse(this.#request, message));
+    this.#resolve(unaryResponse(message, message.length < compressBytesMin ? null : this.#accepted()));
+  }
+
+  /** Returns the encodings that the answer may have. Requests on this path are not compressed. */
+  #accepted(): string | null {
+    return this.#parts.compressAnswers === "accepted" ? this.#request.headers.get("accept-encoding") : null;
   }
 
   /** A large answer is made as its client takes it. */
@@ -136,8 +142,7 @@ class ConnectCall implements DirectCall {
       outgoing.close();
       return this.answer("Get", writeGetAnswer(result, 0));
     }
-    const accepted = this.#request.headers.get("accept-encoding");
-    const { pieces, headers } = encodedFor(accepted, largeGet(result).binary());
+    const { pieces, headers } = encodedFor(this.#accepted(), largeGet(result).binary());
     const body = streamOf(new TakenBody(pieces, outgoing));
     this.#resolve(new Response(body, { headers: { ...unaryHeaders, ...headers } }));
   }
@@ -233,9 +238,11 @@ export function endFrame(error: ConnectError | undefined): Uint8Array {
   return framed(encodeUtf8(JSON.stringify(endStreamToJson(new Headers(), error, undefined))), endStreamFlag);
 }
 
-function unaryResponse(request: Request, message: Uint8Array<ArrayBuffer>): Response | Promise<Response> {
-  const compression =
-    message.length < compressBytesMin ? undefined : answerCompression(request.headers.get("accept-encoding"));
+function unaryResponse(
+  message: Uint8Array<ArrayBuffer>,
+  accepted: string | null,
+): Response | Promise<Response> {
+  const compression = accepted === null ? undefined : answerCompression(accepted);
   if (compression === undefined) return new Response(message, { headers: unaryHeaders });
   const headers = { ...unaryHeaders, "content-encoding": compression.name };
   return compression.compress(message).then(

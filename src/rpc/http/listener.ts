@@ -22,6 +22,8 @@ import type { Gate } from "../../access/gate.ts";
 import { anonymous } from "../../access/caller.ts";
 import { rightOfRoute } from "../../access/rights.ts";
 import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
+import { ConnectionCuts } from "../connection-cuts.ts";
+import { mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
 import { sessionPath } from "./browser-credentials.ts";
 
 interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOpen" | "rest"> {
@@ -40,6 +42,8 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
 
 /** Calls that are told that they are cut have this long to carry it to their clients. */
 const lastWordsMs = 250;
+/** When the server stops, idle connections stay open this long, so that requests on their way are answered. */
+const stopFarewellMs = 250;
 /** Requests that may be streams, which never end, are let pass for so long. */
 const refusedStreamMs = 1000;
 
@@ -137,11 +141,25 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     fetch,
     open: (place) => withKeepAlive(() => open(place)),
   });
+  const cuts = new ConnectionCuts("http", options);
   const vanished = new VanishedClients({
     port: servers.port,
     isBusy: () => servers.isBusy,
     hasStream: (address, port) => streams.has(`${address} ${port}`),
+    onCut: (address, port) => cuts.record("unreachable", address, port),
   });
+  const drain = async (graceMs: number): Promise<void> => {
+    const { draining, over } = options.shutdown;
+    const farewellMs = draining.aborted ? Math.min(stopFarewellMs, graceMs / 2) : 0;
+    if (farewellMs > 0) {
+      servers.closeAfterAnswers();
+      // The front has stopped accepting, and still connects for the clients that it has.
+      if (options.front === undefined) await stopAccepting(servers.local);
+      if (await mayHaveConnections(servers.port)) await Bun.sleep(farewellMs);
+    }
+    await stop(servers, graceMs - farewellMs, over);
+    vanished.stop();
+  };
   let stopped: Promise<void> | undefined;
   return {
     port: servers.port,
@@ -149,8 +167,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     renew(tls) {
       if (stopped === undefined) servers.renew(tls);
     },
-    stop: (graceMs) =>
-      (stopped ??= stop(servers, graceMs, options.shutdown.over).finally(() => vanished.stop())),
+    stop: (graceMs) => (stopped ??= drain(graceMs)),
   };
 }
 
@@ -196,7 +213,7 @@ interface SuccessiveServersOptions extends Omit<Place, "reusePort"> {
 }
 
 /** So long a server with an old certificate asks its clients to connect again, before it closes what is idle. */
-const farewellMs = 1000;
+const renewalFarewellMs = 1000;
 
 /**
  * The servers of one port. Bun.serve shows the certificate that it was opened with, whatever `reload` is given, so another one
@@ -229,13 +246,18 @@ class SuccessiveServers {
     this.#open.add(this.first);
   }
 
+  /** The address that `hostname` was resolved to. The types of Bun lack it. */
+  get local(): Bun.SocketAddress {
+    return (this.#newest as Server & { readonly address: Bun.SocketAddress }).address;
+  }
+
   get isBusy(): boolean {
     return [...this.#open].some(({ pendingRequests }) => pendingRequests > 0);
   }
 
   /** Shows another certificate to new connections: to all of them after a second. */
   renew(tls: Tls): void {
-    const { hostname, open, fetch } = this.#options;
+    const { hostname, open } = this.#options;
     const old = this.#newest;
     try {
       this.#newest = open({ hostname, port: this.port, tls, reusePort: true });
@@ -243,10 +265,15 @@ class SuccessiveServers {
       return this.#crashed.resolve(error as Error);
     }
     this.#open.add(this.#newest);
-    old.reload({ fetch: async (request) => closing(await fetch(request)) });
+    this.closeAfterAnswers(old);
     setTimeout(() => {
       old.stop(false).then(() => this.#open.delete(old), reportError);
-    }, farewellMs);
+    }, renewalFarewellMs);
+  }
+
+  /** Makes each further answer of a server ask its client to connect again. */
+  closeAfterAnswers(server: Server = this.#newest): void {
+    server.reload({ fetch: async (request) => closing(await this.#options.fetch(request)) });
   }
 
   /** Accepts no more connections; resolves when all calls have ended, which `isAtOnce` makes them do. */

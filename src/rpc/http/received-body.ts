@@ -95,7 +95,7 @@ export function announcedLength({ headers }: Request): number | undefined {
 }
 
 /**
- * Lets the rest of a request pass before it is refused, for as long as `ms`: many clients send all of a request before they look for
+ * Lets the rest of a request pass before it is refused, for as long as `ms` and while it keeps coming: many clients send all of a request before they look for
  * an answer, and take one that overtakes it for a broken connection. Never rejects.
  */
 export async function letPass(
@@ -103,13 +103,16 @@ export async function letPass(
   ms: number = limits.refusedRequestMsMax,
 ): Promise<void> {
   const late = Promise.withResolvers<{ readonly done: true }>();
-  const timer = setTimeout(() => late.resolve({ done: true }), ms);
+  const giveUp = (): void => late.resolve({ done: true });
+  const timer = setTimeout(giveUp, ms);
+  const silence = setTimeout(giveUp, limits.refusedRequestSilenceMs);
   try {
-    while ((await Promise.race([read(), late.promise])).done !== true);
+    while ((await Promise.race([read(), late.promise])).done !== true) silence.refresh();
   } catch {
     // The client has gone.
   } finally {
     clearTimeout(timer);
+    clearTimeout(silence);
   }
 }
 

@@ -10,6 +10,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { createServer, type TLSSocket } from "node:tls";
 import type { Listener, Tls } from "../listeners.ts";
 import { renewalOf, requestSockets, secureOptions } from "../secure-connections.ts";
+import { stopAccepting } from "../stop-accepting.ts";
 
 /** Gives a request the connection of its client. Returns false if it has not come through the front. */
 export type FromFront = (request: Request, from: Bun.SocketAddress | null) => boolean;
@@ -62,6 +63,7 @@ export async function startTlsFront(
     throw error;
   }
   const stop = async (graceMs: number): Promise<void> => {
+    await stopAccepting(server.address() as AddressInfo);
     const closed = new Promise((resolve) => server.close(resolve));
     await behind.stop(graceMs);
     await Promise.race([closed, Bun.sleep(lastWordsMs)]);

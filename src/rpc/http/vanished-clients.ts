@@ -7,9 +7,7 @@
  * @module
  */
 
-import { readFile } from "node:fs/promises";
-import { dlopen } from "bun:ffi";
-import { readdirSync, readlinkSync } from "node:fs";
+import { addressText, libc, portText, sockets, tcpTables } from "../linux-sockets.ts";
 
 /** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
 const keepAlive = { idleS: 10, intervalS: 5, probes: 3 };
@@ -24,10 +22,11 @@ const lookShare = 1 / 50;
 
 interface VanishedClientsParts {
   readonly port: number;
-  /** Tells if any request is being answered. */
+  /** Tells if there is a reason to look. */
   readonly isBusy: () => boolean;
   /** Tells if a client has a stream on the connection that it has from this address and port. */
   readonly hasStream: (address: string, port: number) => boolean;
+  readonly onCut: (address: string, port: number) => void;
 }
 
 export class VanishedClients {
@@ -58,11 +57,11 @@ export class VanishedClients {
   async #look(): Promise<void> {
     const startMs = performance.now();
     if (this.#parts.isBusy()) {
-      const tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
-      const texts = await Promise.all(tables.map((path) => readFile(path, "latin1").catch(() => "")));
-      const connections = texts.flatMap((text) => unconfirmed(text, this.#parts.port));
+      const connections = unconfirmed(await tcpTables(), this.#parts.port);
       const gone = this.#silent.gone(connections, this.#parts.hasStream, performance.now());
-      if (gone.size > 0) cutConnections(gone);
+      const cut = gone.size > 0 ? cutConnections(gone) : gone;
+      for (const { inode, address, port } of connections)
+        if (cut.has(inode)) this.#parts.onCut(address, port);
     }
     this.#lookIn(Math.max(lookMs, (performance.now() - startMs) / lookShare));
   }
@@ -98,7 +97,7 @@ interface Connection {
 
 /** Finds the unconfirmed connections of a local port. [The table](https://docs.kernel.org/networking/proc_net_tcp.html) */
 export function unconfirmed(table: string, localPort: number): Connection[] {
-  const port = localPort.toString(16).toUpperCase().padStart(4, "0");
+  const port = portText(localPort);
   // Established; the timer for sending again, or for asking a full client for room, runs; how often it has in vain.
   const line = new RegExp(
     `: [0-9A-F]+:${port} ([0-9A-F]+):([0-9A-F]{4}) 01 [0-9A-F:]+ 0[14]:[0-9A-F]+ ([0-9A-F]{8}) +\\d+ +(\\d+) (\\d+) `,
@@ -113,20 +112,6 @@ export function unconfirmed(table: string, localPort: number): Connection[] {
     }));
 }
 
-/** Returns an address as the runtime writes it; the table has it in words of 4 bytes in the order of the machine. */
-function addressText(words: string): string {
-  const bytes = Buffer.from(words, "hex").swap32();
-  if (bytes.length === 4) return bytes.join(".");
-  const mapped = /^0{20}ffff/.test(bytes.toString("hex"));
-  if (mapped) return `::ffff:${bytes.subarray(12).join(".")}`;
-  const groups = bytes.toString("hex").match(/.{4}/g) ?? [];
-  return new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
-}
-
-// What the runtime does not offer for the sockets of its HTTP server is asked of the system itself, on Linux only. Where its
-// library cannot be loaded, nothing happens.
-const libraries = ["libc.so.6", "libc.musl-x86_64.so.1", "libc.musl-aarch64.so.1"];
-const descriptors = "/proc/self/fd";
 /** [socket(7)](https://man7.org/linux/man-pages/man7/socket.7.html), [tcp(7)](https://man7.org/linux/man-pages/man7/tcp.7.html) */
 const [solSocket, soKeepalive, ipprotoTcp, tcpKeepidle, tcpKeepintvl, tcpKeepcnt, shutRdwr] = [
   1, 9, 6, 4, 5, 6, 2,
@@ -137,7 +122,7 @@ const [solSocket, soKeepalive, ipprotoTcp, tcpKeepidle, tcpKeepintvl, tcpKeepcnt
  * the options of the socket that listens. Sockets that another thread opens meanwhile get them too.
  */
 export function withKeepAlive<T>(open: () => T, { idleS, intervalS, probes } = keepAlive): T {
-  const system = load();
+  const system = libc();
   if (system === undefined) return open();
   const before = sockets();
   const opened = open();
@@ -155,54 +140,11 @@ export function withKeepAlive<T>(open: () => T, { idleS, intervalS, probes } = k
   return opened;
 }
 
-/** Ends the connections whose sockets have these inodes; who uses them sees that their peers are gone. */
-function cutConnections(inodes: ReadonlySet<string>): void {
-  const system = load();
-  if (system === undefined) return;
-  for (const [inode, descriptor] of sockets()) if (inodes.has(inode)) system.shutdown(descriptor, shutRdwr);
-}
-
-/** Returns the descriptors of this process's sockets by their inodes: other than descriptors, those are not used again soon. */
-function sockets(): ReadonlyMap<string, number> {
-  const found = new Map<string, number>();
-  for (const descriptor of readdirSync(descriptors)) {
-    const inode = /^socket:\[(\d+)\]$/.exec(linkOf(descriptor))?.[1];
-    if (inode !== undefined) found.set(inode, Number(descriptor));
-  }
-  return found;
-}
-
-/** Returns nothing for a descriptor that was closed meanwhile. */
-function linkOf(descriptor: string): string {
-  try {
-    return readlinkSync(`${descriptors}/${descriptor}`);
-  } catch {
-    return "";
-  }
-}
-
-type System = ReturnType<typeof open>["symbols"];
-let loaded: { readonly system: System | undefined } | undefined;
-
-function load(): System | undefined {
-  loaded ??= { system: process.platform === "linux" ? firstOf(libraries) : undefined };
-  return loaded.system;
-}
-
-function firstOf(names: readonly string[]): System | undefined {
-  for (const name of names) {
-    try {
-      return open(name).symbols;
-    } catch {
-      // Another C library, or one that may not be loaded.
-    }
-  }
-  return undefined;
-}
-
-function open(library: string) {
-  return dlopen(library, {
-    setsockopt: { args: ["i32", "i32", "i32", "ptr", "u32"], returns: "i32" },
-    shutdown: { args: ["i32", "i32"], returns: "i32" },
-  });
+/** Ends the connections whose sockets have these inodes, and returns those that it has found; their users see that the peers are gone. */
+function cutConnections(inodes: ReadonlySet<string>): ReadonlySet<string> {
+  const system = libc();
+  const cut = new Set<string>();
+  for (const [inode, descriptor] of sockets())
+    if (inodes.has(inode) && system?.shutdown(descriptor, shutRdwr) === 0) cut.add(inode);
+  return cut;
 }

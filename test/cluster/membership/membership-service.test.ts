@@ -26,6 +26,7 @@ function clientOf(cluster: Cluster, draining = new AbortController()) {
     commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const service = createMembershipService(cluster, draining.signal);

@@ -61,6 +61,7 @@ function clientOf(view: Partial<ReplicationView>) {
     commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
+    connectionCut: () => {},
     childRestarted: () => {},
   };
   const whole: ReplicationView = {
