@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PendingNode } from "../gen/converge/ledger/v1/erasure_pb.js";
+import type { PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.js";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { LedgerEntry } from "./entry.js";
 import type { EraseOptions } from "./erasure-calls.js";
@@ -22,6 +22,8 @@ export interface StoredValue extends AsyncIterable<Uint8Array> {
 export interface ErasedValue {
     /** Nodes that may still have something of it. */
     readonly pending: readonly PendingNode[];
+    /** Places in the storage where its bytes can stay; set on PostgreSQL. */
+    readonly remnants?: readonly Remnant[];
 }
 export interface ValueCalls {
     /** Like `append`, for a value of any size, also from a stream. The receipt is that of the entry with the key. */

@@ -81,9 +81,13 @@ async function eraseValue(ledger, contextId, given, options) {
     const how = defined({ signal: options.signal });
     const entry = await entryOf(ledger, contextId, given, how);
     const pending = [];
-    for (const range of await rangesOfValue(ledger, contextId, entry, how))
-        pending.push(...(await ledger.erase(contextId, range, options)).pending);
-    return { pending };
+    let remnants = [];
+    for (const range of await rangesOfValue(ledger, contextId, entry, how)) {
+        const answer = await ledger.erase(contextId, range, options);
+        pending.push(...answer.pending);
+        ({ remnants } = answer);
+    }
+    return remnants.length === 0 ? { pending } : { pending, remnants };
 }
 /** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
 export async function rangesOfValue(ledger, contextId, entry, how) {

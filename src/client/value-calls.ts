@@ -9,7 +9,7 @@ import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { decodeUtf8, utf8Length } from "../core/utf8.ts";
-import type { PendingNode } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type { PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerEntry } from "./entry.ts";
 import type { EraseOptions } from "./erasure-calls.ts";
@@ -41,6 +41,8 @@ export interface StoredValue extends AsyncIterable<Uint8Array> {
 export interface ErasedValue {
   /** Nodes that may still have something of it. */
   readonly pending: readonly PendingNode[];
+  /** Places in the storage where its bytes can stay; set on PostgreSQL. */
+  readonly remnants?: readonly Remnant[];
 }
 
 export interface ValueCalls {
@@ -143,9 +145,13 @@ async function eraseValue(
   const how = defined({ signal: options.signal });
   const entry = await entryOf(ledger, contextId, given, how);
   const pending: PendingNode[] = [];
-  for (const range of await rangesOfValue(ledger, contextId, entry, how))
-    pending.push(...(await ledger.erase(contextId, range, options)).pending);
-  return { pending };
+  let remnants: readonly Remnant[] = [];
+  for (const range of await rangesOfValue(ledger, contextId, entry, how)) {
+    const answer = await ledger.erase(contextId, range, options);
+    pending.push(...answer.pending);
+    ({ remnants } = answer);
+  }
+  return remnants.length === 0 ? { pending } : { pending, remnants };
 }
 
 /** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */

@@ -5,9 +5,10 @@
  */
 
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { systemErrorText } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
-import { isPostgresUrl } from "../core/postgres-url.ts";
+import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { bareVerification } from "../damage/verification.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
@@ -25,7 +26,7 @@ import { Trees } from "../proofs/trees.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { replaceFile } from "../system/replace-file.ts";
 import { LogCopier, logText } from "./log-copier.ts";
-import { type Access, openSource, openTarget, type Source } from "./places.ts";
+import { type Access, openSource, openTarget, type Source, type Target } from "./places.ts";
 
 export interface CopyRequest extends Pick<Access, "passwordFile"> {
   /** Each is a directory or a `postgres://` address. */
@@ -33,6 +34,8 @@ export interface CopyRequest extends Pick<Access, "passwordFile"> {
   readonly to: string;
   /** That of the source, unless it is in its directory. */
   readonly keyFile: string | undefined;
+  /** True if the source is to be served afterwards, and the target is not. */
+  readonly keepsSource?: boolean;
   /** Is told how many of all entries are done. */
   readonly progress: (phase: "copying" | "verifying", done: number, total: number) => Promise<void>;
 }
@@ -44,13 +47,15 @@ export interface CopyResult {
   readonly added: number;
   /** What servers of the copy sign with; undefined if it is not known where that is. */
   readonly keyFile: string | undefined;
+  /** Why the source could not be marked as moved. */
+  readonly sourceNotMarked?: string;
 }
 
 const contextsPerPage = 512;
 /** Logs that are compared at the same time, so that small ones share their round trips. */
 const lanes = 32;
 
-/** Rejects with an Error that says why. A target that is refused is unchanged. */
+/** Afterwards servers start on only one of the two sides. Rejects with an Error that says why. A target that is refused is unchanged. */
 export async function copyLedger(request: CopyRequest, access: Access, hasher: Hasher): Promise<CopyResult> {
   await using source = await openSource(request.from, access);
   const own = keyFileIn(request.from);
@@ -64,6 +69,12 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
   const kept = present === undefined ? [] : publicKeysOf(fittingKeys(present, publicKeys));
   const copy = new Copy(source.store, target.store, hasher, request.progress);
   const ledgerId = await copy.check();
+  const movedTo = await source.movedTo();
+  if (movedTo !== undefined && request.keepsSource !== true && !(await isSuccessor(target, ledgerId)))
+    throw new Error(
+      `the ledger of ${nameOf(request.from)} has moved to ${movedTo}, and a second copy would sign another history under its name; ` +
+        "copy from there, or first run `converge-ledger keygen --restored` on the source",
+    );
   await target.begin(ledgerId, publicKeys);
   await target.inheritAccess(await source.store.inheritedAccess());
   const sums = await copy.copyLogs();
@@ -74,8 +85,35 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
   const areNewer = kept.length < publicKeys.length && kept.every((key) => isAmong(key, publicKeys));
   if (!isPostgresUrl(request.to) && areNewer && keys !== undefined)
     replaceFile(join(request.to, nodeKeyFile), formatKeyText(keys));
+  const result = { ...sums, keyFile: keyFileIn(request.to) ?? keyFile };
+  if (request.keepsSource === true) {
+    await target.markMoved(movedTo ?? nameOf(request.from));
+    return result;
+  }
+  const sourceNotMarked = await markSource(source, request);
   await target.finish();
-  return { ...sums, keyFile: keyFileIn(request.to) ?? keyFile };
+  return sourceNotMarked === undefined ? result : { ...result, sourceNotMarked };
+}
+
+/** Tells if a copy from a source that has moved only repeats or finishes that move. */
+async function isSuccessor(target: Target, ledgerId: Uint8Array): Promise<boolean> {
+  return sameBytes(await target.store.nodeId(), ledgerId) && (await target.movedTo()) === undefined;
+}
+
+/** Returns why a directory cannot be marked. A full or read-only disk must not keep its ledger from moving. */
+async function markSource(source: Source, { from, to }: CopyRequest): Promise<string | undefined> {
+  try {
+    await source.markMoved(nameOf(to));
+  } catch (error) {
+    if (isPostgresUrl(from)) throw error;
+    return systemErrorText(error);
+  }
+  await source.requireUnused();
+  return undefined;
+}
+
+function nameOf(place: string): string {
+  return isPostgresUrl(place) ? withoutPassword(place) : resolve(place);
 }
 
 function keyFileIn(place: string): string | undefined {
@@ -130,7 +168,7 @@ class Copy {
     return ledgerId;
   }
 
-  async copyLogs(): Promise<Omit<CopyResult, "keyFile">> {
+  async copyLogs(): Promise<Pick<CopyResult, "contexts" | "entries" | "added">> {
     const { source, target } = this;
     const copier = new LogCopier(target, this.hasher);
     const { entries: total } = await source.totals();

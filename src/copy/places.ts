@@ -5,22 +5,30 @@
  */
 
 import { Database } from "bun:sqlite";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { unhex } from "../core/hex.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import type { Store, WholeStore } from "../ledger/store-port.ts";
 import { askedGeneration } from "../proofs/keys/new-generation.ts";
-import { dataPaths, requireFinishedCopy } from "../store/data-directory.ts";
+import { markMoved, markUnfinished, movedTo, removeMarks, requireServable } from "../store/copy-marks.ts";
+import { dataPaths } from "../store/data-directory.ts";
 import { openOfflineStore } from "../store/offline-store.ts";
 import type { PostgresAddress } from "../store/postgres/endpoints.ts";
+import { movedPlace } from "../store/postgres/offline-changes.ts";
 import { Postgres, type PostgresStore } from "../store/postgres/postgres-store.ts";
 import { theRow } from "../store/postgres/presence.ts";
 import { openSqliteStore, type SqliteStoreOptions } from "../store/sqlite-store.ts";
-import { replaceFile, syncDirectory } from "../system/replace-file.ts";
 
 export type Access = Omit<PostgresAddress, "url"> & Pick<SqliteStoreOptions, "workerUrl">;
 
-export interface Source extends AsyncDisposable {
+interface Side extends AsyncDisposable {
+  /** Returns the place that its ledger has moved to; undefined if it has not. */
+  movedTo(): Promise<string | undefined>;
+  /** Keeps servers out, and tells them where the ledger is. */
+  markMoved(place: string): Promise<void>;
+}
+
+export interface Source extends Side {
   readonly store: WholeStore & Pick<Store, "inheritedAccess">;
   /** The public keys that a database knows its servers by; none for a directory. */
   readonly publicKeys: readonly Uint8Array[];
@@ -30,7 +38,7 @@ export interface Source extends AsyncDisposable {
   requireUnused(): Promise<void>;
 }
 
-export interface Target extends AsyncDisposable {
+export interface Target extends Side {
   readonly store: Store;
   /** Gives it the identity of the source. No server starts on it until `finish`. */
   begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
@@ -57,6 +65,8 @@ export async function openSource(place: string, access: Access): Promise<Source>
       store,
       publicKeys: keys.flatMap((key) => unhex(key) ?? []),
       generation: undefined,
+      movedTo: async () => (await marksOf(postgres)).movedTo,
+      markMoved: (other) => postgres.markMoved(other),
       [Symbol.asyncDispose]: () => store.close(),
       async requireUnused() {
         if ((await look())[1] === opened) return;
@@ -66,7 +76,8 @@ export async function openSource(place: string, access: Access): Promise<Source>
       },
     };
   }
-  requireFinishedCopy(place);
+  const paths = dataPaths(place);
+  if (movedTo(paths) === undefined) requireServable(place);
   const generation = askedGeneration(place);
   const store = openOfflineStore(place);
   const close = async (): Promise<void> => store[Symbol.dispose]();
@@ -74,8 +85,16 @@ export async function openSource(place: string, access: Access): Promise<Source>
     await close();
     throw ofCluster(place);
   }
-  // Its lock keeps servers out.
-  return { store, publicKeys: [], generation, requireUnused: async () => {}, [Symbol.asyncDispose]: close };
+  return {
+    store,
+    publicKeys: [],
+    generation,
+    movedTo: async () => movedTo(paths),
+    markMoved: async (other) => markMoved(paths, other),
+    // Its lock keeps servers out.
+    requireUnused: async () => {},
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 export async function openTarget(place: string, access: Access): Promise<Target> {
@@ -84,14 +103,13 @@ export async function openTarget(place: string, access: Access): Promise<Target>
     return {
       store,
       [Symbol.asyncDispose]: () => store.close(),
-      async begin(ledgerId, publicKeys) {
-        if (!(await postgres.beginCopy(ledgerId, publicKeys))) throw inUse(place);
-      },
+      movedTo: async () => (await marksOf(postgres)).movedTo,
+      markMoved: (other) => postgres.markMoved(other),
+      begin: (ledgerId, publicKeys) => postgres.beginCopy(ledgerId, publicKeys),
       async inheritAccess(latest) {
         if (latest > (await store.inheritedAccess())) await postgres.execute(inheritSql, latest);
       },
-      isUnfinished: async () =>
-        theRow(await postgres.execute<[boolean]>("SELECT is_copying FROM ledger.ledger"))[0],
+      isUnfinished: async () => (await marksOf(postgres)).isUnfinished,
       async finish() {
         await postgres.execute("UPDATE ledger.ledger SET is_copying = false");
       },
@@ -102,20 +120,19 @@ export async function openTarget(place: string, access: Access): Promise<Target>
   return {
     store,
     [Symbol.asyncDispose]: () => store.close(),
+    movedTo: async () => movedTo(paths),
+    markMoved: async (other) => markMoved(paths, other),
     async begin(ledgerId) {
       if ((await store.query("read the roster", "SELECT 1 FROM roster")).length > 1) throw ofCluster(place);
-      replaceFile(paths.unfinishedCopy, "");
+      markUnfinished(paths);
       writeTo(paths.ledger, "UPDATE node SET id = ?", ledgerId);
     },
     async inheritAccess(latest) {
       if (latest > (await store.inheritedAccess()))
         writeTo(paths.ledger, "REPLACE INTO inherited_access (rowid, latest) VALUES (1, ?)", latest);
     },
-    isUnfinished: async () => existsSync(paths.unfinishedCopy),
-    async finish() {
-      rmSync(paths.unfinishedCopy);
-      syncDirectory(paths.directory);
-    },
+    isUnfinished: async () => existsSync(paths.unfinishedCopy) && movedTo(paths) === undefined,
+    finish: async () => removeMarks(paths),
   };
 }
 
@@ -125,30 +142,21 @@ function writeTo(file: string, sql: string, value: Uint8Array | number): void {
   db.run(sql, [value]);
 }
 
-/** A server that was killed counts for 5 seconds. */
-const goneMs = 5500;
-
 async function openDatabase(
   url: string,
   access: Access,
   isCopy: boolean,
 ): Promise<{ postgres: Postgres; store: PostgresStore }> {
   const postgres = new Postgres({ address: { ...access, url }, mayCreate: isCopy, isCopy });
-  const store = await postgres.open();
-  for (
-    const endMs = performance.now() + goneMs;
-    (await postgres.journal.servers()).length > 0;
-    await Bun.sleep(250)
-  ) {
-    if (performance.now() < endMs) continue;
-    await store.close();
-    throw inUse(url);
-  }
-  return { postgres, store };
+  return { postgres, store: await postgres.openUnused() };
 }
 
-function inUse(url: string): Error {
-  return new Error(`a server has ${withoutPassword(url)} open; stop all of its servers, and try again`);
+async function marksOf(postgres: Postgres): Promise<{ isUnfinished: boolean; movedTo: string | undefined }> {
+  const [isCopying, name] = theRow(
+    await postgres.execute<[boolean, string | null]>("SELECT is_copying, name FROM ledger.ledger"),
+  );
+  const place = movedPlace(isCopying, name);
+  return { isUnfinished: isCopying && place === undefined, movedTo: place };
 }
 
 function ofCluster(directory: string): Error {

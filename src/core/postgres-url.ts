@@ -23,9 +23,32 @@ const parameters = {
   options: ["PGOPTIONS"],
   target_session_attrs: ["", "any", "read-write", "primary"],
   prepare: ["", "true", "false"],
+  durable_storage: ["", "true", "false"],
 } as const;
 
 type Name = keyof typeof parameters;
+
+/** How other drivers write the parameters above. Those win if both are given. */
+const synonyms: ReadonlyMap<string, readonly [Name, string]> = new Map([
+  ["ssl=true", ["sslmode", "require"]],
+  ["ssl=1", ["sslmode", "require"]],
+  ["ssl=false", ["sslmode", "disable"]],
+  ["ssl=0", ["sslmode", "disable"]],
+  ["pgbouncer=true", ["prepare", "false"]],
+]);
+
+/**
+ * Parameters of libpq, other drivers and providers that have no effect here, as NAME or NAME=VALUE. None of them chooses the database
+ * or protects the connection: such a parameter must not be ignored.
+ */
+const ignored: ReadonlySet<string> = new Set(
+  `keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout client_encoding fallback_application_name
+  load_balance_hosts sslcompression sslsni sslnegotiation gssencmode=disable gssencmode=prefer sslcertmode=allow
+  schema currentSchema search_path connection_limit pool_timeout socket_timeout statement_cache_size pgbouncer=false
+  pool_max_conns pool_min_conns pool_max_conn_lifetime pool_max_conn_idle_time uselibpqcompat supa`.split(
+    /\s+/,
+  ),
+);
 
 /** `host` and `port` are lists with commas; an IPv6 address has no brackets. */
 export type PostgresParameters = Readonly<Partial<Record<Name, string>>>;
@@ -50,9 +73,11 @@ export function parsePostgresUrl(
   if (pairs === undefined) return { remedy: form };
   const value: Partial<Record<Name, string>> = {};
   for (const [name, given] of pairs) {
-    if (!Object.hasOwn(parameters, name))
-      return { remedy: `use no other parameters than ${Object.keys(parameters).join(", ")}` };
-    if (given !== "") value[name as Name] = given;
+    const synonym = synonyms.get(`${name}=${given}`);
+    if (Object.hasOwn(parameters, name)) {
+      if (given !== "") value[name as Name] = given;
+    } else if (synonym !== undefined) value[synonym[0]] ??= synonym[1];
+    else if (!ignored.has(name) && !ignored.has(`${name}=${given}`)) return { remedy: removal(name, text) };
   }
   for (const name of Object.keys(parameters) as Name[]) {
     const [variable, ...choices]: readonly [string, ...string[]] = parameters[name];
@@ -78,6 +103,13 @@ export function withoutPassword(text: string): string {
   // After `password=` the @ may be a part of the password.
   const rest = unnamed(text.slice(0, at)) === text.slice(0, at) ? unnamed(text.slice(at)) : "";
   return `${unnamed(text.slice(0, colon))}:***${rest}`;
+}
+
+/** Names the parameter, unless it may be the rest of a password with an & in it. */
+function removal(name: string, address: string): string {
+  const others = `use no other parameters than ${Object.keys(parameters).join(", ")}`;
+  const isShown = /^\w{1,64}$/.test(name) && new RegExp(`[?&]${name}=`).test(withoutPassword(address));
+  return isShown ? `remove the parameter ${name}, which is not supported; ${others}` : others;
 }
 
 function pairsOf(text: string): (readonly [name: string, value: string])[] | undefined {

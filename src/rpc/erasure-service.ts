@@ -2,12 +2,20 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { refused } from "../core/reasons.ts";
 import type { Erasures, Recorded } from "../erasure/erasures.ts";
 import type { LocalErasures } from "../erasure/local-erasures.ts";
-import { type EraseResponseSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import {
+  type EraseResponseSchema,
+  ErasureService,
+  type Remnant,
+} from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { passOf } from "./guard.ts";
 import { type Served, served } from "./router.ts";
 
 /** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
-export function erasureService(erasures: Erasures, local: Pick<LocalErasures, "compact">): Served {
+export function erasureService(
+  erasures: Erasures,
+  local: Pick<LocalErasures, "compact">,
+  remnants: readonly Pick<Remnant, "place" | "remedy">[],
+): Served {
   return served(ErasureService, {
     async erase({ contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey }, context) {
       // A field whose name is misspelt in JSON is ignored, and that must not erase more.
@@ -21,7 +29,7 @@ export function erasureService(erasures: Erasures, local: Pick<LocalErasures, "c
         { contextId, from, to, by, reason, idempotencyKey },
         context.signal,
       );
-      return eraseMessage(result, [...result.pending]);
+      return eraseMessage(result, [...result.pending], [...remnants]);
     },
 
     async compact() {
@@ -34,6 +42,7 @@ export function erasureService(erasures: Erasures, local: Pick<LocalErasures, "c
 export function eraseMessage(
   { from, to, recordSequence, duplicate }: Recorded,
   pending: { node: string; why: string }[] = [],
+  remnants: Pick<Remnant, "place" | "remedy">[] = [],
 ): MessageInitShape<typeof EraseResponseSchema> {
   return {
     fromSequence: BigInt(from),
@@ -41,5 +50,6 @@ export function eraseMessage(
     recordSequence: BigInt(recordSequence),
     duplicate,
     pending,
+    remnants,
   };
 }

@@ -9,12 +9,12 @@ const stopTimeoutMs = 10_000;
 
 /** Erasure on request, and in the background for pending records and for `--retain`. */
 export function erasureFeature(server: Foundation): Feature {
-  const { config, clock, notices, log, extension, local: ledger } = server;
+  const { config, clock, notices, log, extension, postgres, local: ledger } = server;
   const local = ledger.erasures;
   const erasures = extension?.erasures ?? local;
   const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
   return {
-    services: [erasureService(erasures, local)],
+    services: [erasureService(erasures, local, postgres?.remnants ?? [])],
     early: [
       {
         name: "erasure",

@@ -16,8 +16,9 @@ import { keyPath, type NodeKeys, openNodeKeys } from "../proofs/keys/node-keys.t
 import { derivedNodeName } from "../proofs/keys/node-signer.ts";
 import { contextOrigin, firstGeneration, nodeOrigin } from "../proofs/tlog/origin.ts";
 import { prepareForService } from "./prepare-for-service.ts";
+import { movedTo, removeMarks } from "../store/copy-marks.ts";
 import { dataPaths, fileBytes } from "../store/data-directory.ts";
-import { openOfflineStore } from "../store/offline-store.ts";
+import { type OfflineStore, openOfflineStore } from "../store/offline-store.ts";
 import type { Postgres } from "../store/postgres/postgres-store.ts";
 import { StoreOpenError } from "../store/sqlite-failure.ts";
 import { SqliteReader } from "../store/sqlite-reader.ts";
@@ -45,7 +46,7 @@ export async function storedKeys(
 }
 
 /**
- * Makes, rotates or retires keys, or lets them sign in a new generation from the next start of the server on. Rejects with
+ * Makes, rotates or retires keys; or, while no server runs, lets them sign in a new generation. Rejects with
  * LedgerError, StoreOpenError or StoreError.
  */
 export async function changeKeys(config: KeyConfig, change: KeyChange, hasher: Hasher): Promise<ChangedKeys> {
@@ -60,16 +61,31 @@ export async function changeKeys(config: KeyConfig, change: KeyChange, hasher: H
 async function restored(config: KeyConfig, keys: NodeKeys): Promise<"restored"> {
   const { data, postgres } = config;
   if (postgres !== undefined) {
-    await using _ = await postgres.open();
+    await using _ = await postgres.openUnused();
     await postgres.beginGeneration(publicKeysOf(keys.current()));
     return "restored";
   }
-  const signed = await readStored(config, (store) => store.signedHead(nodeLogId));
-  if (signed === undefined)
+  const paths = dataPaths(data);
+  // Its lock keeps servers out.
+  using store = (fileBytes(paths.ledger) ?? 0) === 0 ? undefined : openUnused(data);
+  const signed = await store?.signedHead(nodeLogId);
+  const hasMoved = movedTo(paths) !== undefined;
+  if (signed === undefined && !hasMoved)
     throw new Error(`${data} has no ledger that anything was signed of, so go on without`);
   await new WitnessFiles(data).remove(witnessKeyFile);
-  askForGeneration(dataPaths(data).directory, signed.generation, createSystemClock().nowNs());
+  askForGeneration(paths.directory, signed?.generation ?? firstGeneration, createSystemClock().nowNs());
+  if (hasMoved) removeMarks(paths);
   return "restored";
+}
+
+function openUnused(data: string): OfflineStore {
+  try {
+    return openOfflineStore(data);
+  } catch (error) {
+    if (!(error instanceof StoreOpenError) || error.kind !== "locked") throw error;
+    const why = `a server has the data directory ${data} open; stop it, and try again`;
+    throw new StoreOpenError("locked", why, { cause: error });
+  }
 }
 
 async function apply(

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, statSync } from "node:fs";
+import { accessSync, closeSync, constants, mkdirSync, openSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { obstacleTo, openFolder, ownerText, ownIds, remedyFor } from "../system/file-access.ts";
 import { syncDirectory } from "../system/replace-file.ts";
@@ -15,25 +15,28 @@ export interface DataPaths {
   readonly ledger: string;
   readonly wal: string;
   readonly lock: string;
-  /** Exists while a ledger is copied into the directory. */
+  /** Exists while a ledger is copied into the directory, and beside `moved`. */
   readonly unfinishedCopy: string;
+  /** Names the place that the ledger was copied to, and where it is served. */
+  readonly moved: string;
 }
 
 export function dataPaths(directory: string): DataPaths {
   const absolute = resolve(directory);
   const ledger = join(absolute, "ledger.db");
   const [lock, unfinishedCopy] = [join(absolute, "ledger.lock"), join(absolute, "copy-unfinished")];
-  return { directory: absolute, ledger, wal: `${ledger}-wal`, lock, unfinishedCopy };
+  return {
+    directory: absolute,
+    ledger,
+    wal: `${ledger}-wal`,
+    lock,
+    unfinishedCopy,
+    moved: join(absolute, "moved"),
+  };
 }
 
 export const copyUnfinished =
   "a copy into it is not finished; run `converge-ledger copy` again, or `converge-ledger restore` if it is of a backup";
-
-/** Throws StoreOpenError if the directory may have only a part of its ledger. */
-export function requireFinishedCopy(directory: string): void {
-  if (existsSync(dataPaths(directory).unfinishedCopy))
-    throw new StoreOpenError("locked", `Cannot use the data directory ${directory}: ${copyUnfinished}`);
-}
 
 /** Makes the directory if it is missing, for its owner only. Throws StoreOpenError if it cannot be written. */
 export function prepareDirectory(paths: DataPaths): void {

@@ -8,7 +8,8 @@ import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
 import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
 import { singleFlight } from "../tasks/serial.ts";
-import { dataPaths, fileBytes, requireFinishedCopy } from "./data-directory.ts";
+import { requireServable } from "./copy-marks.ts";
+import { dataPaths, fileBytes } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
 import { StoreAccess } from "./store-access.ts";
@@ -49,7 +50,7 @@ export type SqliteStore = OpenStore & TablesReader;
 export async function openSqliteStore(options: SqliteStoreOptions): Promise<SqliteStore> {
   const { directory, workerUrl, notices, expectExisting = false, synchronous = "FULL" } = options;
   const { onProblem = ignore } = options;
-  if (options.isCopy !== true) requireFinishedCopy(directory);
+  if (options.isCopy !== true) requireServable(directory);
   const given = { directory, workerUrl, notices, expectExisting, synchronous, onProblem };
   return sqliteStore(await StoreAccess.open(given), dataPaths(directory).wal);
 }

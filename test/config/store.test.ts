@@ -38,7 +38,10 @@ describe("--store", () => {
     ["postgres://u:secret%@h/db", "%XX"],
     ["postgres://u:secret@h:70000/db", "1 to 65535"],
     ["postgres://h/db?password=secret&sslmode=verify", "one of disable, allow"],
-    ["postgres://u:secret@h/db?ssl_mode=require", "no other parameters than"],
+    ["postgres://u:secret@h/db?ssl_mode=require", "remove the parameter ssl_mode"],
+    ["postgres://u:secret@h/db?gssencmode=require", "remove the parameter gssencmode"],
+    ["postgres://u:secret@h/db?sslcrl=revoked.pem", "remove the parameter sslcrl"],
+    ["postgres://h/db?password=a&secret", "no other parameters than"],
     ["postgres://h/db?pasword=secret", "no other parameters than"],
     ["postgres://u:secretpassword=@h:0/db", "1 to 65535"],
     ["postgres://h:0/db?password=a@secret", "1 to 65535"],
@@ -53,6 +56,10 @@ describe("--store", () => {
 describe("parsePostgresUrl()", () => {
   test.each([
     ["postgres://", {}],
+    ["postgres://?keepalives=1&gssencmode=disable&schema=public&supa=base-pooler.x", {}],
+    ["postgres://?ssl=true&pgbouncer=true", { sslmode: "require", prepare: "false" }],
+    ["postgres://?sslmode=verify-full&ssl=true", { sslmode: "verify-full" }],
+    ["postgres://?ssl=false&sslmode=verify-full", { sslmode: "verify-full" }],
     ["postgresql://[::1]:1,b/d", { host: "::1,b", port: "1,", dbname: "d" }],
     ["postgres:///d?host=/run/postgresql", { host: "/run/postgresql", dbname: "d" }],
     [

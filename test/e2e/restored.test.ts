@@ -193,8 +193,10 @@ describe("after keygen --restored", () => {
     await ok("append", "demo", "k", "after the restore");
     await ok("checkpoint", "demo", "-o", `${folder}/noticed`);
     expect((await verify("demo", "noticed", "demo")).stderr).toContain("keygen --restored");
-    await ok("keygen", "--data", data, ...names, "--restored");
+    const early = await runExecutable(["keygen", "--data", data, ...names, "--restored"]);
+    expect([early.code, early.stderr]).toEqual([1, expect.stringContaining("stop it, and try again")]);
     await stop();
+    await ok("keygen", "--data", data, ...names, "--restored");
     await start();
     expect(await ok("checkpoint", "demo")).toMatch(/^ledger\.example\/n1\/demo@\d{13}\n4\n/);
     expect(await ok("verify", "demo")).toContain("verified");

@@ -1,9 +1,11 @@
 import { expect, test } from "bun:test";
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { sampleHead, sampleRows } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { giveToPostgres, startPostgres } from "../support/postgres-server.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { until } from "../support/until.ts";
+import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import { describePostgres, openAt } from "./with-postgres.ts";
 
 /** Returns why a database cannot be opened; else whether the connection is encrypted. */
@@ -20,6 +22,7 @@ async function attempt(...address: Parameters<typeof openAt>): Promise<string> {
 describePostgres("connecting", (server) => {
   test.each([
     ["fsync", "off", "on", "it has fsync=off"],
+    ["session_replication_role", "replica", "origin", "it has session_replication_role=replica"],
     ["synchronous_commit", "off", "on", "it has synchronous_commit=off"],
     ["default_transaction_isolation", "serializable", "read committed", "its transactions are serializable"],
   ])("%s=%s is refused, also when it is set later", async (name, bad, good, reason) => {
@@ -30,6 +33,48 @@ describePostgres("connecting", (server) => {
     await until("it is given up", () => running.postgres.reading.primary === undefined);
     await server().set(name, good);
     await until("it is used again", () => running.postgres.reading.primary);
+  });
+
+  test("fsync=off is accepted if the address vouches for the storage", async () => {
+    const url = await server().newDatabase();
+    await server().set("fsync", "off");
+    const outcomes = [await attempt(url), await attempt(`${url}?durable_storage=true`)];
+    await server().set("fsync", "on");
+    expect(outcomes).toEqual([expect.stringContaining("add durable_storage=true"), "plain"]);
+  });
+
+  test.each(["true", "false"])(
+    "settings for other programs change nothing, with prepare=%s",
+    async (prepare) => {
+      const url = await server().newDatabase();
+      const settings = [
+        ...["bytea_output=escape", "standard_conforming_strings=off", "array_nulls=off", "search_path=''"],
+        ...[
+          "client_encoding=LATIN1",
+          "DateStyle=German",
+          "IntervalStyle=sql_standard",
+          "client_min_messages=debug1",
+        ],
+        ...["transform_null_equals=on", "quote_all_identifiers=on", "idle_session_timeout='1h'"],
+      ];
+      const alter = `ALTER DATABASE ${url.split("/").at(-1)} SET`;
+      await server().sql(settings.map((setting) => `${alter} ${setting};`).join(""));
+      await using opened = await openAt(`${url}?prepare=${prepare}`);
+      const { store, postgres } = opened;
+      const [rows, to] = [sampleRows(1, 1, 3), sampleHead(1, 3)];
+      await store.commit({ rows, heads: [{ contextId: "ä\\", from: undefined, to }] });
+      expect(await store.contexts("", 9)).toEqual([{ contextId: "ä\\", head: to }]);
+      const read = await store.read({ log: 1, after: 0, through: 3, entriesMax: 9, bytesMax: 1e6 });
+      expect(read.map(({ wire }) => wire)).toEqual(rows.map(({ wire }) => wire));
+      expect(await postgres.execute("SHOW idle_session_timeout")).toEqual([["0"]]);
+    },
+  );
+
+  test.skipIf(lacksPgBouncer)("behind a pooler bytea_output=escape is named (needs pgbouncer)", async () => {
+    const url = await server().newDatabase();
+    await server().sql(`ALTER DATABASE ${url.split("/").at(-1)} SET bytea_output=escape`);
+    await using pooler = await startPgBouncer(url);
+    expect(await attempt(pooler.url)).toContain("set bytea_output=hex");
   });
 
   test("a standby is refused, and passed over among several hosts; a synchronous one is a copy", async () => {
@@ -112,5 +157,21 @@ describePostgres("connecting", (server) => {
         address,
         outcome,
       ]);
+
+    const fallsBack = async (): Promise<void> => {
+      await until("TLS fails", async () => (await attempt(`${url}?sslmode=require`)).includes("sslmode"));
+      expect([await attempt(url), await attempt(`${url}?sslmode=allow`)]).toEqual(["plain", "plain"]);
+      for (const demand of [`sslrootcert=${own.cert}`, "channel_binding=require"])
+        expect(await attempt(`${url}?${demand}`)).toStartWith("Cannot use");
+    };
+    await secure.sql("ALTER SYSTEM SET ssl_min_protocol_version = 'TLSv1'");
+    await secure.sql("ALTER SYSTEM SET ssl_max_protocol_version = 'TLSv1.1'");
+    process.kill(secure.pid, "SIGHUP");
+    await fallsBack();
+    writeFileSync(`${secure.data}/postgresql.auto.conf`, "ssl = on\n");
+    writeFileSync(`${secure.data}/pg_hba.conf`, "hostnossl all all 127.0.0.0/8 trust\n");
+    process.kill(secure.pid, "SIGHUP");
+    await until("the rules hold", async () => (await attempt(`${url}?sslmode=require`)).includes("pg_hba"));
+    await fallsBack();
   });
 });

@@ -1,9 +1,11 @@
 import { Database } from "bun:sqlite";
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { copyLedger } from "../../src/copy/copy-ledger.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
+import { removeMarks } from "../../src/store/copy-marks.ts";
+import { dataPaths } from "../../src/store/data-directory.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { workerUrl } from "../store/sample-rows.ts";
@@ -50,6 +52,7 @@ describePostgres("copy", (database) => {
     await Bun.write(`${folder.path}/a.vkey`, (await run("key", "a", "--url", server.url)).stdout);
     nodeCheckpoint = (await run("checkpoint", "--node", "--url", server.url)).stdout;
   });
+  beforeEach(() => removeMarks(dataPaths(source)));
   afterAll(() => folder[Symbol.dispose]());
 
   test("there and back keeps entries, idempotency keys, the log of logs, and what was signed", async () => {
@@ -64,6 +67,7 @@ describePostgres("copy", (database) => {
     expect(await database().sql("SELECT size::int FROM ledger.signed WHERE context = 'a'", url)).toEqual([
       [1],
     ]);
+    await expect(serve(source)).rejects.toThrow(`has moved to ${url}`);
     await using server = await serve(url);
     expect((await run("checkpoint", "--node", "--url", server.url)).stdout).toBe(nodeCheckpoint);
     expect(await appendOnce(server, "first")).toMatchObject({ duplicate: true });
@@ -136,7 +140,8 @@ describePostgres("copy", (database) => {
       const client = createLedgerClient(server);
       await (isKept ? client.append("a", "k", "doomed") : client.erase("a", "all"));
       await stop(server);
-      for (const target of [to, url]) expect(await copy(from, target)).toMatchObject({ code: 0 });
+      for (const target of [to, url])
+        expect(await copy(from, target, "--keep-source")).toMatchObject({ code: 0 });
       expect(readFileSync(`${to}/ledger.db`).includes("doomed")).toBe(isKept);
       expect(await database().sql("SELECT 1 FROM ledger.entry WHERE wire LIKE '%doomed%'", url)).toHaveLength(
         Number(isKept),

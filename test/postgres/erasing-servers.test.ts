@@ -19,6 +19,9 @@ describePostgres("erasure on one database", (database) => {
     for (const id of ["c", "traces/1"]) await b.append(id, secret);
 
     expect(await a.erase("c", "all")).toMatchObject({ recordSequence: 2n, pending: [] });
+    expect((await b.eraseValue("c", 1)).remnants).toHaveLength(3);
+    const { code, stderr } = await runExecutable(["erase", "c@1", "--url", two.url]);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/converge-ledger compact[^]*server log/)]);
     expect(await b.append("c", secret)).toMatchObject({ duplicate: true, entry: { key: "" } });
     await until("a new watcher gets it as erased", async () => {
       for await (const entry of b.entries("c")) return entry.erased;

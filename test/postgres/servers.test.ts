@@ -218,9 +218,12 @@ describePostgres("servers of one database", (database) => {
   });
 
   test("sign in a new generation after keygen --restored", async () => {
-    await a.client.append("restored", "k", "1");
-    await runExecutable(["keygen", "--restored", "--store", url, "--key-file", `${folder}/key`]);
-    expect(await run(b, "checkpoint", "restored")).toMatch(/^\S+\/restored@\d{13}\n/);
+    const restored = await database().newDatabase();
+    await runExecutable(["keygen", "--store", restored, "--key-file", `${folder}/key`]);
+    await runExecutable(["keygen", "--restored", "--store", restored, "--key-file", `${folder}/key`]);
+    await using server = await start(restored);
+    await server.client.append("restored", "k", "1");
+    expect(await run(server, "checkpoint", "restored")).toMatch(/^\S+\/restored@\d{13}\n/);
   });
 
   test("all know of the damage that the scrub of one finds", async () => {

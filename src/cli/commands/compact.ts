@@ -9,7 +9,10 @@ Examples:
   converge-ledger compact
 
 The space of erased entries is used again without this. The server writes its storage again, which needs free space on its disk,
-and appends wait meanwhile. In a cluster, run it for each node.`;
+and appends wait meanwhile. In a cluster, run it for each node.
+
+On PostgreSQL this is also what removes erased bytes from the files of the table. Run it at one server; reads and appends of all
+servers wait until it ends.`;
 
 /** `compact`: makes the storage of one server smaller. */
 export function compactCommand(io: CliIo): Command {

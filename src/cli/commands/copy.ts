@@ -13,19 +13,24 @@ Examples:
   converge-ledger copy --from ./ledger-data --to postgres://ledger@db.example.org/ledger
   converge-ledger copy --from postgres://ledger@db.example.org/ledger --to ./ledger-data --key-file node.key
 
-Stop the servers of both sides first. The target must be empty, or an earlier copy of the same ledger; the source is not
-changed. Everything is read back, and the root of each context is compared. If the command is interrupted, run it
+Stop the servers of both sides first. The target must be empty, or an earlier copy of the same ledger.
+Everything is read back, and the root of each context is compared. If the command is interrupted, run it
 again: it goes on where it was, and until then no server starts on the target.
 
 Servers of the copy need the key file of the source, and its --log-name and --node-name if it had them. Then proofs and
-checkpoints that were made before stay valid. Do not serve both sides afterwards: they would sign two histories under one name.`;
+checkpoints that were made before stay valid.
+
+The source keeps its entries and is marked as moved: no server starts on it, because the two sides would sign two histories
+under one name. To go back, copy in the other direction. If the target is lost, "keygen --restored" lets the source be served
+under new names. With --keep-source the target gets the mark instead, until a copy without that flag.`;
 
 /** `copy`: copies a whole ledger between data directories and PostgreSQL databases. */
 export function copyCommand(io: CliIo, tools: Tools): Command {
   const command = new Command("copy")
     .description("copy a whole ledger from a data directory to PostgreSQL, or back, and verify the copy")
     .requiredOption("--from <DIR|URL>", "the data directory or postgres:// address to read")
-    .requiredOption("--to <DIR|URL>", "the data directory or postgres:// address to write");
+    .requiredOption("--to <DIR|URL>", "the data directory or postgres:// address to write")
+    .option("--keep-source", "go on serving the source; no server starts on the target");
   addConfigOption(addSettings(command, "key-file", "store-password-file"))
     .option("--json", "print JSON, errors included")
     .addHelpText("after", examples);
@@ -34,11 +39,13 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
     const [from, to] = [placeOf(flags, "from"), placeOf(flags, "to")];
     if (resolve(from) === resolve(to))
       throw new UsageError("--from and --to are the same; name another target");
+    const keepsSource = flags["keepSource"] === true;
     const { config } = await loadSettings(io, "server", flags);
     await using bar = new PhaseProgress(io.stderr, json);
     const { keyFile, ...sums } = await tools.copy({
       from,
       to,
+      keepsSource,
       keyFile: config.keyFile,
       passwordFile: config.storePasswordFile,
       progress: (phase, done, total) => bar.tell(phase, done, total),
@@ -51,10 +58,19 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
       `${sums.added} new`,
     ];
     await io.stdout.write(row([escapeText(withoutPassword(to)), "verified", ...counts]));
+    if (keepsSource)
+      return await io.stderr.write("no server starts on the target until a copy without --keep-source\n");
+    await io.stderr.write(`${markText(sums.sourceNotMarked)}\n`);
     if (keyFile === undefined)
       await io.stderr.write("give its servers the key file of the source with --key-file\n");
     else if (isPostgresUrl(to)) await io.stderr.write(`give its servers --key-file ${escapeText(keyFile)}\n`);
   });
+}
+
+function markText(failure: string | undefined): string {
+  return failure === undefined
+    ? "the source is marked as moved, and no server starts on it; to go back, copy in the other direction"
+    : `the source could not be marked as moved (${escapeText(failure)}); do not serve it again`;
 }
 
 function placeOf(flags: Flags, name: "from" | "to"): string {

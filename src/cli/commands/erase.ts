@@ -25,6 +25,7 @@ Examples:
 
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
+On PostgreSQL the bytes stay in the database's files until "converge-ledger compact", and in its logs; the answer lists these places.
 The exit code is 1 if a node has not finished: it does so by itself.`;
 
 /** `erase CTX[@SEQ]`: destroys the contents of entries. */
@@ -46,13 +47,17 @@ export function eraseCommand(io: CliIo): Command {
     if (io.stdin.isTerminal && io.stderr.isTerminal && !options.yes)
       await confirm(io, `${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)} at ${session.url}`);
     let isFinished = true;
+    let remnants: EraseResponse["remnants"] = [];
     for (const range of ranges) {
       const answer = await client.erase(contextId, range, { reason: options.reason ?? "", signal });
       await printAnswer(session, answer, () => answerText(contextId, answer));
+      ({ remnants } = answer);
       if (answer.pending.length === 0) continue;
       isFinished = false;
       await tellPending(io, answer);
     }
+    for (const { place, remedy } of session.json ? [] : remnants)
+      await io.stderr.write(`${escapeText(`the bytes can stay in ${place}: ${remedy}`)}\n`);
     if (!isFinished) throw new Ended(1);
   });
 }

@@ -27,6 +27,8 @@ server follows both without a restart.
 After a data directory was restored from a copy, run --restored before its server starts. What was signed after the copy was
 made is not in it, and signing other entries under the same names would look like a forgery. From its next start on the
 server signs under new names; what was signed before stays valid. For a database that was restored, give --store and --key-file.
+--restored is refused while a server runs on the directory or the database. It also lets servers start on a ledger that "copy"
+has marked as moved.
 
 With --gossip it makes a key that encrypts the gossip of a cluster, for --gossip-key-file of every node and for
 "keyring add". It has nothing to do with the keys of a data directory.`;

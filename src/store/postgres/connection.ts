@@ -15,17 +15,26 @@ export type Query = <Row extends readonly unknown[]>(text: string, ...values: Pa
 /** So many bytes are sent and written in a millisecond at least. */
 const bytesPerMsMin = 1000;
 
+/** The caller has stopped waiting; the database may still run the statement. */
+export class StalledError extends Error {}
+
 /** It is never opened again: the same address may lead to another server then. */
 export class Connection {
   /** Statements that wait for their answers. */
   pending = 0;
+  /** True from `stall` until the next answer. */
+  isStalled = false;
   onLost = (): void => {};
   readonly #sql: SQL;
+  readonly #comment: string;
+  readonly #waiting = new Set<(error: unknown) => void>();
   #isClosed = false;
   /** Since when an answer is due. */
   #dueMs = 0;
 
-  constructor(endpoint: Endpoint) {
+  /** `comment` goes before each statement. */
+  constructor(endpoint: Endpoint, comment = "") {
+    this.#comment = comment;
     this.#sql = endpoint.client(() => {
       if (!this.#isClosed) this.onLost();
     });
@@ -36,18 +45,34 @@ export class Connection {
     return this.pending === 0 ? 0 : performance.now() - this.#dueMs;
   }
 
-  /** Rejects with what the client throws. */
-  readonly query: Query = async (text, ...values) => {
+  /** Rejects with what the client throws, or with StalledError. */
+  readonly query: Query = (text, ...values) =>
+    new Promise<never>((resolve, reject) => {
+      this.#waiting.add(reject);
+      this.#send(text, values)
+        .finally(() => this.#waiting.delete(reject))
+        .then(resolve, reject);
+    });
+
+  /** Rejects the calls that wait, and keeps the connection for their statements. */
+  stall(): void {
+    this.isStalled = true;
+    for (const reject of this.#waiting) reject(new StalledError("the statement has not ended"));
+    this.#waiting.clear();
+  }
+
+  async #send(text: string, values: Parameter[]): Promise<never> {
     if (this.pending === 0) this.#dueMs = performance.now();
     for (const value of values) if (value instanceof Uint8Array) this.#dueMs += value.length / bytesPerMsMin;
     this.pending += 1;
     try {
-      return (await this.#sql.unsafe(text, values).values()) as never;
+      return (await this.#sql.unsafe(this.#comment + text, values).values()) as never;
     } finally {
       this.pending -= 1;
+      this.isStalled = false;
       this.#dueMs = performance.now();
     }
-  };
+  }
 
   /** Listens on a further connection, which the client opens again by itself and closes with this one. */
   async listen(channel: string, heard: (payload: string) => void, began: () => void): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * The connections to the primary, whichever host that is. If one is lost, all are made anew and what was under way is sent again:
- * every statement of the ledger may be repeated.
+ * every statement of the ledger may be repeated. A connection whose statement waits in the database is not lost, however long that takes.
  *
  * @module
  */
@@ -9,8 +9,10 @@ import { backoffMs } from "../../core/backoff.ts";
 import type { Notices } from "../../core/log.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
 import { DatabaseError, type StoreFailure } from "../../ledger/store-port.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
-import { Connection, type Parameter, type Query, sqlState } from "./connection.ts";
+import { Backends, tieToConnection } from "./backends.ts";
+import { Connection, type Parameter, type Query, sqlState, StalledError } from "./connection.ts";
 import { endpointsOf, type PostgresAddress } from "./endpoints.ts";
 import { failureText, type Primary, PrimaryFinder, promisesOf } from "./primary.ts";
 
@@ -20,10 +22,16 @@ const connectionCount = 6;
 
 type Lane = keyof typeof lanes;
 
-/** How long calls wait for a database that is away. */
-const patienceMs = 10_000;
-/** After so long without an answer the other hosts are asked if one was promoted; after so long the connection counts as lost. */
-const silence = { suspiciousMs: 750, lostMs: 8000, checkMs: 250 };
+export interface Deadlines {
+  /** How long calls wait for a database that is away, or for a statement. */
+  readonly patienceMs: number;
+  /** A connection is lost after so long without an answer, or a sign that the database has its statement. */
+  readonly lostMs: number;
+}
+
+const usualDeadlines: Deadlines = { patienceMs: 10_000, lostMs: 8000 };
+/** After so long without an answer all hosts are asked if one was promoted, and the primary for the statement. */
+const silence = { suspiciousMs: 750, checkMs: 250 };
 const reconnecting = { firstMs: 20, maxMs: 400 };
 const notice = "database";
 
@@ -34,7 +42,9 @@ interface Session {
 
 export interface DatabaseOptions {
   readonly address: PostgresAddress;
+  readonly processId: string;
   readonly notices: Notices;
+  readonly deadlines?: Deadlines | undefined;
   /** Is called on each primary, before any other statement is sent there. What it throws says why that one will not do. */
   readonly arrive: (connection: Connection, primary: Primary) => Promise<void>;
 }
@@ -42,21 +52,31 @@ export interface DatabaseOptions {
 export class Database {
   /** The address without its password. */
   readonly name: string;
+  readonly hasDurableStorage: boolean;
   /** How often the connections were lost. */
   losses = 0;
   readonly #options: DatabaseOptions;
+  readonly #deadlines: Deadlines;
+  readonly #backends: Backends;
   readonly #finder: PrimaryFinder;
+  readonly #longWork = new SerialQueue();
   #session: Session | undefined;
   /** Resolves when there is a session again, or when calls have waited long enough. */
   #back = Promise.withResolvers<void>();
   #watchdog: Timer | undefined;
+  /** When the primary was last seen to have all the statements whose answers are due. */
+  #seenBusyMs = 0;
   #isClosed = false;
 
   /** Throws StoreOpenError. */
   constructor(options: DatabaseOptions) {
     this.name = withoutPassword(options.address.url);
     this.#options = options;
-    this.#finder = new PrimaryFinder(endpointsOf(options.address));
+    this.#deadlines = options.deadlines ?? usualDeadlines;
+    this.#backends = new Backends(options.processId);
+    const endpoints = endpointsOf(options.address);
+    this.hasDurableStorage = endpoints.every((endpoint) => endpoint.hasDurableStorage);
+    this.#finder = new PrimaryFinder(endpoints, this.#backends);
   }
 
   /** These four reject with StoreError. */
@@ -65,8 +85,12 @@ export class Database {
   readonly turn: Query = (text, ...values) => this.#query("turns", text, values);
   readonly signal: Query = (text, ...values) => this.#query("signals", text, values);
 
-  /** Runs statements that may take long, once, on a further connection. Rejects with StoreError. */
-  async apart<T>(work: (query: Query) => Promise<T>): Promise<T> {
+  /** Runs statements that may take long, once, on one further connection. Rejects with StoreError. */
+  apart<T>(work: (query: Query) => Promise<T>): Promise<T> {
+    return this.#longWork.run(() => this.#runApart(work));
+  }
+
+  async #runApart<T>(work: (query: Query) => Promise<T>): Promise<T> {
     const { primary } = this;
     if (primary === undefined) throw new DatabaseError("closed", "the database does not answer");
     const connection = new Connection(primary.endpoint);
@@ -75,6 +99,7 @@ export class Database {
       if (this.#isClosed || (this.primary ?? primary).startedAt !== primary.startedAt) connection.close();
     }, silence.checkMs);
     try {
+      await tieToConnection(connection.query);
       return await work(connection.query);
     } catch (cause) {
       if (cause instanceof DatabaseError) throw cause;
@@ -130,6 +155,7 @@ export class Database {
     text: string,
     values: Parameter[],
   ): Promise<Row[]> {
+    const { patienceMs } = this.#deadlines;
     let mayBeWritten = false;
     let giveUpMs = Number.POSITIVE_INFINITY;
     let cause: unknown;
@@ -137,10 +163,21 @@ export class Database {
       if (this.#session === undefined) await this.#back.promise;
       const session = this.#session;
       if (session === undefined) break;
+      const connection = leastBusy(session, lane);
+      if (connection.isStalled) {
+        // Statements would pile up behind the one that waits.
+        giveUpMs = Math.min(giveUpMs, performance.now() + patienceMs);
+        await Bun.sleep(silence.checkMs);
+        continue;
+      }
       try {
-        return await leastBusy(session, lane).query<Row>(text, ...values);
+        return await connection.query<Row>(text, ...values);
       } catch (error) {
         cause = error;
+        if (error instanceof StalledError) {
+          mayBeWritten = lane === "commits";
+          break;
+        }
         giveUpMs = Math.min(giveUpMs, performance.now() + patienceMs);
         const state = sqlState(error);
         if (state === undefined || /^(?:08|57P|25006)/.test(state)) {
@@ -159,7 +196,7 @@ export class Database {
   async #reconnect(lost: string): Promise<void> {
     const { notices } = this.#options;
     const back = this.#back;
-    const late = setTimeout(back.resolve, patienceMs);
+    const late = setTimeout(back.resolve, this.#deadlines.patienceMs);
     this.losses += 1;
     let why = lost;
     for (let tries = 1; !this.#isClosed && this.#back === back && this.#session === undefined; tries += 1) {
@@ -181,21 +218,24 @@ export class Database {
     const session = { primary, connections };
     let isLost = false;
     const closeAll = (): void => connections.forEach((connection) => connection.close());
-    const late = setTimeout(closeAll, primary.endpoint.connectMs + silence.lostMs);
-    const begin = async (): Promise<void> => {
-      const connection = new Connection(primary.endpoint);
+    const late = setTimeout(closeAll, primary.endpoint.connectMs + this.#deadlines.lostMs);
+    const begin = async (): Promise<Connection> => {
+      const connection = new Connection(primary.endpoint, this.#backends.comment);
       connections.push(connection);
-      const promises = await promisesOf(connection.query);
+      const promises = await promisesOf(connection.query, primary.endpoint);
       if (typeof promises === "string") throw new Error(promises);
       if (promises.startedAt !== primary.startedAt)
         throw new Error("it leads to several servers; name the primary");
+      await tieToConnection(connection.query);
       connection.onLost = () => {
         isLost = true;
         this.drop("the connection was closed", session);
       };
+      return connection;
     };
     try {
-      await Promise.all(Array.from({ length: connectionCount }, begin));
+      await this.#backends.endAbandoned((await begin()).query);
+      await Promise.all(Array.from({ length: connectionCount - 1 }, begin));
       await this.#options.arrive(leastBusy(session, "signals"), primary);
       if (isLost || this.#isClosed) throw new Error("the connection was closed");
       this.#session = session;
@@ -210,25 +250,31 @@ export class Database {
 
   /** A host that has lost its power or its network closes no connection. */
   #watch(): void {
-    const check = async (): Promise<void> => {
-      const session = this.#session;
-      const { silentMs } = this;
-      if (session === undefined || silentMs < silence.suspiciousMs) return;
-      if (silentMs > silence.lostMs) return this.drop(`no answer for ${silence.lostMs} ms`);
-      const found = await this.#finder.look();
-      if (found !== undefined && found.startedAt !== session.primary.startedAt)
-        this.drop("another server is the primary", session);
-    };
     if (this.#isClosed) return;
     this.#watchdog = setTimeout(() => {
-      check().then(() => this.#watch(), reportError);
+      this.#checkSilence().then(() => this.#watch(), reportError);
     }, silence.checkMs);
+  }
+
+  async #checkSilence(): Promise<void> {
+    const { patienceMs, lostMs } = this.#deadlines;
+    const session = this.#session;
+    if (session === undefined || this.silentMs < silence.suspiciousMs) return;
+    if (Math.min(this.silentMs, performance.now() - this.#seenBusyMs) > lostMs)
+      return this.drop(`no answer for ${lostMs} ms`);
+    const found = await this.#finder.look();
+    if (found !== undefined && found.startedAt !== session.primary.startedAt)
+      return this.drop("another server is the primary", session);
+    const silent = session.connections.filter(({ silentMs }) => silentMs >= silence.suspiciousMs);
+    if (found !== undefined && found.slowStatements >= silent.length) this.#seenBusyMs = performance.now();
+    for (const connection of silent) if (connection.silentMs > patienceMs) connection.stall();
   }
 }
 
 function leastBusy({ connections }: Session, lane: Lane): Connection {
   const ofLane = lanes[lane].map((index) => connections[index] as Connection);
-  return ofLane.reduce((best, one) => (one.pending < best.pending ? one : best));
+  const load = ({ isStalled, pending }: Connection): number => (isStalled ? Infinity : pending);
+  return ofLane.reduce((best, one) => (load(one) < load(best) ? one : best));
 }
 
 /** [Error codes](https://www.postgresql.org/docs/current/errcodes-appendix.html) */

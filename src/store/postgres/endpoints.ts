@@ -7,6 +7,7 @@
 import { SQL } from "bun";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { defined } from "../../core/defined.ts";
 import { parsePostgresUrl, type PostgresParameters } from "../../core/postgres-url.ts";
 import { asWritten, decodeTextFile } from "../../core/text-file.ts";
 import { readingFailure } from "../../system/file-access.ts";
@@ -19,10 +20,22 @@ export interface PostgresAddress {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
+/** Ways of connecting that are used only with a host that needs them. */
+export interface Fallbacks {
+  readonly omitsTls?: boolean;
+  /** Settings for the session, as startup parameters. Poolers refuse those. */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
 export interface Endpoint {
   /** HOST:PORT. */
   readonly name: string;
   readonly connectMs: number;
+  /** The operator vouches that commits are kept without fsync. */
+  readonly hasDurableStorage: boolean;
+  /** True if a connection that fails with TLS may be tried without. */
+  readonly mayOmitTls: boolean;
+  with(fallbacks: Fallbacks): Endpoint;
   /** Returns a client of one connection. Reads the files anew, so that they can be renewed. Throws StoreOpenError. */
   client(onClose: () => void): SQL;
 }
@@ -40,6 +53,10 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
   const passfile = given.passfile ?? join(env["HOME"] ?? "/", ".pgpass");
   const connectionTimeout = Number(given.connect_timeout ?? 5);
   const ports = (given.port ?? "").split(",");
+  const isTlsOptional =
+    (sslmode === "prefer" || sslmode === "allow") &&
+    given.sslrootcert === undefined &&
+    channel_binding !== "require";
   return (given.host ?? "").split(",").map((named, index) => {
     const host = named || "localhost";
     const port = Number((ports[index] ?? ports[0]) || 5432);
@@ -51,25 +68,32 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
         given.password ?? passwordIn(passfile, [isSocket ? "localhost" : host, `${port}`, database, username])
       );
     };
-    return {
+    const client = ({ omitsTls, settings }: Fallbacks, onclose: () => void): SQL => {
+      const mode = omitsTls ? "disable" : sslmode;
+      // Without an address of its own the client would fill in from DATABASE_URL, which is another program's.
+      return new SQL(`postgres://localhost/?sslmode=${mode}&channel_binding=${channel_binding}`, {
+        ...(isSocket ? { path: host } : { hostname: host, ...tlsOf({ ...given, sslmode: mode }) }),
+        port,
+        username,
+        database,
+        password: password(),
+        connectionTimeout,
+        onclose,
+        max: 1,
+        bigint: true,
+        prepare: given.prepare !== "false",
+        connection: { ...settings, ...defined({ application_name, options }) },
+      });
+    };
+    const endpoint = (fallbacks: Fallbacks): Endpoint => ({
       name: host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`,
       connectMs: 1000 * connectionTimeout,
-      // Without an address of its own the client would fill in from DATABASE_URL, which is another program's.
-      client: (onclose) =>
-        new SQL(`postgres://localhost/?sslmode=${sslmode}&channel_binding=${channel_binding}`, {
-          ...(isSocket ? { path: host } : { hostname: host, ...tlsOf(given) }),
-          port,
-          username,
-          database,
-          password: password(),
-          connectionTimeout,
-          onclose,
-          max: 1,
-          bigint: true,
-          prepare: given.prepare !== "false",
-          connection: { application_name, ...(options === undefined ? {} : { options }) },
-        }),
-    };
+      hasDurableStorage: given.durable_storage === "true",
+      mayOmitTls: isTlsOptional && !isSocket && fallbacks.omitsTls !== true,
+      client: (onClose) => client(fallbacks, onClose),
+      with: (more) => endpoint({ ...fallbacks, ...more }),
+    });
+    return endpoint({});
   });
 }
 

@@ -16,6 +16,19 @@ const namedMax = 1000;
 
 const unhideSql = "UPDATE ledger.erased SET hidden_at = 0 WHERE log = $1 AND hidden_at = $2";
 
+/** PostgreSQL overwrites no old row, and may log the parameters of statements. */
+export const remnants: readonly { readonly place: string; readonly remedy: string }[] = [
+  { place: "the files of PostgreSQL's table ledger.entry", remedy: "run `converge-ledger compact`" },
+  {
+    place: "PostgreSQL's write-ahead log, its archives, base backups and dumps",
+    remedy: "wait until they are overwritten or expire",
+  },
+  {
+    place: "PostgreSQL's server log, if it records slow or all statements with their parameters",
+    remedy: "delete those log files, and set log_parameter_max_length=0",
+  },
+];
+
 export async function erase(query: Query, steps: readonly ErasureStep[]): Promise<void> {
   for (const { log, wronglyHiddenAt } of steps)
     if (wronglyHiddenAt !== undefined) await query(unhideSql, log, wronglyHiddenAt);

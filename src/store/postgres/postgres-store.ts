@@ -17,17 +17,17 @@ import {
   type WholeStore,
 } from "../../ledger/store-port.ts";
 import { singleFlight } from "../../tasks/serial.ts";
-import { copyUnfinished } from "../data-directory.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
 import { commitArguments, commitSql } from "./commit-statement.ts";
-import { array, type Query } from "./connection.ts";
-import { Database } from "./database.ts";
+import type { Query } from "./connection.ts";
+import { Database, type Deadlines } from "./database.ts";
 import type { PostgresAddress } from "./endpoints.ts";
-import { compact, erase, erasureNews, olderServers, wipe } from "./erasure.ts";
+import { compact, erase, erasureNews, olderServers, remnants, wipe } from "./erasure.ts";
 import { Hints } from "./hints.ts";
 import { PostgresJournal } from "./journal.ts";
-import { Presence, type PresenceParts, theRow } from "./presence.ts";
+import { beginCopy, beginGeneration, keyList, markMoved } from "./offline-changes.ts";
+import { copyingText, Presence, type PresenceParts, theRow } from "./presence.ts";
 import { promisesOf } from "./primary.ts";
 import { postgresReads } from "./reads.ts";
 import { migrate } from "./schema.ts";
@@ -38,6 +38,8 @@ const pollMs = { withHints: 1000, without: 25 };
 /** Polling rests so many times as long as it takes, at least, and for no longer than this. */
 const pollRest = { factor: 4, maxMs: 5000 };
 const goodByeMs = 500;
+/** A server that was killed counts for 5 seconds. */
+const goneMs = 5500;
 
 export interface PostgresOptions {
   readonly address: PostgresAddress;
@@ -47,6 +49,7 @@ export interface PostgresOptions {
   readonly isCopy?: boolean;
   readonly notices?: Notices;
   readonly log?: PresenceParts["log"];
+  readonly deadlines?: Deadlines;
 }
 
 /** What all servers of a ledger have in common, and what this one tells the others. */
@@ -66,10 +69,12 @@ const ignore = (): void => {};
 /** One process's share of the database. It outlives the stores that it opens, one after the other. */
 export class Postgres implements OtherWriters {
   readonly processId: string = randomBytes(16).toHex();
+  /** The places where erased bytes can stay. */
+  readonly remnants: typeof remnants = remnants;
   readonly journal: PostgresJournal;
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
-  readonly #options: Required<PostgresOptions>;
+  readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;
   readonly #presence: Presence;
   readonly #hints: Hints;
   /** Logs that this process could not discard. */
@@ -156,6 +161,7 @@ export class Postgres implements OtherWriters {
     const presence = this.#presence;
     const database = new Database({
       ...this.#options,
+      processId: this.processId,
       arrive: async (connection, primary) => {
         await migrate(connection.query, this.#options.mayCreate && presence.ledgerId === undefined);
         this.#hints.listen(connection, await presence.arrive(connection.query, primary));
@@ -213,37 +219,52 @@ export class Postgres implements OtherWriters {
     const query = this.#lane("signal");
     const claim = [this.processId, describe(), name, keyList(publicKeys), keyList(retired)];
     const [refusal, has] = theRow(
-      await query<["copying" | "key" | "name" | null, string]>(
+      await query<["copying" | "key" | "name" | null, string | null]>(
         "SELECT * FROM ledger.serve($1, $2, $3, $4, $5)",
         ...claim,
       ),
     );
     const why = {
-      copying: copyUnfinished,
+      copying: copyingText(has),
       key: `its ledger signs with another key than that in ${keyFile}; give every server the same file with --key-file`,
       name: `its other servers sign as ${has}, and this one would as ${name}; give every server the same --log-name and --node-name`,
     };
     if (refusal !== null)
       throw new StoreOpenError("io", `Cannot use ${this.#database?.name}: ${why[refusal]}`);
     this.#presence.describe = describe;
+    this.#presence.publicKeys = publicKeys;
     await this.announce();
   }
 
-  /** Gives the database the identity of another ledger, and keeps servers out. False if one is there. Rejects with StoreError. */
-  async beginCopy(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<boolean> {
-    const [isFree] = theRow(
-      await this.execute<[boolean]>("SELECT ledger.begin_copy($1, $2)", ledgerId, keyList(publicKeys)),
-    );
-    if (isFree) this.#presence.ledgerId = ledgerId;
-    return isFree;
+  /** Connects as `open` does, and rejects with StoreOpenError if the ledger has a server. */
+  async openUnused(): Promise<PostgresStore> {
+    const store = await this.open();
+    try {
+      for (
+        const endMs = performance.now() + goneMs;
+        (await this.journal.servers()).length > 0;
+        await Bun.sleep(250)
+      )
+        this.#requireUnused(performance.now() < endMs);
+      return store;
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
   }
 
-  /** From now on its servers sign in a new generation, and new ones need one of these keys. Rejects with StoreError. */
+  /** These three are described in `offline-changes.ts`. They reject with StoreError, or with StoreOpenError if a server runs. */
+  async beginCopy(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void> {
+    this.#requireUnused(await beginCopy(this.execute, ledgerId, publicKeys));
+    this.#presence.ledgerId = ledgerId;
+  }
+
   async beginGeneration(publicKeys: readonly Uint8Array[]): Promise<void> {
-    await this.execute(
-      "UPDATE ledger.ledger SET keys = $1, retired = '{}' RETURNING ledger.begin_generation()",
-      keyList(publicKeys),
-    );
+    this.#requireUnused(await beginGeneration(this.execute, publicKeys));
+  }
+
+  async markMoved(place: string): Promise<void> {
+    this.#requireUnused(await markMoved(this.execute, place));
   }
 
   /** Tells the others now, and not with the next heartbeat, how this server is described. Rejects with StoreError. */
@@ -254,6 +275,12 @@ export class Postgres implements OtherWriters {
   /** The server is about to end: calls that still wait for the database fail now, so that their clients are told. */
   stopWaiting(): void {
     if (this.#database !== undefined && this.#database.silentMs > 100) this.#database.close();
+  }
+
+  #requireUnused(isUnused: boolean): void {
+    if (isUnused) return;
+    const why = `a server has ${this.#database?.name} open; stop all of its servers, and try again`;
+    throw new StoreOpenError("locked", why);
   }
 
   async #commit(database: Database, commit: Commit): Promise<CommitOutcome> {
@@ -292,7 +319,8 @@ export class Postgres implements OtherWriters {
   async #beat(database: Database): Promise<number> {
     const { notices } = this.#options;
     // Settings change while a server runs, and a pooler may lead to another one without closing a connection.
-    const promises = await promisesOf(database.signal);
+    const promises =
+      (await this.#presence.whyReplaced(database.signal)) ?? (await promisesOf(database.signal, database));
     if (typeof promises === "string") database.drop(promises);
     else if (promises.startedAt !== database.primary?.startedAt) database.drop("another server answers");
     else await this.#presence.beat(database.signal, promises);
@@ -350,10 +378,6 @@ export class Postgres implements OtherWriters {
       this.#database?.[name](text, ...values) ??
       Promise.reject(new StoreError("closed", "the storage is not open"));
   }
-}
-
-function keyList(publicKeys: readonly Uint8Array[]): string {
-  return array(publicKeys.map((key) => key.toHex()));
 }
 
 const noHints = `none arrive from the database, so watches poll every ${pollMs.without} ms; connect without a pooler of transactions`;

@@ -9,8 +9,10 @@ import { assert } from "../../core/assert.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { StoreError, type StoreNews } from "../../ledger/store-port.ts";
+import { movedText } from "../copy-marks.ts";
 import { copyUnfinished } from "../data-directory.ts";
 import type { Query } from "./connection.ts";
+import { keyList, movedPlace } from "./offline-changes.ts";
 import type { Primary, Promises } from "./primary.ts";
 import { steps } from "./schema.ts";
 
@@ -35,6 +37,8 @@ export class Presence {
   damage = "";
   /** Set once this process is a server. */
   describe: (() => string) | undefined;
+  /** The keys that it has begun to serve with. */
+  publicKeys: readonly Uint8Array[] = [];
   ledgerId: Uint8Array | undefined;
   /** The one that it was connected to last. */
   primary: Primary | undefined;
@@ -57,14 +61,18 @@ export class Presence {
   /** The first statements on a primary. Returns the channel of hints. */
   async arrive(query: Query, primary: Primary): Promise<string> {
     const { processId, isCopy, log, news } = this.#parts;
-    const [id, channel, isCopying] = theRow(
-      await query<[Buffer, string, boolean]>("SELECT id, channel, is_copying FROM ledger.ledger"),
+    const [id, channel, isCopying, name] = theRow(
+      await query<[Buffer, string, boolean, string | null]>(
+        "SELECT id, channel, is_copying, name FROM ledger.ledger",
+      ),
     );
-    if (isCopying && !isCopy) throw new Error(copyUnfinished);
+    if (isCopying && !isCopy && movedPlace(isCopying, name) === undefined) throw new Error(copyUnfinished);
     if (!sameBytes((this.ledgerId ??= new Uint8Array(id)), id))
       throw new Error(
         "it holds another ledger than before; if that is the right one, start this server again",
       );
+    const refusal = await this.whyReplaced(query);
+    if (refusal !== undefined) throw new Error(refusal);
     const doubts = primary.timeline > (this.primary ?? primary).timeline && this.durability.copies === 1;
     const known = [processId, this.acknowledged, this.#generation, primary.timeline, doubts];
     const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4, $5)", ...known));
@@ -76,6 +84,21 @@ export class Presence {
     await this.beat(query, primary);
     news()?.reconnected();
     return channel;
+  }
+
+  /** A server that stood still or was cut off is taken for gone. Returns why it may not go on, if a command has run meanwhile. */
+  async whyReplaced(query: Query): Promise<string | undefined> {
+    if (this.describe === undefined) return undefined;
+    const [isCopying, name, hasKey] = theRow(
+      await query<[boolean, string | null, boolean]>(
+        "SELECT is_copying, name, keys = '{}' OR keys && $1 FROM ledger.ledger",
+        keyList(this.publicKeys),
+      ),
+    );
+    if (isCopying) return copyingText(name);
+    return hasKey
+      ? undefined
+      : "its ledger has got another key; start this server again with that --key-file";
   }
 
   /** Says that this process is still there, and learns what has changed. */
@@ -121,6 +144,12 @@ export class Presence {
       );
     this.#hasWarned = isAtRisk;
   }
+}
+
+/** Returns why a ledger with this `name` and `is_copying` set is not served. */
+export function copyingText(name: string | null): string {
+  const place = movedPlace(true, name);
+  return place === undefined ? copyUnfinished : movedText(place);
 }
 
 const standbyAway =

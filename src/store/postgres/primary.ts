@@ -6,6 +6,7 @@
 
 import { asError } from "../../core/errors.ts";
 import type { OtherWriters } from "../../ledger/store-port.ts";
+import type { Backends } from "./backends.ts";
 import { Connection, type Query, sqlState } from "./connection.ts";
 import type { Endpoint } from "./endpoints.ts";
 
@@ -19,6 +20,8 @@ export interface Primary extends Promises {
   readonly endpoint: Endpoint;
   /** Grows with each promotion; 0 if the server does not tell. */
   readonly timeline: number;
+  /** How many statements of this process it had been busy with for a second or more when it was asked. */
+  readonly slowStatements: number;
 }
 
 const versionMin = 14;
@@ -27,26 +30,41 @@ const othersMs = 300;
 
 const settings = [
   ...["server_version_num", "fsync", "synchronous_commit", "synchronous_standby_names"],
-  ...["transaction_read_only", "transaction_isolation"],
+  ...["transaction_read_only", "transaction_isolation", "bytea_output", "session_replication_role"],
 ];
 const promisesSql = `SELECT pg_is_in_recovery(), extract(epoch FROM pg_postmaster_start_time())::text,
   ${settings.map((name) => `current_setting('${name}')`).join(", ")}`;
 
+/** The client reads bytes in no other text form, and the connection that listens is always idle. */
+const sessionSettings = { bytea_output: "hex", idle_session_timeout: "0" };
+const otherSettingsSql = `SELECT 1 WHERE ${Object.entries(sessionSettings)
+  .map(([name, value]) => `current_setting('${name}', true) <> '${value}'`)
+  .join(" OR ")}`;
+
+const forRole = "for the server, or with ALTER ROLE for the ledger's role";
+const escapedBytes = `it has bytea_output=escape, and the connection cannot choose otherwise; set bytea_output=hex ${forRole}`;
+
 /** Returns what a server promises, or why the ledger cannot be kept there. */
-export async function promisesOf(query: Query): Promise<Promises | string> {
+export async function promisesOf(
+  query: Query,
+  { hasDurableStorage }: Pick<Endpoint, "hasDurableStorage">,
+): Promise<Promises | string> {
   const [row] = await query<[boolean, ...string[]]>(promisesSql);
-  const [isStandby, startedAt = "", version, fsync, commit = "", standbys = "", readOnly, isolation] =
-    row ?? [];
+  const [isStandby, startedAt = "", version, fsync, commit = "", standbys = "", ...ofSession] = row ?? [];
+  const [readOnly, isolation, byteaOutput, replicationRole] = ofSession;
   const major = Math.floor(Number(version) / 10_000);
   const loses = "so that a crash loses entries that were acknowledged";
-  const forRole = "for the server, or with ALTER ROLE for the ledger's role";
   if (isStandby === true) return "it is a standby; the address must name the primary too";
   if (major < versionMin) return `it is PostgreSQL ${major}; use ${versionMin} or later`;
-  if (fsync === "off") return `it has fsync=off, ${loses}; set fsync=on`;
+  if (fsync === "off" && !hasDurableStorage)
+    return `it has fsync=off, ${loses}; set fsync=on, or add durable_storage=true to the address if its storage keeps each commit without fsync, as Neon's does`;
   if (commit === "off") return `it has synchronous_commit=off, ${loses}; set it to on ${forRole}`;
   if (readOnly === "on") return `it is read-only; set default_transaction_read_only=off ${forRole}`;
   if (isolation !== "read committed")
     return `its transactions are ${isolation}; set default_transaction_isolation='read committed' ${forRole}`;
+  if (byteaOutput !== "hex") return escapedBytes;
+  if (replicationRole === "replica")
+    return `it has session_replication_role=replica, so that triggers do not fire and erasures are missed; set it to origin ${forRole}`;
   return { startedAt, durability: durabilityOf(commit, standbys) };
 }
 
@@ -62,12 +80,14 @@ export function durabilityOf(commit: string, standbys: string): Promises["durabi
 /** Asks all hosts at once. One that does not answer delays nobody: its answer is taken by a later look. */
 export class PrimaryFinder {
   readonly #endpoints: readonly Endpoint[];
+  readonly #backends: Backends;
   readonly #asked = new Map<Endpoint, Promise<void>>();
   readonly #answers = new Map<Endpoint, Primary | string>();
   #timeline = 0;
 
-  constructor(endpoints: readonly Endpoint[]) {
+  constructor(endpoints: readonly Endpoint[], backends: Backends) {
     this.#endpoints = endpoints;
+    this.#backends = backends;
   }
 
   /** Why no host will do; undefined as long as one has never answered. */
@@ -83,7 +103,7 @@ export class PrimaryFinder {
   async look(): Promise<Primary | undefined> {
     for (const endpoint of this.#endpoints) {
       if (this.#asked.has(endpoint)) continue;
-      const asking = ask(endpoint).then((answer) => {
+      const asking = ask(endpoint, this.#backends).then((answer) => {
         this.#answers.set(endpoint, answer);
         this.#asked.delete(endpoint);
       });
@@ -111,7 +131,7 @@ const remedies: Readonly<Record<string, string>> = {
   "28P01": "give the password by --store-password-file, PGPASSWORD or ~/.pgpass",
   "28000": "check the user, sslmode and the server's pg_hba.conf",
   "3D000": "create it with CREATE DATABASE",
-  "53300": "each server needs 7 connections: raise max_connections, or the limit of the role",
+  "53300": "each server needs 7 connections, and at times 9: raise max_connections, or the limit of the role",
   "42P05": "behind a pooler of transactions add prepare=false to the address",
   "26000": "behind a pooler of transactions add prepare=false to the address",
   "55P03": "another session uses the table, such as pg_dump; try again when it has ended",
@@ -122,8 +142,9 @@ const remedies: Readonly<Record<string, string>> = {
 /** Returns an error of the client in words, with what to do about it. */
 export function failureText(error: unknown): string {
   const { message } = asError(error);
-  const code = error instanceof Error && "code" in error ? String(error.code) : "";
-  const ofNetwork = /TLS|CERT|SSL|VERIFY|BINDING/.test(code)
+  const code = codeOf(error);
+  if (code.endsWith("BYTEA_FORMAT")) return escapedBytes;
+  const ofNetwork = isOfTls(error)
     ? "check sslmode, sslrootcert, sslcert, sslkey and channel_binding"
     : "check host and port, and that it runs";
   const state = sqlState(error);
@@ -131,16 +152,48 @@ export function failureText(error: unknown): string {
   return remedy === undefined ? message : `${message}; ${remedy}`;
 }
 
-async function ask(endpoint: Endpoint): Promise<Primary | string> {
+function codeOf(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : "";
+}
+
+function isOfTls(error: unknown): boolean {
+  return /TLS|CERT|SSL|VERIFY|BINDING|EPROTO/.test(codeOf(error));
+}
+
+/** The `endpoint` of the answer is the way of connecting that the host has accepted. */
+async function ask(endpoint: Endpoint, backends: Backends): Promise<Primary | string> {
+  try {
+    const [answer, needsSettings] = await askOnce(endpoint, backends);
+    if (!needsSettings) return answer;
+    // A pooler refuses them, and then the first answer holds.
+    return await askOnce(endpoint.with({ settings: sessionSettings }), backends).then(
+      ([second]) => second,
+      () => answer,
+    );
+  } catch (error) {
+    const why = failureText(error);
+    const isRefused = isOfTls(error) || sqlState(error) === "28000";
+    if (!isRefused || !endpoint.mayOmitTls) return why;
+    const plain = await ask(endpoint.with({ omitsTls: true }), backends);
+    return typeof plain === "string" && plain !== why ? `${why}. Without TLS: ${plain}` : plain;
+  }
+}
+
+/** Rejects with the error of the client. */
+async function askOnce(
+  endpoint: Endpoint,
+  backends: Backends,
+): Promise<[answer: Primary | string, needsSettings: boolean]> {
   let connection: Connection | undefined;
   const late = setTimeout(() => connection?.close(), endpoint.connectMs + 1000);
   try {
     connection = new Connection(endpoint);
-    const promises = await promisesOf(connection.query);
-    if (typeof promises === "string") return promises;
-    return { ...promises, endpoint, timeline: await timelineOf(connection.query) };
-  } catch (error) {
-    return failureText(error);
+    const promises = await promisesOf(connection.query, endpoint);
+    const needsSettings = (await connection.query(otherSettingsSql)).length > 0;
+    if (typeof promises === "string") return [promises, needsSettings];
+    const timeline = await timelineOf(connection.query);
+    const slowStatements = await backends.countSlow(connection.query);
+    return [{ ...promises, endpoint, timeline, slowStatements }, needsSettings];
   } finally {
     clearTimeout(late);
     connection?.close();

@@ -42,9 +42,9 @@ export async function migrate(query: Query, mayCreate: boolean, wanted = steps):
       (sql, i) => `INSERT INTO ledger.migration VALUES (${i + 1}, '${checksums[i]}');\n${sql}`,
     );
     try {
-      // One message is one transaction, which ends without another word from this process.
+      // One message is one transaction, which ends without another word from this process, also if that has stopped waiting.
       await query(
-        `SELECT pg_advisory_xact_lock(${lockNumber});${length === 0 ? beginning : ""}${rest.slice(length).join("\n")}`,
+        `SET LOCAL client_connection_check_interval = 0; SELECT pg_advisory_xact_lock(${lockNumber});${length === 0 ? beginning : ""}${rest.slice(length).join("\n")}`,
       );
       return;
     } catch (error) {

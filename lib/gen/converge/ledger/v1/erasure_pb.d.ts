@@ -80,12 +80,39 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
      * @generated from field: repeated converge.ledger.v1.PendingNode pending = 5;
      */
     pending: PendingNode[];
+    /**
+     * Places in the storage where the erased bytes can stay until the operator acts, though no call returns them. Empty for a data
+     * directory, whose files are wiped; never empty on PostgreSQL.
+     *
+     * @generated from field: repeated converge.ledger.v1.Remnant remnants = 6;
+     */
+    remnants: Remnant[];
 };
 /**
  * Describes the message converge.ledger.v1.EraseResponse.
  * Use `create(EraseResponseSchema)` to create a new message.
  */
 export declare const EraseResponseSchema: GenMessage<EraseResponse>;
+/**
+ * @generated from message converge.ledger.v1.Remnant
+ */
+export type Remnant = Message<"converge.ledger.v1.Remnant"> & {
+    /**
+     * @generated from field: string place = 1;
+     */
+    place: string;
+    /**
+     * How the bytes are removed from there.
+     *
+     * @generated from field: string remedy = 2;
+     */
+    remedy: string;
+};
+/**
+ * Describes the message converge.ledger.v1.Remnant.
+ * Use `create(RemnantSchema)` to create a new message.
+ */
+export declare const RemnantSchema: GenMessage<Remnant>;
 /**
  * @generated from message converge.ledger.v1.PendingNode
  */
@@ -151,7 +178,8 @@ export declare const ErasureService: GenService<{
         output: typeof EraseResponseSchema;
     };
     /**
-     * Gives free space in the storage of this server back to the disk. Appends wait meanwhile.
+     * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased
+     * bytes from the files of the table, and reads and appends of all servers wait.
      *
      * @generated from rpc converge.ledger.v1.ErasureService.Compact
      */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/erasure.proto.
  */
 export const file_converge_ledger_v1_erasure: GenFile = /*@__PURE__*/
-  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSKZAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZSIoCgtQZW5kaW5nTm9kZRIMCgRub2RlGAEgASgJEgsKA3doeRgCIAEoCSIQCg5Db21wYWN0UmVxdWVzdCI8Cg9Db21wYWN0UmVzcG9uc2USFAoMYnl0ZXNfYmVmb3JlGAEgASgEEhMKC2J5dGVzX2FmdGVyGAIgASgEMrIBCg5FcmFzdXJlU2VydmljZRJMCgVFcmFzZRIgLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlcXVlc3QaIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZRJSCgdDb21wYWN0EiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbXBhY3RSZXF1ZXN0GiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbXBhY3RSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQysgEKDkVyYXN1cmVTZXJ2aWNlEkwKBUVyYXNlEiAuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVxdWVzdBohLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlc3BvbnNlElIKB0NvbXBhY3QSIi5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlcXVlc3QaIy5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * @generated from message converge.ledger.v1.EraseRequest
@@ -102,6 +102,14 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
    * @generated from field: repeated converge.ledger.v1.PendingNode pending = 5;
    */
   pending: PendingNode[];
+
+  /**
+   * Places in the storage where the erased bytes can stay until the operator acts, though no call returns them. Empty for a data
+   * directory, whose files are wiped; never empty on PostgreSQL.
+   *
+   * @generated from field: repeated converge.ledger.v1.Remnant remnants = 6;
+   */
+  remnants: Remnant[];
 };
 
 /**
@@ -110,6 +118,30 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
  */
 export const EraseResponseSchema: GenMessage<EraseResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_erasure, 1);
+
+/**
+ * @generated from message converge.ledger.v1.Remnant
+ */
+export type Remnant = Message<"converge.ledger.v1.Remnant"> & {
+  /**
+   * @generated from field: string place = 1;
+   */
+  place: string;
+
+  /**
+   * How the bytes are removed from there.
+   *
+   * @generated from field: string remedy = 2;
+   */
+  remedy: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Remnant.
+ * Use `create(RemnantSchema)` to create a new message.
+ */
+export const RemnantSchema: GenMessage<Remnant> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 2);
 
 /**
  * @generated from message converge.ledger.v1.PendingNode
@@ -133,7 +165,7 @@ export type PendingNode = Message<"converge.ledger.v1.PendingNode"> & {
  * Use `create(PendingNodeSchema)` to create a new message.
  */
 export const PendingNodeSchema: GenMessage<PendingNode> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 2);
+  messageDesc(file_converge_ledger_v1_erasure, 3);
 
 /**
  * @generated from message converge.ledger.v1.CompactRequest
@@ -146,7 +178,7 @@ export type CompactRequest = Message<"converge.ledger.v1.CompactRequest"> & {
  * Use `create(CompactRequestSchema)` to create a new message.
  */
 export const CompactRequestSchema: GenMessage<CompactRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 3);
+  messageDesc(file_converge_ledger_v1_erasure, 4);
 
 /**
  * @generated from message converge.ledger.v1.CompactResponse
@@ -168,7 +200,7 @@ export type CompactResponse = Message<"converge.ledger.v1.CompactResponse"> & {
  * Use `create(CompactResponseSchema)` to create a new message.
  */
 export const CompactResponseSchema: GenMessage<CompactResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 4);
+  messageDesc(file_converge_ledger_v1_erasure, 5);
 
 /**
  * Errors are as described for converge.context.v1.ContextService.
@@ -188,7 +220,8 @@ export const ErasureService: GenService<{
     output: typeof EraseResponseSchema;
   },
   /**
-   * Gives free space in the storage of this server back to the disk. Appends wait meanwhile.
+   * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased
+   * bytes from the files of the table, and reads and appends of all servers wait.
    *
    * @generated from rpc converge.ledger.v1.ErasureService.Compact
    */

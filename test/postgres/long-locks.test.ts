@@ -1,0 +1,82 @@
+import { SQL } from "bun";
+import { expect, test } from "bun:test";
+import type { Deadlines } from "../../src/store/postgres/database.ts";
+import { Postgres, type PostgresStore } from "../../src/store/postgres/postgres-store.ts";
+import { until } from "../support/until.ts";
+import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
+import { describePostgres, type Opened } from "./with-postgres.ts";
+
+async function openWith(url: string, deadlines: Deadlines): Promise<Opened> {
+  const postgres = new Postgres({ address: { url, env: {} }, mayCreate: true, deadlines });
+  const store = await postgres.open();
+  return { postgres, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** Holds the lock that `compact` takes. */
+async function lockEntries(url: string): Promise<AsyncDisposable> {
+  const client = new SQL(url, { max: 1 });
+  await client.unsafe("BEGIN; LOCK TABLE ledger.entry");
+  return client;
+}
+
+function read(store: PostgresStore, log: number): Promise<unknown> {
+  return store
+    .read({ log, after: 0, through: 1, entriesMax: 1, bytesMax: 1 })
+    .catch((error: Error) => error.message);
+}
+
+describePostgres("a long lock", (server) => {
+  const waiting = async (url: string, condition = "true"): Promise<unknown[]> => {
+    const text = `SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND ${condition}`;
+    return (await server().sql(text, url)).flat();
+  };
+
+  test("makes calls fail, and costs no connection", async () => {
+    const url = await server().newDatabase();
+    await using opened = await openWith(url, { patienceMs: 200, lostMs: 4000 });
+    {
+      await using _ = await lockEntries(url);
+      for (const logs of [[1, 2, 3], [4]])
+        for (const answer of await Promise.all(logs.map((log) => read(opened.store, log))))
+          expect(answer).toContain("waits for a lock");
+      await until("the same statements outlast the deadline", async () => {
+        return (await waiting(url, "query_start < now() - interval '5 seconds'")).length === 3;
+      });
+      expect(opened.postgres.reading.reconnects).toBe(0);
+    }
+    await until("reads work again", async () => Array.isArray(await read(opened.store, 1)));
+  });
+
+  test.skipIf(lacksPgBouncer)(
+    "behind a pooler keeps no backend of a lost connection (needs pgbouncer)",
+    async () => {
+      const url = await server().newDatabase();
+      await using pooler = await startPgBouncer(url);
+      await using opened = await openWith(pooler.url, { patienceMs: 60_000, lostMs: 500 });
+      await using lock = await lockEntries(url);
+      const reading = read(opened.store, 1);
+      const [first] = await until("it waits", async () => {
+        const pids = await waiting(url);
+        return pids.length > 0 && pids;
+      });
+      await until(
+        "it waits in another backend",
+        async () => (await waiting(url, `pid <> ${Number(first)}`)).length > 0,
+      );
+      expect(await waiting(url)).not.toContain(first);
+      await lock[Symbol.asyncDispose]();
+      expect(await reading).toEqual([]);
+    },
+  );
+
+  test("keeps no backend of a server that has ended", async () => {
+    const url = await server().newDatabase();
+    const { store } = await openWith(url, { patienceMs: 60_000, lostMs: 60_000 });
+    await using _ = await lockEntries(url);
+    const reading = read(store, 1);
+    await until("it waits", async () => (await waiting(url)).length === 1);
+    await store.abort();
+    expect(await reading).toContain("does not answer");
+    await until("it has left", async () => (await waiting(url)).length === 0);
+  });
+});
