@@ -5,23 +5,21 @@
  */
 
 import { create, toBinary } from "@bufbuild/protobuf";
-import { compareCodePoints } from "../core/entry.ts";
-import { limits } from "../core/limits.ts";
 import {
   type File,
   FileSchema,
   IndexSchema,
   PieceSchema,
-  PositionSchema,
   type SavedLog,
 } from "../gen/converge/backup/v1/files_pb.ts";
 import type { BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
+import { nodeLogId } from "../ledger/store-port.ts";
+import { reusablePieceName } from "./file-names.ts";
 import { sha256Hex } from "./manifest.ts";
-import type { Place } from "./places/place.ts";
+import { describedPiece, fullness } from "./piece-size.ts";
+import { type Place, tidy } from "./places/place.ts";
 import { runBytes } from "./runs.ts";
 
-/** Keeps a piece bounded also when tombstones are longer than the entries were. */
-const pieceEntries = 32_768;
 const indexLogs = 10_000;
 
 export class FileWriter {
@@ -29,9 +27,12 @@ export class FileWriter {
   bytes = 0;
   readonly #place: Place;
   readonly #run: string;
-  readonly #names: string[] = [];
+  #count = 0;
+  /** The files that no later run can use, and the pieces that it can. */
+  readonly #ownNames: string[] = [];
+  readonly #reusableNames: string[] = [];
   #runs: BackupRun[] = [];
-  #held = { bytes: 0, entries: 0 };
+  #held = { unpackedBytes: 0, entries: 0 };
   readonly #pieces: File[] = [];
   #writing: Promise<unknown> = Promise.resolve();
 
@@ -42,9 +43,9 @@ export class FileWriter {
 
   async add(run: BackupRun): Promise<void> {
     this.#runs.push(run);
-    this.#held.bytes += runBytes(run);
+    this.#held.unpackedBytes += runBytes(run);
     this.#held.entries += run.entries.length;
-    if (this.#held.bytes >= limits.backupPieceBytes || this.#held.entries >= pieceEntries) await this.#send();
+    if (fullness(this.#held) >= 1) await this.#send();
   }
 
   /** Returns the pieces with what was added since the last call. */
@@ -55,16 +56,7 @@ export class FileWriter {
   }
 
   async piece(runs: BackupRun[]): Promise<File> {
-    const ends = runs
-      .toSorted((a, b) => compareCodePoints(a.contextId, b.contextId))
-      .flatMap(({ contextId, after, entries }) =>
-        [1, entries.length].map((count) => ({ contextId, sequence: after + BigInt(count) })),
-      );
-    const file = await this.file(
-      "piece",
-      await Bun.zstdCompress(toBinary(PieceSchema, create(PieceSchema, { runs }))),
-    );
-    return { ...file, first: create(PositionSchema, ends[0]), last: create(PositionSchema, ends.at(-1)) };
+    return describedPiece(await this.file("piece", await pack(runs)), runs);
   }
 
   /** Those of `before` that would be written again are kept. */
@@ -79,28 +71,46 @@ export class FileWriter {
     return files;
   }
 
-  async file(kind: "piece" | "index" | "key", bytes: Uint8Array): Promise<File> {
-    const name = `${this.#run}-${this.#names.length + 1}.${kind}`;
-    this.#names.push(name);
+  file(kind: "piece" | "index" | "key", bytes: Uint8Array): Promise<File> {
+    const name = `${this.#run}-${++this.#count}.${kind}`;
+    this.#ownNames.push(name);
+    return this.#write(name, bytes);
+  }
+
+  /** Deletes the files that no later run can use, or all. Tells if the place is known to have no file of this writer then. */
+  async discard(which: "unusable" | "all"): Promise<boolean> {
+    await this.#writing.catch(() => {});
+    const isAll = which === "all" || this.#reusableNames.length === 0;
+    return (await tidy(this.#place, [...this.#ownNames, ...(isAll ? this.#reusableNames : [])])) && isAll;
+  }
+
+  async #reusablePiece(runs: BackupRun[]): Promise<File> {
+    const name = reusablePieceName(this.#run, ++this.#count);
+    this.#reusableNames.push(name);
+    return describedPiece(await this.#write(name, await pack(runs)), runs);
+  }
+
+  async #write(name: string, bytes: Uint8Array): Promise<File> {
     await this.#place.write(name, bytes);
     this.bytes += bytes.length;
     return create(FileSchema, { name, bytes: bytes.length, sha256: sha256Hex(bytes) });
-  }
-
-  /** Deletes all that was written. */
-  async discard(): Promise<void> {
-    await this.#writing.catch(() => {});
-    await this.#place.remove(this.#names);
   }
 
   /** The next piece is fetched while this one is written. */
   async #send(): Promise<void> {
     await this.#writing;
     if (this.#runs.length === 0) return;
-    this.#writing = this.piece(this.#runs).then((file) => this.#pieces.push(file));
+    // The next run may use another node, which has another log of logs.
+    const isNodeLog = this.#runs[0]?.contextId === nodeLogId;
+    const writing = isNodeLog ? this.piece(this.#runs) : this.#reusablePiece(this.#runs);
+    this.#writing = writing.then((file) => this.#pieces.push(file));
     // The next call learns of a failure.
     this.#writing.catch(() => {});
     this.#runs = [];
-    this.#held = { bytes: 0, entries: 0 };
+    this.#held = { unpackedBytes: 0, entries: 0 };
   }
+}
+
+function pack(runs: BackupRun[]): Promise<Uint8Array> {
+  return Bun.zstdCompress(toBinary(PieceSchema, create(PieceSchema, { runs })));
 }

@@ -14,8 +14,9 @@ import { type File, PieceSchema } from "../gen/converge/backup/v1/files_pb.ts";
 import { type Head, nodeLogId, type Store, type WholeStore } from "../ledger/store-port.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
 import type { Progress } from "./backup-tools.ts";
+import { newestSmall } from "./piece-merger.ts";
 import { rowsOf } from "./runs.ts";
-import { damaged, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
+import { damaged, readChecked, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
 
 interface Filling {
   readonly backup: SavedBackup;
@@ -82,9 +83,12 @@ async function copyPieces(
     damaged(place, `entry ${sequence} of ${logText(contextId)}`, problem),
   );
   const rank = ({ first }: File): number => Number(first?.contextId === nodeLogId);
+  // A backup that runs meanwhile may merge these.
+  const readEarly = new Map<File, Uint8Array>();
+  for (const file of newestSmall(manifest.pieces)) readEarly.set(file, await readChecked(place, file));
   let done = 0;
   for (const file of manifest.pieces.toSorted((a, b) => rank(a) - rank(b))) {
-    for (const run of (await readPacked(place, file, PieceSchema)).runs) {
+    for (const run of (await readPacked(place, file, PieceSchema, readEarly.get(file))).runs) {
       const { contextId } = run;
       const log = logs.get(contextId);
       if (log === undefined) throw damaged(place, file.name, `${logText(contextId)} is not in the index`);

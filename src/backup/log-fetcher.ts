@@ -57,6 +57,8 @@ export class LogFetcher {
   /** The records among what was fetched. */
   readonly erasures: Erasures = new Map();
   readonly #parts: FetcherParts;
+  /** The jobs that reused runs have begun, by context id. */
+  readonly #begun = new Map<string, Job>();
 
   constructor(parts: FetcherParts) {
     this.#parts = parts;
@@ -83,8 +85,17 @@ export class LogFetcher {
     }
   }
 
+  /** Takes a run that is in the place already. Call {@link fetch} for its log afterwards. */
+  reuse(wanted: WantedLog, run: BackupRun): void {
+    const job = this.#jobOf(wanted);
+    this.#begun.set(wanted.contextId, job);
+    this.#extend(job, run);
+  }
+
   #jobOf(wanted: WantedLog): Job {
     const { contextId, createdAtNs, lamport } = wanted;
+    const begun = this.#begun.get(contextId);
+    if (begun !== undefined) return begun;
     const log = this.#parts.logs.get(contextId) ?? create(SavedLogSchema, { contextId, createdAtNs });
     if (lamport > log.lamport) log.lamport = lamport;
     this.#parts.logs.set(contextId, log);
@@ -92,23 +103,28 @@ export class LogFetcher {
   }
 
   async #take(job: Job, page: BackupPage | undefined): Promise<number> {
-    const { hasher, heads, writer } = this.#parts;
+    const { hasher, writer } = this.#parts;
     const { log } = job;
     const isStuck = page?.run?.entries.length === 0 && log.size < endOf(job);
     if (page?.run?.contextId !== log.contextId || page.run.after !== log.size || isStuck)
       throw unusable(log, Number(log.size) + 1, "it was not sent");
     const { run, root, generation } = page;
     if (run.entries.length > 0) {
-      this.#judge(job, run);
-      const grown = heads.extend({ size: Number(log.size), subtrees: log.frontier }, run);
-      log.size = BigInt(grown.size);
-      log.frontier = grown.subtrees;
+      this.#extend(job, run);
       await writer.add(run);
     }
     if (!sameBytes(rootOf(log, hasher), root))
       throw otherHistory(log.contextId, "its history is another one");
     log.generation = generation;
     return run.entries.length;
+  }
+
+  #extend(job: Job, run: BackupRun): void {
+    const { log } = job;
+    this.#judge(job, run);
+    const grown = this.#parts.heads.extend({ size: Number(log.size), subtrees: log.frontier }, run);
+    log.size = BigInt(grown.size);
+    log.frontier = grown.subtrees;
   }
 
   #judge({ log, open }: Job, run: BackupRun): void {
@@ -151,6 +167,16 @@ function fitting(jobs: readonly Job[]): readonly Job[] {
     return false;
   });
   return end === -1 ? jobs : jobs.slice(0, end);
+}
+
+/** Returns the first ranges: as many as fit in a request. */
+export function rangesThatFit<Range extends { readonly contextId: string }>(
+  ranges: readonly Range[],
+): Range[] {
+  let asked = 2 * rangeBytes;
+  return ranges
+    .slice(0, limits.backupLogsPerCall)
+    .filter(({ contextId }) => (asked += rangeBytes + utf8Length(contextId)) <= limits.smallRequestBytesMax);
 }
 
 function unusable({ contextId }: SavedLog, sequence: number, problem = "it cannot be read"): Error {

@@ -11,7 +11,7 @@ import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { numberOf, ofKind } from "./file-names.ts";
-import { hasCode, type ListedFile, type Place } from "./places/place.ts";
+import { hasCode, type ListedFile, type Place, tidy } from "./places/place.ts";
 
 const aliveMs = 10_000;
 const goneMs = 60_000;
@@ -53,11 +53,13 @@ export async function lockPlace(place: Place): Promise<PlaceLock> {
 }
 
 function held(place: Place, run: string, number: number): PlaceLock {
-  let beating = Promise.resolve();
+  const released = new AbortController();
+  let beating: Promise<void> | undefined;
   const timer = setInterval(() => {
-    beating = beating
-      .then(() => place.write(`${run}.alive`, encodeUtf8(new Date().toISOString())))
-      .catch(() => {});
+    beating ??= place
+      .write(`${run}.alive`, encodeUtf8(new Date().toISOString()), released.signal)
+      .catch(() => {})
+      .finally(() => (beating = undefined));
   }, aliveMs);
   return {
     number,
@@ -68,9 +70,10 @@ function held(place: Place, run: string, number: number): PlaceLock {
     },
     async [Symbol.asyncDispose]() {
       clearInterval(timer);
+      released.abort();
       await beating;
       // A lock that stays expires.
-      await place.remove([`${run}.alive`, `${run}.lock`]).catch(() => {});
+      await tidy(place, [`${run}.alive`, `${run}.lock`]);
     },
   };
 }

@@ -68,18 +68,22 @@ export async function readChecked(place: Place, { name, sha256 }: File): Promise
   throw damaged(place, name, "its bytes do not have the SHA-256 that the manifest names");
 }
 
+/** `known` is the result of an earlier {@link readChecked} of the file. */
 export async function readPacked<Schema extends DescMessage>(
   place: Place,
   file: File,
   schema: Schema,
+  known?: Uint8Array,
 ): Promise<MessageShape<Schema>> {
-  const packed = await readChecked(place, file);
-  return parsed(place, file.name, () => {
-    const { buffer, byteOffset, length } = zstdDecompressSync(packed, {
-      maxOutputLength: limits.backupFileBytesMax,
-    });
-    return fromBinary(schema, new Uint8Array(buffer, byteOffset, length));
+  const packed = known ?? (await readChecked(place, file));
+  return parsed(place, file.name, () => unpack(packed, schema));
+}
+
+export function unpack<Schema extends DescMessage>(packed: Uint8Array, schema: Schema): MessageShape<Schema> {
+  const { buffer, byteOffset, length } = zstdDecompressSync(packed, {
+    maxOutputLength: limits.backupFileBytesMax,
   });
+  return fromBinary(schema, new Uint8Array(buffer, byteOffset, length));
 }
 
 export function rootOf({ size, frontier }: SavedLog, hasher: Hasher): Hash {

@@ -17,14 +17,16 @@ import { formatKeyText, type NodeKeySet } from "../proofs/keys/ed25519.ts";
 import { readNodeKeys } from "../proofs/keys/node-keys.ts";
 import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import type { BackupServer, Progress } from "./backup-tools.ts";
-import { numberOf, ofKind } from "./file-names.ts";
+import { leftoverPieces, numberOf, ofKind } from "./file-names.ts";
 import { FileWriter } from "./file-writer.ts";
+import { reuseLeftovers } from "./leftover-pieces.ts";
 import { LogFetcher, otherHistory, type WantedLog } from "./log-fetcher.ts";
 import { LoggedHeads } from "./logged-heads.ts";
 import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest, sha256Hex } from "./manifest.ts";
 import { withoutErased } from "./piece-eraser.ts";
-import { lockPlace } from "./place-lock.ts";
-import type { Place } from "./places/place.ts";
+import { withSmallMerged } from "./piece-merger.ts";
+import { lockPlace, type PlaceLock } from "./place-lock.ts";
+import { hasCode, type ListedFile, type Place, tidy } from "./places/place.ts";
 import { type BackupSummary, openBackup, type SavedBackup, summaryOf } from "./saved-backup.ts";
 import { sealText } from "./seal.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
@@ -37,7 +39,7 @@ export interface BackupRequest {
 }
 
 export interface BackupResult extends BackupSummary {
-  /** Entries that the place did not have. */
+  /** Entries that the earlier backup did not have. */
   readonly added: number;
   readonly writtenBytes: number;
   /** On the server's machine. */
@@ -52,7 +54,8 @@ export async function takeBackup(
 ): Promise<BackupResult> {
   await refuseForeignFiles(place);
   await using lock = await lockPlace(place);
-  const before = await openBackup(place, await place.list(), hasher);
+  const files = await place.list();
+  const before = await openBackup(place, files, hasher);
   const { source, keyFile: serverKeyFile } = await request.server.beginBackup({});
   if (source === undefined) throw new Error("the server does not say which ledger it has");
   if (before?.manifest.source.memberIds.some((id) => source.memberIds.includes(id)) === false)
@@ -60,7 +63,15 @@ export async function takeBackup(
       `${place.name} holds a backup of another ledger, ${before.manifest.checkpoint.origin}; name an empty place`,
     );
   const writer = new FileWriter(place, lock.run);
-  const run = new Update({ ...request, place, writer, hasher, source, before });
+  const run = new Update({
+    ...request,
+    place,
+    writer,
+    hasher,
+    source,
+    before,
+    leftovers: leftoverPieces(files),
+  });
   // Tells the pieces of a first backup that was cut off from those that have lost their manifest.
   const first = `${lock.run}.first`;
   let bytes: Uint8Array;
@@ -70,11 +81,9 @@ export async function takeBackup(
     bytes = await run.manifest(await run.pieces(), key);
     await lock.requireHeld();
   } catch (error) {
-    // What stays is deleted by the next backup.
-    await writer
-      .discard()
-      .then(() => place.remove([first]))
-      .catch(() => {});
+    // The next backup reuses or deletes the files that stay.
+    if (await writer.discard((await mustFreeDisk(error, lock)) ? "all" : "unusable"))
+      await tidy(place, [first]);
     throw error;
   }
   const manifest = parseManifest(bytes, hasher);
@@ -89,6 +98,12 @@ export async function takeBackup(
   );
   const summary = summaryOf({ place, manifest, logs: run.logs });
   return { ...summary, added: run.added, writtenBytes: writer.bytes + bytes.length, serverKeyFile };
+}
+
+/** The server may need the space of a full disk. A run that has taken over may need the pieces. */
+async function mustFreeDisk(error: unknown, lock: PlaceLock): Promise<boolean> {
+  const isFull = error instanceof Error && ["ENOSPC", "EDQUOT"].some((code) => hasCode(error.cause, code));
+  return isFull && (await Promise.allSettled([lock.requireHeld()]))[0].status === "fulfilled";
 }
 
 async function refuseForeignFiles(place: Place): Promise<void> {
@@ -108,6 +123,7 @@ interface UpdateParts extends BackupRequest {
   readonly hasher: Hasher;
   readonly source: BackupSource;
   readonly before: SavedBackup | undefined;
+  readonly leftovers: readonly ListedFile[];
 }
 
 class Update {
@@ -178,14 +194,22 @@ class Update {
     let compared = 0;
     for await (const { covered } of fetcher.fetch(same))
       await progress("comparing", (compared += covered), unchanged);
+    const reused: File[] = [];
+    const leftoverParts = { ...this.#parts, logs, fetcher, nodeId: source.nodeId };
+    for await (const piece of reuseLeftovers(this.#parts.leftovers, grown, leftoverParts)) {
+      reused.push(piece);
+      this.added += piece.entries;
+      await tell();
+    }
     for await (const { added } of fetcher.fetch(grown)) {
       this.added += added;
       await tell();
     }
     const lost = new Set([...(before?.manifest.lostContexts ?? []), ...(await heads.check())]);
     this.#lostContexts = [...lost].filter((contextId) => !logs.has(contextId));
-    const pieces = await withoutErased([...kept, ...(await writer.flush())], fetcher.erasures, this.#parts);
-    return [...pieces, ...nodePieces];
+    const all = [...kept, ...reused, ...(await writer.flush())];
+    const pieces = await withoutErased(all, fetcher.erasures, this.#parts);
+    return await withSmallMerged([...pieces, ...nodePieces], this.#parts);
   }
 
   /** Writes the index, and returns the manifest as the server has signed it. */

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from "commander";
-import type { BackupSummary, Progress } from "../backup/backup-tools.ts";
+import type { BackupSummary, Progress, Waiting } from "../backup/backup-tools.ts";
 import type { CliIo } from "./cli-io.ts";
 import { Ended, interruptedExitCode, UsageError } from "./errors.ts";
 import { collect } from "./options.ts";
@@ -33,20 +33,30 @@ export async function trustedKeys(values: readonly string[] | undefined, tools: 
   return await (await import("./verify-files.ts")).readKeyOptions(values, await tools.loadHasher());
 }
 
-/** Shows the progress of `work`, and ends it at its next step if the user interrupts, so that it cleans up. */
+/** Shows the progress of `work`, and its waits. An interrupt ends it at its next step or in a wait, so that it cleans up. */
 export async function withProgress<T>(
   io: CliIo,
   json: boolean,
-  work: (progress: Progress) => Promise<T>,
+  work: (progress: Progress, waiting: Waiting) => Promise<T>,
 ): Promise<T> {
   await using bar = new PhaseProgress(io.stderr, json);
   const interrupted = new AbortController();
   const forget = io.onInterrupt(() => interrupted.abort(new Ended(interruptedExitCode)));
+  const { signal } = interrupted;
+  const progress: Progress = (phase, done, total) => {
+    signal.throwIfAborted();
+    return bar.tell(phase, done, total);
+  };
+  const notice = (message: string): void => {
+    bar
+      .clear()
+      .then(() =>
+        json ? io.stderr.write(`${JSON.stringify({ notice: "waiting", message })}\n`) : tell(io, message),
+      )
+      .catch(() => {});
+  };
   try {
-    return await work((phase, done, total) => {
-      interrupted.signal.throwIfAborted();
-      return bar.tell(phase, done, total);
-    });
+    return await work(progress, { signal, notice });
   } finally {
     forget();
   }

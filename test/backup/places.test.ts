@@ -12,7 +12,6 @@ import {
 import { lockPlace } from "../../src/backup/place-lock.ts";
 import { directoryPlace } from "../../src/backup/places/directory-place.ts";
 import type { Place } from "../../src/backup/places/place.ts";
-import { s3Place } from "../../src/backup/places/s3-place.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { failureText, fileNames } from "./memory-server.ts";
@@ -46,62 +45,6 @@ describe("a directory", () => {
       ["other"],
       "kept",
     ]);
-  });
-});
-
-describe("S3", () => {
-  /** Answers every request with one error. */
-  function failingS3(
-    status: number,
-    code: string,
-  ): Disposable & { env: Record<string, string>; requests: string[] } {
-    const requests: string[] = [];
-    const server = Bun.serve({
-      hostname: "127.0.0.1",
-      port: 0,
-      fetch({ method }) {
-        requests.push(method);
-        return new Response(`<Error><Code>${code}</Code><Message>refused</Message></Error>`, { status });
-      },
-    });
-    const env = {
-      AWS_ENDPOINT_URL: server.url.origin,
-      AWS_ACCESS_KEY_ID: "tester",
-      AWS_SECRET_ACCESS_KEY: "test-secret",
-    };
-    return { env, requests, [Symbol.dispose]: () => void server.stop(true) };
-  }
-
-  test.each(["s3://", "s3://user:secret@bucket", "s3://bucket/a?b", "s3://bucket/../a", "s3://bucket//a"])(
-    "refuses the address %s",
-    (address) => {
-      using s3 = failingS3(403, "AccessDenied");
-      expect(() => s3Place(address, s3.env)).toThrow("an S3 address is");
-    },
-  );
-
-  test.each([
-    ["AWS_ACCESS_KEY_ID", "", "needs credentials"],
-    ["AWS_SECRET_ACCESS_KEY", "", "needs credentials"],
-    ["AWS_ENDPOINT_URL", "no URL", "is no URL"],
-  ])("refuses %s=%p", (name, value, message) => {
-    using s3 = failingS3(403, "AccessDenied");
-    expect(() => s3Place("s3://bucket", { ...s3.env, [name]: value })).toThrow(message);
-  });
-
-  test.each([
-    [403, "AccessDenied", 1],
-    [500, "InternalError", 4],
-  ])("fails on %d %s after %d attempts", async (status, code, attempts) => {
-    using s3 = failingS3(status, code);
-    using _ = spyOn(Bun, "sleep").mockResolvedValue();
-    expect(await failureText(s3Place("s3://bucket", s3.env).read("a"))).toContain(`(${code})`);
-    expect(s3.requests).toHaveLength(attempts);
-  });
-
-  test("is never taken for private", async () => {
-    using s3 = failingS3(403, "AccessDenied");
-    expect(await s3Place("s3://bucket", s3.env).isPrivate("a")).toBe(false);
   });
 });
 

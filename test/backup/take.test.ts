@@ -100,25 +100,26 @@ describe("a backup is refused, and the place stays as it was,", () => {
     expect(await fileNames(server.place)).toEqual([]);
   });
 
-  test.each([1, 2])("if piece %d cannot be written", async (failing) => {
+  test.each([1, 2])("if the disk has no space for piece %d", async (failing) => {
     using server = await memoryServer();
+    const cause = Object.assign(new Error("full"), { code: "ENOSPC" });
     let pieces = 0;
     const write: Place["write"] = async (name, bytes) => {
-      if (name.endsWith(".piece") && ++pieces === failing) throw new Error("no space");
+      if (name.endsWith(".piece") && ++pieces === failing) throw new Error("no space", { cause });
       await server.place.write(name, bytes);
     };
     expect(await failureText(server.take({ place: { write } }))).toContain("no space");
     expect(await fileNames(server.place)).toEqual([]);
   });
-
-  test("if the lock is lost before the manifest", async () => {
-    using server = await memoryServer();
-    expect(await failureText(server.take({ place: losingLock(server, ".index") }))).toContain("took over");
-    expect(await fileNames(server.place)).toEqual([]);
-  });
 });
 
 describe("a backup", () => {
+  test("that loses the lock writes no manifest, and leaves its entries to the run that took over", async () => {
+    using server = await memoryServer();
+    expect(await failureText(server.take({ place: losingLock(server, ".index") }))).toContain("took over");
+    expect((await fileNames(server.place)).map((name) => name.split(".")[1])).toEqual(["piece", "first"]);
+  });
+
   test("deletes nothing if the lock is lost after the manifest", async () => {
     using server = await memoryServer();
     await server.take();

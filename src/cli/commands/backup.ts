@@ -72,7 +72,7 @@ async function take(io: CliIo, tools: Tools, place: string, options: BackupOptio
   const keyFile = withoutKey ? false : options.keyFile;
   const backup = await tools.backupAt(place);
   const result = await withServer(io, await loadTarget(io, options), (server) =>
-    withProgress(io, json, (progress) => backup.take({ server, keyFile, progress })),
+    withProgress(io, json, (progress, waiting) => backup.take({ server, keyFile, progress }, waiting)),
   );
   if (json) return await io.stdout.write(`${JSON.stringify(result)}\n`);
   const written = `${sizeText(result.writtenBytes)} written`;
@@ -95,7 +95,9 @@ async function verify(io: CliIo, tools: Tools, place: string, options: BackupOpt
   const trusted = await trustedKeys(options.key, tools);
   const target = offline ? undefined : await loadTarget(io, options);
   const backup = await tools.backupAt(place);
-  const result = await withProgress(io, json, (progress) => backup.verify({ trusted, progress }));
+  const result = await withProgress(io, json, (progress, waiting) =>
+    backup.verify({ trusted, progress }, waiting),
+  );
   const notRecorded = target && (await record(io, target, result));
   const recorded = !offline && notRecorded === undefined;
   const { memberIds: _, ...facts } = result;

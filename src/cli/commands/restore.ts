@@ -52,7 +52,9 @@ export function restoreCommand(io: CliIo, tools: Tools): Command {
     if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
     const request = { data, store, keyFile, passwordFile, trusted: await trustedKeys(options.key, tools) };
     const backup = await tools.backupAt(place);
-    const result = await withProgress(io, json, (progress) => backup.restore({ ...request, progress }));
+    const result = await withProgress(io, json, (progress, waiting) =>
+      backup.restore({ ...request, progress }, waiting),
+    );
     if (json) return await io.stdout.write(`${JSON.stringify({ ...result, verified: true })}\n`);
     await io.stdout.write(row(summaryCells(withoutPassword(store ?? data), "restored", result)));
     await tell(

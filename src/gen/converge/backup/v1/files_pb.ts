@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/backup/v1/files.proto.
  */
 export const file_converge_backup_v1_files: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9iYWNrdXAvdjEvZmlsZXMucHJvdG8SEmNvbnZlcmdlLmJhY2t1cC52MSLPAQoITWFuaWZlc3QSMAoGc291cmNlGAEgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFNvdXJjZRIpCgdpbmRleGVzGAIgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSKAoGcGllY2VzGAMgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSJQoDa2V5GAQgASgLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSFQoNbG9zdF9jb250ZXh0cxgFIAMoCSKMAQoERmlsZRIMCgRuYW1lGAEgASgJEg0KBWJ5dGVzGAIgASgNEg4KBnNoYTI1NhgDIAEoCRIrCgVmaXJzdBgEIAEoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5Qb3NpdGlvbhIqCgRsYXN0GAUgASgLMhwuY29udmVyZ2UuYmFja3VwLnYxLlBvc2l0aW9uIjAKCFBvc2l0aW9uEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQiNAoFUGllY2USKwoEcnVucxgBIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5CYWNrdXBSdW4iMwoFSW5kZXgSKgoEbG9ncxgBIAMoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5TYXZlZExvZyKSAQoIU2F2ZWRMb2cSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRzaXplGAIgASgEEhAKCGZyb250aWVyGAMgASgMEhIKCmdlbmVyYXRpb24YBCABKAQSDwoHbGFtcG9ydBgFIAEoBBIVCg1jcmVhdGVkX2F0X25zGAYgASgEEhYKDmFwcGVuZGVkX2F0X25zGAcgASgEYgZwcm90bzM", [file_converge_ledger_v1_backup]);
+  fileDesc("Ch5jb252ZXJnZS9iYWNrdXAvdjEvZmlsZXMucHJvdG8SEmNvbnZlcmdlLmJhY2t1cC52MSLPAQoITWFuaWZlc3QSMAoGc291cmNlGAEgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFNvdXJjZRIpCgdpbmRleGVzGAIgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSKAoGcGllY2VzGAMgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSJQoDa2V5GAQgASgLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSFQoNbG9zdF9jb250ZXh0cxgFIAMoCSK1AQoERmlsZRIMCgRuYW1lGAEgASgJEg0KBWJ5dGVzGAIgASgNEg4KBnNoYTI1NhgDIAEoCRIrCgVmaXJzdBgEIAEoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5Qb3NpdGlvbhIqCgRsYXN0GAUgASgLMhwuY29udmVyZ2UuYmFja3VwLnYxLlBvc2l0aW9uEg8KB2VudHJpZXMYBiABKA0SFgoOdW5wYWNrZWRfYnl0ZXMYByABKA0iMAoIUG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCI0CgVQaWVjZRIrCgRydW5zGAEgAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFJ1biIzCgVJbmRleBIqCgRsb2dzGAEgAygLMhwuY29udmVyZ2UuYmFja3VwLnYxLlNhdmVkTG9nIpIBCghTYXZlZExvZxISCgpjb250ZXh0X2lkGAEgASgJEgwKBHNpemUYAiABKAQSEAoIZnJvbnRpZXIYAyABKAwSEgoKZ2VuZXJhdGlvbhgEIAEoBBIPCgdsYW1wb3J0GAUgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBiABKAQSFgoOYXBwZW5kZWRfYXRfbnMYByABKARiBnByb3RvMw", [file_converge_ledger_v1_backup]);
 
 /**
  * Written as JSON. It names every other file of the backup.
@@ -93,6 +93,18 @@ export type File = Message<"converge.backup.v1.File"> & {
    * @generated from field: converge.backup.v1.Position last = 5;
    */
   last?: Position | undefined;
+
+  /**
+   * Of a piece: how many entries it has, and their size. 0 if the version that wrote it did not record them.
+   *
+   * @generated from field: uint32 entries = 6;
+   */
+  entries: number;
+
+  /**
+   * @generated from field: uint32 unpacked_bytes = 7;
+   */
+  unpackedBytes: number;
 };
 
 /**

@@ -1,0 +1,100 @@
+/**
+ * Reuses the pieces of runs that failed or were killed. No manifest names them, so each is read, hashed and compared with the server.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
+import { limits } from "../core/limits.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
+import { type File, FileSchema, PieceSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
+import type { BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
+import { frontierRoot } from "../proofs/merkle/frontier.ts";
+import type { BackupServer } from "./backup-tools.ts";
+import { type LogFetcher, rangesThatFit, type WantedLog } from "./log-fetcher.ts";
+import { sha256Hex } from "./manifest.ts";
+import { describedPiece } from "./piece-size.ts";
+import type { ListedFile, Place } from "./places/place.ts";
+import { rowsOf } from "./runs.ts";
+import { unpack } from "./saved-backup.ts";
+
+interface LeftoverParts {
+  readonly place: Place;
+  readonly server: BackupServer;
+  readonly nodeId: string;
+  readonly logs: ReadonlyMap<string, SavedLog>;
+  readonly fetcher: LogFetcher;
+  readonly hasher: Hasher;
+}
+
+/** Gives the fetcher each piece that continues the backup with entries of the server, and yields its file. */
+export async function* reuseLeftovers(
+  leftovers: readonly ListedFile[],
+  contexts: readonly WantedLog[],
+  parts: LeftoverParts,
+): AsyncGenerator<File, void> {
+  const wanted = new Map(contexts.map((log) => [log.contextId, log]));
+  for (const { name, bytes: listedBytes } of leftovers) {
+    const packed = listedBytes > limits.backupFileBytesMax ? undefined : await parts.place.read(name);
+    if (packed === undefined) continue;
+    const runs = runsIn(packed);
+    const frontiers = frontiersAfter(runs, wanted, parts);
+    if (runs.length === 0 || frontiers === undefined || !(await serverAgrees(frontiers, parts))) continue;
+    for (const run of runs) {
+      const log = wanted.get(run.contextId);
+      if (log !== undefined) parts.fetcher.reuse(log, run);
+    }
+    yield describedPiece(create(FileSchema, { name, bytes: packed.length, sha256: sha256Hex(packed) }), runs);
+  }
+}
+
+function runsIn(packed: Uint8Array): BackupRun[] {
+  try {
+    return unpack(packed, PieceSchema).runs;
+  } catch {
+    return [];
+  }
+}
+
+/** Returns undefined if a run is damaged, does not continue its log, or reaches beyond the server's. */
+function frontiersAfter(
+  runs: readonly BackupRun[],
+  wanted: ReadonlyMap<string, WantedLog>,
+  { logs, hasher }: LeftoverParts,
+): Map<string, Frontier> | undefined {
+  const frontiers = new Map<string, Frontier>();
+  for (const run of runs) {
+    const { contextId, after, entries, contentHashes } = run;
+    const { size = 0n, frontier: subtrees = new Uint8Array() } = logs.get(contextId) ?? {};
+    const from = frontiers.get(contextId) ?? { size: Number(size), subtrees };
+    const fits =
+      entries.length > 0 &&
+      contentHashes.length === hashBytes * entries.length &&
+      Number(after) === from.size &&
+      from.size + entries.length <= (wanted.get(contextId)?.size ?? 0n);
+    if (!fits || judgeRows(contextId, rowsOf(run), hasher).some(({ problem }) => problem !== undefined))
+      return undefined;
+    frontiers.set(contextId, hasher.extend(from, contentHashes, "rfc6962"));
+  }
+  return frontiers;
+}
+
+async function serverAgrees(
+  frontiers: ReadonlyMap<string, Frontier>,
+  { server, nodeId, hasher }: LeftoverParts,
+): Promise<boolean> {
+  const unasked = [...frontiers].map(([contextId, frontier]) => ({ contextId, frontier }));
+  while (unasked.length > 0) {
+    const ranges = rangesThatFit(unasked).map(({ contextId, frontier }) => ({
+      contextId,
+      after: BigInt(frontier.size),
+    }));
+    const { pages } = await server.readBackupLogs({ nodeId, ranges });
+    for (const [index, { frontier }] of unasked.splice(0, Math.max(1, pages.length)).entries())
+      if (!sameBytes(frontierRoot(frontier, "rfc6962", hasher), pages[index]?.root ?? new Uint8Array()))
+        return false;
+  }
+  return true;
+}
