@@ -203,7 +203,7 @@ export class Checkpoints {
 
 /** What to do if a ledger has not what it signed. */
 export const signedHistoryRemedy =
-  "if its data directory was restored from a copy, begin a new signing generation there with `converge-ledger keygen --restored` and start it again; if not, find the damage with `converge-ledger verify`";
+  "if its data directory was restored from a copy, stop it, begin a new signing generation there with `converge-ledger keygen --restored` and start it again; if not, find the damage with `converge-ledger verify`";
 
 export function contextNotFound(contextId: string): LedgerError {
   return refused("CONTEXT_NOT_FOUND", `context ${quote(contextId)} has no entries${patternHint(contextId)}`, {

@@ -19,7 +19,7 @@ const file = "signing-stopped";
 const notice = "rolled-back";
 const remedy = [
   "if the newer data still exists, start on that",
-  "else run `converge-ledger keygen --restored` with this server's --data, --log-name and --node-name, and restart it",
+  "else stop this server, run `converge-ledger keygen --restored` with its --data, --log-name and --node-name, and start it again",
   "in a cluster start it with an empty --data and another name instead",
 ].join("; ");
 
