@@ -48,19 +48,24 @@ export function authorText(author: string): string {
   return separator.test(name) ? quotedText(author) : escapeText(author);
 }
 
-/** Returns `name=value`. Different pairs never print alike, and none prints like two. */
-export function pairText(name: string, value: string): string {
-  if (name === authorMetadataName) return `${name}=${authorText(value)}`;
-  // Such as my-converge-ledger/by, or the author's name with a Cyrillic letter or another slash.
+/** Returns `name=value` for a pair that a client chose. Different pairs never print alike, and none prints like two. */
+export function clientPairText(name: string, value: string): string {
+  // Outside ASCII, any name that is long enough may be drawn like a reserved one.
   const looksReserved =
-    name.includes(reservedPrefix, 1) || (/[^ -~]/.test(name) && /[\p{S}/]|by$/u.test(name));
+    name.includes(reservedPrefix) || (name.length >= reservedPrefix.length && /[^ -~]/.test(name));
   return `${name === "" || looksReserved ? quotedText(name) : wordText(name)}=${wordText(value)}`;
 }
 
+/** Returns `name=value` for a pair of an entry, where only the server writes reserved names. */
+export function pairText(name: string, value: string): string {
+  if (name === authorMetadataName) return `${name}=${authorText(value)}`;
+  return /^converge-ledger\/[a-z-]+$/.test(name) ? `${name}=${wordText(value)}` : clientPairText(name, value);
+}
+
 /** Returns the pairs in the order of their names, separated by blanks. */
-export function metadataText(metadata: Metadata): string {
+export function metadataText(metadata: Metadata, textOf = pairText): string {
   const sorted = metadata.toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return sorted.map(([name, value]) => pairText(name, value)).join(" ");
+  return sorted.map(([name, value]) => textOf(name, value)).join(" ");
 }
 
 const base64Mark = "base64:";

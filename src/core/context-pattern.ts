@@ -24,6 +24,6 @@ export function patternHint(contextId: string): string {
 
 /** Returns the refusal of a pattern that was given for one context. */
 export function patternRefusal(contextId: string, remedy: string): LedgerError {
-  const message = `${quote(contextId)} is a pattern, and one context is needed here; ${remedy}`;
+  const message = `${quote(contextId)} is a pattern, and one context is needed here`;
   return refused("CONTEXT_NOT_FOUND", message, { field: "context_id", value: contextId, remedy });
 }

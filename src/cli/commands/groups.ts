@@ -20,7 +20,16 @@ import {
   type SessionOptions,
   withSession,
 } from "../session.ts";
-import { escapeText, metadataText, payloadText, row, textOrDash, timeText, valueName } from "../text.ts";
+import {
+  clientPairText,
+  escapeText,
+  metadataText,
+  payloadText,
+  row,
+  textOrDash,
+  timeText,
+  valueName,
+} from "../text.ts";
 
 const actions = ["members", "join", "send"] as const;
 type Action = (typeof actions)[number];
@@ -91,7 +100,7 @@ function groupLines(
   const lines = [
     ...members.map((member) => {
       const { nodeId, joinedAtNs, metadata } = member;
-      const said = metadataText(Object.entries(metadata));
+      const said = metadataText(Object.entries(metadata), clientPairText);
       return [...groupMemberCells("member", member), textOrDash(nodeId), timeText(joinedAtNs), said];
     }),
     ...servers.map(({ nodeId, name, rpcAddress, state, isHome }) => [

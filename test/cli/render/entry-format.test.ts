@@ -5,6 +5,7 @@ import { formatEntry } from "../../../src/cli/print.ts";
 import { progressLine } from "../../../src/cli/progress.ts";
 import * as schemas from "../../../src/cli/schemas.ts";
 import {
+  clientPairText,
   escapeText,
   metadataText,
   payloadText,
@@ -83,6 +84,12 @@ describe("metadataText()", () => {
   });
 
   const text = fc.string({ unit: fc.constantFrom("a", " ", "=", '"', "\\", "converge-ledger/by") });
+
+  test("a member of a group cannot name an author", () => {
+    expect(metadataText([["converge-ledger/by", "admin"]], clientPairText)).toBe(
+      '"converge-ledger/by"=admin',
+    );
+  });
 
   test("can be read back", () => {
     const word = String.raw`("(?:[^"\\]|\\.)*"|[^ ="]*)`;
