@@ -16,7 +16,7 @@ import {
 } from "./frames.ts";
 import { HeaderDecoder, tableBytesMax } from "./hpack.ts";
 import { Keepalive } from "./keepalive.ts";
-import { progressPing, Sender, type Wire } from "./sender.ts";
+import { progressPing, progressPingBytes, Sender, type Wire } from "./sender.ts";
 import { OpenStream, type Stream, type StreamHost } from "./stream.ts";
 
 const ownSettings = Uint8Array.from(
@@ -308,7 +308,7 @@ export class Connection implements StreamHost {
     const payload = Buffer.from(bytes.subarray(start, end));
     if (!(flags & flag.ack)) this.sender.control(frameType.ping, flag.ack, 0, payload);
     else if (payload.equals(wakingPing)) this.#isWaking = false;
-    else if (payload.equals(progressPing)) this.keepalive.tookBytes();
+    else if (payload.equals(progressPing)) this.keepalive.tookBytes(progressPingBytes);
     else if (this.#awaitsGoAwayEcho && payload.equals(goAwayPing)) {
       this.#awaitsGoAwayEcho = false;
       this.goAway();
@@ -318,7 +318,8 @@ export class Connection implements StreamHost {
   #windowUpdate({ id, bytes, start }: Frame): void {
     const { sender } = this;
     const more = uint31(bytes, start);
-    this.keepalive.tookBytes();
+    // Clients widen the connection's window before they have read anything.
+    this.keepalive.tookBytes(id === 0 ? 0 : more);
     if (id === 0) {
       if (more === 0) throw violation("a window cannot grow by 0");
       if (sender.window === 0) sender.schedule();

@@ -3,12 +3,15 @@ import type { Sender } from "./sender.ts";
 
 /** The time between two calls of {@link Keepalive.check}. TCP alone takes minutes to notice a dead client. */
 export const keepaliveMs = 15_000;
-/** A client with a backlog may take no bytes for this long: a proxy reads in bursts, whenever its own client has room. */
+/** A client with a backlog may take no bytes for this long, after the time for those that it has taken. */
 const stalledMs = 120_000;
+/** A proxy reads megabytes at once, and then nothing until its own client has worked through them. This is the time for that. */
+const readingMsPerByte = 1;
+const readingMsMax = 3_600_000;
 /** From this many unconfirmed bytes on, a ping may be waiting behind them. It is the size of nginx's buffer. */
 const backlogBytesMin = 4096;
 
-/** `silent`: no answer to a ping. `stalled`: no byte of a backlog was taken for {@link stalledMs}. */
+/** `silent`: no answer to a ping. `stalled`: no byte of a backlog was taken for too long. */
 export type KeepaliveFailure = "silent" | "stalled";
 
 /** Decides whether a client is alive: it answers pings, or it takes or sends the bytes that a ping waits behind. */
@@ -21,6 +24,8 @@ export class Keepalive {
   #uploadedBytes = 0;
   #hasTakenBytes = false;
   #quietMs = 0;
+  /** What is left of the time for the bytes that the client has taken. */
+  #readingMs = 0;
 
   constructor(sender: Sender) {
     this.#sender = sender;
@@ -38,7 +43,9 @@ export class Keepalive {
   /** Sends a ping, unless one is on its way. Returns the reason if the client is to be cut. */
   check(): KeepaliveFailure | undefined {
     const { hasBacklog } = this;
-    const isActive = this.#uploadedBytes >= payloadBytesMax || (hasBacklog && this.#hasTakenBytes);
+    const isReading = this.#hasTakenBytes || this.#readingMs > 0;
+    const isActive = this.#uploadedBytes >= payloadBytesMax || (hasBacklog && isReading);
+    this.#readingMs = Math.max(0, this.#readingMs - keepaliveMs);
     this.#uploadedBytes = 0;
     this.#hasTakenBytes = false;
     this.#quietMs = isActive || this.#ping === undefined ? 0 : this.#quietMs + keepaliveMs;
@@ -52,9 +59,10 @@ export class Keepalive {
     this.#uploadedBytes += bytes;
   }
 
-  /** The client has taken bytes of an answer. */
-  tookBytes(): void {
+  /** The client has taken bytes of answers. `confirmedBytes` is their number, if the client has told it. */
+  tookBytes(confirmedBytes = 0): void {
     this.#hasTakenBytes = true;
+    this.#readingMs = Math.min(readingMsMax, this.#readingMs + confirmedBytes * readingMsPerByte);
   }
 
   echoed(payload: Buffer): void {

@@ -41,6 +41,7 @@ const writeBytes = 2 * pieceBytes;
  * megabytes of its progress. So it gets a {@link progressPing} with each write of a backlog, whose echo shows that it reads.
  */
 const wideWindowBytes = 16 * 1024 * 1024;
+export const progressPingBytes = writeBytes;
 export const progressPing = Buffer.from("progress");
 const emptyTable = Uint8Array.of(0x20);
 
@@ -64,7 +65,7 @@ export class Sender {
   readonly #starved = new Queue<Outgoing>();
   /** Bytes that were sent since this last waited for the event loop. */
   #burstBytes = 0;
-  #nextProgressPingAt = writeBytes;
+  #nextProgressPingAt = progressPingBytes;
   #isScheduled = false;
   #isBlocked = false;
   #isClosed = false;
@@ -172,7 +173,7 @@ export class Sender {
   }
 
   #writeProgressPing(): void {
-    this.#nextProgressPingAt = this.bodyBytes + writeBytes;
+    this.#nextProgressPingAt = this.bodyBytes + progressPingBytes;
     if (this.initialWindow > wideWindowBytes) writer.frame(frameType.ping, 0, 0, progressPing);
   }
 

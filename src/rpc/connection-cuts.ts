@@ -6,7 +6,7 @@ const logIntervalMs = 1000;
 
 const explanations: Readonly<Record<CutReason, string>> = {
   silent: "the client did not answer a ping",
-  stalled: "the client took no bytes for two minutes",
+  stalled: "the client has stopped taking bytes",
   unreachable: "the client's machine did not acknowledge what was sent",
   flood: "the client exceeded a limit on frames",
 };

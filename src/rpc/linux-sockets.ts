@@ -5,26 +5,56 @@
  */
 
 import { dlopen } from "bun:ffi";
-import { readdirSync, readlinkSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { closeSync, readdirSync, readlinkSync } from "node:fs";
 
 const libraries = ["libc.so.6", "libc.musl-x86_64.so.1", "libc.musl-aarch64.so.1"];
 const descriptors = "/proc/self/fd";
 
-/** Returns [the tables](https://docs.kernel.org/networking/proc_net_tcp.html) of TCP sockets, for IPv4 and IPv6. Never rejects. */
-export async function tcpTables(): Promise<string> {
-  const paths = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
-  return (await Promise.all(paths.map((path) => readFile(path, "latin1").catch(() => "")))).join("");
+/** [socket(7)](https://man7.org/linux/man-pages/man7/socket.7.html) */
+const [afUnix, afInet, afInet6, sockDgram, solSocket, soAcceptconn] = [1, 2, 10, 2, 1, 30];
+
+export interface LocalAddress {
+  readonly address: string;
+  readonly port: number;
 }
 
-/** Returns a port as the tables write it. */
-export function portText(port: number): string {
-  return port.toString(16).toUpperCase().padStart(4, "0");
+interface LocalSocket {
+  readonly descriptor: number;
+  readonly inode: string;
+  readonly isListening: boolean;
 }
 
-/** Returns an address as the runtime writes it; the table has it in words of 4 bytes in the order of the machine. */
-export function addressText(words: string): string {
-  const bytes = Buffer.from(words, "hex").swap32();
+/** Returns the sockets that listen at an address, and their connections. Returns none if the system does not tell. */
+export function socketsAt({ address, port }: LocalAddress): LocalSocket[] {
+  const system = libc();
+  if (system === undefined) return [];
+  const name = Buffer.alloc(128);
+  const isWildcard = address === "0.0.0.0" || address === "::";
+  return [...sockets()].flatMap(([inode, descriptor]) => {
+    if (system.getsockname(descriptor, name, Uint32Array.of(name.length)) !== 0) return [];
+    const family = name.readUInt16LE(0);
+    if ((family !== afInet && family !== afInet6) || name.readUInt16BE(2) !== port) return [];
+    if (
+      !isWildcard &&
+      addressText(family === afInet ? name.subarray(4, 8) : name.subarray(8, 24)) !== address
+    )
+      return [];
+    const accepts = Int32Array.of(0);
+    system.getsockopt(descriptor, solSocket, soAcceptconn, accepts, Uint32Array.of(accepts.byteLength));
+    return { descriptor, inode, isListening: accepts[0] === 1 };
+  });
+}
+
+/** Closes a socket of the runtime. An unused socket takes its descriptor, which the runtime closes later. */
+export function closeUnderRuntime(descriptor: number): void {
+  const placeholder = libc()?.socket(afUnix, sockDgram, 0) ?? -1;
+  if (placeholder < 0) return;
+  libc()?.dup2(placeholder, descriptor);
+  closeSync(placeholder);
+}
+
+/** Returns the 4 or 16 bytes of an address as the runtime writes them. */
+export function addressText(bytes: Buffer): string {
   if (bytes.length === 4) return bytes.join(".");
   const mapped = /^0{20}ffff/.test(bytes.toString("hex"));
   if (mapped) return `::ffff:${bytes.subarray(12).join(".")}`;
@@ -35,11 +65,20 @@ export function addressText(words: string): string {
 /** Returns the descriptors of this process's sockets by their inodes: other than descriptors, those are not used again soon. */
 export function sockets(): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
-  for (const descriptor of readdirSync(descriptors)) {
+  for (const descriptor of openDescriptors()) {
     const inode = inodeOf(Number(descriptor));
     if (inode !== undefined) found.set(inode, Number(descriptor));
   }
   return found;
+}
+
+/** Returns none without /proc, or if no descriptor is free to read it with. */
+function openDescriptors(): readonly string[] {
+  try {
+    return readdirSync(descriptors);
+  } catch {
+    return [];
+  }
 }
 
 /** Returns undefined for a descriptor that is no socket, or was closed meanwhile. */
@@ -74,6 +113,9 @@ function firstOf(names: readonly string[]): System | undefined {
 function open(library: string) {
   return dlopen(library, {
     setsockopt: { args: ["i32", "i32", "i32", "ptr", "u32"], returns: "i32" },
+    getsockopt: { args: ["i32", "i32", "i32", "ptr", "ptr"], returns: "i32" },
+    getsockname: { args: ["i32", "ptr", "ptr"], returns: "i32" },
+    socket: { args: ["i32", "i32", "i32"], returns: "i32" },
     dup2: { args: ["i32", "i32"], returns: "i32" },
     poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
     shutdown: { args: ["i32", "i32"], returns: "i32" },

@@ -47,20 +47,40 @@ test("an upload that goes on is a sign of life, but no trickle", async () => {
   }
 });
 
+/** Returns how many minutes pass until a client that does nothing is cut. */
+function minutesUntilStalled(client: MemoryClient): number {
+  return (checks(client, 1000).indexOf("stalled") + 1) / 4;
+}
+
+test("a client that takes nothing of its backlog is cut after two minutes", async () => {
+  expect(minutesUntilStalled((await pingedBehind(MiB)).client)).toBe(2);
+});
+
 test.each<[string, (client: MemoryClient, within: RawFrame[]) => unknown]>([
   [
     "echoes the pings within the data, as nginx does",
     (client, within) => client.send(echoOf(within.shift())),
   ],
-  ["opens a window, as HAProxy does", (client) => client.send(grant(0, 16_384))],
+  ["opens a window, as HAProxy does", (client) => client.send(grant(1, 16_384))],
   ["makes room in the socket", ({ connection }) => connection.drained()],
 ])("a client with a backlog is alive while it %s", async (_, takeBytes) => {
   const { client, within } = await pingedBehind(MiB);
   for (let round = 0; round < 5; round += 1) {
     await takeBytes(client, within);
-    expect(checks(client, stalledChecks)).not.toContain("stalled");
+    expect(checks(client, stalledChecks)).toEqual(Array<undefined>(stalledChecks).fill(undefined));
   }
-  expect(checks(client, 1)).toEqual(["stalled"]);
+  expect(minutesUntilStalled(client)).toBeWithin(0.25, 5);
+});
+
+test("a proxy that has taken much at once gets time to pass it on, an hour at most", async () => {
+  for (const [bytes, minutes] of [
+    [600_000, 12],
+    [100 * MiB, 62],
+  ] as const) {
+    const { client } = await pingedBehind(MiB, 65_535);
+    await client.send(grant(1, bytes));
+    expect(minutesUntilStalled(client)).toBe(minutes);
+  }
 });
 
 test("a few bytes ahead of a ping, or a backlog that was read, give a client no more time", async () => {

@@ -23,7 +23,8 @@ import { anonymous } from "../../access/caller.ts";
 import { rightOfRoute } from "../../access/rights.ts";
 import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
 import { ConnectionCuts } from "../connection-cuts.ts";
-import { mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
+import type { LocalAddress } from "../linux-sockets.ts";
+import { acceptBeforeFirstBytes, mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
 import { sessionPath } from "./browser-credentials.ts";
 
 interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOpen" | "rest"> {
@@ -139,7 +140,11 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     port: options.port,
     tls: options.tls,
     fetch,
-    open: (place) => withKeepAlive(() => open(place)),
+    open(place) {
+      const server = withKeepAlive(() => open(place));
+      acceptBeforeFirstBytes(localOf(server));
+      return server;
+    },
   });
   const cuts = new ConnectionCuts("http", options);
   const vanished = new VanishedClients({
@@ -155,7 +160,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       servers.closeAfterAnswers();
       // The front has stopped accepting, and still connects for the clients that it has.
       if (options.front === undefined) await stopAccepting(servers.local);
-      if (await mayHaveConnections(servers.port)) await Bun.sleep(farewellMs);
+      if (mayHaveConnections(servers.local)) await Bun.sleep(farewellMs);
     }
     await stop(servers, graceMs - farewellMs, over);
     vanished.stop();
@@ -195,6 +200,11 @@ function handlerOf(handlers: ReadonlyMap<string, MethodHandler>, request: Reques
 }
 
 type Server = Bun.Server<undefined>;
+
+/** Returns the address that the server's host name was resolved to, which the types of Bun lack. */
+function localOf(server: Server): LocalAddress {
+  return (server as Server & { readonly address: LocalAddress }).address;
+}
 
 /** Where a server listens, and what it shows. */
 interface Place {
@@ -246,9 +256,8 @@ class SuccessiveServers {
     this.#open.add(this.first);
   }
 
-  /** The address that `hostname` was resolved to. The types of Bun lack it. */
-  get local(): Bun.SocketAddress {
-    return (this.#newest as Server & { readonly address: Bun.SocketAddress }).address;
+  get local(): LocalAddress {
+    return localOf(this.#newest);
   }
 
   get isBusy(): boolean {

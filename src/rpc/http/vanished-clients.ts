@@ -7,7 +7,8 @@
  * @module
  */
 
-import { addressText, libc, portText, sockets, tcpTables } from "../linux-sockets.ts";
+import { readFile } from "node:fs/promises";
+import { addressText, libc, sockets } from "../linux-sockets.ts";
 
 /** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
 const keepAlive = { idleS: 10, intervalS: 5, probes: 3 };
@@ -57,7 +58,9 @@ export class VanishedClients {
   async #look(): Promise<void> {
     const startMs = performance.now();
     if (this.#parts.isBusy()) {
-      const connections = unconfirmed(await tcpTables(), this.#parts.port);
+      const tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
+      const texts = await Promise.all(tables.map((path) => readFile(path, "latin1").catch(() => "")));
+      const connections = texts.flatMap((text) => unconfirmed(text, this.#parts.port));
       const gone = this.#silent.gone(connections, this.#parts.hasStream, performance.now());
       const cut = gone.size > 0 ? cutConnections(gone) : gone;
       for (const { inode, address, port } of connections)
@@ -97,7 +100,7 @@ interface Connection {
 
 /** Finds the unconfirmed connections of a local port. [The table](https://docs.kernel.org/networking/proc_net_tcp.html) */
 export function unconfirmed(table: string, localPort: number): Connection[] {
-  const port = portText(localPort);
+  const port = localPort.toString(16).toUpperCase().padStart(4, "0");
   // Established; the timer for sending again, or for asking a full client for room, runs; how often it has in vain.
   const line = new RegExp(
     `: [0-9A-F]+:${port} ([0-9A-F]+):([0-9A-F]{4}) 01 [0-9A-F:]+ 0[14]:[0-9A-F]+ ([0-9A-F]{8}) +\\d+ +(\\d+) (\\d+) `,
@@ -106,7 +109,8 @@ export function unconfirmed(table: string, localPort: number): Connection[] {
   return [...table.matchAll(line)]
     .filter(([, , , again = "", asked]) => Number.parseInt(again, 16) > 0 || Number(asked) > 0)
     .map(([, address = "", remote = "", , , inode = ""]) => ({
-      address: addressText(address),
+      // The table has it in words of 4 bytes in the order of the machine.
+      address: addressText(Buffer.from(address, "hex").swap32()),
       port: Number.parseInt(remote, 16),
       inode,
     }));

@@ -2,6 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { createServer, connect, type AddressInfo, type Socket } from "node:net";
 import { gossipKeyId } from "../../../src/cluster/membership/key-holder.ts";
 import { addKey, keyringOf, removeKey, useKey } from "../../../src/cluster/swim/wire/keyring.ts";
+import { peerTiming } from "../../../src/cluster/peers/shared.ts";
 import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { until, within } from "../../support/until.ts";
 import { closeLater, failure, handlersOf, nodeId, startNode, type TestNode, testKey } from "./peer-pair.ts";
@@ -16,13 +17,17 @@ function call(from: TestNode, to: string, timeoutMs = 10_000): Promise<unknown> 
 }
 
 /** A listener between a node and those that call it, which can hold what passes. */
-async function proxyOf(node: TestNode): Promise<{ address: string; hold: () => void; opened: () => number }> {
+async function proxyOf(
+  node: TestNode,
+): Promise<{ address: string; hold: () => void; held: { passOneByte(): void }[]; opened: () => number }> {
+  const held: { passOneByte(): void }[] = [];
   let isHeld = false;
   let opened = 0;
   const sockets = new Set<Socket>();
   const pipe = (from: Socket, to: Socket): void => {
     from.on("data", (bytes) => {
-      if (!isHeld) to.write(bytes);
+      if (isHeld) held.push({ passOneByte: () => to.write(bytes.slice(0, 1)) });
+      else to.write(bytes);
     });
     from.on("close", () => to.destroy());
     from.on("error", () => undefined);
@@ -40,7 +45,7 @@ async function proxyOf(node: TestNode): Promise<{ address: string; hold: () => v
     server.close();
   });
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { address, hold: () => (isHeld = true), opened: () => opened };
+  return { address, hold: () => (isHeld = true), held, opened: () => opened };
 }
 
 describe("A node that cannot be reached", () => {
@@ -168,6 +173,27 @@ describe("A connection", () => {
     expect(error.facts.reason).toBe("PEER_LOST");
     expect(error.message).toContain("nothing was heard for 120 ms");
     expect(a.network.counters.silences).toBe(1);
+    expect(a.lines).toContainEqual({
+      message: "a connection to another node was cut",
+      fields: { node: b.id, reason: "nothing was heard for 120 ms" },
+    });
+  });
+
+  test("on which a ping waits behind a long message is answered while the message arrives", async () => {
+    let nowMs = 0;
+    const clock = { nowMs: () => nowMs, after: () => () => {} };
+    const b = await startNode(3, { handlers: echo, clock });
+    const proxy = await proxyOf(b);
+    const a = await startNode(2, { addressOf: () => proxy.address });
+    await call(a, b.id);
+    proxy.hold();
+    call(a, b.id).catch(() => {});
+    await until("the call is held", () => proxy.held.length > 0);
+    const before = b.network.counters.bytesOut;
+    nowMs += peerTiming.pingMs;
+    proxy.held[0]?.passOneByte();
+    await until("a sign of life", () => b.network.counters.bytesOut > before);
+    expect(b.network.counters.answered.forward).toEqual({ OK: 1 });
   });
 
   test("that nobody uses is closed, and made anew when somebody does", async () => {
