@@ -50,6 +50,11 @@ function tools(): Tools {
       const { backupAt } = await import("./backup/backup-tools.ts");
       return backupAt(place, { workerUrl, env: process.env, passwordFile: undefined }, await loadHasher());
     },
+    async listRemovals(request) {
+      const { listRemovals } = await import("./backup/backup-tools.ts");
+      const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };
+      await listRemovals(request, access, await loadHasher());
+    },
     async copy(request) {
       const { copyLedger } = await import("./copy/copy-ledger.ts");
       const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };

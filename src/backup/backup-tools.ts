@@ -1,5 +1,5 @@
 /**
- * What the commands `backup` and `restore` can do with a place.
+ * What the commands `backup`, `restore` and `removals` can do.
  *
  * @module
  */
@@ -20,6 +20,7 @@ import {
 } from "./restore-backup.ts";
 import { type BackupRequest, type BackupResult, takeBackup } from "./take-backup.ts";
 
+export { type ListRequest, listRemovals } from "./removals/list-removals.ts";
 export type { BackupSummary } from "./saved-backup.ts";
 export type { RestoreResult, VerifyResult, Waiting };
 
@@ -48,6 +49,12 @@ export function backupAt(address: string, access: Access, hasher: Hasher): Backu
     take: (request, waiting) => takeBackup(place(waiting), request, hasher),
     verify: (request, waiting) => verifyBackup(place(waiting), request, access, hasher),
     restore: (request, waiting) =>
-      restoreBackup(place(waiting), request, { ...access, passwordFile: request.passwordFile }, hasher),
+      restoreBackup(
+        place(waiting),
+        request,
+        { ...access, passwordFile: request.passwordFile },
+        hasher,
+        waiting,
+      ),
   };
 }

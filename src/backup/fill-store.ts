@@ -5,18 +5,23 @@
  */
 
 import { LogCopier, logText } from "../copy/log-copier.ts";
-import type { Hasher } from "../core/hasher.ts";
+import { entryOf, erasureIn } from "../core/erasure.ts";
+import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
+import { accessContextId } from "../core/own-contexts.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "../damage/read-head-record.ts";
 import { verifyStore } from "../damage/verify-data.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
-import { type File, PieceSchema } from "../gen/converge/backup/v1/files_pb.ts";
-import { type Head, nodeLogId, type Store, type WholeStore } from "../ledger/store-port.ts";
+import { type File, PieceSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
+import { type Head, nodeLogId, type Store, type StoredEntry, type WholeStore } from "../ledger/store-port.ts";
+import { frontierRoot } from "../proofs/merkle/frontier.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
 import type { Progress } from "./backup-tools.ts";
 import { newestSmall } from "./piece-merger.ts";
+import { revokedKey } from "./removals/removal-finder.ts";
 import { rowsOf } from "./runs.ts";
 import { damaged, readChecked, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
+import { pagesOf } from "./stored-rows.ts";
 
 interface Filling {
   readonly backup: SavedBackup;
@@ -26,6 +31,7 @@ interface Filling {
 }
 
 const contextsPerPage = 1000;
+const hashesPerRead = 4096;
 
 /** Continues after what the store has. Returns the greatest generation that any log was signed in. */
 export async function fillStore(filling: Filling): Promise<number> {
@@ -129,10 +135,31 @@ async function verify(
         step.detail,
       );
     const log = unseen.get(contextId);
-    if (log === undefined || !sameBytes(step.root, rootOf(log, hasher)))
-      throw wrong(logText(contextId), "its entries do not have the root that the server signed");
+    const isSaved =
+      log !== undefined &&
+      (sameBytes(step.root, rootOf(log, hasher)) || (await hasOnlyRemovalsAfter(log, store, hasher)));
+    if (!isSaved) throw wrong(logText(contextId), "its entries do not have the root that the server signed");
     unseen.delete(contextId);
   }
   const [missing] = unseen.keys();
   if (missing !== undefined) throw wrong(logText(missing), "its entries are missing");
+}
+
+/** Tells if the store has the saved log, and after it only records that an interrupted restore took from a newer source. */
+async function hasOnlyRemovalsAfter(saved: SavedLog, store: Store, hasher: Hasher): Promise<boolean> {
+  const size = Number(saved.size);
+  const head = await store.head(saved.contextId);
+  if (head === undefined || head.latest <= size) return false;
+  const isRemoval = (row: StoredEntry): boolean =>
+    saved.contextId === accessContextId ? entryOf(row)?.key === revokedKey : erasureIn(row) !== undefined;
+  for await (const rows of pagesOf(store, { log: head.log, after: size, through: head.latest }))
+    if (!rows.every(isRemoval)) return false;
+  let frontier: Frontier = { size: 0, subtrees: new Uint8Array() };
+  while (frontier.size < size) {
+    const count = Math.min(hashesPerRead, size - frontier.size);
+    const hashes = await store.contentHashes(head.log, frontier.size + 1, count);
+    if (hashes.length < hashBytes) return false;
+    frontier = hasher.extend(frontier, hashes, "rfc6962");
+  }
+  return sameBytes(frontierRoot(frontier, "rfc6962", hasher), rootOf(saved, hasher));
 }

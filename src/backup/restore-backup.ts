@@ -13,7 +13,6 @@ import { quote } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { withoutPassword } from "../core/postgres-url.ts";
-import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
 import { nodeLogId, type Store } from "../ledger/store-port.ts";
@@ -28,14 +27,18 @@ import { nodeKeyFile, readNodeKeys } from "../proofs/keys/node-keys.ts";
 import { derivedNodeName } from "../proofs/keys/node-signer.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
 import { nodeOrigin } from "../proofs/tlog/origin.ts";
-import { formatVerifierKey, parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { formatVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { createOwnFile, dataPaths, directoryError } from "../store/data-directory.ts";
 import { replaceFile, syncDirectory } from "../system/replace-file.ts";
 import type { Progress } from "./backup-tools.ts";
 import { fillStore } from "./fill-store.ts";
-import type { Place } from "./places/place.ts";
+import type { Place, Waiting } from "./places/place.ts";
+import { type AppliedRemovals, applyRemovals } from "./removals/apply-removals.ts";
+import { openRemovalSource } from "./removals/open-source.ts";
+import type { RemovalSource } from "./removals/removal.ts";
 import { restoredGeneration } from "./restored-generation.ts";
 import { type BackupSummary, openBackup, readChecked, type SavedBackup, summaryOf } from "./saved-backup.ts";
+import { noBackup, trustedSigner } from "./trust.ts";
 
 export interface VerifyRequest {
   /** Verifier keys, one of which must have signed the backup; without any, those that it names are believed. */
@@ -54,6 +57,8 @@ export interface RestoreRequest extends VerifyRequest, Pick<Access, "passwordFil
   readonly data: string;
   readonly store: string | undefined;
   readonly keyFile: string | undefined;
+  /** The addresses of newer sources of erasures and revocations. */
+  readonly removalsFrom?: readonly string[];
 }
 
 export interface RestoreResult extends BackupSummary {
@@ -63,6 +68,10 @@ export interface RestoreResult extends BackupSummary {
   readonly keyFile: string;
   readonly isNewKey: boolean;
   readonly hasTokens: boolean;
+  /** One for each source. */
+  readonly removals: readonly AppliedRemovals[];
+  /** RFC 3339. Erasures and revocations after this time are not in the restored ledger. */
+  readonly removalsKnownUntil: string;
   readonly logName: string;
   /** Undefined if a server has it without being told. */
   readonly nodeName: string | undefined;
@@ -98,11 +107,20 @@ export async function restoreBackup(
   request: RestoreRequest,
   access: Access,
   hasher: Hasher,
+  waiting?: Waiting,
 ): Promise<RestoreResult> {
   const beganMs = Date.now();
   const { data, store: url, progress } = request;
   if (url === undefined) requireEmpty(data);
   const { backup } = await openTrusted(place, request.trusted, hasher);
+  await using opened = new AsyncDisposableStack();
+  const sources: RemovalSource[] = [];
+  for (const address of request.removalsFrom ?? []) {
+    const parts = { access, trusted: request.trusted, waiting, hasher };
+    const source = opened.use(await openRemovalSource(address, parts));
+    requireSameLedger(source, backup);
+    sources.push(source);
+  }
   const { nodeId, logName, nodeName, takenAtMs } = backup.manifest.source;
   const ledgerId = Uint8Array.fromHex(nodeId);
   const keyFile = (url === undefined ? undefined : request.keyFile) ?? join(data, nodeKeyFile);
@@ -122,6 +140,9 @@ export async function restoreBackup(
   if (present === undefined) mkdirSync(data, { recursive: true, mode: 0o700 });
   await target.begin(ledgerId, publicKeysOf(keys));
   const signedIn = await fillStore({ backup, store, hasher, progress });
+  const removals: AppliedRemovals[] = [];
+  for (const source of sources) removals.push(await applyRemovals(source, store, hasher, progress));
+  const knownUntilMs = Math.max(Number(takenAtMs), ...sources.map((source) => source.knownUntilMs));
   const current = Math.max(signedIn, (await store.signedHead(nodeLogId))?.generation ?? 0);
   const generation = await restoredGeneration(current, beganMs, Number(takenAtMs));
   // Every context is in the generation of the log of logs at least.
@@ -141,6 +162,8 @@ export async function restoreBackup(
     keyFile,
     isNewKey: known === undefined,
     logName,
+    removals,
+    removalsKnownUntil: new Date(knownUntilMs).toISOString(),
     hasTokens: await hasTokens(store),
     nodeName: nodeName === derivedNodeName(ledgerId) ? undefined : nodeName,
   };
@@ -159,19 +182,16 @@ async function openTrusted(
   hasher: Hasher,
 ): Promise<{ backup: SavedBackup; signer: Uint8Array }> {
   const backup = await openBackup(place, await place.list(), hasher);
-  if (backup === undefined)
-    throw new Error(
-      `${place.name} holds no finished backup; name the place that \`converge-ledger backup\` was given`,
-    );
-  const keys = trusted.map((key) => parseVerifierKey(key, hasher).publicKey);
-  const signer = backup.manifest.signers.find(
-    (one) => keys.length === 0 || keys.some((key) => sameBytes(key, one)),
+  if (backup === undefined) throw noBackup(place);
+  return { backup, signer: trustedSigner(place, backup.manifest, trusted, hasher) };
+}
+
+/** The removals of another ledger would match nothing, and the restore would seem complete. */
+function requireSameLedger({ name, memberIds }: RemovalSource, { place, manifest }: SavedBackup): void {
+  if (memberIds.length === 0 || memberIds.some((id) => manifest.source.memberIds.includes(id))) return;
+  throw new Error(
+    `${name} is of another ledger than the backup in ${place.name}; give --removals-from a source of the same ledger`,
   );
-  if (signer !== undefined) return { backup, signer };
-  throw refused("BACKUP_NOT_TRUSTED", `the backup in ${place.name} is not signed by a key that --key names`, {
-    field: "--key",
-    remedy: "name the key of the node that it was taken from; if you did, do not trust the backup",
-  });
 }
 
 async function keysIn({ place, manifest: { key } }: SavedBackup): Promise<NodeKeySet | undefined> {

@@ -32,12 +32,12 @@ export function damaged(place: Place, what: string, problem: string): LedgerErro
   });
 }
 
-/** Returns undefined if no backup was ever finished there. Rejects with BACKUP_DAMAGED if a file is missing or has another size. */
-export async function openBackup(
+/** Returns undefined if no backup was ever finished there. Rejects with BACKUP_DAMAGED. */
+export async function newestManifest(
   place: Place,
   files: readonly ListedFile[],
   hasher: Hasher,
-): Promise<SavedBackup | undefined> {
+): Promise<SealedManifest | undefined> {
   const newest = ofKind(files, "manifest").at(-1);
   if (newest === undefined) {
     const hasData = ["index", "piece", "key"].some((kind) => ofKind(files, kind).length > 0);
@@ -46,7 +46,17 @@ export async function openBackup(
   }
   const bytes =
     newest.bytes > limits.backupFileBytesMax ? new Uint8Array() : await present(place, newest.name);
-  const manifest = parsed(place, newest.name, () => parseManifest(bytes, hasher));
+  return parsed(place, newest.name, () => parseManifest(bytes, hasher));
+}
+
+/** Returns undefined if no backup was ever finished there. Rejects with BACKUP_DAMAGED if a file is missing or has another size. */
+export async function openBackup(
+  place: Place,
+  files: readonly ListedFile[],
+  hasher: Hasher,
+): Promise<SavedBackup | undefined> {
+  const manifest = await newestManifest(place, files, hasher);
+  if (manifest === undefined) return undefined;
   const sizes = new Map(files.map(({ name, bytes: size }) => [name, size]));
   const [wrong, ...others] = filesOf(manifest).filter((file) => sizes.get(file.name) !== file.bytes);
   if (wrong !== undefined) {

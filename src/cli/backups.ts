@@ -1,15 +1,17 @@
 /**
- * What `backup` and `restore` have in common.
+ * What `backup`, `restore` and `removals` have in common.
  *
  * @module
  */
 
 import type { Command } from "commander";
-import type { BackupSummary, Progress, Waiting } from "../backup/backup-tools.ts";
+import type { BackupServer, BackupSummary, Progress, Waiting } from "../backup/backup-tools.ts";
+import { isPostgresUrl } from "../core/postgres-url.ts";
 import type { CliIo } from "./cli-io.ts";
 import { Ended, interruptedExitCode, UsageError } from "./errors.ts";
 import { collect } from "./options.ts";
 import { PhaseProgress } from "./progress.ts";
+import { type Target, withSession } from "./session.ts";
 import { countText, escapeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
 
@@ -18,6 +20,24 @@ export function checkPlace(place: string): void {
   if (place.trim() !== "" && place !== "-" && (place.startsWith("s3://") || !/:\/\/|^\s*s3:/i.test(place)))
     return;
   throw new UsageError("the place of a backup is a directory or s3://BUCKET/PREFIX");
+}
+
+/** Throws UsageError for a mistyped address. */
+export function checkRemovalSource(address: string): void {
+  const isPath = address.trim() !== "" && address !== "-" && !address.includes("://");
+  if (isPath || address.startsWith("s3://") || isPostgresUrl(address)) return;
+  throw new UsageError(
+    'a source of removals is a data directory, a postgres:// address, a backup or a file; for a running server, save the output of "converge-ledger removals --url URL"',
+  );
+}
+
+export async function withServer<T>(
+  io: CliIo,
+  target: Target,
+  work: (server: BackupServer) => Promise<T>,
+): Promise<T> {
+  const { backupServer } = await import("./backup-server.ts");
+  return await withSession(io, {}, ({ signal }) => work(backupServer(target, signal)), target);
 }
 
 export function addTrustOption(command: Command): Command {
@@ -50,9 +70,7 @@ export async function withProgress<T>(
   const notice = (message: string): void => {
     bar
       .clear()
-      .then(() =>
-        json ? io.stderr.write(`${JSON.stringify({ notice: "waiting", message })}\n`) : tell(io, message),
-      )
+      .then(() => tellNotice(io, json, "waiting", message))
       .catch(() => {});
   };
   try {
@@ -84,4 +102,8 @@ export function lostLines({ lostContexts }: BackupSummary): string[] {
 
 export function tell(io: CliIo, ...lines: readonly string[]): Promise<void> {
   return io.stderr.write(lines.map((line) => `${escapeText(line)}\n`).join(""));
+}
+
+export function tellNotice(io: CliIo, json: boolean, notice: string, message: string): Promise<void> {
+  return json ? io.stderr.write(`${JSON.stringify({ notice, message })}\n`) : tell(io, message);
 }

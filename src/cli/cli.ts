@@ -111,6 +111,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   compact: async () => (await import("./commands/compact.ts")).compactCommand,
   backup: async () => (await import("./commands/backup.ts")).backupCommand,
   restore: async () => (await import("./commands/restore.ts")).restoreCommand,
+  removals: async () => (await import("./commands/removals.ts")).removalsCommand,
   copy: async () => (await import("./commands/copy.ts")).copyCommand,
   prove: async () => (await import("./commands/prove.ts")).proveCommand,
   verify: async () => (await import("./commands/verify.ts")).verifyCommand,

@@ -5,6 +5,7 @@ import { memoryCheckpoints } from "../../src/client/checkpoint-follower.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { createVerifiedClient } from "../../src/client/verified-client.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { filesWith } from "../erasure/erasing.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
@@ -94,6 +95,34 @@ test("restore says what to do about admin.token", async () => {
   await succeeds(["backup", at("tokens"), "--url", server.url, "--token-file", at("guarded/admin.token")]);
   const { stderr } = await runExecutable(["restore", at("tokens"), "--data", at("with-tokens")]);
   expect(stderr).toContain("admin.token is not restored");
+});
+
+test("a restore repeats the erasures and revocations of a newer source, or says that it cannot", async () => {
+  await using server = await startServerProcess({ data: at("newer"), flags: ["--auth", "always"] });
+  await until("the token is written", () => existsSync(at("newer/admin.token")));
+  const admin = (url: string): string[] => ["--url", url, "--token-file", at("newer/admin.token")];
+  const { token } = await succeeds(["token", "new", "leaked", "--allow", "read:*", ...admin(server.url)]);
+  await succeeds(["append", "c", "k", "to-erase", ...admin(server.url)]);
+  await succeeds(["backup", at("older"), ...admin(server.url)]);
+  await succeeds(["erase", "c@1", ...admin(server.url)]);
+  await succeeds(["token", "revoke", String(token).slice(4, 14), ...admin(server.url)]);
+  const list = (await runExecutable(["removals", ...admin(server.url)])).stdout;
+  await Bun.write(at("list"), list);
+  await Bun.write(at("foreign"), list.replace(/[0-9a-f]{32}/, "0".repeat(32)));
+  await server.kill();
+  const restore = (name: string): string[] => ["restore", at("older"), "--data", at(`from-${name}`)];
+  expect((await runExecutable(restore("none"))).stderr).toContain("are unknown: such entries can be read");
+  expect(await fails([...restore("foreign"), "--removals-from", at("foreign")])).toContain("another ledger");
+  for (const name of ["list", "newer"]) {
+    const { removals } = await succeeds([...restore(name), "--removals-from", at(name)]);
+    expect(removals).toMatchObject([{ erasedEntries: 1, revocations: 1, unreadable: [] }]);
+    expect(filesWith(at(`from-${name}`), "to-erase")).toEqual([]);
+  }
+  await using restored = await startServerProcess({ data: at("from-list"), flags: ["--auth", "always"] });
+  const get = ["get", "c", "--url", restored.url];
+  expect(await fails(get, { CONVERGE_LEDGER_TOKEN: String(token) })).toContain("is revoked");
+  expect(await succeeds(["backup", at("older"), ...admin(restored.url)])).toMatchObject({ contexts: 2 });
+  expect(unpacked(at("older"))).not.toContain("to-erase");
 });
 
 test("a cluster with more nodes than replicas is saved whole from any node, or not at all", async () => {

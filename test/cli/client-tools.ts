@@ -12,6 +12,7 @@ export const clientTools: Tools = {
   verifyDatabase: () => {
     throw new Error("verifyDatabase was called");
   },
+  listRemovals: () => Promise.reject(new Error("listRemovals was called")),
   backupAt: () => Promise.reject(new Error("backupAt was called")),
   copy: () => Promise.reject(new Error("copy was called")),
   changeKeys: () => Promise.reject(new Error("changeKeys was called")),

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import type { BackupServer, VerifyResult } from "../../backup/backup-tools.ts";
+import type { VerifyResult } from "../../backup/backup-tools.ts";
 import {
   addTrustOption,
   checkPlace,
@@ -8,11 +8,12 @@ import {
   tell,
   trustedKeys,
   withProgress,
+  withServer,
 } from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { describeFailure } from "../failure-report.ts";
-import { addServerOptions, loadTarget, type SessionOptions, type Target, withSession } from "../session.ts";
+import { addServerOptions, loadTarget, type SessionOptions, type Target } from "../session.ts";
 import { row, sizeText } from "../text.ts";
 import type { Tools } from "../tools.ts";
 
@@ -126,13 +127,4 @@ async function record(io: CliIo, target: Target, result: VerifyResult): Promise<
     if (error instanceof Ended) throw error;
     return (await describeFailure(error)).message;
   }
-}
-
-async function withServer<T>(
-  io: CliIo,
-  target: Target,
-  work: (server: BackupServer) => Promise<T>,
-): Promise<T> {
-  const { backupServer } = await import("../backup-server.ts");
-  return await withSession(io, {}, ({ signal }) => work(backupServer(target, signal)), target);
 }

@@ -5,6 +5,7 @@ import { withoutPassword } from "../../core/postgres-url.ts";
 import {
   addTrustOption,
   checkPlace,
+  checkRemovalSource,
   lostLines,
   summaryCells,
   tell,
@@ -13,17 +14,21 @@ import {
 } from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
-import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
-import { row } from "../text.ts";
+import { addConfigOption, addSettings, collect, type Flags, loadSettings } from "../options.ts";
+import { countText, row } from "../text.ts";
 import type { Tools } from "../tools.ts";
 
 const examples = `
 Examples:
   converge-ledger restore /mnt/backups/ledger --data ./ledger-data
+  converge-ledger restore /mnt/backups/ledger --data ./restored --removals-from ./damaged-data
   converge-ledger restore s3://backups/ledger --store postgres://ledger@db.example.org/ledger --key-file node.key
 
 The target must be empty. Everything is read back and verified. If the command is interrupted, run it again: it continues,
 and until then no server starts on the target.
+
+A backup does not know the erasures and token revocations that came after it. --removals-from takes them from a newer source.
+Entries are matched by their hash, so no other entry is erased.
 
 The ledger signs in a new generation, so that it contradicts nothing that was signed before. Its key is that of --key-file,
 else that in the backup, else a new one. To restore one context from a snapshot, use "converge-ledger load".`;
@@ -34,6 +39,7 @@ const tokensLine =
 interface RestoreOptions extends Flags {
   readonly json?: boolean;
   readonly key?: readonly string[];
+  readonly removalsFrom?: readonly string[];
 }
 
 /** `restore PLACE`: makes a ledger of a backup. */
@@ -42,15 +48,28 @@ export function restoreCommand(io: CliIo, tools: Tools): Command {
     .description("restore a backup into an empty data directory or PostgreSQL database")
     .argument("<PLACE>", "the directory or s3://BUCKET/PREFIX of the backup");
   addConfigOption(addTrustOption(addSettings(command, "data", "store", "store-password-file", "key-file")))
+    .option(
+      "--removals-from <SOURCE>",
+      'repeat the erasures and token revocations of a newer data directory, database or backup, or of a list from "converge-ledger removals"; may be repeated',
+      collect,
+    )
     .option("--json", "print JSON, errors included")
     .addHelpText("after", examples);
   return command.action(async (place: string, options: RestoreOptions) => {
-    const { json = false } = options;
+    const { json = false, removalsFrom = [] } = options;
     checkPlace(place);
+    for (const address of removalsFrom) checkRemovalSource(address);
     const { config } = await loadSettings(io, "server", options);
     const { data, store, keyFile, storePasswordFile: passwordFile } = config;
     if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
-    const request = { data, store, keyFile, passwordFile, trusted: await trustedKeys(options.key, tools) };
+    const request = {
+      data,
+      store,
+      keyFile,
+      passwordFile,
+      removalsFrom,
+      trusted: await trustedKeys(options.key, tools),
+    };
     const backup = await tools.backupAt(place);
     const result = await withProgress(io, json, (progress, waiting) =>
       backup.restore({ ...request, progress }, waiting),
@@ -65,11 +84,27 @@ export function restoreCommand(io: CliIo, tools: Tools): Command {
         : "the signing key is the same as before",
       `it signs in generation ${result.generation}; earlier evidence stays valid with the earlier verifier keys`,
       `key for verifiers: ${result.verifierKey}`,
-      `repeat the erasures and token revocations that were made after ${result.takenAt}`,
+      ...removalLines(result),
       ...(result.hasTokens ? [tokensLine] : []),
       `start it with: ${serveLine(config, result)}`,
     );
   });
+}
+
+function removalLines({ removals, removalsKnownUntil, takenAt }: RestoreResult): string[] {
+  const unknown = `erasures and token revocations after ${removalsKnownUntil} are unknown`;
+  if (removals.length === 0)
+    return [
+      `${unknown}: such entries can be read again, and such tokens work again. Before you serve, restore into a new target with --removals-from and a newer data directory, backup or list`,
+      "never repeat an erasure by its sequence: a new entry may have that sequence (docs/backup.md)",
+    ];
+  return [
+    ...removals.flatMap(({ source, knownUntil, erasedEntries, revocations, unreadable }) => [
+      `from ${source}: erased ${countText(erasedEntries)}, repeated ${countText(revocations, "revocation", "revocations")}${knownUntil > takenAt ? "" : "; it has nothing newer than the backup"}`,
+      ...unreadable.map((problem) => `the removals of a damaged part of ${source} are unknown: ${problem}`),
+    ]),
+    unknown,
+  ];
 }
 
 function serveLine(config: ServerConfig, { keyFile, logName, nodeName }: RestoreResult): string {
