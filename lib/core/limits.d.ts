@@ -41,11 +41,10 @@ export declare const limits: {
     readonly otlpRecordsMax: 20000;
     readonly otlpValuesMax: 2000000;
     readonly otlpDepthMax: 100;
-    /** The payloads that it becomes. */
-    readonly otlpStoredBytesMax: number;
+    /** Its size, as sent and decompressed, is a setting; `otel/bounds.ts` has the limits that follow from it. */
+    readonly otlpRequestMibDefault: 64;
+    readonly otlpRequestMibMax: 256;
     readonly otlpPrefixBytesMax: 256;
-    /** All such requests that are under way, as they were sent, decoded, and as payloads. */
-    readonly otlpHeldBytesMax: number;
     /** Idempotency keys that are tried for log records whose times other records have too. */
     readonly otlpKeyVariantsMax: 64;
     /** Of one message of an MCP host: bytes, and JSON values. */
@@ -105,6 +104,8 @@ export declare const limits: {
     readonly fieldRepeatsMax: 1024;
     /** Values in a request in JSON: a full batch of entries with full metadata has about 130,000. */
     readonly jsonValuesMax: 262144;
+    /** Levels of objects and lists in a message, in a field of a line, and in a payload that is shown as JSON. */
+    readonly jsonDepthMax: 1000;
     /** Bodies of requests that are not complete, all connections together. */
     readonly bodiesBytesMax: number;
     /** Answers that are being read or have not been taken by their clients, all connections together. */
@@ -115,6 +116,8 @@ export declare const limits: {
     readonly loadRequestBytesMax: number;
     /** How long the rest of a request that is refused may take; then it is answered all the same. */
     readonly refusedRequestMsMax: 30000;
+    /** How long it may pause. */
+    readonly refusedRequestSilenceMs: 2000;
     /** Streams of one connection to the port for gRPC; another is refused. */
     readonly grpcConnectionStreamsMax: 1000;
     /** Calls of one connection to the port for gRPC, streams included. The next one waits at its client. */

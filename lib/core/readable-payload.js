@@ -4,13 +4,15 @@
  *
  * @module
  */
+import { scanJson } from "./json-scan.js";
+import { limits } from "./limits.js";
 import { decodeUtf8 } from "./utf8.js";
 export const typeName = "content-type";
 const jsonType = /^application\/(?:[\w.+-]+\+)?json\b/i;
 const textType = /^(?:text\/|application\/(?:[\w.+-]+\+)?(?:xml|yaml|toml|javascript|x-www-form-urlencoded)\b)/i;
 /** Characters that no text has. */
 const control = /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f]/;
-/** Tells what a payload is. JSON is returned as it was stored, on one line. */
+/** Tells what a payload is. JSON is returned as it was stored, on one line; as text if it is too deep for parsers. */
 export function readPayload(payload, type) {
     const isJson = type !== undefined && jsonType.test(type);
     if (type !== undefined && !isJson && !textType.test(type))
@@ -19,7 +21,7 @@ export function readPayload(payload, type) {
     if (text === undefined)
         return { kind: "bytes" };
     // Strings of JSON have no line breaks and tabs, so each of them is space between values.
-    if ((isJson || (type === undefined && /^\s*[[{]/.test(text))) && isJsonText(text))
+    if ((isJson || (type === undefined && /^\s*[[{]/.test(text))) && isJsonText(text, limits.jsonDepthMax))
         return { kind: "json", text: text.trim().replaceAll(/[\r\n\t]+/g, " ") };
     return type === undefined && control.test(text) ? { kind: "bytes" } : { kind: "text", text };
 }
@@ -39,9 +41,9 @@ export function typeOf(metadata) {
 export function isJsonType(type) {
     return jsonType.test(type);
 }
-export function isJsonText(text) {
+export function isJsonText(text, depthMax = Number.POSITIVE_INFINITY) {
     try {
-        JSON.parse(text);
+        scanJson(text, depthMax);
         return true;
     }
     catch {

@@ -229,6 +229,11 @@ const server = {
     15_000,
     "how long a stream of server-sent events is silent before a comment is sent",
   ),
+  otlpRequestMib: setting(
+    wholeNumber("MiB", 1, limits.otlpRequestMibMax),
+    limits.otlpRequestMibDefault,
+    "size of the largest OpenTelemetry request, also when it is decompressed",
+  ),
   logName: setting(
     nameOfLog("slashes"),
     "converge.local",

@@ -183,6 +183,7 @@ export function oneOf<const Choice extends string>(...choices: readonly Choice[]
 const units = {
   ms: { placeholder: "MS", what: "milliseconds" },
   "entries/s": { placeholder: "N", what: "entries" },
+  MiB: { placeholder: "MIB", what: "MiB" },
   nodes: { placeholder: "N", what: "nodes" },
 } as const;
 

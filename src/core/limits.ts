@@ -47,11 +47,10 @@ export const limits = {
   otlpRecordsMax: 20_000,
   otlpValuesMax: 2_000_000,
   otlpDepthMax: 100,
-  /** The payloads that it becomes. */
-  otlpStoredBytesMax: 64 * MiB,
+  /** Its size, as sent and decompressed, is a setting; `otel/bounds.ts` has the limits that follow from it. */
+  otlpRequestMibDefault: 64,
+  otlpRequestMibMax: 256,
   otlpPrefixBytesMax: 256,
-  /** All such requests that are under way, as they were sent, decoded, and as payloads. */
-  otlpHeldBytesMax: 192 * MiB,
   /** Idempotency keys that are tried for log records whose times other records have too. */
   otlpKeyVariantsMax: 64,
 
@@ -116,6 +115,8 @@ export const limits = {
   fieldRepeatsMax: 1024,
   /** Values in a request in JSON: a full batch of entries with full metadata has about 130,000. */
   jsonValuesMax: 262_144,
+  /** Levels of objects and lists in a message, in a field of a line, and in a payload that is shown as JSON. */
+  jsonDepthMax: 1000,
   /** Bodies of requests that are not complete, all connections together. */
   bodiesBytesMax: 256 * MiB,
   /** Answers that are being read or have not been taken by their clients, all connections together. */

@@ -6,6 +6,8 @@
  */
 
 import type { Metadata } from "./entry.ts";
+import { scanJson } from "./json-scan.ts";
+import { limits } from "./limits.ts";
 import { decodeUtf8 } from "./utf8.ts";
 
 export const typeName = "content-type";
@@ -21,14 +23,14 @@ const textType =
 /** Characters that no text has. */
 const control = /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f]/;
 
-/** Tells what a payload is. JSON is returned as it was stored, on one line. */
+/** Tells what a payload is. JSON is returned as it was stored, on one line; as text if it is too deep for parsers. */
 export function readPayload(payload: Uint8Array, type: string | undefined): ReadablePayload {
   const isJson = type !== undefined && jsonType.test(type);
   if (type !== undefined && !isJson && !textType.test(type)) return { kind: "bytes" };
   const text = utf8Of(payload);
   if (text === undefined) return { kind: "bytes" };
   // Strings of JSON have no line breaks and tabs, so each of them is space between values.
-  if ((isJson || (type === undefined && /^\s*[[{]/.test(text))) && isJsonText(text))
+  if ((isJson || (type === undefined && /^\s*[[{]/.test(text))) && isJsonText(text, limits.jsonDepthMax))
     return { kind: "json", text: text.trim().replaceAll(/[\r\n\t]+/g, " ") };
   return type === undefined && control.test(text) ? { kind: "bytes" } : { kind: "text", text };
 }
@@ -50,9 +52,9 @@ export function isJsonType(type: string): boolean {
   return jsonType.test(type);
 }
 
-export function isJsonText(text: string): boolean {
+export function isJsonText(text: string, depthMax: number = Number.POSITIVE_INFINITY): boolean {
   try {
-    JSON.parse(text);
+    scanJson(text, depthMax);
     return true;
   } catch {
     return false;

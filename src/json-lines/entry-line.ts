@@ -1,8 +1,13 @@
 import { plainBase64 } from "../core/base64.ts";
-import { erasesMetadataName } from "../core/erasure.ts";
-import { parseExactJson } from "../core/exact-json.ts";
-import { encodeUtf8 } from "../core/utf8.ts";
 import { authorMetadataName } from "../core/entry.ts";
+import { erasesMetadataName } from "../core/erasure.ts";
+import { quote } from "../core/errors.ts";
+import { membersOf, scanJson } from "../core/json-scan.ts";
+import { limits } from "../core/limits.ts";
+import { refused } from "../core/reasons.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
+import { payloadTooLarge, tooManyPairs } from "../core/validate.ts";
+import { compactJson } from "./compact-json.ts";
 
 /** An entry as a line describes it. */
 export interface EntryLine {
@@ -14,43 +19,13 @@ export interface EntryLine {
   readonly receivedLamport: bigint;
 }
 
-/**
- * Returns the entry that a line of `append --json-lines` describes. Throws an Error that says what is
- * wrong with it.
- *
- * A line is one JSON object. The payload is one of `text` (a string, stored as UTF-8), `json` (any value,
- * stored as compact JSON text) and `payload` (base64); none of them means an empty payload. `key`,
- * `metadata`, `idempotencyKey` and `receivedLamport` are optional. The fields that only a ledger gives,
- * and `get --json` and `GET /v1/contexts/{context}/entries` show, are accepted and ignored, so that its lines can be appended elsewhere.
- * Of those lines, erased entries and the records of erasures describe nothing to append: for them undefined is returned.
- */
-export function parseEntryLine(line: string, defaultKey: string | undefined): EntryLine | undefined {
-  const value: unknown = parseExactJson(line);
-  if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new Error("not a JSON object");
-  const fields = new Map<string, unknown>(Object.entries(value));
-  const isRead = fields.has("hash") || fields.has("contentHash");
-  if (isRead && (fields.has("erased") || erasesMetadataName in metadataOf(fields))) return undefined;
-  for (const name of fields.keys()) {
-    if (!known.has(name))
-      throw new Error(
-        `unknown field ${JSON.stringify(name)}; known are ${given.join(", ")}. JSON of your own goes into json, as in {"key":"facts","json":{"a":1}}`,
-      );
-  }
-  const key = optionalString(fields, "key") ?? defaultKey;
-  if (key === undefined) throw new Error('no "key", and no KEY argument');
-  return {
-    key,
-    payload: payloadOf(fields),
-    metadata: isRead ? withoutAuthor(metadataOf(fields)) : metadataOf(fields),
-    idempotencyKey: optionalString(fields, "idempotencyKey") ?? "",
-    receivedLamport: receivedLamportOf(fields),
-  };
-}
+/** The JSON of each field of a line. Only strings are ever built from it, so no line takes much more memory than its text. */
+type Fields = ReadonlyMap<string, string>;
 
 const payloadFields = ["text", "json", "payload"] as const;
-const given = ["key", ...payloadFields, "metadata", "idempotencyKey", "receivedLamport"];
-const ignored = [
+const entryFields = ["key", ...payloadFields, "metadata", "idempotencyKey", "receivedLamport"];
+/** The ledger gives these to an entry. */
+const assignedFields = [
   "contextId",
   "id",
   "sequence",
@@ -61,14 +36,102 @@ const ignored = [
   "hash",
   "duplicate",
 ];
-const known = new Set([...given, ...ignored]);
+const knownFields = new Set([...entryFields, ...assignedFields, "erased"]);
 
-function payloadOf(fields: ReadonlyMap<string, unknown>): Uint8Array {
+/**
+ * Returns the entry that a line of `append --json-lines` describes. Throws an Error that says what is
+ * wrong with it.
+ *
+ * A line is one JSON object. The payload is one of `text` (a string, stored as UTF-8), `json` (any value,
+ * stored as compact JSON text) and `payload` (base64); none of them means an empty payload. `key`,
+ * `metadata`, `idempotencyKey` and `receivedLamport` are optional.
+ *
+ * A line that was read from a ledger loses the fields of its old place, such as `id` and `time`. In any other line they are the
+ * caller's data, and become metadata. For erased entries and the records of erasures undefined is returned.
+ */
+export function parseEntryLine(line: string, defaultKey: string | undefined): EntryLine | undefined {
+  const fields = fieldsOf(line);
+  const metadata = metadataOf(fields);
+  if (fields.has("hash") || fields.has("contentHash")) {
+    if (fields.get("erased")?.startsWith("{") === true || metadata.has(erasesMetadataName)) return undefined;
+    // An entry that is appended again has a new author.
+    metadata.delete(authorMetadataName);
+  }
+  if (fields.has("erased")) throw unknownField("erased");
+  if (!isFromLedger(fields)) keepAssignedFields(fields, metadata);
+  const key = optionalString(fields, "key") ?? defaultKey;
+  if (key === undefined) throw new Error('no "key", and no KEY argument');
+  return {
+    key,
+    payload: payloadOf(fields),
+    metadata: Object.fromEntries(metadata),
+    idempotencyKey: optionalString(fields, "idempotencyKey") ?? "",
+    receivedLamport: receivedLamportOf(fields),
+  };
+}
+
+function fieldsOf(line: string): Fields {
+  const fields = new Map<string, string>();
+  try {
+    if (!line.trimStart().startsWith("{")) {
+      scanJson(line, limits.jsonDepthMax);
+      throw new Error("not a JSON object");
+    }
+    for (const [name, json] of membersOf(line, limits.jsonDepthMax)) {
+      if (!knownFields.has(name)) throw unknownField(name);
+      if (fields.has(name)) throw new Error(`${quote(name)} is there twice`);
+      fields.set(name, json);
+    }
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw refused("LINE_MALFORMED", error.message, {
+      field: "entries",
+      limit: limits.jsonDepthMax,
+      remedy: 'send such a payload as a string in "text"',
+    });
+  }
+  return fields;
+}
+
+function unknownField(name: string): Error {
+  return new Error(
+    `unknown field ${quote(name)}; known are ${entryFields.join(", ")}. JSON of your own goes into json, as in {"key":"facts","json":{"a":1}}`,
+  );
+}
+
+/** Recognises the lines of `get --json` and of plain HTTP. Other logs have ids, times and hashes too, so the forms must match. */
+function isFromLedger(fields: Fields): boolean {
+  const matches = (name: string, form: RegExp): boolean => form.test(fields.get(name) ?? "");
+  if (fields.has("contentHash"))
+    return matches("contentHash", /^"[\w+/\\-]+=*"$/) && fields.has("appendedAtNs") && !fields.has("time");
+  return (
+    matches("hash", /^"[\da-f]{64}"$/) &&
+    matches("sequence", /^\d+$/) &&
+    matches("time", /^"[\d-]{10}T[\d:]{8}\.\d{3}Z"$/)
+  );
+}
+
+function keepAssignedFields(fields: Fields, metadata: Map<string, string>): void {
+  for (const name of assignedFields) {
+    const json = fields.get(name) ?? "null";
+    if (json === "null") continue;
+    const value = json.startsWith('"') ? stringOf(json, quote(name)) : json;
+    if ((metadata.get(name) ?? value) !== value)
+      throw new Error(
+        `${quote(name)} would be stored as metadata, which has another ${quote(name)}; rename one`,
+      );
+    metadata.set(name, value);
+  }
+}
+
+function payloadOf(fields: Fields): Uint8Array {
   const [field, second] = payloadFields.filter((name) => fields.has(name));
   if (second !== undefined) throw new Error(`both ${JSON.stringify(field)} and ${JSON.stringify(second)}`);
-  if (field === "json") return encodeUtf8(JSON.stringify(fields.get("json")));
   if (field === "text") return encodeUtf8(optionalString(fields, "text") ?? "");
-  return base64Of(optionalString(fields, "payload") ?? "");
+  if (field !== "json") return base64Of(optionalString(fields, "payload") ?? "");
+  const json = compactJson(fields.get("json") ?? "", limits.payloadBytesMax);
+  if (json === undefined) throw payloadTooLarge(`at least ${limits.payloadBytesMax + 1}`);
+  return encodeUtf8(json);
 }
 
 function base64Of(text: string): Uint8Array {
@@ -77,37 +140,40 @@ function base64Of(text: string): Uint8Array {
   return Uint8Array.fromBase64(plain);
 }
 
-/** An entry that is appended again has a new author. */
-function withoutAuthor(metadata: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(Object.entries(metadata).filter(([name]) => name !== authorMetadataName));
+function metadataOf(fields: Fields): Map<string, string> {
+  const metadata = new Map<string, string>();
+  const object = fields.get("metadata") ?? "null";
+  if (object === "null") return metadata;
+  if (!object.startsWith("{")) throw new Error('"metadata" is not an object');
+  for (const [name, json] of membersOf(object, limits.jsonDepthMax)) {
+    if (metadata.has(name)) throw new Error(`metadata ${quote(name)} is there twice`);
+    if (metadata.size >= limits.fieldRepeatsMax) throw tooManyPairs(`over ${limits.fieldRepeatsMax}`);
+    metadata.set(wellFormed(name, '"metadata"'), stringOf(json, `metadata ${quote(name)}`));
+  }
+  return metadata;
 }
 
-function metadataOf(fields: ReadonlyMap<string, unknown>): Record<string, string> {
-  const value = fields.get("metadata") ?? {};
-  if (typeof value !== "object" || Array.isArray(value)) throw new Error('"metadata" is not an object');
-  const pairs = Object.entries(value).map(([name, text]) => {
-    if (typeof text !== "string") throw new Error(`metadata ${JSON.stringify(name)} is not a string`);
-    return [wellFormed("metadata", name), wellFormed("metadata", text)] as const;
-  });
-  return Object.fromEntries(pairs);
-}
-
-function receivedLamportOf(fields: ReadonlyMap<string, unknown>): bigint {
-  const value = fields.get("receivedLamport") ?? 0;
-  if (typeof value === "string" && /^\d{1,19}$/.test(value)) return BigInt(value);
-  if (typeof value === "number" && Number.isSafeInteger(value) && value >= 0) return BigInt(value);
+function receivedLamportOf(fields: Fields): bigint {
+  const json = fields.get("receivedLamport") ?? "null";
+  if (json === "null") return 0n;
+  const digits = json.startsWith('"') ? stringOf(json, '"receivedLamport"') : compactJson(json, 19);
+  if (digits !== undefined && /^\d{1,19}$/.test(digits)) return BigInt(digits);
   throw new Error('"receivedLamport" is not a whole number');
 }
 
-function optionalString(fields: ReadonlyMap<string, unknown>, name: string): string | undefined {
-  const value = fields.get(name);
-  if (value === undefined) return undefined;
-  if (typeof value !== "string") throw new Error(`${JSON.stringify(name)} is not a string`);
-  return wellFormed(name, value);
+function optionalString(fields: Fields, name: string): string | undefined {
+  const json = fields.get(name);
+  return json === undefined ? undefined : stringOf(json, `"${name}"`);
+}
+
+/** `label` names the value in an error. */
+function stringOf(json: string, label: string): string {
+  if (!json.startsWith('"')) throw new Error(`${label} is not a string`);
+  return wellFormed(JSON.parse(json) as string, label);
 }
 
 /** JSON can escape half a character, which UTF-8 cannot hold. */
-function wellFormed(name: string, text: string): string {
-  if (!text.isWellFormed()) throw new Error(`${JSON.stringify(name)} holds a lone surrogate`);
+function wellFormed(text: string, label: string): string {
+  if (!text.isWellFormed()) throw new Error(`${label} holds a lone surrogate`);
   return text;
 }

@@ -49,7 +49,11 @@ export async function answerMcp(request: Request, parts: McpHttpParts): Promise<
   if ("id" in message) cancellable.set(nameOf(message.id), cancel);
   try {
     const signal = AbortSignal.any([request.signal, cancel.signal]);
-    const read = new Request("http://localhost/mcp", { method: "POST", headers, signal });
+    const read = new Request("http://localhost/mcp", {
+      method: "POST",
+      headers: withAccept(headers),
+      signal,
+    });
     const answer = await exchange(read, message, { ...parts, client: innerClient(parts, account, signal) });
     if (isInitializeRequest(message)) answer.headers.set(sessionHeader, session);
     return answer;
@@ -57,6 +61,14 @@ export async function answerMcp(request: Request, parts: McpHttpParts): Promise<
     cancellable.delete(nameOf(idOf(message)));
     cancel.abort();
   }
+}
+
+/** The SDK wants both of its types named, although a wildcard, or no Accept header, accepts them too. */
+function withAccept(headers: Headers): Headers {
+  const named = new Headers(headers);
+  if ((headers.get("accept") ?? "*/*").includes("*/*"))
+    named.set("accept", "application/json, text/event-stream");
+  return named;
 }
 
 async function exchange(request: Request, message: JSONRPCMessage, parts: McpParts): Promise<Response> {

@@ -10,6 +10,7 @@ import {
   ProtocolErrorCode,
   type RequestId,
 } from "@modelcontextprotocol/server";
+import { scanJson } from "../core/json-scan.ts";
 import { limits } from "../core/limits.ts";
 import { utf8Of } from "../core/readable-payload.ts";
 import { utf8Length } from "../core/utf8.ts";
@@ -25,20 +26,21 @@ export function readMessage(bytes: Uint8Array): Received {
       `the message has more than ${limits.mcpMessageBytesMax} bytes; send less at once`,
       outerId(bytes),
     );
-  let value: unknown;
+  const text = utf8Of(bytes) ?? "";
+  let values: number;
   try {
-    value = JSON.parse(utf8Of(bytes) ?? "");
+    ({ values } = scanJson(text, Number.POSITIVE_INFINITY));
   } catch {
     return { refusal: errorText(ProtocolErrorCode.ParseError, "the message is not JSON in UTF-8") };
   }
-  if (Array.isArray(value)) return invalid("batches are not served; send one message at a time");
-  if (hasTooManyValues(value))
+  if (text.trimStart().startsWith("[")) return invalid("batches are not served; send one message at a time");
+  if (values > limits.mcpValuesMax)
     return invalid(
       `the message has more than ${limits.mcpValuesMax} values; send data as a string`,
       outerId(bytes),
     );
   try {
-    const message = parseJSONRPCMessage(value);
+    const message = parseJSONRPCMessage(JSON.parse(text));
     const isLong = utf8Length(JSON.stringify(idOf(message) ?? 0)) > idBytesMax;
     return isLong ? invalid(`the id has more than ${idBytesMax} bytes; use a shorter one`) : { message };
   } catch {
@@ -68,14 +70,6 @@ export function cancelledBy(message: JSONRPCMessage): RequestId | undefined {
   const id =
     "method" in message && message.method === "notifications/cancelled" && message.params?.["requestId"];
   return typeof id === "string" || typeof id === "number" ? id : undefined;
-}
-
-function hasTooManyValues(root: unknown): boolean {
-  const values = [root];
-  for (const value of values)
-    if (typeof value === "object" && value !== null)
-      for (const inner of Object.values(value)) if (values.push(inner) > limits.mcpValuesMax) return true;
-  return false;
 }
 
 /** Finds the id before or after the parameters of a message that cannot be used, so that its sender stops waiting. */

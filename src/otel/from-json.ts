@@ -1,24 +1,15 @@
 import { plainBase64 } from "../core/base64.ts";
 import { quote } from "../core/errors.ts";
 import { JsonReader } from "./json-reader.ts";
-import {
-  finished,
-  malformed,
-  type Message,
-  put,
-  stepBytes,
-  type Steps,
-  storedNumber,
-  Tally,
-} from "./message.ts";
+import { finished, malformed, type Message, put, type Steps, storedNumber, Tally } from "./message.ts";
 import { enumNumbers, type Scalar, type Shape } from "./schema.ts";
 
 /** Decodes a request in JSON. Throws LedgerError. */
-export function* fromJson(bytes: Uint8Array, shape: Shape): Steps<Message> {
+export function* fromJson(bytes: Uint8Array, shape: Shape, storedBytesMax: number): Steps<Message> {
   if (bytes.subarray(0, 4).includes(0) && bytes.subarray(0, 4).includes(0x7b))
     throw malformed("the body is UTF-16, but JSON must be UTF-8");
   const reader = new JsonReader(new TextDecoder().decode(bytes));
-  const message = yield* readMessage(reader, shape, new Tally(), 1);
+  const message = yield* readMessage(reader, shape, new Tally(storedBytesMax), 1);
   if (reader.peek() !== undefined) throw reader.expected("the end");
   return message as Message;
 }
@@ -29,14 +20,14 @@ function* readMessage(reader: JsonReader, shape: Shape, tally: Tally, depth: num
     const field = shape.find.get(reader.name());
     if (field === undefined) yield* skip(reader, tally, depth);
     else if (reader.take("null") || (field.isRepeated && !reader.open("[", "]"))) {
-      if (tally.count(depth, undefined)) yield stepBytes;
+      if (tally.count(depth, undefined)) yield tally.pause();
     } else
       do {
         const { name, type } = field;
-        if (tally.count(depth, type)) yield stepBytes;
+        if (tally.count(depth, type)) yield tally.pause();
         const value =
           typeof type === "string"
-            ? readScalar(reader, name, type)
+            ? tally.scalar(readScalar(reader, name, type))
             : yield* readMessage(reader, type, tally, depth + 1);
         put(shape, message, field, value);
       } while (field.isRepeated && reader.more("]"));
@@ -45,7 +36,7 @@ function* readMessage(reader: JsonReader, shape: Shape, tally: Tally, depth: num
 }
 
 function* skip(reader: JsonReader, tally: Tally, depth: number): Steps<void> {
-  if (tally.count(depth, undefined)) yield stepBytes;
+  if (tally.count(depth, undefined)) yield tally.pause();
   const start = reader.peek();
   if (start === "{" || start === "[") {
     const end = start === "{" ? "}" : "]";

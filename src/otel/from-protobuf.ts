@@ -1,14 +1,5 @@
 import { WireReader } from "../core/wire-reader.ts";
-import {
-  finished,
-  malformed,
-  type Message,
-  put,
-  stepBytes,
-  type Steps,
-  storedNumber,
-  Tally,
-} from "./message.ts";
+import { finished, malformed, type Message, put, type Steps, storedNumber, Tally } from "./message.ts";
 import { anyValue, type Field, type Scalar, type Shape } from "./schema.ts";
 
 const [varint, eightBytes, withLength, groupStart, groupEnd, fourBytes] = [0, 1, 2, 3, 4, 5];
@@ -29,9 +20,9 @@ const wireTypes: Readonly<Record<Scalar, number>> = {
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** Decodes a request in protobuf. Throws LedgerError. */
-export function* fromProtobuf(bytes: Uint8Array, shape: Shape): Steps<Message> {
+export function* fromProtobuf(bytes: Uint8Array, shape: Shape, storedBytesMax: number): Steps<Message> {
   try {
-    return (yield* readMessage(new WireReader(bytes), shape, {}, new Tally(), 1)) as Message;
+    return (yield* readMessage(new WireReader(bytes), shape, {}, new Tally(storedBytesMax), 1)) as Message;
   } catch (error) {
     throw error instanceof RangeError
       ? malformed(`the body is not OTLP in protobuf: ${error.message}`)
@@ -54,7 +45,7 @@ function* readMessage(
     const wireType = tag % 8;
     if (number === 0 || wireType > fourBytes) throw new RangeError(`${tag} is not the tag of a field`);
     const field = groups.length === 0 ? shape.find.get(number) : undefined;
-    if (tally.count(depth + groups.length, field?.type)) yield stepBytes;
+    if (tally.count(depth + groups.length, field?.type)) yield tally.pause();
     if (field === undefined) {
       if (wireType === groupStart) groups.push(number);
       if (wireType === groupEnd && groups.pop() !== number) throw new RangeError("a group has no start");
@@ -66,7 +57,7 @@ function* readMessage(
       throw new RangeError(`${field.name} has the wire type ${wireType}`);
     const value =
       typeof type === "string"
-        ? readScalar(reader, type)
+        ? tally.scalar(readScalar(reader, type))
         : yield* readMessage(reader.message(), type, earlier(message, field), tally, depth + 1);
     put(shape, message, field, value);
   }

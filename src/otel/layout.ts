@@ -6,9 +6,8 @@
 
 import { createHash } from "node:crypto";
 import { quote } from "../core/errors.ts";
-import { limits } from "../core/limits.ts";
 import { encodeUtf8, utf8Length } from "../core/utf8.ts";
-import { type Message, stepBytes, type Steps, tooLarge } from "./message.ts";
+import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Signal } from "./schema.ts";
 
@@ -54,6 +53,7 @@ export function* layOut(
   signal: Signal,
   prefix: string,
   outcome: Outcome,
+  storedBytesMax: number,
 ): Steps<Destination[]> {
   const destinations = new Map<string, Destination>();
   let [bytes, told] = [0, 0];
@@ -66,11 +66,8 @@ export function* layOut(
     const fields = JSON.stringify(record).slice(1, -1);
     const payload = encodeUtf8(`{${fields}${fields && ","}${source.ending}`);
     bytes += payload.length;
-    if (bytes > limits.otlpStoredBytesMax)
-      throw tooLarge(
-        limits.otlpStoredBytesMax,
-        "bytes as entries, each of which repeats its resource and scope",
-      );
+    if (bytes > storedBytesMax)
+      throw overSetting(storedBytesMax, "bytes as entries, each of which repeats its resource and scope");
 
     const service = prefix + source.service;
     const conversation = segmentOf(record.attributes?.[conversationId]) ?? source.conversation;

@@ -8,6 +8,7 @@
 import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
+import { valueBytes } from "./bounds.ts";
 import {
   anyValue,
   arrayValue,
@@ -25,14 +26,24 @@ export type Message = Record<string, unknown>;
 export type Steps<Result> = Generator<number, Result, void>;
 
 const valuesPerStep = 4096;
-export const stepBytes: number = valuesPerStep * 32;
+export const stepBytes: number = valuesPerStep * valueBytes;
+const textBytesPerStep = 1024 * 1024;
+/** JSON has no short escape for these, so each takes six bytes. */
+const longEscaped = /[\u0000-\u0007\u000b\u000e-\u001f]/;
 
 /** Enforces the limits of one request while it is decoded. */
 export class Tally {
   #values = 0;
   #records = 0;
+  #textBytes = 0;
+  readonly #paused = { values: 0, textBytes: 0 };
+  readonly #storedBytesMax: number;
 
-  /** Counts a value, known or not. Returns true when it is time to pause. */
+  constructor(storedBytesMax: number) {
+    this.#storedBytesMax = storedBytesMax;
+  }
+
+  /** Counts a value, known or not. Returns true when it is time to {@link pause}. */
   count(depth: number, type: Field["type"] | undefined): boolean {
     if (depth > limits.otlpDepthMax)
       throw refused("MESSAGE_MALFORMED", `values are nested more than ${limits.otlpDepthMax} levels deep`, {
@@ -42,8 +53,36 @@ export class Tally {
     if ((type === span || type === logRecord) && ++this.#records > limits.otlpRecordsMax)
       throw tooLarge(limits.otlpRecordsMax, "records");
     if (++this.#values > limits.otlpValuesMax) throw tooLarge(limits.otlpValuesMax, "values");
-    return this.#values % valuesPerStep === 0;
+    const { values, textBytes } = this.#paused;
+    return this.#values - values >= valuesPerStep || this.#textBytes - textBytes >= textBytesPerStep;
   }
+
+  /** Returns about how many bytes the values since the last pause take, apart from their text. */
+  pause(): number {
+    const bytes = (this.#values - this.#paused.values) * valueBytes;
+    this.#paused.values = this.#values;
+    this.#paused.textBytes = this.#textBytes;
+    return bytes;
+  }
+
+  /** Returns a scalar after counting its text, so that a payload that is far too large is refused before it is written. */
+  scalar(value: unknown): unknown {
+    if (typeof value !== "string") return value;
+    this.#textBytes += Buffer.byteLength(value) + escapeBytes(value);
+    if (this.#textBytes > this.#storedBytesMax) throw overSetting(this.#storedBytesMax, "bytes as entries");
+    return value;
+  }
+}
+
+function escapeBytes(text: string): number {
+  const first = text.search(longEscaped);
+  if (first === -1) return 0;
+  let bytes = 0;
+  for (let i = first; i < text.length; i += 1) {
+    const unit = text.charCodeAt(i);
+    if (unit < 0x08 || unit === 0x0b || (unit >= 0x0e && unit < 0x20)) bytes += 5;
+  }
+  return bytes;
 }
 
 /** Adds one value of a field to a message that is being decoded. */
@@ -82,11 +121,17 @@ export function storedNumber(value: number | bigint): number | string {
   return fits ? Number(value) : String(value);
 }
 
-export function tooLarge(limit: number, what: string): LedgerError {
-  return refused("BATCH_TOO_LARGE", `the request has more than ${limit} ${what}`, {
+function tooLarge(limit: number, unit: string, remedy = "lower the batch size of the exporter"): LedgerError {
+  return refused("BATCH_TOO_LARGE", `the request has more than ${limit} ${unit}`, { limit, remedy });
+}
+
+/** Returns the refusal at a limit that the operator can raise. */
+export function overSetting(limit: number, unit: string): LedgerError {
+  return tooLarge(
     limit,
-    remedy: "lower the batch size of the exporter",
-  });
+    unit,
+    "lower the batch size of the exporter, or raise --otlp-request-mib of the server",
+  );
 }
 
 export function malformed(what: string): LedgerError {

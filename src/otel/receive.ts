@@ -8,49 +8,87 @@ import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import type { Log } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
 import { checkContextId } from "../core/validate.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
-import { textOf } from "../rpc/http/rest/append.ts";
+import { metadataHeader, textOf } from "../rpc/http/rest/append.ts";
 import { otlpEncoding, prefixHeader } from "../rpc/http/rest/otlp.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
-import { readBody } from "./body.ts";
+import { free, readBody } from "./body.ts";
+import { type Bounds, boundsOf } from "./bounds.ts";
 import { Delivery } from "./delivery.ts";
 import { fromJson } from "./from-json.ts";
 import { fromProtobuf } from "./from-protobuf.ts";
-import { layOut } from "./layout.ts";
+import { type Destination, layOut } from "./layout.ts";
+import { LossLog } from "./loss-log.ts";
 import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
-import { logs, traces } from "./schema.ts";
-
-/** Apart from the budget of other requests, so that telemetry cannot crowd them out. */
-const budget = new ByteBudget(limits.otlpHeldBytesMax, "OpenTelemetry requests");
+import { logs, type Signal, traces } from "./schema.ts";
 
 /** Throws what is to be answered with a Status. */
-export async function receive(request: Request, path: string, pass: Pass): Promise<Response> {
-  if (path === "/v1/metrics")
-    throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
-      remedy:
-        "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
-    });
-  if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
-  const signal = path === "/v1/logs" ? logs : traces;
+export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
+
+export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
+  const bounds = boundsOf(requestMib);
+  // Apart from the budget of other requests, so that telemetry cannot crowd them out.
+  const budget = new ByteBudget(bounds.heldBytesMax, "OpenTelemetry requests");
+  const losses = new LossLog(log);
+  return async (request, path, pass) => {
+    if (path === "/v1/metrics")
+      throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
+        remedy:
+          "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
+      });
+    if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
+    const signal = path === "/v1/logs" ? logs : traces;
+    const outcome = new Outcome();
+    using account = budget.open();
+    try {
+      const destinations = await readDestinations(request, { signal, outcome, account, bounds });
+      for (const { contextId, listedIn } of destinations)
+        for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
+      await new Delivery(pass.ledger, outcome, request.signal).deliver(destinations);
+    } catch (error) {
+      losses.refused(error, performance.now());
+      throw error;
+    }
+    warnOfUnused(request, outcome);
+    return outcome.answer(request, signal);
+  };
+}
+
+interface Reading {
+  readonly signal: Signal;
+  readonly outcome: Outcome;
+  readonly account: ByteAccount;
+  readonly bounds: Bounds;
+}
+
+/** Only the payloads outlive this function, so the body and the decoded message can be collected during the appends. */
+async function readDestinations(request: Request, reading: Reading): Promise<Destination[]> {
+  const { signal, outcome, account, bounds } = reading;
   const decode = decoderOf(request);
   const prefix = prefixOf(request);
-  const outcome = new Outcome();
-  using account = budget.open();
-  const body = await readBody(request, account);
-  const message = await inTurns(decode(body, signal.request), account);
+  const body = await readBody(request, account, bounds.requestBytesMax);
+  const message = await inTurns(decode(body, signal.request, bounds.storedBytesMax), account);
   const [resources] = signal.lists;
   if (!(resources in message) && !isEmptyRequest(body))
     outcome.reject(0, `nothing was stored, because the request has no ${resources}; check the path`);
-  const destinations = await inTurns(layOut(message, signal, prefix, outcome), account);
-  for (const { contextId, listedIn } of destinations)
-    for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
-  await new Delivery(pass.ledger, outcome, request.signal).deliver(destinations);
-  return outcome.answer(request, signal);
+  // The payloads are counted as they are made, in place of their estimate.
+  account.add(-body.length);
+  free(body);
+  return await inTurns(layOut(message, signal, prefix, outcome, bounds.storedBytesMax), account);
+}
+
+/** A refusal would cost the records, so parameters of other routes get a warning. */
+function warnOfUnused({ url, headers }: Request, outcome: Outcome): void {
+  if (/\?./.test(url))
+    outcome.reject(0, `the query of the address is not used; to choose contexts, send ${prefixHeader}`);
+  if (headers.keys().some((name) => name.startsWith(metadataHeader)))
+    outcome.reject(0, "Ledger-Meta headers are not stored here; use attributes of the resource");
 }
 
 /** Unknown fields must be ignored, so a request with nothing else gets a warning, but one that is just empty does not. */

@@ -86,6 +86,7 @@ export function listenerParts(parts: {
           readiness,
           heartbeatMs: config.watchHeartbeatMs,
           corsOrigins: config.corsOrigin,
+          otlpRequestMib: config.otlpRequestMib,
           renderMetrics: () => metrics.render(),
           metricsContentType,
           witnessDoors: parts.witnessDoors,

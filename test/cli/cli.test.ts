@@ -75,6 +75,7 @@ describe("runCli()", () => {
       ["append", "c", "--json-lines", "--meta", "a=1"],
       "belong into the lines",
     ],
+    ["two inputs for many", ["append", "c", "k", "-", "--json-lines", "-i", "f"], "exclude each other"],
     ["a payload for many", ["append", "c", "k", "p", "--json-lines"], "from its lines"],
     ["no file for a snapshot", ["snapshot", "c"], "--output"],
     ["nothing to prove", ["prove"], "missing CTX@SEQ"],

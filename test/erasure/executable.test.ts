@@ -106,7 +106,7 @@ test("lines that were read can be appended elsewhere", async () => {
     headers: { "content-type": type },
     body,
   });
-  expect(await answer.json()).toMatchObject({ appended: 2 });
+  expect(await answer.json()).toMatchObject({ appended: 2, skipped: expect.any(Number) });
 });
 
 test("the verifying client reads and watches across it, and takes no retry of it for proven", async () => {

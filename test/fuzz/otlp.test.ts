@@ -5,12 +5,15 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
+import { boundsOf } from "../../src/otel/bounds.ts";
 import { fromJson } from "../../src/otel/from-json.ts";
 import { fromProtobuf } from "../../src/otel/from-protobuf.ts";
 import { layOut } from "../../src/otel/layout.ts";
 import type { Steps } from "../../src/otel/message.ts";
 import { Outcome } from "../../src/otel/outcome.ts";
 import { logs } from "../../src/otel/schema.ts";
+
+const { storedBytesMax } = boundsOf(1);
 
 function resultOf<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
@@ -19,7 +22,8 @@ function resultOf<T>(steps: Steps<T>): T {
 /** Undefined if the request is refused. */
 function payloads(decode: typeof fromJson, bytes: Uint8Array): string[] | undefined {
   try {
-    const destinations = resultOf(layOut(resultOf(decode(bytes, logs.request)), logs, "p/", new Outcome()));
+    const message = resultOf(decode(bytes, logs.request, storedBytesMax));
+    const destinations = resultOf(layOut(message, logs, "p/", new Outcome(), storedBytesMax));
     return destinations.flatMap(({ items }) => items.map(({ payload }) => Buffer.from(payload).toString()));
   } catch (error) {
     if (error instanceof LedgerError) return undefined;
@@ -104,8 +108,10 @@ test("the reader accepts what JSON.parse accepts", () => {
 });
 
 test("decoding pauses, also within one unknown value", () => {
-  expect([...fromJson(Buffer.from(`{"x":[${"0,".repeat(50_000)}0]}`), logs.request)].length).toBeGreaterThan(
+  expect(
+    [...fromJson(Buffer.from(`{"x":[${"0,".repeat(50_000)}0]}`), logs.request, storedBytesMax)].length,
+  ).toBeGreaterThan(10);
+  expect([...fromProtobuf(Buffer.alloc(100_000, 0x78), logs.request, storedBytesMax)].length).toBeGreaterThan(
     10,
   );
-  expect([...fromProtobuf(Buffer.alloc(100_000, 0x78), logs.request)].length).toBeGreaterThan(10);
 });

@@ -138,6 +138,7 @@ export async function startListeners(
     readiness,
     heartbeatMs: 1000,
     corsOrigins,
+    otlpRequestMib: 64,
     renderMetrics: async () => "metrics\n",
     metricsContentType: "text/plain",
   });

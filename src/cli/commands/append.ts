@@ -132,6 +132,8 @@ async function appendMany(
 ): Promise<void> {
   if (payload !== undefined && payload !== "-")
     throw new UsageError("--json-lines reads payloads from its lines");
+  if (payload === "-" && (options.input ?? "-") !== "-")
+    throw new UsageError("- and --input exclude each other");
   const { idempotencyKey, receivedLamport, metadata, minCopies = 0 } = options;
   if (idempotencyKey !== undefined || receivedLamport !== undefined || Object.keys(metadata).length > 0) {
     throw new UsageError(
@@ -170,30 +172,37 @@ async function appendLines(
     await sendBatch(session, target, batch, appended);
     appended += batch.length;
   }
-  await reading.catch((error: unknown) => {
+  const skipped = await reading.catch((error: unknown) => {
     throw new Error(`${asError(error).message} (${entriesWere(appended)} appended before it)`, {
       cause: error,
     });
   });
-  if (appended === 0) await notify(session, "empty", "the input has no lines, so nothing was appended");
+  if (skipped > 0) {
+    const message = `erased entries and records of erasures are not copied: ${entriesWere(skipped)} skipped`;
+    await notify(session, "skipped", message, { skipped });
+  } else if (appended === 0)
+    await notify(session, "empty", "the input has no lines, so nothing was appended");
 }
 
+/** Returns how many lines were skipped as erased entries or records of erasures. */
 async function readInto(
   queue: LineQueue,
   source: AsyncIterable<Uint8Array>,
   defaultKey: string | undefined,
-): Promise<void> {
+): Promise<number> {
   const [{ parseEntryLine }, { asUtf8, readLines }] = await Promise.all([
     import("../../json-lines/entry-line.ts"),
     import("../../json-lines/lines.ts"),
   ]);
+  let skipped = 0;
   try {
     // A line holds at most one entry in base64 with its other fields.
     for await (const { number, text } of readLines(asUtf8(source), limits.requestBytesMax)) {
       if (text.trim() === "") continue;
       try {
         const entry = parseEntryLine(text, defaultKey);
-        if (entry !== undefined) await queue.push({ number, entry });
+        if (entry === undefined) skipped += 1;
+        else await queue.push({ number, entry });
       } catch (error) {
         const remedy = error instanceof SyntaxError ? `; ${syntaxRemedy(text)}` : "";
         throw new Error(`line ${number}: ${asError(error).message}${remedy}`, { cause: error });
@@ -202,6 +211,7 @@ async function readInto(
   } finally {
     queue.end();
   }
+  return skipped;
 }
 
 function syntaxRemedy(line: string): string {

@@ -37,6 +37,7 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   readonly front?: FromFront;
   /** Returns false for a request that came under a name it must not come under. */
   readonly isHostAllowed: (host: string | undefined) => boolean;
+  readonly otlpRequestMib: number;
   readonly log: Log;
   readonly notices: Notices;
 }

@@ -220,11 +220,12 @@ function unambiguous<T>(pairs: readonly (readonly [string, T])[]): ReadonlyMap<s
 }
 
 /** What is wrong with a JSON text before anything is made of it. */
-type JsonTrouble = { readonly kind: "values" } | { readonly kind: "repeated"; readonly name: string };
+type JsonTrouble =
+  { readonly kind: "values" | "depth" } | { readonly kind: "repeated"; readonly name: string };
 
 /**
- * Looks through a JSON text without making anything of its values. Returns undefined if it has no more values than any request
- * needs, and no object has a name twice, of which JSON.parse would drop one. Says nothing of a text that is no JSON.
+ * Looks through a JSON text without making anything of its values. Returns undefined if it has no more values or levels than any
+ * request needs, and no object has a name twice, of which JSON.parse would drop one. Says nothing of a text that is no JSON.
  */
 export function jsonTrouble(text: Uint8Array): JsonTrouble | undefined {
   const bytes = Buffer.from(text.buffer, text.byteOffset, text.length);
@@ -252,6 +253,7 @@ export function jsonTrouble(text: Uint8Array): JsonTrouble | undefined {
         values += 1;
         if (values > limits.jsonValuesMax) return { kind: "values" };
         if (bytes[i] !== comma) open.push(bytes[i] === openBrace ? new Set() : undefined);
+        if (open.length > limits.jsonDepthMax) return { kind: "depth" };
         isName = open.at(-1) !== undefined;
         break;
       case closeBrace:

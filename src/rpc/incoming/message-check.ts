@@ -78,10 +78,15 @@ export function checkJson(
   }
 }
 
-/** Throws INVALID_ARGUMENT if a JSON text has more values than any request needs, or a name twice in one object. */
+/** Throws INVALID_ARGUMENT if a JSON text has more values or levels than any request needs, or a name twice in one object. */
 export function checkJsonValues(text: Uint8Array, desc: DescMessage): void {
   const trouble = jsonTrouble(text);
   if (trouble?.kind === "values") throw tooManyParts(desc, undefined);
+  if (trouble?.kind === "depth")
+    throw refused("MESSAGE_MALFORMED", `the JSON is nested more than ${limits.jsonDepthMax} levels deep`, {
+      limit: limits.jsonDepthMax,
+      remedy: "check the message against the proto files; JSON of your own goes into payload, as base64",
+    });
   if (trouble?.kind === "repeated")
     throw malformedMessage(desc, new Error(`${quote(trouble.name)} is there twice in one object`));
 }

@@ -116,6 +116,16 @@ describe("POST /v1/contexts/{context}/entries", () => {
     ]);
   });
 
+  test("gives the metadata of the request to each line that has none of that name", async () => {
+    const path = "/v1/contexts/shared metadata/entries";
+    const headers = { "content-type": "application/x-ndjson", "ledger-meta-run": "7" };
+    await post(`${path}?key=k&meta.agent=planner`, '{}\n{"metadata":{"agent":"own"}}', headers);
+    expect((await entriesOf(path)).map(({ metadata }) => metadata)).toEqual([
+      { agent: "planner", run: "7" },
+      { agent: "own", run: "7" },
+    ]);
+  });
+
   test("takes the lines that a list answers, into another context", async () => {
     const from = await filled("copied", 5);
     const accept = { accept: "application/x-ndjson" };
@@ -151,6 +161,14 @@ describe("POST /v1/contexts/{context}/entries", () => {
     ],
     ["a packed body", "?key=a", "x", { "content-encoding": "gzip" }, 415, "CONTENT_ENCODING_WRONG"],
     ["a name of metadata twice", "?key=a&meta.b=1&meta.b=2", "x", {}, 400, "PARAMETER_INVALID"],
+    [
+      "metadata that a header contradicts",
+      "?key=a&meta.b=1",
+      "x",
+      { "ledger-meta-b": "2" },
+      400,
+      "PARAMETER_INVALID",
+    ],
     ["a reserved name", "?key=a&meta.converge-ledger/x=1", "x", {}, 400, "METADATA_NAME_RESERVED"],
     [
       "a page of another origin",
@@ -259,6 +277,8 @@ describe("GET /v1/contexts/{context}/entries", () => {
     const before = await ask(String(last.body["next"]));
     expect([sequencesOf(before.body["entries"] as Json[]), before.body["next"]]).toEqual([[4], undefined]);
     expect(sequencesOf(await entriesOf(`${path}?since=2001-01-01`))).toEqual([1, 2, 3, 4, 5, 6, 7]);
+    expect(sequencesOf(await entriesOf(`${path}?since=${time}&after=1`))).toEqual([4, 5, 6, 7]);
+    expect(sequencesOf(await entriesOf(`${path}?since=${time}&after=5`))).toEqual([6, 7]);
     expect(await entriesOf(`${path}?since=1h`)).toEqual([]);
     server.clock.wallNs = wallNs;
   });
@@ -273,7 +293,6 @@ describe("GET /v1/contexts/{context}/entries", () => {
     ["?limit=0", "give a whole number from 1 to 1000"],
     ["?order=up", "give asc or desc"],
     ["?since=yesterday", "write 30m, 1h or 2d"],
-    ["?since=1h&after=3", "give one of them"],
     ["?after=x", "pass back"],
     ["?key=%ff", "encodeURIComponent"],
   ])("%s is told what is right", async (query, remedy) => {

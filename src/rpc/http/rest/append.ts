@@ -12,7 +12,7 @@ import type { ByteAccount } from "../../byte-budget.ts";
 import { nextTurn } from "../../large/large-message.ts";
 import { allOf, announcedLength } from "../received-body.ts";
 import { jsonAnswer, PartlyDone, timeText } from "./answers.ts";
-import type { QueryParameter } from "./parameters.ts";
+import { metadataPrefix, type QueryParameter, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 
 export const appendParameters: readonly QueryParameter[] = [
@@ -25,7 +25,7 @@ export const appendParameters: readonly QueryParameter[] = [
 ];
 
 const idempotencyHeader = "idempotency-key";
-const metadataHeader = "ledger-meta-";
+export const metadataHeader = "ledger-meta-";
 
 /** Appends the body of a request as one entry, as it is. */
 export async function appendEntry(append: Asked): Promise<Response> {
@@ -41,11 +41,7 @@ export async function appendEntry(append: Asked): Promise<Response> {
   const input = {
     key,
     payload: bytes,
-    metadata: [
-      ...(type === undefined ? [] : [[typeName, type] as const]),
-      ...metadataOf(request.headers),
-      ...query.metadata,
-    ],
+    metadata: [...(type === undefined ? [] : [[typeName, type] as const]), ...requestMetadata(append)],
     receivedLamport: 0n,
     idempotencyKey: textOf(request.headers.get(idempotencyHeader) ?? ""),
   };
@@ -62,13 +58,23 @@ function receiptJson({ sequence, appendedAtNs, id, contentHash, duplicate }: Rec
   return `{"sequence":${sequence},"time":"${timeText(appendedAtNs)}","id":${JSON.stringify(id)},"hash":"${hex(contentHash)}"${repeated}}`;
 }
 
-/** Returns the pairs that the headers name. Names are in lower case, as headers are. */
-function metadataOf(headers: Headers): [string, string][] {
-  const pairs: [string, string][] = [];
-  headers.forEach((value, name) => {
-    if (name.startsWith(metadataHeader)) pairs.push([name.slice(metadataHeader.length), textOf(value)]);
+/** Returns the metadata of the query and the headers, whose names are in lower case. Throws if the two contradict each other. */
+function requestMetadata({ request, query }: Asked): ReadonlyMap<string, string> {
+  const metadata = new Map(query.metadata);
+  request.headers.forEach((headerValue, header) => {
+    if (!header.startsWith(metadataHeader)) return;
+    const [name, value] = [header.slice(metadataHeader.length), textOf(headerValue)];
+    const inQuery = metadata.get(name) ?? value;
+    if (inQuery !== value)
+      throw wrongParameter(
+        metadataPrefix + name,
+        inQuery,
+        `differs from the header ${header}`,
+        "give it once",
+      );
+    metadata.set(name, value);
   });
-  return pairs;
+  return metadata;
 }
 
 /** Returns the text of a header, whose characters are bytes: mostly of UTF-8. */
@@ -107,6 +113,8 @@ export async function appendLines(append: Asked): Promise<Response> {
   const { ledger, budget, request, contextId, query } = append;
   const key = query.text("key");
   const idempotencyKey = textOf(request.headers.get(idempotencyHeader) ?? "");
+  const metadata = requestMetadata(append);
+  let skipped = 0;
   using account = budget.open();
   using unfinished = budget.open();
   const reader = request.body?.getReader();
@@ -134,9 +142,11 @@ export async function appendLines(append: Asked): Promise<Response> {
   try {
     const body = allOf({ bytes: new Uint8Array(0), rest: reader });
     for await (const { number, text } of linesOf(body, unfinished)) {
-      const input =
-        text.trim() === "" ? undefined : parsed(text, key, idempotencyKey && `${idempotencyKey}/${number}`);
-      if (input !== undefined) await add(checkAppend(input));
+      if (text.trim() !== "") {
+        const input = parsed(text, key, metadata, idempotencyKey && `${idempotencyKey}/${number}`);
+        if (input === undefined) skipped += 1;
+        else await add(checkAppend(input));
+      }
       line = number + 1;
     }
     if (batch.length > 0) await send();
@@ -145,7 +155,7 @@ export async function appendLines(append: Asked): Promise<Response> {
   } finally {
     reader?.releaseLock();
   }
-  return jsonAnswer(sent, sent.appended > sent.duplicates ? 201 : 200);
+  return jsonAnswer(skipped === 0 ? sent : { ...sent, skipped }, sent.appended > sent.duplicates ? 201 : 200);
 }
 
 /**
@@ -175,18 +185,23 @@ async function* counted(pieces: AsyncIterable<Uint8Array>, account: ByteAccount)
   }
 }
 
-/** Returns the entry of a line; its own idempotency key counts before the one of the request. */
-function parsed(text: string, key: string | undefined, idempotencyKey: string): AppendInput | undefined {
+/** Returns the entry of a line; its own key, metadata and idempotency key count before those of the request. */
+function parsed(
+  text: string,
+  key: string | undefined,
+  metadata: ReadonlyMap<string, string>,
+  idempotencyKey: string,
+): AppendInput | undefined {
   try {
     const entry = parseEntryLine(text, key);
     if (entry === undefined) return undefined;
     return {
       ...entry,
-      metadata: Object.entries(entry.metadata),
+      metadata: [...metadata, ...Object.entries(entry.metadata)],
       idempotencyKey: entry.idempotencyKey || idempotencyKey,
     };
   } catch (error) {
-    throw malformed(error);
+    throw error instanceof LedgerError ? error : malformed(error);
   }
 }
 

@@ -15,12 +15,17 @@ import { problem } from "./answers.ts";
 export const otlpPath = /^\/v1\/(?:traces|logs|metrics)$/;
 export const prefixHeader = "Ledger-Prefix";
 
-/** Exporters retry after 429, 502, 503 and 504, and drop their data after any other status. */
+/** Reasons whose usual status would make exporters retry in vain, or drop their data without need. */
 const statuses = new Map([
   ["BATCH_TOO_LARGE", 413],
   ["QUOTA_EXCEEDED", 403],
   ["HISTORY_REPLACED", 503],
 ]);
+
+/** Exporters drop their data after any other status. */
+export function isRetried(error: LedgerError): boolean {
+  return [429, 502, 503, 504].includes(statuses.get(error.facts.reason) ?? problem(error).status);
+}
 
 export function otlpEncoding({ headers }: Request): "json" | "protobuf" | undefined {
   const type = headers.get("content-type") ?? "";

@@ -46,7 +46,9 @@ export function readParameters(
   for (const pair of query === "" ? [] : query.split("&")) {
     if (pair === "") continue;
     const end = pair.indexOf("=");
-    const name = decoded(end === -1 ? pair : pair.slice(0, end), "the name of a parameter");
+    const written = decoded(end === -1 ? pair : pair.slice(0, end), "the name of a parameter");
+    // Generated clients write the members of an object so.
+    const name = takesMetadata ? written.replace(/^meta\[(.*)\]$/s, `${metadataPrefix}$1`) : written;
     const value = end === -1 ? "" : decoded(pair.slice(end + 1), name);
     const isMetadata = takesMetadata && name.startsWith(metadataPrefix);
     const parameter = parameters.find((known) => known.name === name);

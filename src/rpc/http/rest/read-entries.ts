@@ -82,15 +82,15 @@ export async function readEntries(read: Asked): Promise<Response> {
   return await answerLines(read, { ...range, limit: limit ?? 0 }, isTurned);
 }
 
-/** Returns where to begin: after a sequence, after an entry that is named with its hash, as `next` does, or at a time. */
+/** Returns where to begin: after a sequence, after an entry that is named with its hash, as `next` does, or at a time; the later counts. */
 async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
   const since = read.query.text("since");
   const after = read.query.text("after");
-  if (since !== undefined && after !== undefined)
-    throw wrongParameter("since", since, "is given with after", "give one of them");
   const noToken = new Uint8Array(0);
-  if (since !== undefined) return { afterSequence: await sequenceAt(read, since), resumeToken: noToken };
   const { sequence, beyond, hashPrefix } = parseEventId(after ?? "0", "after");
+  const beforeTime = since === undefined ? 0n : await sequenceAt(read, since);
+  if (beyond === undefined && sequence !== "latest" && beforeTime > sequence)
+    return { afterSequence: beforeTime, resumeToken: noToken };
   if (typeof sequence === "number" && hashPrefix !== undefined)
     return { afterSequence: 0n, resumeToken: encodeResumeToken(sequence, hashPrefix) };
   const afterSequence = beyond ?? (sequence === "latest" ? 2n ** 64n - 1n : BigInt(sequence));
@@ -145,7 +145,7 @@ async function readPage(read: Asked, range: Range, outgoing: OutgoingAnswer): Pr
 /** Returns the path of the next page in the direction of reading; undefined if there is none. */
 function nextPath(
   { path, query }: Asked,
-  { limit, afterSequence, newestFirst }: Range,
+  { limit, afterSequence, newestFirst, resumeToken }: Range,
   { entries, more, latestSequence }: GetResult,
 ): string | undefined {
   const last = entries.at(-1);
@@ -156,7 +156,7 @@ function nextPath(
     ? `before=${last.sequence}`
     : `after=${formatEventId(last.sequence, last.contentHash)}`;
   // What is "1h ago" moves on while pages are read: they begin where the first one did.
-  const isTimed = query.text("since") !== undefined;
+  const isTimed = query.text("since") !== undefined && resumeToken.length === 0;
   const kept = entriesParameters.flatMap(({ name }) => {
     if (name === "since" || name === (newestFirst ? "before" : "after")) return [];
     const value = name === "after" && isTimed ? String(afterSequence) : query.text(name);

@@ -8,8 +8,10 @@
 import { refused } from "../../../core/reasons.ts";
 import { quote } from "../../../core/errors.ts";
 import { checkContextId } from "../../../core/validate.ts";
+import type { Log } from "../../../core/log.ts";
 import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
+import type { Receiver } from "../../../otel/receive.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
@@ -23,7 +25,8 @@ import {
   type QueryValues,
   readParameters,
 } from "./parameters.ts";
-import { openApi, type SchemaName } from "./openapi.ts";
+import { openApi } from "./openapi.ts";
+import type { SchemaName } from "./openapi-schemas.ts";
 import { otlpPath, otlpRefusal } from "./otlp.ts";
 import { jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
@@ -44,6 +47,9 @@ interface RestParts {
   readonly answers: ByteBudget;
   /** Origins whose pages may write; `*` for all. */
   readonly corsOrigins: readonly string[];
+  /** The largest OpenTelemetry request. */
+  readonly otlpRequestMib: number;
+  readonly log: Log;
   /** Of the program. */
   readonly version?: string;
 }
@@ -60,8 +66,8 @@ export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigi
   readonly query: QueryValues;
 }
 
-/** What is sent, by its type: its schema in `openapi.ts`; undefined for bytes. */
-type Content = Readonly<Record<string, SchemaName | undefined>>;
+/** What is sent, by its type: its schema in `openapi-schemas.ts`; undefined for bytes. */
+export type Content = Readonly<Record<string, SchemaName | undefined>>;
 
 export interface Route {
   readonly method: "GET" | "POST";
@@ -115,9 +121,14 @@ export const routes: readonly Route[] = [
     operation: "Append",
     name: "append",
     summary: "Append the body as one entry, or an entry for each of its lines",
-    description: `Metadata is given as headers Ledger-Meta-NAME, or as ${metadataPrefix}NAME= in the query.`,
+    description: `The body may have any type but multipart. Metadata is given as headers Ledger-Meta-NAME, or as ${metadataPrefix}NAME= in the query.`,
     parameters: appendParameters,
-    body: { "application/json": undefined, "*/*": undefined, "application/x-ndjson": "Line" },
+    body: {
+      "application/json": undefined,
+      "text/plain": undefined,
+      "application/octet-stream": undefined,
+      "application/x-ndjson": "Line",
+    },
     answers: {
       201: {
         description: "It is on disk.",
@@ -180,6 +191,12 @@ export function createRest(parts: RestParts): Rest {
   const { budget, answers, corsOrigins } = parts;
   const shared = { budget, answers, corsOrigins, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
+  let receiver: Receiver | undefined;
+  const receive: Receiver = async (request, path, pass) => {
+    const { createReceiver } = await import("../../../otel/receive.ts");
+    receiver ??= createReceiver(parts.otlpRequestMib, parts.log);
+    return await receiver(request, path, pass);
+  };
   return (request, path, pass) => {
     return answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
   };
@@ -189,7 +206,7 @@ export function createRest(parts: RestParts): Rest {
     if (method === "GET" && path === "/") return Promise.resolve(frontPage(request));
     if (method === "GET" && path === "/v1/openapi.json")
       return Promise.resolve(jsonAnswer(openApi(routes, parts.version ?? "0.0.0")));
-    if (otlpPath.test(path)) return answerExport(parts, request, path, pass);
+    if (otlpPath.test(path)) return answerExport(parts, request, () => receive(request, path, pass));
     const known = matchers.filter(({ pattern }) => pattern.test(path));
     const found = known.find(({ route }) => route.method === method);
     if (known.length === 0) return path.startsWith("/v1/") ? refusePath(path) : undefined;
@@ -224,12 +241,16 @@ export function createRest(parts: RestParts): Rest {
   }
 }
 
-async function answerExport(parts: RestParts, request: Request, path: string, pass: Pass): Promise<Response> {
+async function answerExport(
+  parts: RestParts,
+  request: Request,
+  receive: () => Promise<Response>,
+): Promise<Response> {
   const startMs = performance.now();
   let code: CallCode = "OK";
   try {
     refuseForeignPage(request, parts.corsOrigins);
-    return await (await import("../../../otel/receive.ts")).receive(request, path, pass);
+    return await receive();
   } catch (error) {
     code = callCode(toConnectError(error));
     return otlpRefusal(request, error);

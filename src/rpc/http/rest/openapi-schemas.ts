@@ -1,0 +1,194 @@
+/**
+ * The values and bodies of the plain routes, in JSON Schema.
+ *
+ * @module
+ */
+
+import { limits } from "../../../core/limits.ts";
+
+export type Json = Readonly<Record<string, unknown>>;
+
+export function ref(name: string): Json {
+  return { $ref: `#/components/schemas/${name}` };
+}
+
+export const text: Json = { type: "string" };
+export const whole: Json = { type: "integer", minimum: 0, maximum: limits.sequenceMax };
+/** Without control characters. */
+export const printable: Json = { type: "string", pattern: String.raw`^[^\x00-\x1f\x7f-\x9f]*$` };
+export const contextId: Json = {
+  ...printable,
+  minLength: 1,
+  maxLength: limits.contextIdBytesMax,
+  not: { enum: [".", ".."] },
+};
+
+/** A sequence, or the cursor of a link to the next page or of an event. */
+export const cursor: Json = {
+  anyOf: [
+    { type: "integer", minimum: 0, maximum: limits.sequenceMax },
+    { type: "string", pattern: "^(?:0|[1-9][0-9]{0,18}|[1-9][0-9]{0,14}-[0-9a-f]{16})$" },
+  ],
+};
+
+const monthAndDay =
+  "(?:0[1-9]|1[0-2])-(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31";
+const leapYear = "[0-9]{2}(?:0[48]|[2468][048]|[13579][26])|(?:[02468][048]|[13579][26])00";
+const date = `(?:[0-9]{4}-(?:${monthAndDay})|(?:${leapYear})-02-29)`;
+const clock = "(?:[01][0-9]|2[0-3]):[0-5][0-9]";
+const timeOfDay = String.raw`${clock}(?::[0-5][0-9](?:\.[0-9]{1,9})?)?(?:Z|[+-]${clock})?`;
+/** The forms of a time that the manual names. */
+export const pastTime: Json = {
+  type: "string",
+  pattern: `^(?:[0-9]{1,15}(?:ms|s|m|min|h|d)|${date}(?:[T ]${timeOfDay})?)$`,
+};
+
+const time = { type: "string", format: "date-time" };
+const sha256 = { type: "string", pattern: "^[0-9a-f]{64}$" };
+const next = { type: "string", description: "Path of the next page; missing on the last one." };
+const pairs = { type: "object", additionalProperties: text };
+const anyObject = { type: "object", additionalProperties: true };
+
+function exportRequest(resources: string): Json {
+  return {
+    ...anyObject,
+    description: "An export request in the JSON encoding of OTLP.",
+    properties: { [resources]: { type: ["array", "null"], items: anyObject } },
+  };
+}
+
+export const schemas = {
+  Entry: {
+    type: "object",
+    description: "The payload is one of json, text and payload; or the entry is erased.",
+    required: ["sequence", "time", "key", "id", "hash"],
+    properties: {
+      sequence: whole,
+      time,
+      key: text,
+      json: { description: "The payload, if it is JSON." },
+      text: { type: "string", description: "The payload, if it is text." },
+      payload: { type: "string", description: "Any other payload, in base64." },
+      erased: ref("Erased"),
+      metadata: pairs,
+      id: text,
+      hash: sha256,
+    },
+  },
+  Erased: {
+    type: "object",
+    description: "When, by whom and why an entry was erased.",
+    required: ["time", "by", "reason", "record"],
+    properties: {
+      time,
+      by: text,
+      reason: text,
+      record: { ...whole, description: "Sequence of the record of the erasure." },
+    },
+  },
+  Line: {
+    type: "object",
+    description:
+      "An entry to append, with one of json, text and payload. An Entry that was read is a line too.",
+    properties: {
+      key: { type: "string", description: "Takes the place of the key in the query." },
+      json: { description: "The payload, as JSON." },
+      text: { type: "string", description: "The payload, as text." },
+      payload: { type: "string", description: "The payload, in base64." },
+      metadata: pairs,
+      idempotencyKey: text,
+      receivedLamport: { type: ["integer", "string"], description: "The Lamport time of the cause." },
+    },
+  },
+  Entries: {
+    type: "object",
+    required: ["entries", "latest"],
+    properties: { entries: { type: "array", items: ref("Entry") }, latest: whole, next },
+  },
+  // One schema for both: programs that are made from this have trouble with answers of more than one kind.
+  Receipt: {
+    type: "object",
+    description: "Of one entry: sequence, time, id and hash. Of lines: appended, duplicates, first and last.",
+    properties: {
+      sequence: whole,
+      time,
+      id: text,
+      hash: sha256,
+      duplicate: { type: "boolean", description: "True if the entry was there before." },
+      appended: { ...whole, description: "How many lines were appended." },
+      duplicates: { ...whole, description: "How many of them were there before." },
+      first: { ...whole, description: "Sequence of the first of them." },
+      last: { ...whole, description: "Sequence of the last of them." },
+      skipped: { ...whole, description: "How many lines were erased entries or records of erasures." },
+    },
+  },
+  Context: {
+    type: "object",
+    required: ["context", "latest", "bytes", "created", "changed"],
+    properties: { context: text, latest: whole, bytes: whole, created: time, changed: time },
+  },
+  Contexts: {
+    type: "object",
+    required: ["contexts"],
+    properties: {
+      contexts: { type: "array", items: ref("Context") },
+      next,
+      unanswered: { type: "array", items: text, description: "Nodes whose contexts may be missing." },
+    },
+  },
+  Problem: {
+    type: "object",
+    required: ["title", "status", "detail", "code", "reason"],
+    properties: {
+      title: text,
+      status: { type: "integer" },
+      detail: text,
+      code: text,
+      reason: { type: "string", description: "Stable: what programs compare." },
+      field: text,
+      value: { type: ["string", "number"] },
+      limit: { type: ["string", "number"] },
+      remedy: text,
+      sequence: { ...whole, description: "Where to continue, for errors about a position in a context." },
+      line: { ...whole, description: "Of lines: the number of the one that was refused." },
+      appended: { ...whole, description: "Of lines: how many entries were stored before the refusal." },
+    },
+  },
+  TracesExport: exportRequest("resourceSpans"),
+  LogsExport: exportRequest("resourceLogs"),
+  ExportResult: {
+    type: "object",
+    properties: {
+      partialSuccess: {
+        type: "object",
+        required: ["errorMessage"],
+        properties: { rejectedSpans: text, rejectedLogRecords: text, errorMessage: text },
+      },
+    },
+  },
+  Status: {
+    type: "object",
+    description: "A google.rpc.Status.",
+    required: ["code", "message"],
+    properties: { code: { type: "integer" }, message: text },
+  },
+  McpMessage: {
+    type: "object",
+    description: "A request or notification of JSON-RPC 2.0.",
+    required: ["jsonrpc", "method"],
+    additionalProperties: false,
+    properties: {
+      jsonrpc: { const: "2.0" },
+      id: {
+        anyOf: [
+          { type: "string", maxLength: 254 },
+          { type: "integer", minimum: -Number.MAX_SAFE_INTEGER, maximum: Number.MAX_SAFE_INTEGER },
+        ],
+      },
+      method: text,
+      params: anyObject,
+    },
+  },
+};
+
+export type SchemaName = keyof typeof schemas;
