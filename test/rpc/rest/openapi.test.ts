@@ -85,7 +85,7 @@ test("the fields of refusals and of erased entries are described", async () => {
     erasedAtNs: 0n,
     by: "",
     reason: "",
-    recordSequence: 2,
+    recordSequence: 2n,
     retryHash: new Uint8Array(0),
     checksum: new Uint8Array(0),
   };
