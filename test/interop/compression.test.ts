@@ -107,9 +107,9 @@ test.skipIf(!hasCurl)(
       message: expect.stringContaining("gzip"),
     });
     const grpc = await grpcGet(["-H", "grpc-encoding: snappy"], 1);
-    expect(grpc.body.toString()).toContain("grpc-status: 12");
-    expect(grpc.body.toString()).toMatch(
-      /grpc-message: unknown compression "snappy": supported encodings are gzip/,
+    expect(grpc.headers.get("grpc-status")).toBe("12");
+    expect(grpc.headers.get("grpc-message")).toMatch(
+      /unknown compression "snappy": supported encodings are gzip/,
     );
   },
 );
@@ -128,7 +128,7 @@ test.skipIf(!hasCurl)(
     ]);
     expect(JSON.parse(connect.body.toString())).toMatchObject({ code: "invalid_argument" });
     const grpc = await grpcGet(["-H", "grpc-encoding: gzip"], 1);
-    expect(grpc.body.toString()).toContain("grpc-status: 3");
+    expect(grpc.headers.get("grpc-status")).toBe("3");
     expect((await fetch(`${server.url}/healthz`)).status).toBe(200);
   },
 );
