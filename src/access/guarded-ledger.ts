@@ -64,7 +64,7 @@ export class GuardedLedger implements LedgerApi {
   load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
     const mayErase = this.#pass.may(onContext("erase", input.contextId));
     return this.#change("load", input.contextId, () =>
-      this.#writes.load({ ...input, mayErase }, this.#whileValid(chunks)),
+      this.#writes.load({ ...input, mayErase, holder: this.#pass.caller }, this.#whileValid(chunks)),
     );
   }
 
@@ -75,7 +75,7 @@ export class GuardedLedger implements LedgerApi {
 
   async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
     this.#pass.demand(onContext("read", request.contextId));
-    const result = await this.#ledger.get(request, signal);
+    const result = await this.#ledger.get(this.#held(request), signal);
     // It may have waited for an entry that came after a revocation.
     if (request.minSequence > 0n) this.#pass.demand("caller");
     return result;
@@ -83,7 +83,7 @@ export class GuardedLedger implements LedgerApi {
 
   async watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {
     this.#pass.demand(onContext("read", request.contextId));
-    return await this.#ledger.watch(request, sink);
+    return await this.#ledger.watch(this.#held(request), sink);
   }
 
   list(range: ListRange): Promise<ContextPage> {
@@ -117,8 +117,13 @@ export class GuardedLedger implements LedgerApi {
   }
 
   #authored(terms: AppendTerms): AppendTerms {
-    const { author } = this.#pass.caller;
-    return author === "" ? terms : { ...terms, author };
+    const { caller } = this.#pass;
+    return caller.author === "" ? terms : { ...terms, author: caller.author, holder: caller };
+  }
+
+  #held<Request extends GetRequest | WatchRequest>(request: Request): Request {
+    const { caller } = this.#pass;
+    return caller.id === "" ? request : { ...request, holder: caller };
   }
 
   async *#whileValid(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -142,11 +147,13 @@ function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
     return integrity;
   };
   return {
-    inclusion: async (id, ...rest) => given(onContext("read", id)).inclusion(id, ...rest),
+    inclusion: async (id, sequence, size, profile) =>
+      given(onContext("read", id)).inclusion(id, sequence, size, profile, pass.caller),
     evidence: async (id, sequence) => given(onContext("read", id)).evidence(id, sequence),
     contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
     cosignedEvidence: async (id, ...rest) => given(onContext("read", id)).cosignedEvidence(id, ...rest),
-    treeHead: async (log, ...rest) => given(needOfLog(log, "hashes")).treeHead(log, ...rest),
+    treeHead: async (log, size, profile) =>
+      given(needOfLog(log, "hashes")).treeHead(log, size, profile, pass.caller),
     consistency: async (log, ...rest) => given(needOfLog(log, "hashes")).consistency(log, ...rest),
     checkpoint: async (log) => given(needOfLog(log, "hashes")).checkpoint(log),
     verifierKeys: async (log) => given(needOfLog(log, "hashes")).verifierKeys(log),

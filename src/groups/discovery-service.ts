@@ -6,6 +6,7 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import { checkContextId, checkText } from "../core/validate.ts";
+import { SharedPool } from "../core/shared-pool.ts";
 import {
   DiscoveryService,
   type DiscoveryServiceJoinResponse,
@@ -19,6 +20,8 @@ import type { GroupJoin, Groups, GroupView, ServerState } from "./groups-port.ts
 import type { GroupChange, GroupMember, GroupSink } from "./groups.ts";
 import { checkHeartbeat } from "../ledger/request-checks.ts";
 import { Bell, streamed } from "../rpc/bell.ts";
+import { toConnectError } from "../rpc/connect-error.ts";
+import { passOf } from "../rpc/guard.ts";
 import { served, type Served } from "../rpc/router.ts";
 
 interface DiscoveryParts {
@@ -37,32 +40,26 @@ export function discoveryOf(parts: DiscoveryParts): Served {
 /** converge.ledger.v1.DiscoveryService over groups; errors are LedgerErrors. */
 export function createDiscoveryService(parts: DiscoveryParts): ServiceImpl<typeof DiscoveryService> {
   const { groups, clock, random, draining } = parts;
-  let streams = 0;
+  const streams = new SharedPool(limits.groupStreamsMax);
   const newId = (): string => {
     const bytes = new Uint8Array(16);
     random.fill(bytes);
     return hex(bytes);
   };
   return {
-    async *join({ contextId, memberId: asked, name, metadata, heartbeatMs }, { signal }) {
+    async *join({ contextId, memberId: asked, name, metadata, heartbeatMs }, context) {
       checkContextId(contextId);
       checkGroupMemberId("member_id", asked);
       checkGroupMemberName(name);
       checkGroupMetadata(metadata);
       checkHeartbeat(heartbeatMs);
-      if (streams >= limits.groupStreamsMax)
-        throw refused("GROUP_STREAMS_TOO_MANY", `the server has ${streams} streams of members of groups`, {
-          value: streams,
-          limit: limits.groupStreamsMax,
-        });
+      const share = streams.take(passOf(context).caller, 1);
+      if (share === undefined) throw tooManyStreams();
+      const cut = new AbortController();
+      share.onCut(() => cut.abort(toConnectError(tooManyStreams())));
       const memberId = asked === "" ? newId() : asked;
-      const either = AbortSignal.any([signal, draining]);
-      let isCounted = true;
-      const release = (): void => {
-        if (isCounted) streams -= 1;
-        isCounted = false;
-      };
-      streams += 1;
+      const either = AbortSignal.any([context.signal, draining, cut.signal]);
+      const release = (): void => share.close();
       // A client that is gone may never ask again.
       either.addEventListener("abort", release);
       try {
@@ -80,15 +77,26 @@ export function createDiscoveryService(parts: DiscoveryParts): ServiceImpl<typeo
       return groupViewMessage(await groups.view(contextId, signal));
     },
 
-    async broadcast({ contextId, payload, fromMemberId }, { signal }) {
+    async broadcast({ contextId, payload, fromMemberId }, context) {
       checkContextId(contextId);
       checkGroupPayload(payload);
       checkGroupMemberId("from_member_id", fromMemberId);
       const id = newId();
       const message = { id, fromMemberId, payload, sentAtNs: clock.nowNs() };
-      return { id, members: await groups.broadcast(contextId, message, signal) };
+      return {
+        id,
+        members: await groups.broadcast(contextId, message, context.signal, passOf(context).caller),
+      };
     },
   };
+}
+
+function tooManyStreams(): LedgerError {
+  const { groupStreamsMax: limit } = limits;
+  return refused("GROUP_STREAMS_TOO_MANY", `the server has ${limit} streams of members of groups`, {
+    value: limit,
+    limit,
+  });
 }
 
 type SinkEvent = Parameters<GroupSink["event"]>[0];

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Holder } from "../core/shared-pool.ts";
 import type { GroupMember, GroupMessage, GroupSink } from "./groups.ts";
 
 /** Who joins what. */
@@ -63,5 +64,5 @@ export interface Groups {
    * Hands a message to everybody who is there, and returns how many members that were. Rejects with NOT_FOUND
    * GROUP_MEMBER_NOT_FOUND if its sender is named and is no member.
    */
-  broadcast(contextId: string, message: GroupMessage, signal: AbortSignal): Promise<number>;
+  broadcast(contextId: string, message: GroupMessage, signal: AbortSignal, holder?: Holder): Promise<number>;
 }

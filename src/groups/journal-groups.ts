@@ -10,6 +10,7 @@ import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import { type Holder, SharedPool } from "../core/shared-pool.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import type { GroupJoin, Groups, GroupSeat, GroupServer, GroupView } from "./groups-port.ts";
 import {
@@ -62,6 +63,7 @@ export class JournalGroups implements Groups {
   readonly #questions = new Map<string, (serverId: string, watchers: number) => void>();
   #lastId = 0;
   #unsentBytes = 0;
+  readonly #broadcasts = new SharedPool(limits.groupNodeUnsentBytesMax);
   /** Leaves that the journal has not taken yet. */
   #leavesOwed = 0;
 
@@ -72,7 +74,8 @@ export class JournalGroups implements Groups {
 
   async join({ contextId, ...who }: GroupJoin, sink: GroupSink): Promise<GroupSeat> {
     const { journal, clock } = this.#options;
-    requireRoom(this.#leavesOwed, limits.groupStreamsMax, "members that have left");
+    if (this.#leavesOwed > limits.groupStreamsMax)
+      throw noRoom(this.#leavesOwed, limits.groupStreamsMax, "members that have left");
     // A server that starts later may find this join alone.
     const known = this.#table.member(contextId, who.memberId);
     const member = { ...who, nodeId: journal.serverId, joinedAtNs: known?.joinedAtNs ?? clock.nowNs() };
@@ -100,10 +103,21 @@ export class JournalGroups implements Groups {
     return { members: this.#table.members(contextId), servers, watchers };
   }
 
-  async broadcast(contextId: string, message: GroupMessage): Promise<number> {
-    requireRoom(this.#unsentBytes, limits.groupNodeUnsentBytesMax, "bytes for groups");
+  async broadcast(
+    contextId: string,
+    message: GroupMessage,
+    _?: AbortSignal,
+    holder?: Holder,
+  ): Promise<number> {
     const body = encode({ ...message, payload: message.payload.toBase64(), sentAtNs: `${message.sentAtNs}` });
-    return await this.#post({ kind: "message", id: ++this.#lastId, contextId, body });
+    const pool = this.#broadcasts;
+    const share = pool.take(holder, body.length, this.#unsentBytes - pool.held);
+    if (share === undefined) throw noRoom(this.#unsentBytes, pool.capacity, "bytes for groups");
+    try {
+      return await this.#post({ kind: "message", id: ++this.#lastId, contextId, body });
+    } finally {
+      share.close();
+    }
   }
 
   async #countWatchers(contextId: string, servers: readonly GroupServer[]): Promise<Map<string, number>> {
@@ -264,9 +278,9 @@ export class JournalGroups implements Groups {
 
 const unseen = refused("STORAGE_RESTARTING", "the server's database has restarted, and forgotten its groups");
 
-function requireRoom(value: number, limit: number, what: string): void {
+function noRoom(value: number, limit: number, what: string): LedgerError {
   const facts = { value, limit, remedy: "retry later", retryAfterMs: 200 };
-  if (value > limit) throw refused("OVERLOADED", `${value} ${what} wait for the database`, facts);
+  return refused("OVERLOADED", `${value} ${what} wait for the database`, facts);
 }
 
 function nameOf({ serverId, id }: Pick<JournalEvent, "serverId" | "id">): string {

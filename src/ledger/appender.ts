@@ -6,13 +6,14 @@
  */
 
 import { idempotentId } from "../core/entry-id.ts";
-import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import { type Appended, AppendUnit, type Slot, storedSlot, withCopies } from "./append-unit.ts";
 import type { Committer } from "./committer.ts";
 import type { ContextState, ContextTable, Reservation } from "./context-state.ts";
 import type { Origin } from "./plan-entries.ts";
-import { fromStoreError, overloaded } from "./store-failure.ts";
+import { isQueueCrowded, QueueShares } from "./queue-shares.ts";
+import { fromStoreError } from "./store-failure.ts";
 import type { Store, StoredEntry } from "./store-port.ts";
 
 interface Waiting {
@@ -31,6 +32,7 @@ export class Appender {
   /** What they hold of the queue's bounds. */
   #waitingEntries = 0;
   #waitingBytes = 0;
+  readonly #shares = new QueueShares();
 
   constructor(parts: { contexts: ContextTable; committer: Committer; store: Store; origin: Origin }) {
     this.#contexts = parts.contexts;
@@ -43,14 +45,32 @@ export class Appender {
    * Appends checked inputs to one context, all or none, and resolves when they are on disk. Rejects
    * with LedgerError. Calls for one context take effect in the order they were made.
    */
-  append(contextId: string, inputs: readonly CheckedInput[]): Promise<Appended[]> {
+  append(contextId: string, inputs: readonly CheckedInput[], holder?: Holder): Promise<Appended[]> {
+    const { queued } = this.#committer;
+    const entries = queued.entries + this.#waitingEntries;
+    const bytes = queued.bytes + this.#waitingBytes;
+    const ownBytes = bytesOf(inputs);
+    if (!isQueueCrowded(entries + inputs.length, bytes + ownBytes)) return this.#append(contextId, inputs);
+    try {
+      const release = this.#shares.take(
+        holder,
+        { entries: inputs.length, bytes: ownBytes },
+        { entries, bytes },
+      );
+      const appending = this.#append(contextId, inputs);
+      appending.then(release, release);
+      return appending;
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  #append(contextId: string, inputs: readonly CheckedInput[]): Promise<Appended[]> {
     return new Promise((resolve, reject) => {
       const waiting = this.#waiting.get(contextId);
       const state = this.#contexts.peek(contextId);
       const isReady =
         waiting === undefined && state !== undefined && !needsHead(state) && !inputs.some(hasKnownId);
-      // The committer knows only of what it has.
-      if (!isReady || this.#waitingEntries > 0) this.#requireRoom(inputs);
       if (isReady) {
         state.catchUp();
         return this.#enqueue(state, { inputs, resolve, reject }, undefined);
@@ -68,16 +88,6 @@ export class Appender {
   /** What waits for the store before it can be queued. */
   get waiting(): { readonly entries: number; readonly bytes: number } {
     return { entries: this.#waitingEntries, bytes: this.#waitingBytes };
-  }
-
-  /** Throws UNAVAILABLE if what waits here and in the queue leaves no room for more. */
-  #requireRoom(inputs: readonly CheckedInput[]): void {
-    const { queued } = this.#committer;
-    const entries = queued.entries + this.#waitingEntries;
-    const bytes = queued.bytes + this.#waitingBytes;
-    const isFull =
-      entries + inputs.length > limits.queuedEntriesMax || bytes + bytesOf(inputs) > limits.queuedBytesMax;
-    if (isFull) throw overloaded({ entries, bytes }, { entries: inputs.length });
   }
 
   /** An append waits here no more: it is answered, or about to be queued. */
@@ -165,7 +175,7 @@ export class Appender {
     slots: readonly Slot[] | undefined,
   ): void {
     try {
-      this.#committer.enqueue(
+      this.#committer.enqueueAdmitted(
         new AppendUnit({ state, inputs, slots, origin: this.#origin, resolve, reject }),
       );
     } catch (error) {

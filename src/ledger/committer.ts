@@ -102,6 +102,11 @@ export class Committer {
     ) {
       throw overloaded(this.queued, unit);
     }
+    this.enqueueAdmitted(unit);
+  }
+
+  /** Plans and queues a unit that has been given room already. Throws what its plan throws. */
+  enqueueAdmitted(unit: Unit): void {
     unit.plan();
     this.#queuedEntries += unit.entries;
     this.#queuedBytes += unit.bytes;

@@ -7,6 +7,7 @@
 
 import type { Cursor } from "../core/cursor.ts";
 import type { AppendInput } from "../core/validate.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import type { Appended, Receipt } from "./append-unit.ts";
 import type { GetInput, GetResult } from "./reader.ts";
 import type { Head, ListRange, StoredEntry } from "./store-port.ts";
@@ -25,6 +26,8 @@ export interface AppendTerms {
   readonly timeoutMs?: number | undefined;
   /** Becomes the metadata `converge-ledger/by` of each entry. */
   readonly author?: string | undefined;
+  /** The caller whose share of the server's pools it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 export interface GetRequest extends Omit<GetInput, "contextId" | "key"> {
@@ -34,6 +37,8 @@ export interface GetRequest extends Omit<GetInput, "contextId" | "key"> {
   readonly minSequence: bigint;
   /** True if any copy may answer, also one that has not heard of the newest entries. */
   readonly anyCopy?: boolean;
+  /** The caller whose share of the server's pools it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 export interface WatchRequest {
@@ -47,6 +52,8 @@ export interface WatchRequest {
   readonly resets: boolean;
   /** Give the sink proof items in the place of entries. */
   readonly proofs: boolean;
+  /** The caller whose share of the server's pools it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 /** A watch that goes on until one side ends it. It sleeps until it is woken. */

@@ -202,12 +202,18 @@ export class Ledger implements LedgerApi {
   }
 
   /** Adds one entry; resolves when it is on disk. */
-  append(contextId: string, input: AppendInput, { minCopies, salt, author }: AppendTerms): Promise<Appended> {
+  append(
+    contextId: string,
+    input: AppendInput,
+    { minCopies, salt, author, holder }: AppendTerms,
+  ): Promise<Appended> {
     try {
       checkContextId(contextId);
       const checked = withAuthor(checkAppend(input), author);
       checkCopies(minCopies, this.#others?.durability.copies);
-      return this.#appender.append(contextId, [salt ? this.#ids.salted(checked) : checked]).then(theOnly);
+      return this.#appender
+        .append(contextId, [salt ? this.#ids.salted(checked) : checked], holder)
+        .then(theOnly);
     } catch (error) {
       return Promise.reject(fromStoreError(error));
     }
@@ -217,14 +223,14 @@ export class Ledger implements LedgerApi {
   appendBatch(
     contextId: string,
     inputs: readonly AppendInput[],
-    { minCopies, salt, author }: AppendTerms,
+    { minCopies, salt, author, holder }: AppendTerms,
   ): Promise<Appended[]> {
     try {
       checkContextId(contextId);
       let checked = checkInputs(inputs);
       checkCopies(minCopies, this.#others?.durability.copies);
       if (author !== undefined) checked = checked.map((input) => withAuthor(input, author));
-      return this.#appender.append(contextId, salt ? this.#ids.allSalted(checked) : checked);
+      return this.#appender.append(contextId, salt ? this.#ids.allSalted(checked) : checked, holder);
     } catch (error) {
       return Promise.reject(error);
     }

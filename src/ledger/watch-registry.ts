@@ -3,6 +3,7 @@ import { asError, type LedgerError } from "../core/errors.ts";
 import type { Frontier, Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import { type Holder, type Share, SharedPool } from "../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import type { WatchRequest } from "./ledger-api.ts";
 import type { Reader } from "./reader.ts";
@@ -37,7 +38,7 @@ export class WatchRegistry {
   readonly #listeners = new Set<(contextId: string) => void>();
   #flushing = false;
   #failure = Promise.withResolvers<Error>();
-  #watchers = 0;
+  readonly #pool = new SharedPool(limits.watchersMax);
   #tailBytes = 0;
 
   constructor(parts: {
@@ -58,7 +59,7 @@ export class WatchRegistry {
     let lagging = 0;
     for (const { watchers } of this.#groups.values())
       for (const watcher of watchers) if (watcher.lagging) lagging += 1;
-    return { watchers: this.#watchers, contexts: this.#groups.size, lagging };
+    return { watchers: this.#pool.held, contexts: this.#groups.size, lagging };
   }
 
   /** How many watch one context. */
@@ -68,22 +69,18 @@ export class WatchRegistry {
 
   /**
    * Begins a watch after `cursor` and returns it asleep: the caller wakes it when its sink is ready.
-   * Throws RESOURCE_EXHAUSTED if there are too many.
+   * Throws RESOURCE_EXHAUSTED if there is no room for its holder.
    */
   subscribe(parts: {
     state: ContextState;
     cursor: number;
     options: WatchOptions;
     sink: WatchSink;
+    holder?: Holder | undefined;
     rebase?: ((sequence: number) => Promise<void>) | undefined;
   }): Watcher {
-    if (this.#watchers >= limits.watchersMax) {
-      throw refused("TOO_MANY_WATCHERS", `the server has ${this.#watchers} watchers`, {
-        value: this.#watchers,
-        limit: limits.watchersMax,
-        remedy: "watch fewer contexts, or retry when others have ended",
-      });
-    }
+    const share = this.#pool.take(parts.holder, 1);
+    if (share === undefined) throw tooManyWatchers();
     const { state } = parts;
     const group = this.#groups.get(state) ?? { state, watchers: new Set(), tail: new Tail() };
     this.#groups.set(state, group);
@@ -94,11 +91,11 @@ export class WatchRegistry {
         tail: group.tail,
         read: this.#read,
         rebase: parts.rebase,
-        forget: (gone) => this.#forget(group, gone),
+        forget: (gone) => this.#forget(group, gone, share),
       },
     });
     group.watchers.add(watcher);
-    this.#watchers += 1;
+    share.onCut(() => watcher.end(tooManyWatchers()));
     state.pins += 1;
     return watcher;
   }
@@ -158,9 +155,9 @@ export class WatchRegistry {
     this.#failure = Promise.withResolvers();
   }
 
-  #forget(group: Group, watcher: Watcher): void {
+  #forget(group: Group, watcher: Watcher, share: Share): void {
     if (!group.watchers.delete(watcher)) return;
-    this.#watchers -= 1;
+    share.close();
     group.state.pins -= 1;
     if (group.watchers.size > 0) return;
     this.#tailBytes -= group.tail.bytes;
@@ -196,6 +193,15 @@ export class WatchRegistry {
   }
 }
 
+function tooManyWatchers(): LedgerError {
+  const { watchersMax: limit } = limits;
+  return refused("TOO_MANY_WATCHERS", `the server has ${limit} watchers`, {
+    value: limit,
+    limit,
+    remedy: "watch fewer contexts, or retry when others have ended",
+  });
+}
+
 export interface BeginWatchParts {
   readonly contexts: Pick<ContextTable, "refresh">;
   readonly reader: Pick<Reader, "resolve">;
@@ -224,12 +230,12 @@ export async function beginWatch(
       if (state.cuts !== cuts) await parts.contexts.refresh(state);
       // Entries that were taken out meanwhile may be among those before the cursor.
       if (begun === undefined || state.cuts !== cuts) continue;
-      const { key, heartbeatMs, resets, proofs } = request;
+      const { key, heartbeatMs, resets, proofs, holder } = request;
       const { cursor, isReset, used, rebase } = begun;
       if (state.shared?.isLeaving === true) throw copyGone();
       // A watch with proofs is one of all entries: those without the key are told by their hashes.
       const options = { key: proofs ? "" : key, heartbeatMs, resets };
-      const watcher = parts.watches.subscribe({ state, cursor, options, sink: used, rebase });
+      const watcher = parts.watches.subscribe({ state, cursor, options, sink: used, holder, rebase });
       if (isReset) sink.reset(cursor);
       return watcher;
     }

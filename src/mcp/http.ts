@@ -12,14 +12,16 @@ import {
 } from "@modelcontextprotocol/server";
 import { createLedgerClient, type LedgerClient } from "../client/index.ts";
 import { limits } from "../core/limits.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { toConnectError } from "../rpc/connect-error.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
 import { cancelledBy, idOf, readMessage, replacementOf } from "./messages.ts";
 import { createMcpServer, type McpParts } from "./server.ts";
 
-export interface McpHttpParts extends Omit<McpParts, "client"> {
-  readonly callerId: string;
+export interface McpHttpParts extends Omit<McpParts, "client" | "callerId"> {
+  readonly holder: Holder;
   /** Answers a call of the ledger's API inside this process, as the caller of the MCP request. */
   readonly callLedger: (request: Request) => Promise<Response>;
 }
@@ -32,10 +34,13 @@ const requestBytes = 64 * 1024;
 const sessionHeader = "mcp-session-id";
 const cancellable = new Map<string, AbortController>();
 
-/** Throws LedgerError if the server holds too much. */
+/** Throws LedgerError if there is no room for the caller, or if its request is cut for a caller that holds less. */
 export async function answerMcp(request: Request, parts: McpHttpParts): Promise<Response> {
-  using account = budget.open();
-  const body = await readBody(request, account);
+  using account = budget.of(parts.holder).open();
+  const cut = new AbortController();
+  account.onCut(() => cut.abort(budget.exceeded()));
+  const body = await readBody(request, account, cut.signal);
+  cut.signal.throwIfAborted();
   const received = readMessage(body);
   if ("refusal" in received)
     return refusal(received.refusal, body.length > limits.mcpMessageBytesMax ? 413 : 400);
@@ -43,18 +48,20 @@ export async function answerMcp(request: Request, parts: McpHttpParts): Promise<
   const { message } = received;
   const { headers } = request;
   const session = headers.get(sessionHeader) ?? crypto.randomUUID();
-  const nameOf = (id: RequestId | undefined): string => JSON.stringify([parts.callerId, session, id]);
+  const callerId = parts.holder.id;
+  const nameOf = (id: RequestId | undefined): string => JSON.stringify([callerId, session, id]);
   cancellable.get(nameOf(cancelledBy(message)))?.abort();
   const cancel = new AbortController();
   if ("id" in message) cancellable.set(nameOf(message.id), cancel);
   try {
-    const signal = AbortSignal.any([request.signal, cancel.signal]);
+    const signal = AbortSignal.any([request.signal, cancel.signal, cut.signal]);
     const read = new Request("http://localhost/mcp", {
       method: "POST",
       headers: withAccept(headers),
       signal,
     });
-    const answer = await exchange(read, message, { ...parts, client: innerClient(parts, account, signal) });
+    const client = innerClient(parts, account, signal);
+    const answer = await orAborted(exchange(read, message, { ...parts, callerId, client }), cut.signal);
     if (isInitializeRequest(message)) answer.headers.set(sessionHeader, session);
     return answer;
   } finally {
@@ -82,16 +89,22 @@ async function exchange(request: Request, message: JSONRPCMessage, parts: McpPar
 }
 
 /** Stops reading once the body is too long. */
-async function readBody({ body }: Request, account: ByteAccount): Promise<Uint8Array> {
+async function readBody({ body }: Request, account: ByteAccount, cut: AbortSignal): Promise<Uint8Array> {
   const pieces: Uint8Array[] = [];
-  let length = 0;
-  for await (const piece of body?.values({ preventCancel: true }) ?? []) {
-    account.add(piece.length);
-    pieces.push(piece);
-    length += piece.length;
-    if (length > limits.mcpMessageBytesMax) break;
+  const reader: Pick<ReadableStreamDefaultReader<Uint8Array>, "read" | "releaseLock"> | undefined =
+    body?.getReader();
+  try {
+    for (let length = 0; reader !== undefined && length <= limits.mcpMessageBytesMax;) {
+      const { done, value } = await orAborted(reader.read(), cut);
+      if (done) break;
+      account.add(value.length);
+      pieces.push(value);
+      length += value.length;
+    }
+    return Buffer.concat(pieces);
+  } finally {
+    reader?.releaseLock();
   }
-  return Buffer.concat(pieces);
 }
 
 /** Tools make one call at a time, so `account` counts the answer to the latest. */
@@ -117,6 +130,8 @@ function innerClient({ callLedger }: McpHttpParts, account: ByteAccount, over: A
       await nextTurn();
       const signal = AbortSignal.any([over, init?.signal ?? over]);
       signal.throwIfAborted();
+      // The refusal of a request that is cut says that nothing was done.
+      if ((input as string).includes("/Append")) account.onCut(undefined);
       account.add(-held);
       held = 0;
       const answer = await callLedger(new Request(input as string, { ...init, signal }));

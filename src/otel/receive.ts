@@ -45,7 +45,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Rece
     if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
     const signal = path === "/v1/logs" ? logs : traces;
     const outcome = new Outcome();
-    using account = budget.open();
+    using account = budget.of(pass.caller).open();
     try {
       const destinations = await readDestinations(request, { signal, outcome, account, bounds });
       for (const { contextId, listedIn } of destinations)

@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../core/errors.ts";
 import type { Hash, ProfileName } from "../core/hasher.ts";
+import type { Holder } from "../core/shared-pool.ts";
 
 /** A context's log, or the node's log of logs. */
 export type LogName = { readonly kind: "context"; readonly contextId: string } | { readonly kind: "node" };
@@ -73,12 +74,13 @@ export interface Tile {
 /** Sizes and sequences are as clients send them; those that a log does not have answer OUT_OF_RANGE. */
 export interface Integrity {
   /** `size` undefined means the newest. */
-  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName): Promise<TreeHead>;
+  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName, holder?: Holder): Promise<TreeHead>;
   inclusion(
     contextId: string,
     sequence: bigint,
     size: bigint | undefined,
     profile: ProfileName,
+    holder?: Holder,
   ): Promise<Inclusion>;
   /** Proves an entry in the tree of a checkpoint made now. */
   evidence(contextId: string, sequence: bigint): Promise<Evidence>;

@@ -5,6 +5,7 @@ import { hashBytes, type Hasher, type ProfileName } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { checkContextId } from "../core/validate.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import type { Verification } from "../damage/verification.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { decodeUnerased, entryDamaged } from "../ledger/data-loss.ts";
@@ -54,12 +55,12 @@ export class LedgerIntegrity implements Integrity {
     this.#parts = parts;
   }
 
-  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName): Promise<TreeHead> {
+  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName, holder?: Holder): Promise<TreeHead> {
     return this.#with(log, async (state) => {
       const tree = treeAt(state, size, "tree_size");
       const root =
         profile === "seed"
-          ? await this.#parts.seedTrees.root(state, tree.size)
+          ? await this.#parts.seedTrees.root(state, tree.size, holder)
           : await this.#parts.trees.root(tree);
       return { size: tree.size, root };
     });
@@ -70,11 +71,12 @@ export class LedgerIntegrity implements Integrity {
     sequence: bigint,
     size: bigint | undefined,
     profile: ProfileName,
+    holder?: Holder,
   ): Promise<Inclusion> {
     return this.#with({ kind: "context", contextId }, async (state) => {
       const tree = treeAt(state, size, "tree_size");
       const index = indexOf(sequence, tree);
-      if (profile === "seed") return await this.#parts.seedTrees.inclusion(state, index, tree.size);
+      if (profile === "seed") return await this.#parts.seedTrees.inclusion(state, index, tree.size, holder);
       return await this.#inclusion(tree, index);
     });
   }

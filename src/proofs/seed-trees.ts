@@ -3,6 +3,7 @@ import type { LedgerError } from "../core/errors.ts";
 import { type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import { type Holder, SharedPool } from "../core/shared-pool.ts";
 import type { ContextState } from "../ledger/context-state.ts";
 import { decodeUnerased } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
@@ -20,32 +21,32 @@ import { pyramidOffset, tileNode } from "./merkle/tile-shape.ts";
 export class SeedTrees {
   readonly #parts: { readonly reader: Reader; readonly hasher: Hasher; readonly clock: Clock };
   #last: Promise<unknown> = Promise.resolve();
-  #waiting = 0;
+  readonly #waiting = new SharedPool(limits.seedTreesWaitingMax);
 
   constructor(parts: { readonly reader: Reader; readonly hasher: Hasher; readonly clock: Clock }) {
     this.#parts = parts;
   }
 
   /** Returns the root over the first `size` entries. Rejects with LedgerError or StoreError. */
-  async root(state: ContextState, size: number): Promise<Hash> {
+  async root(state: ContextState, size: number, holder?: Holder): Promise<Hash> {
     if (size === 0) return this.#parts.hasher.sha256(new Uint8Array(0));
-    const [root] = await this.#inTurn(() => this.#nodes(state, size, [rootRef(size, "seed")], 0));
+    const [root] = await this.#inTurn(holder, () => this.#nodes(state, size, [rootRef(size, "seed")], 0));
     return root ?? new Uint8Array(0);
   }
 
   /** Proves the entry at `index` in the tree over the first `size` entries, of which it is one. */
-  async inclusion(state: ContextState, index: number, size: number): Promise<Inclusion> {
+  async inclusion(state: ContextState, index: number, size: number, holder?: Holder): Promise<Inclusion> {
     const refs = [{ level: 0, index }, rootRef(size, "seed"), ...inclusionPath(index, size, "seed")];
-    const [leaf, root, ...hashes] = await this.#inTurn(() => this.#nodes(state, size, refs, index));
+    const [leaf, root, ...hashes] = await this.#inTurn(holder, () => this.#nodes(state, size, refs, index));
     const none = new Uint8Array(0);
     return { index, size, leaf: leaf ?? none, root: root ?? none, hashes };
   }
 
   /** Throws UNAVAILABLE if too many wait. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#waiting >= limits.seedTreesWaitingMax) throw tooManyWait();
-    this.#waiting += 1;
-    const result = this.#last.then(work).finally(() => (this.#waiting -= 1));
+  #inTurn<T>(holder: Holder | undefined, work: () => Promise<T>): Promise<T> {
+    const share = this.#waiting.take(holder, 1);
+    if (share === undefined) throw tooManyWait();
+    const result = this.#last.then(work).finally(() => share.close());
     this.#last = result.catch(() => {});
     return result;
   }

@@ -1,7 +1,6 @@
-import { refused } from "../core/reasons.ts";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { ServiceImpl } from "@connectrpc/connect";
-import { type LedgerError, quote } from "../core/errors.ts";
+import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import {
   AppendResponseSchema,
@@ -28,11 +27,13 @@ import { messageTooLong } from "./incoming/message-check.ts";
 import { takesSalt, withProof } from "./acknowledged.ts";
 import { outgoingOf } from "./large/in-pieces.ts";
 import { checkReadable, largeGet, largeSnapshot } from "./large/large-message.ts";
+import { WholeSnapshots } from "./large/whole-snapshots.ts";
 import type { ProofItem } from "../ledger/watcher.ts";
-import { ledgerOf } from "./guard.ts";
+import { ledgerOf, passOf } from "./guard.ts";
 
 /** converge.context.v1.ContextService over the ledger of each caller; errors are LedgerErrors. */
 export function createContextService(): ServiceImpl<typeof ContextService> {
+  const snapshots = new WholeSnapshots();
   return {
     async append(request, context) {
       const { contextId, proof, minCopies } = request;
@@ -65,27 +66,19 @@ export function createContextService(): ServiceImpl<typeof ContextService> {
 
     async snapshot({ contextId }, context) {
       const outgoing = outgoingOf(context.values);
-      const chunks: Uint8Array[] = [];
-      let bytes = 0;
-      for await (const part of ledgerOf(context).snapshot(contextId)) {
-        if (part.kind === "summary") {
-          const sequence = BigInt(part.summary.latestSequence);
-          const rest = { sequence, metadata: snapshotMetadata(part.summary) };
-          if (outgoing?.isLarge !== true) return { snapshot: Buffer.concat(chunks), ...rest };
-          outgoing.message = largeSnapshot(chunks, rest);
-          return {};
-        }
-        bytes += part.bytes.length;
-        if (bytes > limits.answerBytesMax)
-          throw refused(
-            "SNAPSHOT_TOO_LARGE",
-            `the snapshot of context ${quote(contextId)} is over ${limits.answerBytesMax} bytes`,
-            { field: "snapshot", limit: limits.answerBytesMax },
-          );
-        outgoing?.add(part.bytes.length);
-        chunks.push(part.bytes);
-      }
-      throw refused("INTERNAL", "a snapshot had no end");
+      const { ledger, caller: holder } = passOf(context);
+      const hold = (bytes: number): void => outgoing?.add(bytes);
+      const { chunks, summary } = await snapshots.read({
+        ledger,
+        holder,
+        contextId,
+        hold,
+        signal: context.signal,
+      });
+      const rest = { sequence: BigInt(summary.latestSequence), metadata: snapshotMetadata(summary) };
+      if (outgoing?.isLarge !== true) return { snapshot: Buffer.concat(chunks), ...rest };
+      outgoing.message = largeSnapshot(chunks, rest);
+      return {};
     },
 
     async load(request, context) {

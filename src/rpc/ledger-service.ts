@@ -14,14 +14,14 @@ import {
   LoadStreamRequestSchema,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import { ContextsWatched } from "./contexts/unsent-items.ts";
+import { ContextsWatched } from "./contexts/contexts-watched.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
 import { takesSalt, withProofs } from "./acknowledged.ts";
 import { writeBatchAnswer } from "./fast/plain-answers.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
-import { ledgerOf } from "./guard.ts";
+import { ledgerOf, passOf } from "./guard.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
 export function createLedgerService(draining: AbortSignal): ServiceImpl<typeof LedgerService> {
@@ -59,7 +59,7 @@ export function createLedgerService(draining: AbortSignal): ServiceImpl<typeof L
 
     watchContexts: (request, context) =>
       watchContexts(
-        { ledger: ledgerOf(context), watched },
+        { ledger: ledgerOf(context), watched, holder: passOf(context).caller },
         request,
         AbortSignal.any([context.signal, draining]),
       ),

@@ -127,12 +127,15 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
   router.service(Health, createHealthService(readiness, draining, names));
   router.service(ReflectionV1, { serverReflectionInfo });
   router.service(ReflectionV1Alpha, { serverReflectionInfo });
-  const incoming = { budget: parts.budget, over };
   return new Map(
     router.handlers.map((handler) => {
       const { requestPath, method } = handler;
-      const answer = longAnswers.has(method) ? answeringInPieces(handler, parts.answers) : handler;
       const serve = (sent: UniversalServerRequest, pass: Pass): Promise<UniversalServerResponse> => {
+        const { caller } = pass;
+        const incoming = { budget: parts.budget.of(caller), over };
+        const answer = longAnswers.has(method)
+          ? answeringInPieces(handler, parts.answers.of(caller))
+          : handler;
         const guarded = withPass(answer, method, pass);
         return withWebText((request) =>
           request.method === "GET"

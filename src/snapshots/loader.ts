@@ -15,6 +15,7 @@ import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Inflate, Zstd } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { Committer } from "../ledger/committer.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
@@ -31,6 +32,7 @@ import {
 import type { LoadedEntry } from "./format/snapshot-entry.ts";
 import { damagedSnapshot } from "./format/snapshot-error.ts";
 import { checkLoadedRecord } from "./loaded-record.ts";
+import { HeldLoads } from "./held-loads.ts";
 import { publish, type StagedEntry, Staging } from "./staging.ts";
 
 export interface LoadInput {
@@ -42,6 +44,8 @@ export interface LoadInput {
   readonly allowUnverified: boolean;
   /** False to refuse a snapshot that erases entries which the context has. */
   readonly mayErase?: boolean;
+  /** The caller whose share of the server's pools it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 export interface LoadResult {
@@ -71,8 +75,7 @@ export interface LoaderParts {
 
 export class Loader {
   readonly #parts: LoaderParts;
-  /** Loads whose snapshots are held in memory. */
-  readonly #holders = new Set<Load>();
+  readonly #held = new HeldLoads();
   readonly #running = new Map<Load, string>();
 
   constructor(parts: LoaderParts) {
@@ -85,12 +88,12 @@ export class Loader {
       const state = await this.#parts.contexts.load(input.contextId);
       using _ = state.pin();
       state.catchUp();
-      const load = new Load(this.#parts, state, input, () => this.#hold(load));
+      using place = this.#held.open(input.holder);
+      const load = new Load(this.#parts, state, input, () => place.take());
       this.#running.set(load, state.id);
       try {
-        return await load.run(chunks);
+        return await load.run(place.untilCut(chunks));
       } finally {
-        this.#holders.delete(load);
         this.#running.delete(load);
       }
     } catch (error) {
@@ -101,11 +104,6 @@ export class Loader {
   /** Deletes what loads have staged whose context, this one or any, has grown: they cannot succeed, and may have what is erased. */
   async abandonOvertaken(contextId: string | undefined): Promise<void> {
     for (const [load, id] of this.#running) if (id === (contextId ?? id)) await load.abandonIfOvertaken();
-  }
-
-  #hold(load: Load): void {
-    if (!this.#holders.has(load) && this.#holders.size >= limits.firstSnapshotLoadsMax) throw tooManyHeld();
-    this.#holders.add(load);
   }
 }
 
@@ -317,20 +315,6 @@ function headAfter<State extends Omit<Head, "log">>(before: State, entries: read
     if (entry.appendedAtNs > appendedAtNs) appendedAtNs = entry.appendedAtNs;
   }
   return { ...before, latest, lamport, appendedAtNs, bytes };
-}
-
-/** Returns the refusal of a load that would hold one more snapshot in memory. */
-export function tooManyHeld(): LedgerError {
-  return refused(
-    "OVERLOADED",
-    `${limits.firstSnapshotLoadsMax} snapshots of the first implementation are being loaded already`,
-    {
-      field: "snapshot",
-      limit: limits.firstSnapshotLoadsMax,
-      remedy: "load again when they are done",
-      retryAfterMs: 1000,
-    },
-  );
 }
 
 /** Returns the refusal of a snapshot that has two entries with one id. */

@@ -1,17 +1,25 @@
 import { describe, expect, test } from "bun:test";
-import { createClient, createRouterTransport } from "@connectrpc/connect";
+import { createClient, createRouterTransport, type Interceptor } from "@connectrpc/connect";
 import { readFailure } from "../../src/client/failure.ts";
 import { limits } from "../../src/core/limits.ts";
 import type { Operation } from "../../src/core/metrics.ts";
 import { DiscoveryService, GroupChangeKind } from "../../src/gen/converge/ledger/v1/discovery_pb.ts";
 import { MembershipService } from "../../src/gen/converge/ledger/v1/membership_pb.ts";
 import { createDiscoveryService } from "../../src/groups/discovery-service.ts";
+import { passKey } from "../../src/rpc/guard.ts";
 import { observeCalls, operationNames } from "../../src/rpc/router.ts";
 import { LocalGroups } from "../../src/groups/local-groups.ts";
 import { member } from "../cluster/support/fake-cluster.ts";
 import { LedgerClock } from "../support/ledger-clock.ts";
-import { seededRandom } from "../support/ledger-world.ts";
+import { ledgerWorld, seededRandom } from "../support/ledger-world.ts";
+import { openPass } from "../support/open-pass.ts";
 import { until } from "../support/until.ts";
+
+const pass = openPass(ledgerWorld().ledger);
+const admit: Interceptor = (next) => (request) => {
+  request.contextValues.set(passKey, pass);
+  return next(request);
+};
 
 function world() {
   const measured: Operation[] = [];
@@ -36,7 +44,9 @@ function world() {
     draining: draining.signal,
   });
   const transport = createRouterTransport((router) => void router.service(DiscoveryService, service), {
-    router: { interceptors: [observeCalls(metrics, operationNames([MembershipService, DiscoveryService]))] },
+    router: {
+      interceptors: [observeCalls(metrics, operationNames([MembershipService, DiscoveryService])), admit],
+    },
   });
   return { client: createClient(DiscoveryService, transport), groups, measured };
 }

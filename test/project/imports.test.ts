@@ -35,7 +35,7 @@ const rules: Readonly<Record<string, Rule>> = {
   ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure"], packages: none },
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
-  snapshots: { mayUse: ["core", "ledger", "proofs", "damage"], packages: none },
+  snapshots: { mayUse: ["core", "ledger", "proofs", "damage", "tasks"], packages: none },
   damage: { mayUse: ["core", "ledger", "proofs", "store"], packages: ["node:"] },
   store: {
     mayUse: ["core", "ledger/store-port.ts", "groups/journal-port.ts", ...files],
@@ -75,7 +75,7 @@ const rules: Readonly<Record<string, Rule>> = {
   // Tools reach the ledger through its client alone.
   mcp: {
     mayUse: [
-      ...["core", "client", "gen", "hash", ...files],
+      ...["core", "client", "gen", "hash", "tasks", ...files],
       ...["rpc/byte-budget.ts", "rpc/connect-error.ts", "rpc/large/large-message.ts"],
       ...["store/data-directory.ts", "store/directory-lock.ts", "store/sqlite-failure.ts"],
     ],

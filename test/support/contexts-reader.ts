@@ -1,7 +1,8 @@
 import { type Cursor, parseResumeToken, sequenceCursor } from "../../src/core/cursor.ts";
 import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
 import { contextsStream } from "../../src/rpc/contexts/watch-contexts.ts";
-import { ContextsWatched, type ContextsItem } from "../../src/rpc/contexts/unsent-items.ts";
+import { ContextsWatched } from "../../src/rpc/contexts/contexts-watched.ts";
+import type { ContextsItem } from "../../src/rpc/contexts/unsent-items.ts";
 import { type FollowTiming, followTiming } from "../../src/rpc/contexts/context-finder.ts";
 import { nextTurn } from "./ledger-clock.ts";
 

@@ -16,7 +16,7 @@ import { answerBudget, type ByteBudget, requestBudget } from "../../src/rpc/byte
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/rpc/router.ts";
 import { hostCheck } from "../../src/server/listening.ts";
 import { ledgerWorld, type LedgerWorld, seededRandom } from "./ledger-world.ts";
-import { Gate } from "../../src/access/gate.ts";
+import { Gate, type GateParts } from "../../src/access/gate.ts";
 
 /** A ledger with both of its listeners, on ports of their own. */
 export interface Listening extends LedgerWorld, AsyncDisposable {
@@ -65,6 +65,7 @@ export async function startListeners(
     answers?: ByteBudget;
     rooms?: Rooms;
     compressAnswers?: CompressAnswers;
+    tokens?: GateParts["tokens"];
   } = {},
 ): Promise<Listening> {
   const { seed = 1, corsOrigins = [], allowHost = [], services = () => [] } = options;
@@ -118,7 +119,7 @@ export async function startListeners(
   const host = "127.0.0.1";
   const isHostAllowed = hostCheck(options.listensOn ?? host, allowHost);
   const common = {
-    gate: new Gate({ ledger, policy: "nobody" }),
+    gate: new Gate({ ledger, policy: "nobody", tokens: options.tokens }),
     metrics,
     handlers,
     tls: options.tls,

@@ -2,6 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { type AppendInput, type CheckedInput, checkInputs, checkContextId } from "../../core/validate.ts";
+import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type { Durability } from "../../rpc/acknowledged.ts";
 import { ByteBudget } from "../../rpc/byte-budget.ts";
@@ -27,6 +28,15 @@ interface Write<Input, Output> {
   readonly with: (output: Output, copies: Durability) => Output;
 }
 
+function localTerms(terms: WriteTerms): AppendTerms {
+  return { minCopies: 0, salt: terms.salt, author: terms.author, holder: holderOf(terms) };
+}
+
+/** Another node sends an append's author, but not the issuers of its token. All such authors count together, and apart within that. */
+function holderOf({ holder, author }: WriteTerms): Holder {
+  return holder ?? (author === undefined ? noHolder : { id: author, maker: noHolder });
+}
+
 /** Appends, at the home of their context. */
 export class ClusterAppends {
   readonly #parts: ClusterParts;
@@ -46,8 +56,7 @@ export class ClusterAppends {
       terms,
       call: forwardedAppend,
       given: ([checked = input]) => checked,
-      local: () =>
-        this.#parts.local.append(contextId, input, { minCopies: 0, salt: terms.salt, author: terms.author }),
+      local: () => this.#parts.local.append(contextId, input, localTerms(terms)),
       last: (appended) => appended,
       with: (appended, copies) => ({ ...appended, ...copies }),
     });
@@ -64,12 +73,7 @@ export class ClusterAppends {
       terms,
       call: forwardedBatch,
       given: (checked) => checked,
-      local: () =>
-        this.#parts.local.appendBatch(contextId, inputs, {
-          minCopies: 0,
-          salt: terms.salt,
-          author: terms.author,
-        }),
+      local: () => this.#parts.local.appendBatch(contextId, inputs, localTerms(terms)),
       last: (receipts) => receipts.reduce((a, b) => (b.sequence > a.sequence ? b : a)),
       with: (receipts, copies) => receipts.map((receipt) => ({ ...receipt, ...copies })),
     });
@@ -98,7 +102,7 @@ export class ClusterAppends {
     // Another node is only sent what it can refuse for nothing but its state.
     const checked = checkInputs(inputs);
     const given = write.given(checked);
-    const account = this.#waiting.open();
+    const account = this.#waiting.of(holderOf(terms)).open();
     try {
       for (const { bytes } of checked) account.add(bytes);
       return await this.#forwarder.atHome({

@@ -5,6 +5,7 @@ import type { CallTerms } from "./cluster-parts.ts";
 import type { ClusterReads } from "./cluster-reads.ts";
 import type { ProfileName } from "../../core/hasher.ts";
 import { checkContextId } from "../../core/validate.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { InclusionProof } from "../../gen/converge/context/v1/context_pb.ts";
 import { IntegrityService, TreeProfile } from "../../gen/converge/ledger/v1/integrity_pb.ts";
 import {
@@ -48,9 +49,11 @@ export class ClusterIntegrity implements Integrity {
     this.#terms = terms;
   }
 
-  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName): Promise<TreeHead> {
+  treeHead(log: LogName, size: bigint | undefined, profile: ProfileName, holder?: Holder): Promise<TreeHead> {
     const call = proofCall("treeHead", headOf);
-    return this.#ask(log, call, treeOf(size, profile), () => this.#local.treeHead(log, size, profile));
+    return this.#ask(log, call, treeOf(size, profile), () =>
+      this.#local.treeHead(log, size, profile, holder),
+    );
   }
 
   inclusion(
@@ -58,8 +61,9 @@ export class ClusterIntegrity implements Integrity {
     sequence: bigint,
     size: bigint | undefined,
     profile: ProfileName,
+    holder?: Holder,
   ): Promise<Inclusion> {
-    const local = (): Promise<Inclusion> => this.#local.inclusion(contextId, sequence, size, profile);
+    const local = (): Promise<Inclusion> => this.#local.inclusion(contextId, sequence, size, profile, holder);
     const call = proofCall("inclusion", ({ proof, leafHash }) => inclusionOf(proof, leafHash));
     return this.#ask(context(contextId), call, { ...treeOf(size, profile), sequence }, local);
   }

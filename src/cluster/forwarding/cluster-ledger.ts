@@ -112,7 +112,7 @@ export class ClusterLedger implements LedgerApi {
   get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
     const { routing, local } = this.#parts;
     if (routing.isCurrent(request.contextId)) return local.get(request, signal);
-    return this.#reads.get(request, { hops: 0, signal });
+    return this.#reads.get(request, { hops: 0, signal, holder: request.holder });
   }
 
   watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {

@@ -3,6 +3,7 @@ import type { Replication } from "../replication/replication.ts";
 import type { ClusterView } from "../rules/view.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { LedgerApi, StoredKeys } from "../../ledger/ledger-api.ts";
 
 /** What it takes to answer for a whole cluster. What may restart is read again for each step: it throws UNAVAILABLE meanwhile. */
@@ -79,4 +80,6 @@ export interface CallTerms {
   readonly signal?: AbortSignal | undefined;
   /** True if this node is asked for what it has, because nobody reaches the home or no more is wanted. */
   readonly anyCopy?: boolean;
+  /** Its caller, if that is connected to this node. */
+  readonly holder?: Holder | undefined;
 }

@@ -2,12 +2,14 @@ import { hasReason, ofContext } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import { asHome, askAgain, callFailure, isHomeless, notCurrent } from "./outcomes.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
+import { LinkShares } from "./link-shares.ts";
 import { decodeWatchNews, encodeStreamRequest, encodeWatchOpen, type WatchNews } from "./streams.ts";
 import type { Cursor } from "../../core/cursor.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import { checkContextId, checkKeyFilter } from "../../core/validate.ts";
+import type { Share } from "../../core/shared-pool.ts";
 import type { Watching, WatchRequest } from "../../ledger/ledger-api.ts";
 import { checkHeartbeat } from "../../ledger/request-checks.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -18,12 +20,14 @@ import { withProofs } from "../../proofs/watch-proofs.ts";
 /** Watches: of this node's copy if it has one, else of another node's. */
 export class ClusterWatches {
   readonly #parts: ClusterParts;
+  readonly #links: LinkShares;
   readonly #proxies = new Set<WatchProxy>();
   /** By context, where it is not 0, what {@link elsewhere} tells. */
   readonly #elsewhere = new Map<string, number>();
 
   constructor(parts: ClusterParts) {
     this.#parts = parts;
+    this.#links = new LinkShares(parts.clock);
   }
 
   /** How many watches read from another node. */
@@ -103,18 +107,22 @@ export class ClusterWatches {
 
   async #proxy(request: WatchRequest, sink: WatchSink, nodes: readonly string[]): Promise<Watching> {
     const source = await this.#openAny(request, nodes);
+    const cuttable = (opened: SharedSource): WatchSource => {
+      opened.share.onCut(() => proxy.end(displaced()));
+      return opened;
+    };
     const proxy: WatchProxy = new WatchProxy(
       {
         request,
         sink,
         hasher: this.#parts.hasher,
-        resume: (rest, failure) => this.#resume(rest, failure, () => this.#proxies.has(proxy)),
+        resume: (rest, failure) => this.#resume(rest, failure, () => this.#proxies.has(proxy)).then(cuttable),
         onOver: () => {
           this.#proxies.delete(proxy);
           this.#count(request.contextId, -1);
         },
       },
-      source,
+      cuttable(source),
     );
     this.#count(request.contextId, 1);
     this.#proxies.add(proxy);
@@ -122,11 +130,11 @@ export class ClusterWatches {
   }
 
   /** Opens the rest of a watch on any node that serves it; tries for a while. */
-  async #resume(request: WatchRequest, failure: unknown, isWanted: () => boolean): Promise<WatchSource> {
+  async #resume(request: WatchRequest, failure: unknown, isWanted: () => boolean): Promise<SharedSource> {
     const { clock, random, timing } = this.#parts;
     const { contextId } = request;
     if (!mayGoOn(failure)) throw failure;
-    const open = async (): Promise<WatchSource> =>
+    const open = async (): Promise<SharedSource> =>
       await this.#openAny(request, await this.#parts.routing.locate(contextId));
     return await askAgain(open, {
       clock,
@@ -141,12 +149,12 @@ export class ClusterWatches {
   }
 
   /** Opens a watch on the first of these nodes that serves it. */
-  async #openAny(request: WatchRequest, nodes: readonly string[]): Promise<WatchSource> {
+  async #openAny(request: WatchRequest, nodes: readonly string[]): Promise<SharedSource> {
     const { view } = this.#parts;
     let failure: unknown = noCopy(request.contextId);
     for (const nodeId of othersAlive(view, nodes)) {
       try {
-        return await this.#open(nodeId, request);
+        return await this.#openShared(nodeId, request);
       } catch (error) {
         // The next copy may reach further.
         failure = hasReason(error, "SEQUENCE_ABOVE_HEAD")
@@ -162,6 +170,21 @@ export class ClusterWatches {
   async #aboveHead({ contextId }: WatchRequest, nodeId: string, error: unknown): Promise<unknown> {
     const route = await this.#parts.routing.route(contextId).catch(() => undefined);
     return route?.kind === "there" && route.nodeId === nodeId ? error : notCurrent(error);
+  }
+
+  async #openShared(nodeId: string, request: WatchRequest): Promise<SharedSource> {
+    const share = this.#links.take(nodeId, request.holder);
+    try {
+      const source = await this.#links.withRoom(share, () => this.#open(nodeId, request));
+      const close = (): void => {
+        share.close();
+        source.close();
+      };
+      return { ...source, close, share };
+    } catch (error) {
+      share.close();
+      throw error;
+    }
   }
 
   /** Opens a watch on a node. Rejects with what it refuses it with. */
@@ -204,6 +227,14 @@ function mayGoOn(error: unknown): boolean {
   return error instanceof LedgerError && error.code === "UNAVAILABLE";
 }
 
+function displaced(): LedgerError {
+  const text =
+    "this caller has the most watches that read from another node, and another caller needs the room";
+  return refused("TOO_MANY_WATCHERS", text, {
+    remedy: "watch fewer contexts, or retry when others have ended",
+  });
+}
+
 function noCopy(contextId: string): LedgerError {
   const text = `no node that stores context ${JSON.stringify(contextId.slice(0, 64))} serves it`;
   return refused("NOT_HOME", text, { ...ofContext(contextId), retryAfterMs: 200 });
@@ -215,6 +246,10 @@ export interface WatchSource {
   next(): Promise<WatchNews | undefined>;
   /** The node is not wanted any more. */
   close(): void;
+}
+
+interface SharedSource extends WatchSource {
+  readonly share: Share;
 }
 
 export interface ProxyOptions {

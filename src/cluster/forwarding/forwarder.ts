@@ -1,9 +1,12 @@
 import { refused } from "../../core/reasons.ts";
 import { LedgerError } from "../../core/errors.ts";
+import type { Share } from "../../core/shared-pool.ts";
+import { busy } from "../peers/peers.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import { afterAttempts, askAgain, callFailure, disputed, isMisrouted, isUnreachable } from "./outcomes.ts";
 import type { AskedCall } from "./calls.ts";
+import { LinkShares } from "./link-shares.ts";
 import { type CallTerms, type ClusterParts, forwardsMax } from "./cluster-parts.ts";
 
 /** Ends the name of an operation that any copy may answer. */
@@ -41,9 +44,11 @@ type SentCall<Input, Output> = Omit<HomeCall<Input, Output>, "retryMs" | "here" 
 /** Brings calls to the nodes that can answer them. */
 export class Forwarder {
   readonly #parts: ClusterParts;
+  readonly #links: LinkShares;
 
   constructor(parts: ClusterParts) {
     this.#parts = parts;
+    this.#links = new LinkShares(parts.clock);
   }
 
   /**
@@ -148,14 +153,30 @@ export class Forwarder {
     const { peers, view, clock } = this.#parts;
     const leftMs =
       terms.timeoutMs === undefined ? answerMs : terms.timeoutMs - (clock.monotonicMs() - beganMs);
-    const options = { timeoutMs: Math.max(1, leftMs), ...connect, signal: terms.signal };
     const request = { hops: terms.hops + 1, method: call.method + suffix, body: call.encode(input) };
+    const share = this.#links.take(nodeId, terms.holder);
+    // The outcome of a write that is cut would be unknown.
+    const signal = writes || terms.holder === undefined ? terms.signal : untilCut(share, terms.signal);
+    const options = { timeoutMs: Math.max(1, leftMs), ...connect, signal };
     let body: Uint8Array;
     try {
-      ({ body } = await peers.call(nodeId, "forward", request, options));
+      ({ body } = await this.#links.withRoom(share, () => peers.call(nodeId, "forward", request, options)));
     } catch (error) {
-      throw callFailure(error, { node: view.nameOf(nodeId), writes });
+      const node = view.nameOf(nodeId);
+      const isCut = share.amount === 0;
+      throw isCut
+        ? busy(node, "this caller has the most calls under way there")
+        : callFailure(error, { node, writes });
+    } finally {
+      share.close();
     }
     return call.decodeAnswer(body);
   }
+}
+
+/** Returns a signal that fires with `signal`, and when the share is cut. */
+function untilCut(share: Share, signal: AbortSignal | undefined): AbortSignal {
+  const cut = new AbortController();
+  share.onCut(() => cut.abort());
+  return signal === undefined ? cut.signal : AbortSignal.any([signal, cut.signal]);
 }

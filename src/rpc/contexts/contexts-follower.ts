@@ -7,6 +7,7 @@
 
 import { type Cursor, parseResumeToken } from "../../core/cursor.ts";
 import type { LedgerError } from "../../core/errors.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo, LedgerApi, Watching } from "../../ledger/ledger-api.ts";
 import type { Span } from "../../ledger/tail.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
@@ -20,7 +21,8 @@ import {
   beginsAgainAfter,
   mayPass,
 } from "./context-finder.ts";
-import { type ContextsWatched, UnsentItems } from "./unsent-items.ts";
+import type { ContextsWatched, WatchedByStream } from "./contexts-watched.ts";
+import { UnsentItems } from "./unsent-items.ts";
 
 export interface FollowRequest {
   readonly prefix: string;
@@ -30,6 +32,13 @@ export interface FollowRequest {
   readonly positions: ReadonlyMap<string, Cursor>;
   /** True if contexts that are there, and have no position, begin with their newest entry. */
   readonly onlyNew: boolean;
+}
+
+export interface FollowParts {
+  readonly ledger: LedgerApi;
+  readonly watched: ContextsWatched;
+  readonly holder?: Holder;
+  readonly timing?: FollowTiming;
 }
 
 /** One context. */
@@ -65,7 +74,7 @@ export class ContextsFollower implements FoundContexts {
   readonly #ledger: LedgerApi;
   readonly #request: FollowRequest;
   readonly #timing: FollowTiming;
-  readonly #watched: ContextsWatched;
+  readonly #watched: WatchedByStream;
   readonly #finder: ContextFinder;
   readonly #contexts = new Map<string, Followed>();
   /** Contexts that are to be read. */
@@ -84,19 +93,13 @@ export class ContextsFollower implements FoundContexts {
   #isOver = false;
 
   /** Begins at once. Throws RESOURCE_EXHAUSTED if there are too many positions. */
-  constructor(parts: {
-    ledger: LedgerApi;
-    request: FollowRequest;
-    watched: ContextsWatched;
-    timing?: FollowTiming;
-  }) {
-    const { ledger, request, watched, timing = followTiming } = parts;
+  constructor(parts: FollowParts & { readonly request: FollowRequest }) {
+    const { ledger, request, watched, holder, timing = followTiming } = parts;
     this.#ledger = ledger;
     this.#request = request;
     this.#timing = timing;
-    this.#watched = watched;
+    this.#watched = watched.begin(holder, (error) => this.failed(error));
     if (request.onlyNew) this.#changedEarly = new Set();
-    watched.begin();
     const finding = { ledger, prefix: request.prefix, found: this, timing, streams: () => watched.streams };
     this.#finder = new ContextFinder(finding);
     try {
@@ -128,7 +131,7 @@ export class ContextsFollower implements FoundContexts {
       clearTimeout(live?.catchingUp);
       live?.watching?.close();
     }
-    this.#watched.end(this.#contexts.size);
+    this.#watched.end();
     this.#contexts.clear();
     this.unsent.bell.ring();
   }
@@ -171,7 +174,8 @@ export class ContextsFollower implements FoundContexts {
 
   failed(error: unknown): void {
     this.#failure ??= asLedgerError(error);
-    this.unsent.bell.ring();
+    // A client that does not read would keep the stream's places.
+    this.close();
   }
 
   #tryToFollow(contextId: string, from: Cursor, isAwaited: boolean): void {
@@ -183,8 +187,8 @@ export class ContextsFollower implements FoundContexts {
   }
 
   #follow(contextId: string, from: Cursor, isAwaited: boolean): void {
-    if (this.#isOver || this.#failure !== undefined) return;
-    this.#watched.add(this.#contexts.size);
+    if (this.#isOver) return;
+    this.#watched.add();
     const state = { live: undefined, isQueued: false, failures: 0 };
     const followed: Followed = { contextId, from, seen: 0, isAwaited, ...state };
     this.#contexts.set(contextId, followed);
@@ -387,7 +391,7 @@ export class ContextsFollower implements FoundContexts {
   }
 
   #tellIfCaughtUp(): void {
-    if (!this.#isListed || this.#awaited > 0) return;
+    if (this.#isOver || !this.#isListed || this.#awaited > 0) return;
     this.#awaited = Infinity;
     this.unsent.put({ kind: "caughtUp", contexts: this.#contexts.size });
   }

@@ -1,4 +1,3 @@
-import { refused } from "../../core/reasons.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -51,48 +50,5 @@ export class UnsentItems {
     this.#items = [];
     this.#bytes = 0;
     return items;
-  }
-}
-
-/** Counts what all streams over many contexts have in memory: each context costs some, also while it rests. */
-export class ContextsWatched {
-  #streams = 0;
-  #contexts = 0;
-
-  get streams(): number {
-    return this.#streams;
-  }
-
-  get contexts(): number {
-    return this.#contexts;
-  }
-
-  begin(): void {
-    this.#streams += 1;
-  }
-
-  /** A stream that has `contexts` takes one more. Throws RESOURCE_EXHAUSTED if it, or all together, would have too many. */
-  add(contexts: number): void {
-    const { watchedContextsMax, allWatchedContextsMax } = limits;
-    if (contexts >= watchedContextsMax) {
-      throw refused("WATCHED_CONTEXTS_TOO_MANY", `there are over ${watchedContextsMax} contexts to watch`, {
-        field: "prefix",
-        limit: watchedContextsMax,
-      });
-    }
-    if (this.#contexts >= allWatchedContextsMax) {
-      throw refused("TOO_MANY_WATCHERS", `all streams together watch ${this.#contexts} contexts`, {
-        value: this.#contexts,
-        limit: allWatchedContextsMax,
-        remedy: "watch fewer contexts, or retry when others have ended",
-      });
-    }
-    this.#contexts += 1;
-  }
-
-  /** A stream with so many contexts is over. */
-  end(contexts: number): void {
-    this.#streams -= 1;
-    this.#contexts -= contexts;
   }
 }

@@ -8,17 +8,15 @@ import {
   type WatchContextsResponse,
   WatchContextsResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import { checkHeartbeat, watchCursor } from "../../ledger/request-checks.ts";
 import { entryMessage, statusMessage } from "../messages.ts";
-import type { ContextsWatched, ContextsItem } from "./unsent-items.ts";
+import type { ContextsItem } from "./unsent-items.ts";
 import { streamed } from "../bell.ts";
-import { ContextsFollower, type FollowRequest } from "./contexts-follower.ts";
-import type { FollowTiming } from "./context-finder.ts";
+import { ContextsFollower, type FollowParts, type FollowRequest } from "./contexts-follower.ts";
 
 /** Serves one WatchContexts call. Throws LedgerError. */
 export async function* watchContexts(
-  parts: { readonly ledger: LedgerApi; readonly watched: ContextsWatched },
+  parts: FollowParts,
   { prefix, key, positions: given, onlyNew, heartbeatMs }: WatchContextsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<WatchContextsResponse> {
@@ -70,7 +68,7 @@ function eventOf(item: ContextsItem): EventInit {
  * signal's reason when that fires and the client is to be told; LedgerError when the stream ends from this side.
  */
 export function contextsStream(
-  parts: { readonly ledger: LedgerApi; readonly watched: ContextsWatched; readonly timing?: FollowTiming },
+  parts: FollowParts,
   request: FollowRequest,
   heartbeatMs: number,
   signal: AbortSignal,

@@ -59,9 +59,14 @@ export interface FastGrpcParts {
 }
 
 /** Returns a function that serves a stream, or hands it to the general path. */
-export function createFastGrpc(parts: FastGrpcParts): (stream: Stream, pass: Pass, general: General) => void {
-  const methods = directMethods({ ...parts, protocol: "grpc" });
+export function createFastGrpc(
+  shared: FastGrpcParts,
+): (stream: Stream, pass: Pass, general: General) => void {
+  const methods = directMethods({ ...shared, protocol: "grpc" });
+  const byPass = new WeakMap<Pass, FastGrpcParts>();
   return (stream, pass, general) => {
+    let parts = byPass.get(pass);
+    if (parts === undefined) byPass.set(pass, (parts = partsOf(shared, pass)));
     const { path } = stream.head;
     const method = methods.get(path);
     if ((method === undefined && path !== appendStreamPath) || !isPlain(stream)) return general();
@@ -70,6 +75,13 @@ export function createFastGrpc(parts: FastGrpcParts): (stream: Stream, pass: Pas
     if (method === undefined) return appendStreamOverGrpc(parts, pass, stream, timeoutMs);
     stream.body.read(new GrpcCall(parts, pass, stream, timeoutMs, method, general));
   };
+}
+
+/** Returns parts whose budgets count for one caller. */
+function partsOf(parts: FastGrpcParts, { caller }: Pass): FastGrpcParts {
+  const { reads, appends, watches } = parts.rooms;
+  const rooms = { reads: reads.of(caller), appends: appends.of(caller), watches: watches.of(caller) };
+  return { ...parts, budget: parts.budget.of(caller), rooms };
 }
 
 /** A call of one message: collects the body and offers it to its method. What that declines goes to the general path. */

@@ -38,7 +38,7 @@ export async function serveStream(parts: {
   const { handler, stream, received, log, large, appends } = parts;
   try {
     const { operation } = handler;
-    const held = operation === "Append" ? new HeldAnswer(appends, stream) : undefined;
+    const held = operation === "Append" ? new HeldAnswer(appends.of(parts.pass.caller), stream) : undefined;
     const body = bodyOf(stream, received);
     const answer = await handler(
       universalRequest(stream, held === undefined ? body : repeated(body, held)),

@@ -1,4 +1,5 @@
 import { limits } from "../../core/limits.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import { errorCode } from "../../http2/frames.ts";
 import { pieceBytes } from "../../http2/sender.ts";
 import type { Stream } from "../../http2/stream.ts";
@@ -54,11 +55,19 @@ export function roomsOf(answers: ByteBudget): Rooms {
 /** What clients have not taken yet of one kind of answer, in a budget. */
 export class Unsent {
   readonly budget: ByteBudget;
-  readonly #accounts = new WeakMap<Stream, ByteAccount>();
-  readonly #pages = new Map<string, Page>();
+  readonly #accounts: WeakMap<Stream, ByteAccount>;
+  readonly #pages: Map<string, Page>;
 
-  constructor(budget: ByteBudget) {
+  /** `shared` is for {@link of}. */
+  constructor(budget: ByteBudget, shared?: Unsent) {
     this.budget = budget;
+    this.#accounts = shared === undefined ? new WeakMap() : shared.#accounts;
+    this.#pages = shared === undefined ? new Map() : shared.#pages;
+  }
+
+  /** Returns the same room, with answers that count for `holder`. A page counts for the first caller that sends it. */
+  of(holder: Holder): Unsent {
+    return new Unsent(this.budget.of(holder), this);
   }
 
   /** Counts that an account holds so many bytes. If there is no room, throws UNAVAILABLE, and the account holds nothing. */

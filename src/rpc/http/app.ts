@@ -154,7 +154,7 @@ async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Prom
   return await answerMcp(request, {
     version: parts.version ?? "0.0.0",
     stopping: parts.shutdown.draining,
-    callerId: pass.caller.id,
+    holder: pass.caller,
     async callLedger(call) {
       const handler = parts.handlers.get(rawPath(call.url));
       return handler === undefined ? refusePath(call) : await serveRpc(handler, call, pass, undefined);

@@ -86,7 +86,7 @@ export function createFastFetch(
     // Where there is no room for a body that is long, or of unknown length, the general path says so.
     const read = (): Promise<Response> =>
       bodies
-        .read(request, length, plainBytesMax)
+        .read(request, length, plainBytesMax, pass.caller)
         .then(
           (body) => (body.rest === undefined ? take(body.bytes) : undefined) ?? general(request, pass, body),
         );
@@ -121,7 +121,7 @@ class ConnectCall implements DirectCall {
 
   hold(bytes: number): void {
     if (this.#isRefused) throw deadlineExceeded();
-    this.#outgoing ??= new OutgoingAnswer(this.#parts.answers);
+    this.#outgoing ??= new OutgoingAnswer(this.#parts.answers.of(this.pass.caller));
     this.#outgoing.add(bytes);
   }
 
@@ -136,7 +136,7 @@ class ConnectCall implements DirectCall {
 
   /** A large answer is made as its client takes it. */
   answerGet(result: GetResult): void {
-    const outgoing = (this.#outgoing ??= new OutgoingAnswer(this.#parts.answers));
+    const outgoing = (this.#outgoing ??= new OutgoingAnswer(this.#parts.answers.of(this.pass.caller)));
     outgoing.take(result.entries);
     if (!outgoing.isLarge) {
       outgoing.close();
@@ -192,7 +192,7 @@ function appendStreamOverConnect(
   let flowing = Promise.resolve();
   let flow = (): void => {};
   const pipe: AppendPipe = new AppendPipe(
-    { ...parts, pass, protocol: "connect", timeoutMs },
+    { ...parts, budget: parts.budget.of(pass.caller), pass, protocol: "connect", timeoutMs },
     {
       write: (frames) => stream.write(frames),
       pause(isPaused) {

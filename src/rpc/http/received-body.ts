@@ -1,4 +1,5 @@
 import { limits } from "../../core/limits.ts";
+import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { uncountedBytesMax } from "../fast/plain-requests.ts";
 
@@ -50,11 +51,16 @@ export class BodyReader {
   }
 
   /** Returns the whole body, or, if it is over `bytesMax` or there is no room for it, what has come and the rest. */
-  async read(request: Request, length: number | undefined, bytesMax: number): Promise<ReceivedBody> {
+  async read(
+    request: Request,
+    length: number | undefined,
+    bytesMax: number,
+    holder: Holder = noHolder,
+  ): Promise<ReceivedBody> {
     if (length !== undefined && length <= uncountedBytesMax)
       return { bytes: await request.bytes(), rest: undefined };
     if (length === undefined || length > bytesMax || this.#announcedBytes + length > announcedBytesMax)
-      return await this.#inPieces(request, bytesMax);
+      return await this.#inPieces(request, bytesMax, holder);
     this.#announcedBytes += length;
     try {
       return { bytes: await request.bytes(), rest: undefined };
@@ -63,8 +69,8 @@ export class BodyReader {
     }
   }
 
-  async #inPieces(request: Request, bytesMax: number): Promise<ReceivedBody> {
-    using account = this.#budget.open();
+  async #inPieces(request: Request, bytesMax: number, holder: Holder): Promise<ReceivedBody> {
+    using account = this.#budget.of(holder).open();
     return await readWhile(request, (length) => length <= bytesMax && hasRoom(account, length));
   }
 

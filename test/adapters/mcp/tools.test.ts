@@ -113,7 +113,7 @@ test("a request whose client has already left runs no tool", async () => {
   const init = { method: "POST", headers: mcpTypes, body: toolMessage("recall", {}) };
   const answer = await answerMcp(new Request(`${url}/mcp`, { ...init, signal: AbortSignal.abort() }), {
     version: "1",
-    callerId: "gone",
+    holder: { id: "gone" },
     stopping: new AbortController().signal,
     callLedger: () => Promise.reject(new Error("called")),
   });

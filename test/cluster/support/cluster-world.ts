@@ -118,6 +118,9 @@ export class ClusterWorld {
   readonly dead = new Set<string>();
   /** `from>to method hops` of calls that came over. */
   readonly calls: string[] = [];
+  /** Calls, and streams, of all links together; another is refused with PEER_BUSY. */
+  underWayMax = Number.POSITIVE_INFINITY;
+  #callsUnderWay = 0;
   readonly #listeners = new Set<() => void>();
   readonly #streams = new Set<{ readonly link: string; readonly abort: AbortController }>();
 
@@ -204,11 +207,15 @@ export class ClusterWorld {
       call: async (nodeId, kind, request, { signal }) => {
         const node = target(nodeId);
         if (kind !== "forward" || !("hops" in request)) throw new Error(`nobody calls ${kind}`);
+        if (this.#callsUnderWay >= this.underWayMax) throw refusal("PEER_BUSY");
         this.calls.push(`${from}>${nodeId} ${request.method} ${request.hops}`);
         const given = signal ?? new AbortController().signal;
         // Over the wire nothing is shared.
         const body = Uint8Array.from(request.body);
-        const answer = await node.ledger.handleForward({ ...request, body }, given);
+        this.#callsUnderWay += 1;
+        const answer = await node.ledger
+          .handleForward({ ...request, body }, given)
+          .finally(() => (this.#callsUnderWay -= 1));
         if (this.dead.has(nodeId) || this.lossy.has(`${from}>${nodeId}`)) throw refusal("PEER_LOST");
         return { body: Uint8Array.from(answer.body) } as never;
       },
@@ -222,6 +229,7 @@ export class ClusterWorld {
     { kind, body, signal }: { kind: string; body: Uint8Array; signal: AbortSignal },
   ): AsyncGenerator<Uint8Array> {
     const node = target();
+    if (this.#streams.size >= this.underWayMax) throw refusal("PEER_BUSY");
     const link = `${from}>${node.nodeId}`;
     this.calls.push(`${link} open ${kind}`);
     const abort = new AbortController();

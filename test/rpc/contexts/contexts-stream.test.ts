@@ -3,7 +3,7 @@ import { limits } from "../../../src/core/limits.ts";
 import type { Ledger } from "../../../src/ledger/ledger.ts";
 import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
 import { ContextsFollower } from "../../../src/rpc/contexts/contexts-follower.ts";
-import { ContextsWatched } from "../../../src/rpc/contexts/unsent-items.ts";
+import { ContextsWatched } from "../../../src/rpc/contexts/contexts-watched.ts";
 import { contextsStream } from "../../../src/rpc/contexts/watch-contexts.ts";
 import { ContextsReader, quickTiming } from "../../support/contexts-reader.ts";
 import { nextTurn } from "../../support/ledger-clock.ts";

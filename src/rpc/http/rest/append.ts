@@ -32,7 +32,12 @@ export async function appendEntry(append: Asked): Promise<Response> {
   const { ledger, bodies, budget, request, contextId, path, query } = append;
   const key = query.text("key");
   if (key === undefined || key === "") throw refused("KEY_MISSING", "key is missing", { field: "key" });
-  const { bytes, rest } = await bodies.read(request, announcedLength(request), limits.payloadBytesMax);
+  const { bytes, rest } = await bodies.read(
+    request,
+    announcedLength(request),
+    limits.payloadBytesMax,
+    append.holder,
+  );
   rest?.releaseLock();
   if (rest !== undefined && bytes.length <= limits.payloadBytesMax) throw budget.exceeded();
   if (bytes.length > limits.payloadBytesMax)

@@ -10,6 +10,7 @@ import { quote } from "../../../core/errors.ts";
 import { checkContextId } from "../../../core/validate.ts";
 import type { Log } from "../../../core/log.ts";
 import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
+import type { Holder } from "../../../core/shared-pool.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { Receiver } from "../../../otel/receive.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
@@ -57,6 +58,7 @@ interface RestParts {
 /** One request, with what its path and query say. */
 export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins"> {
   readonly ledger: LedgerApi;
+  readonly holder: Holder;
   readonly bodies: BodyReader;
   readonly request: Request;
   /** As it came, without the query. */
@@ -189,7 +191,7 @@ export type Rest = (request: Request, path: string, pass: Pass) => Promise<Respo
 
 export function createRest(parts: RestParts): Rest {
   const { budget, answers, corsOrigins } = parts;
-  const shared = { budget, answers, corsOrigins, bodies: new BodyReader(budget) };
+  const shared = { corsOrigins, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {
@@ -224,6 +226,9 @@ export function createRest(parts: RestParts): Rest {
         if (route.method === "POST") pass.demand(onContext("append", contextId));
         return await route.answer({
           ...shared,
+          holder: pass.caller,
+          budget: budget.of(pass.caller),
+          answers: answers.of(pass.caller),
           ledger: pass.ledger,
           request,
           path,
