@@ -11,6 +11,8 @@ export interface Caller extends Tenant {
   /** The metadata `converge-ledger/by` of what it appends, at most 1 KiB; empty for none. */
   readonly author: string;
   readonly scopes: Scopes;
+  /** Of a token that descends from a caller which lacks a scope: the scopes of the earliest such caller. */
+  readonly familyScopes?: Scopes | undefined;
   /** How to get a missing scope, if a new token of the ledger is not the way. */
   readonly scopeRemedy?: string;
   readonly expiresAtMs?: number | undefined;

@@ -3,8 +3,10 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { anonymous, type Caller } from "./caller.ts";
 import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
+import { jsonBytes, type RecordCharges } from "./record-charges.ts";
 import { appendRecord, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
 import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
@@ -17,6 +19,7 @@ export interface IssuerParts {
   /** Unguarded. */
   readonly ledger: Pick<LedgerApi, "append">;
   readonly register: Register;
+  readonly charges: RecordCharges;
   /** Resolves with the servers of the ledger that run a version without tokens. */
   readonly olderServers: () => Promise<readonly string[]>;
 }
@@ -63,7 +66,7 @@ export class Issuer {
     const made = newToken();
     this.#underWay.set(made.id, family);
     try {
-      return { text: made.text, token: await this.#record(made, grant, authorOf(pass)) };
+      return { text: made.text, token: await this.#record(made, grant, authorOf(pass), caller) };
     } finally {
       this.#underWay.delete(made.id);
     }
@@ -103,7 +106,12 @@ export class Issuer {
 
   /** Issues a token with all scopes in the name of the server. */
   async issueAdmin(made: TokenText): Promise<void> {
-    await this.#record(made, { name: "admin", scopes: allScopes, expiresAtMs: undefined }, serverAuthor);
+    await this.#record(
+      made,
+      { name: "admin", scopes: allScopes, expiresAtMs: undefined },
+      serverAuthor,
+      anonymous,
+    );
   }
 
   /** Returns the tokens after an id that are no wider than the caller: the scopes of others name their contexts. */
@@ -116,7 +124,7 @@ export class Issuer {
   }
 
   async revoke(pass: Pass, id: string, seconds: number, descendants: boolean): Promise<Token> {
-    const { register, ledger } = this.#parts;
+    const { register, ledger, charges } = this.#parts;
     await register.refresh();
     const token = register.tokens.get(id);
     // What is no id may be a secret.
@@ -135,12 +143,15 @@ export class Issuer {
     const atMs = Date.now() + seconds * 1000;
     const revoked = { id, atMs, isAtOnce: seconds === 0, descendants };
     if (!token.isChangedBy(revoked)) return token;
-    await appendRecord(
-      ledger,
-      "revoked",
-      { id, at: timeText(seconds === 0 ? undefined : atMs), ...(descendants && { descendants }) },
-      authorOf(pass),
-    );
+    const record = {
+      id,
+      at: timeText(seconds === 0 ? undefined : atMs),
+      ...(descendants && { descendants }),
+    };
+    const append = (): Promise<void> => appendRecord(ledger, "revoked", record, authorOf(pass));
+    // No limit may keep a token alive. A token has at most two such revocations, and any number with a time.
+    if (revoked.isAtOnce) await append().then(() => charges.addRecord(pass.caller, jsonBytes(record)));
+    else await charges.spendOnRecord(pass.caller, jsonBytes(record), append);
     token.revoke(revoked);
     if (descendants) await register.refresh();
     return token;
@@ -150,8 +161,9 @@ export class Issuer {
     { id, secret }: TokenText,
     { name, scopes, expiresAtMs, ...limited }: Grant,
     author: string,
+    payer: Caller,
   ): Promise<Token> {
-    const { register, ledger, olderServers } = this.#parts;
+    const { register, ledger, charges, olderServers } = this.#parts;
     const value = (
       await olderServers().catch((error: unknown) => Promise.reject(fromStoreError(error)))
     ).join(", ");
@@ -159,11 +171,9 @@ export class Issuer {
     if (value !== "")
       throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
     const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs), ...limited };
-    await appendRecord(
-      ledger,
-      "issued",
-      { ...record, sha256: secretHash(secret), ticketKey: ticketKey(secret) },
-      author,
+    const issued = { ...record, sha256: secretHash(secret), ticketKey: ticketKey(secret) };
+    await charges.spendOnRecord(payer, jsonBytes(issued), () =>
+      appendRecord(ledger, "issued", issued, author),
     );
     await register.refresh();
     const token = register.tokens.get(id);

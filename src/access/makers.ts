@@ -8,15 +8,16 @@ import { parseQuota, type Quota, quotaText, tightest } from "../core/quota.ts";
 import { refused } from "../core/reasons.ts";
 import type { Tenant } from "./caller.ts";
 
-/** The part of an `issued` record that is about limits. */
-export interface LimitFields {
+interface LimitTexts {
   readonly limits?: string | undefined;
+  /** The limits that released versions do not know: in `limits` they would make those versions refuse the token. */
+  readonly moreLimits?: string | undefined;
+}
+
+/** The part of an `issued` record that is about limits. */
+export interface LimitFields extends LimitTexts {
   /** The nearest first. */
-  readonly makers?: readonly {
-    readonly id: string;
-    readonly name: string;
-    readonly limits?: string | undefined;
-  }[];
+  readonly makers?: readonly (LimitTexts & { readonly id: string; readonly name: string })[];
 }
 
 const makersMax = 32;
@@ -37,17 +38,17 @@ export function limitFields(limits: string, caller: Tenant): LimitFields {
     line.splice(replaced, 1);
   }
   return {
-    limits: textOf(parseQuota(limits)),
-    makers: line.map(({ id, name, quota }) => ({ id, name, limits: textOf(quota) })),
+    ...textsOf(parseQuota(limits)),
+    makers: line.map(({ id, name, quota }) => ({ id, name, ...textsOf(quota) })),
   };
 }
 
 /** Throws if the fields are not what {@link limitFields} returns. */
-export function readLimitFields({ limits, makers = [] }: LimitFields): Pick<Tenant, "quota" | "maker"> {
+export function readLimitFields({ makers = [], ...own }: LimitFields): Pick<Tenant, "quota" | "maker"> {
   let maker: Tenant | undefined;
   for (const each of makers.toReversed())
-    maker = { id: each.id, name: each.name, quota: quotaOf(each.limits), maker };
-  return { quota: quotaOf(limits), maker };
+    maker = { id: each.id, name: each.name, quota: quotaOf(each), maker };
+  return { quota: quotaOf(own), maker };
 }
 
 /** Returns the lowest limits that a token and its makers were given. */
@@ -59,10 +60,12 @@ function lineOf(tenant: Tenant | undefined): Tenant[] {
   return tenant === undefined ? [] : [tenant, ...lineOf(tenant.maker)];
 }
 
-function textOf(quota: Quota = {}): string | undefined {
-  return quotaText(quota) || undefined;
+function textsOf({ contexts, overhead, ...released }: Quota = {}): LimitTexts {
+  const more = { ...(contexts !== undefined && { contexts }), ...(overhead !== undefined && { overhead }) };
+  return { limits: quotaText(released) || undefined, moreLimits: quotaText(more) || undefined };
 }
 
-function quotaOf(text: string | undefined): Quota | undefined {
-  return text === undefined ? undefined : parseQuota(text);
+function quotaOf({ limits, moreLimits }: LimitTexts): Quota | undefined {
+  const texts = [limits, moreLimits].filter((text) => text !== undefined);
+  return texts.length === 0 ? undefined : tightest(...texts.map(parseQuota));
 }

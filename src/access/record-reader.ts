@@ -4,12 +4,26 @@ import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import type { GetRequest, LedgerApi } from "../ledger/ledger-api.ts";
 import type { GetResult } from "../ledger/reader.ts";
-import { OwnContextReader, type PagesSince } from "../own-contexts/own-context.ts";
-import { type Issued, readIssued, readRevoked, readVoided, type Revoked } from "./records.ts";
+import {
+  isReplacedHistory,
+  OwnContextReader,
+  type PagesSince,
+  type ReadOptions,
+} from "../own-contexts/own-context.ts";
+import {
+  type Issued,
+  readIssued,
+  readRevoked,
+  readVoided,
+  type RecordOrigin,
+  type Revoked,
+} from "./records.ts";
+import { summarized } from "./summary.ts";
+import { tokenIdPattern } from "./token-text.ts";
 
 export interface News {
   readonly issued: readonly Issued[];
-  readonly revoked: readonly Revoked[];
+  readonly revoked: readonly (Revoked & RecordOrigin)[];
   readonly voided: readonly number[];
 }
 
@@ -17,20 +31,84 @@ export interface News {
 const leaderMs = 1000;
 const copyMs = 4000;
 
-/** Reads what is new in the access context. It reads by key, so `refused` entries cost nothing. One call at a time. */
+/** `summary` while records are left out. */
+type Source = "summary" | "all";
+
+const beginning = new Uint8Array();
+
+export function bytesOf(records: readonly RecordOrigin[]): number {
+  return records.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+/**
+ * Reads what is new in the access context; at first that is what its summary lists, and the rest after it. It reads by key, so `refused`
+ * entries cost nothing. One call at a time. Methods reject with LedgerError.
+ */
 export class RecordReader {
   readonly #reader: OwnContextReader;
+  readonly #isKnown: (tokenId: string) => boolean;
   #latest = 0;
+  #source: Source | "undecided" = "undecided";
 
-  constructor(ledger: Pick<LedgerApi, "get">, clock: Clock) {
+  /** `isKnown` tells if the caller still has a token of an earlier read. */
+  constructor(ledger: Pick<LedgerApi, "get">, clock: Clock, isKnown: (tokenId: string) => boolean) {
     const get = (request: GetRequest): Promise<GetResult> => getInTime(ledger, clock, request);
     this.#reader = new OwnContextReader({ get }, accessContextId);
+    this.#isKnown = isKnown;
   }
 
-  /** After a fork it returns earlier records again. Rejects with LedgerError. */
-  async read(): Promise<News> {
-    const collect = (since: PagesSince): Promise<News> => this.#collect(since);
-    return await this.#reader.readNew(collect).catch(() => this.#reader.readNew(collect, { anyCopy: true }));
+  /** Clients may have written the first `inherited` entries. After a fork it returns earlier records again. */
+  read(inherited: number): Promise<News> {
+    return this.#read(inherited, {}).catch(() => this.#read(inherited, { anyCopy: true }));
+  }
+
+  /** Like `read`, and misses no record up to `minSequence`. */
+  readFromLeader(inherited: number, minSequence: number): Promise<News> {
+    return this.#read(inherited, { minSequence });
+  }
+
+  async #read(inherited: number, options: ReadOptions): Promise<News> {
+    const listed = this.#source === "undecided" ? await this.#seekSummary(inherited, options) : undefined;
+    let source: Source = listed !== undefined || this.#source === "summary" ? "summary" : "all";
+    const news = await this.#reader.readNew((since, isRestart) => {
+      if (isRestart) source = "all";
+      return this.#collect(since);
+    }, options);
+    this.#source = source;
+    if (source === "all") return news;
+    const ofKey = (key: string): Entry[] => listed?.filter((entry) => entry.key === key) ?? [];
+    const issued = [...ofKey("issued").flatMap((entry) => readIssued(entry) ?? []), ...news.issued];
+    const revoked = [...ofKey("revoked").flatMap((entry) => readRevoked(entry) ?? []), ...news.revoked];
+    if (this.#knowsMakers(news.issued, issued)) return { issued, revoked, voided: news.voided };
+    // The summary may have left out a maker that was revoked with its descendants.
+    this.#source = "all";
+    this.#reader.seek([], beginning);
+    return await this.#read(inherited, options);
+  }
+
+  /** Moves the reader behind the summary and returns its records, or else to the beginning. */
+  async #seekSummary(inherited: number, options: ReadOptions): Promise<readonly Entry[] | undefined> {
+    this.#latest = 0;
+    this.#reader.seek([], beginning);
+    const voidedThrough = await this.#reader.readNew(async (since) => {
+      let through = inherited;
+      for await (const { entries } of since("voided"))
+        for (const entry of entries) through = Math.max(through, readVoided(entry) ?? 0);
+      return through;
+    }, options);
+    const summary = await summarized(this.#reader, voidedThrough, options).catch((error: unknown) =>
+      isReplacedHistory(error) ? undefined : Promise.reject(error),
+    );
+    this.#reader.seek(["issued", "revoked"], summary?.position ?? beginning);
+    return summary?.entries;
+  }
+
+  #knowsMakers(tokens: readonly Issued[], read: readonly Issued[]): boolean {
+    const ids = new Set(read.map(({ id }) => id));
+    for (let { maker } of tokens)
+      for (; maker !== undefined; maker = maker.maker)
+        if (tokenIdPattern.test(maker.id) && !ids.has(maker.id) && !this.#isKnown(maker.id)) return false;
+    return true;
   }
 
   async #collect(since: PagesSince): Promise<News> {

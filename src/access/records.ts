@@ -30,7 +30,11 @@ interface Records {
   readonly refused: { id: string; name: string; count: number; reason: string; scope: string | undefined };
   /** Entries up to this sequence are from the time when clients could write the context. */
   readonly voided: { through: number };
+  /** Of the entries up to `through`, only those in `kept` mattered at the time `at`. `digest` is of those and of entry `through`. */
+  readonly summary: { through: number; at: string; kept: number[]; digest: string };
 }
+
+const rowBytes = 256;
 
 /** The author of what no caller has asked for. */
 export const serverAuthor = "server";
@@ -45,7 +49,15 @@ export async function appendRecord<Key extends keyof Records>(
   await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author });
 }
 
-export interface Issued extends Tenant {
+/** The entry that a record was read from. */
+export interface RecordOrigin {
+  readonly sequence: number;
+  readonly entry: Pick<Entry, "sequence" | "id" | "appendedAtNs">;
+  /** About what it takes on disk. */
+  readonly bytes: number;
+}
+
+export interface Issued extends Tenant, RecordOrigin {
   readonly id: string;
   readonly name: string;
   readonly scopes: Scopes;
@@ -57,7 +69,6 @@ export interface Issued extends Tenant {
   readonly by: string;
   /** The id of the earliest of its makers that lacks a scope. */
   readonly family: string | undefined;
-  readonly sequence: number;
 }
 
 export interface Revoked {
@@ -85,23 +96,44 @@ export function readIssued(entry: Entry): Issued | undefined {
       expiresAtMs,
       family: isText(family) ? family : undefined,
     };
-    return { ...given, ...readLimitFields(rest), by, atMs: msOf(entry), sequence: entry.sequence };
+    return { ...given, ...readLimitFields(rest), ...originOf(entry), by, atMs: msOf(entry) };
   } catch {
     return undefined;
   }
 }
 
-export function readRevoked(entry: Entry): Revoked | undefined {
+export function readRevoked(entry: Entry): (Revoked & RecordOrigin) | undefined {
   const { id, at, descendants } = fieldsOf(entry);
   const isAtOnce = Number.isNaN(timeOf(at));
   const atMs = isAtOnce ? msOf(entry) : timeOf(at);
-  return isText(id) ? { id, isAtOnce, atMs, descendants: descendants === true } : undefined;
+  return isText(id)
+    ? { ...originOf(entry), id, isAtOnce, atMs, descendants: descendants === true }
+    : undefined;
 }
 
 /** No entry voids those that follow it. */
 export function readVoided(entry: Entry): number | undefined {
   const { through } = fieldsOf(entry);
   return typeof through === "number" && through < entry.sequence ? through : undefined;
+}
+
+export interface Summary extends Omit<Records["summary"], "at"> {
+  readonly atMs: number;
+}
+
+/** Returns undefined unless a server has written it. */
+export function readSummary(entry: Entry): Summary | undefined {
+  const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1];
+  const { through, at, kept, digest } = fieldsOf(entry);
+  const isEarlier = (value: unknown): value is number =>
+    typeof value === "number" && Number.isInteger(value) && value >= 1 && value < entry.sequence;
+  const atMs = timeOf(at);
+  if (by !== serverAuthor || !isEarlier(through) || Number.isNaN(atMs) || !isText(digest)) return undefined;
+  return Array.isArray(kept) && kept.every(isEarlier) ? { through, atMs, kept, digest } : undefined;
+}
+
+function originOf({ sequence, id, appendedAtNs, payload }: Entry): RecordOrigin {
+  return { sequence, entry: { sequence, id, appendedAtNs }, bytes: rowBytes + payload.length };
 }
 
 function fieldsOf({ payload }: Entry): Readonly<Record<string, unknown>> {

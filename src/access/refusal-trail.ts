@@ -1,8 +1,9 @@
-import type { LedgerError } from "../core/errors.ts";
+import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Caller } from "./caller.ts";
+import { jsonBytes, type RecordCharges } from "./record-charges.ts";
 import { appendRecord, serverAuthor } from "./records.ts";
 
 /** Refusals of one caller that are in no entry yet. */
@@ -14,15 +15,17 @@ interface Tally {
 
 const minuteMs = 60_000;
 
-/** Counts refusals, and records those of known callers: the first at once, then one entry a minute. Strangers cause no entry. */
+/** Counts refusals, and records those of known callers: the first at once, then one entry a minute. Strangers and callers at their limit cause no entry. */
 export class RefusalTrail {
   readonly byReason = new Map<string, number>();
   readonly #ledger: Pick<LedgerApi, "append">;
   readonly #clock: Pick<Clock, "after">;
+  readonly #charges: RecordCharges;
   readonly #tallies = new Map<string, Tally>();
   #isStopped = false;
 
-  constructor(ledger: Pick<LedgerApi, "append">, clock: Pick<Clock, "after">) {
+  constructor(ledger: Pick<LedgerApi, "append">, clock: Pick<Clock, "after">, charges: RecordCharges) {
+    this.#charges = charges;
     this.#ledger = ledger;
     this.#clock = clock;
   }
@@ -55,8 +58,10 @@ export class RefusalTrail {
       else this.#record(caller, tally);
     });
     const scope = reason === "SCOPE_MISSING" ? String(value) : undefined;
-    appendRecord(this.#ledger, "refused", { id, name, count, reason, scope }, serverAuthor).catch(() => {
-      tally.count += count;
+    const record = { id, name, count, reason, scope };
+    const append = (): Promise<void> => appendRecord(this.#ledger, "refused", record, serverAuthor);
+    this.#charges.spendOnRecord(caller, jsonBytes(record), append).catch((error: unknown) => {
+      if (!(error instanceof LedgerError && error.facts.reason === "QUOTA_EXCEEDED")) tally.count += count;
     });
   }
 }

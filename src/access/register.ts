@@ -4,8 +4,9 @@ import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import { type News, RecordReader } from "./record-reader.ts";
-import { serverAuthor } from "./records.ts";
+import { bytesOf, type News, RecordReader } from "./record-reader.ts";
+import { type Issued, serverAuthor } from "./records.ts";
+import type { Scopes } from "./scopes.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { Token } from "./token.ts";
 
@@ -34,6 +35,8 @@ export class Register {
   firstId: string | undefined;
   /** As the context says. */
   voidedThrough = 0;
+  /** The size of the records of tokens and revocations that it has read. */
+  bytesRead = 0;
   readonly #parts: RegisterParts;
   readonly #reader: RecordReader;
   readonly #tokens = new Map<string, Token>();
@@ -47,7 +50,7 @@ export class Register {
 
   constructor(parts: RegisterParts) {
     this.#parts = parts;
-    this.#reader = new RecordReader(parts.ledger, parts.clock);
+    this.#reader = new RecordReader(parts.ledger, parts.clock, (id) => this.#tokens.has(id));
     parts.draining.addEventListener("abort", () => this.#cancel());
   }
 
@@ -71,7 +74,7 @@ export class Register {
     this.#cancel();
     try {
       this.#inherited ??= await this.#parts.inherited();
-      this.#take(await this.#reader.read(), this.#inherited);
+      this.#take(await this.#reader.read(this.#inherited), this.#inherited);
       this.#readAtMs = clock.monotonicMs();
       this.#doubt = undefined;
       notices.clear("access");
@@ -94,25 +97,23 @@ export class Register {
   }
 
   #take({ issued, revoked, voided }: News, inherited: number): void {
+    this.bytesRead += bytesOf(issued) + bytesOf(revoked);
     for (const through of voided) this.#void(through);
     for (const record of issued) {
       if (record.sequence <= Math.max(inherited, this.voidedThrough) || this.#tokens.has(record.id)) continue;
-      this.#tokens.set(record.id, new Token(record, this.#currentDoubt));
+      this.#tokens.set(record.id, new Token(record, this.#currentDoubt, this.#familyScopesOf(record)));
       if (record.by === serverAuthor) this.firstId ??= record.id;
     }
     for (const record of revoked) this.#tokens.get(record.id)?.revoke(record);
     const reached = revoked.some(({ descendants }) => descendants === true) ? this.#tokens.values() : issued;
-    for (const { id } of reached) this.#inherit(id);
+    for (const { id } of reached) this.#tokens.get(id)?.inherit(this.#tokens);
     if (this.#tokens.size > this.#sizeAfterPruning + limits.endedTokensKept) this.#prune();
   }
 
-  /** Gives a token the revocations that its makers hand down, also if it was issued after them. Call it for makers first. */
-  #inherit(id: string): void {
-    const token = this.#tokens.get(id);
-    for (let maker = token?.maker; maker !== undefined; maker = maker.maker) {
-      const revoked = this.#tokens.get(maker.id)?.handedDown;
-      if (revoked !== undefined) token?.revoke(revoked);
-    }
+  /** If the head of the family is no token, its earliest token that is known stands for it. */
+  #familyScopesOf({ family, maker, scopes }: Issued): Scopes | undefined {
+    if (family === undefined) return undefined;
+    return this.#tokens.get(family)?.scopes ?? this.#tokens.get(maker?.id ?? "")?.familyScopes ?? scopes;
   }
 
   readonly #currentDoubt = (): LedgerError | undefined => this.#doubt;

@@ -39,7 +39,7 @@ export function tokenCallers(register: Register): (text: string) => Caller | Pro
   async function ofTicket(text: string): Promise<Caller> {
     const ticket = parseTicket(text);
     const token = await find(ticket.id, ({ issued }) => ticket.isSignedBy(issued.ticketKey));
-    const { id, name, author, scopes, quota, maker } = token;
+    const { id, name, author, scopes, quota, maker, familyScopes } = token;
     // The owner of a token can sign any ticket, so the token bounds it here.
     const reading = [onContext("read", ticket.contextId)].filter((scope) => covers(scopes, scope));
     return {
@@ -48,6 +48,7 @@ export function tokenCallers(register: Register): (text: string) => Caller | Pro
       author,
       quota,
       maker,
+      familyScopes,
       scopes: ticket.contextId === "" ? scopes : reading,
       get expiresAtMs() {
         return Math.min(ticket.expiresAtMs, token.expiresAtMs ?? Infinity);

@@ -12,6 +12,7 @@ export class Token implements Caller {
   readonly scopes: Scopes;
   readonly quota: Caller["quota"];
   readonly maker: Caller["maker"];
+  readonly familyScopes: Caller["familyScopes"];
   readonly issued: Issued;
   /** The revocation that holds for its descendants too. */
   handedDown: Revoked | undefined;
@@ -19,13 +20,14 @@ export class Token implements Caller {
   readonly #doubt: () => LedgerError | undefined;
 
   /** `doubt` returns why this node may have missed a revocation. */
-  constructor(issued: Issued, doubt: () => LedgerError | undefined) {
+  constructor(issued: Issued, doubt: () => LedgerError | undefined, familyScopes?: Scopes) {
     this.id = issued.id;
     this.name = issued.name;
     this.author = `${issued.name} (${issued.id})`;
     this.scopes = issued.scopes;
     this.quota = issued.quota;
     this.maker = issued.maker;
+    this.familyScopes = familyScopes;
     this.issued = issued;
     this.#doubt = doubt;
   }
@@ -49,6 +51,14 @@ export class Token implements Caller {
   revoke(revoked: Revoked): void {
     if (revoked.descendants === true && isSooner(revoked, this.handedDown)) this.handedDown = revoked;
     if (isSooner(revoked, this.#revoked)) this.#revoked = revoked;
+  }
+
+  /** Takes the revocations that its makers hand down, also if it was issued after them. Call it for makers first. */
+  inherit(tokens: ReadonlyMap<string, Token>): void {
+    for (let { maker } = this; maker !== undefined; maker = maker.maker) {
+      const revoked = tokens.get(maker.id)?.handedDown;
+      if (revoked !== undefined) this.revoke(revoked);
+    }
   }
 
   /** Tells if a revocation would end anything sooner. */

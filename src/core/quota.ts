@@ -7,7 +7,7 @@
 import { type LedgerError, quote } from "./errors.ts";
 import { refused } from "./reasons.ts";
 
-export const quotaNames = ["entries/s", "bytes/s", "entries", "bytes"] as const;
+export const quotaNames = ["entries/s", "bytes/s", "entries", "bytes", "contexts", "overhead"] as const;
 export type QuotaName = (typeof quotaNames)[number];
 
 /** What is left out has no limit. */
@@ -20,6 +20,8 @@ export interface QuotaRule {
 }
 
 export const tokenTarget = "token:";
+
+const defaultOverheadMin = 64 * 1024;
 
 const counts = new Map([
   ["", 1],
@@ -44,9 +46,13 @@ export function parseQuota(text: string): Quota {
   for (const pair of text.match(/[^\s,]+/g) ?? []) {
     const name = quotaNames.find((known) => pair.startsWith(`${known}=`));
     if (name === undefined)
-      throw invalid(pair, "is not a limit", "write entries/s=N, bytes/s=SIZE, entries=N or bytes=SIZE");
+      throw invalid(
+        pair,
+        "is not a limit",
+        "write entries/s=N, bytes/s=SIZE, entries=N, bytes=SIZE, contexts=N or overhead=SIZE",
+      );
     if (name in quota) throw invalid(pair, `sets ${name} again`, "give each limit once");
-    const isSize = name.startsWith("bytes");
+    const isSize = name.startsWith("bytes") || name === "overhead";
     const [, digits, unit = ""] =
       /^(\d{1,16}(?:\.\d{1,6})?)([a-z]*)$/i.exec(pair.slice(name.length + 1)) ?? [];
     const value = Number(digits) * ((isSize ? sizes : counts).get(unit.toLowerCase()) ?? Number.NaN);
@@ -97,6 +103,12 @@ export function tightest(...quotas: readonly (Quota | undefined)[]): Quota {
     (name) => [name, Math.min(...quotas.map((quota) => quota?.[name] ?? Infinity))] as const,
   );
   return Object.fromEntries(lowest.filter(([, value]) => value !== Infinity));
+}
+
+/** Adds the limit of overhead that a total of bytes brings with it, unless one is set. */
+export function withOverhead(quota: Quota): Quota {
+  if (quota.bytes === undefined) return quota;
+  return { overhead: Math.max(quota.bytes, defaultOverheadMin), ...quota };
 }
 
 function invalid(text: string, why: string, remedy: string): LedgerError {

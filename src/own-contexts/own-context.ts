@@ -37,6 +37,8 @@ export interface RecordPage {
   readonly entries: readonly Entry[];
   /** The size of the context, whatever the keys of its entries. */
   readonly latestSequence: number;
+  /** The position after the page. */
+  readonly resumeToken: Uint8Array;
 }
 
 export interface ReadOptions {
@@ -62,13 +64,23 @@ export class OwnContextReader {
   }
 
   /** Returns a page with the newest entry of `key`, or of any key. */
-  newest(key = ""): Promise<RecordPage> {
-    return this.#page({ key, limit: 1, newestFirst: true });
+  newest(key = "", options: ReadOptions = {}): Promise<RecordPage> {
+    return this.#page({ ...requestOf(options), key, limit: 1, newestFirst: true });
+  }
+
+  /** Returns a page with at most `count` entries from the sequence `first` on. */
+  range(first: number, count: number, options: ReadOptions = {}): Promise<RecordPage> {
+    return this.#page({ ...requestOf(options), limit: count, afterSequence: BigInt(first - 1) });
+  }
+
+  /** Makes `readNew` continue these keys at the position after a page, and all others at the beginning. */
+  seek(keys: readonly string[], position: Uint8Array): void {
+    this.#positions = new Map(keys.map((key) => [key, position]));
   }
 
   /** Returns the entry at `sequence`; undefined if the context is shorter. */
   async at(sequence: number): Promise<Entry | undefined> {
-    return (await this.#page({ limit: 1, afterSequence: BigInt(sequence - 1) })).entries[0];
+    return (await this.range(sequence, 1)).entries[0];
   }
 
   /**
@@ -78,11 +90,11 @@ export class OwnContextReader {
    */
   async readNew<Result>(
     collect: (since: PagesSince, isRestart: boolean) => Promise<Result>,
-    { minSequence = 0, anyCopy = false }: ReadOptions = {},
+    options: ReadOptions = {},
   ): Promise<Result> {
     const attempt = async (isRestart: boolean): Promise<Result> => {
       const positions = new Map(isRestart ? [] : this.#positions);
-      const request = { minSequence: BigInt(minSequence), anyCopy };
+      const request = requestOf(options);
       const result = await collect((key) => this.#pagesSince(positions, { ...request, key }), isRestart);
       this.#positions = positions;
       return result;
@@ -108,9 +120,7 @@ export class OwnContextReader {
     }
   }
 
-  async #page(
-    request: Partial<GetRequest>,
-  ): Promise<RecordPage & { readonly more: boolean; readonly resumeToken: Uint8Array }> {
+  async #page(request: Partial<GetRequest>): Promise<RecordPage & { readonly more: boolean }> {
     const page = await this.#ledger.get({
       contextId: this.#contextId,
       key: "",
@@ -125,7 +135,14 @@ export class OwnContextReader {
   }
 }
 
-function isReplacedHistory(error: unknown): boolean {
+function requestOf({
+  minSequence = 0,
+  anyCopy = false,
+}: ReadOptions): Pick<GetRequest, "minSequence" | "anyCopy"> {
+  return { minSequence: BigInt(minSequence), anyCopy };
+}
+
+export function isReplacedHistory(error: unknown): boolean {
   const reason = error instanceof LedgerError ? error.facts.reason : undefined;
   return reason === "HISTORY_REPLACED" || reason === "SEQUENCE_ABOVE_HEAD";
 }

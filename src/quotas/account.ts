@@ -9,7 +9,17 @@ import { limits } from "../core/limits.ts";
 import type { Quota } from "../core/quota.ts";
 import { refused } from "../core/reasons.ts";
 import { overloaded } from "../ledger/store-failure.ts";
-import { type Amount, amountOf, exceeded, minus, nothing, plus, type Unit } from "./amount.ts";
+import {
+  type Amount,
+  amountOf,
+  exceeded,
+  isNothing,
+  minus,
+  nothing,
+  plus,
+  type Unit,
+  units,
+} from "./amount.ts";
 
 /** Knows how much has been written. */
 export interface Total {
@@ -17,19 +27,19 @@ export interface Total {
   readonly used: Amount;
   /** Tells if there is room for `wanted` without asking anybody. */
   covers(quota: Quota, wanted: Amount): boolean;
-  /** Brings `used` up to date, and gets room for `wanted` if the quota has it. */
-  provide(quota: Quota, wanted: () => Amount): Promise<void>;
+  /** Brings `used` up to date, and gets room for `wanted` if the quota has it. A claim is stored only after `beforeClaim`. */
+  provide(quota: Quota, wanted: () => Amount, beforeClaim?: () => Promise<void>): Promise<void>;
   /** A write has ended, which added this. */
   add(quota: Quota, added: Amount): void;
 }
 
-/** One append, batch or load. */
+/** One append, batch or load, or a record that the server stores for a caller. */
 export interface Write {
   /** The most that it can add. */
   readonly cost: Amount;
   /** What it has added, once it has ended. */
   readonly added: Amount;
-  /** Takes entries that are stored already out of `cost`. */
+  /** Takes the entries and the context out of `cost` that are stored already. */
   discount(): Promise<void>;
 }
 
@@ -54,11 +64,11 @@ export class Account<Kind extends Total = Total> {
   }
 
   get hasTotal(): boolean {
-    return this.quota.entries !== undefined || this.quota.bytes !== undefined;
+    return units.some((unit) => this.quota[unit] !== undefined);
   }
 
   get isIdle(): boolean {
-    return this.#underWay.entries === 0 && this.#waiting.entries === 0;
+    return isNothing(this.#underWay) && this.#waiting.entries === 0;
   }
 
   /**
@@ -101,7 +111,8 @@ export class Account<Kind extends Total = Total> {
   }
 
   #rate(unit: Unit): number | undefined {
-    return unit === "entries" ? this.quota["entries/s"] : this.quota["bytes/s"];
+    if (unit === "entries") return this.quota["entries/s"];
+    return unit === "bytes" ? this.quota["bytes/s"] : undefined;
   }
 
   /** Returns the refusal for a write that does not fit beside `used`. */
@@ -109,16 +120,23 @@ export class Account<Kind extends Total = Total> {
     const unit = exceeded(this.quota, used, cost);
     if (unit === undefined) return undefined;
     const [limit, value] = [this.quota[unit] ?? 0, used[unit] + cost[unit]];
-    const text = `${this.#label} is limited to ${limit} ${unit} in total, and ${cost[unit]} more would make ${value}`;
-    return refused("QUOTA_EXCEEDED", text, { field: unit, value, limit });
+    const name = unit === "overhead" ? "bytes of overhead" : unit;
+    const text = `${this.#label} is limited to ${limit} ${name} in total, and ${cost[unit]} more would make ${value}`;
+    const isLasting = unit === "overhead" || unit === "contexts";
+    const remedy = `waiting does not help, nor does erasure: ask the operator to raise the limit ${unit}`;
+    return refused("QUOTA_EXCEEDED", text, { field: unit, value, limit, ...(isLasting && { remedy }) });
   }
 
   /** Calls `run` if the total has room for the write, in the order of the calls; at once unless the total must be looked up. */
-  spend<Result>(write: Write, run: () => Promise<Result>): Promise<Result> {
+  spend<Result>(
+    write: Write,
+    run: () => Promise<Result>,
+    beforeClaim?: () => Promise<void>,
+  ): Promise<Result> {
     const waiting = this.#waiting;
     if (waiting.entries === 0 && this.#covers(write)) return this.#run(write, run);
     // A load holds no more memory than a batch.
-    const place = { entries: 1, bytes: Math.min(write.cost.bytes, limits.batchBytesMax) };
+    const place = { ...nothing, entries: 1, bytes: Math.min(write.cost.bytes, limits.batchBytesMax) };
     if (waiting.entries >= limits.queuedEntriesMax || waiting.bytes + place.bytes > limits.queuedBytesMax)
       return Promise.reject(overloaded(waiting, write.cost));
     this.#waiting = plus(waiting, place);
@@ -127,7 +145,7 @@ export class Account<Kind extends Total = Total> {
       try {
         // Otherwise each of those in line would wait for the same timeout.
         if (this.#failure !== failureBefore) throw this.#failure?.error;
-        if (!this.#covers(write)) await this.#makeRoom(write);
+        if (!this.#covers(write)) await this.#makeRoom(write, beforeClaim);
         return { running: this.#run(write, run) };
       } finally {
         this.#waiting = minus(this.#waiting, place);
@@ -141,16 +159,16 @@ export class Account<Kind extends Total = Total> {
   }
 
   #covers({ cost }: Write): boolean {
-    return !this.hasTotal || cost.entries === 0 || this.total.covers(this.quota, plus(this.#underWay, cost));
+    return !this.hasTotal || isNothing(cost) || this.total.covers(this.quota, plus(this.#underWay, cost));
   }
 
-  async #makeRoom(write: Write): Promise<void> {
+  async #makeRoom(write: Write, beforeClaim: (() => Promise<void>) | undefined): Promise<void> {
     for (;;) {
-      const isExact = this.#underWay.entries === 0;
+      const isExact = isNothing(this.#underWay);
       await write.discount();
       if (this.#covers(write)) return;
       await this.total
-        .provide(this.quota, () => plus(this.#underWay, write.cost))
+        .provide(this.quota, () => plus(this.#underWay, write.cost), beforeClaim)
         .catch((error: unknown) => {
           this.#failure = { error };
           throw error;
@@ -159,7 +177,7 @@ export class Account<Kind extends Total = Total> {
       if (refusal === undefined) return;
       if (isExact) throw refusal;
       // Those under way may fail, or be the first attempt of this one.
-      if (this.#underWay.entries > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+      if (!isNothing(this.#underWay)) await new Promise<void>((resolve) => (this.#onIdle = resolve));
     }
   }
 
@@ -171,7 +189,7 @@ export class Account<Kind extends Total = Total> {
     } finally {
       this.#underWay = minus(this.#underWay, cost);
       this.total.add(this.quota, write.added);
-      if (this.#underWay.entries === 0) this.#onIdle?.();
+      if (isNothing(this.#underWay)) this.#onIdle?.();
     }
   }
 }

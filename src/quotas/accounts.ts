@@ -5,11 +5,16 @@
  */
 
 import type { Caller, Tenant } from "../access/caller.ts";
+import { allScopes, covers, type Scope } from "../access/scopes.ts";
 import { quote } from "../core/errors.ts";
+import type { Hasher } from "../core/hasher.ts";
+import { hex } from "../core/hex.ts";
 import type { Clock } from "../core/ports.ts";
-import { type Quota, type QuotaRule, tightest, tokenTarget } from "../core/quota.ts";
+import { type Quota, type QuotaRule, tightest, tokenTarget, withOverhead } from "../core/quota.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { Account } from "./account.ts";
+import { claimCost } from "./overhead.ts";
 import { PrefixTotal } from "./prefix-total.ts";
 import { TokenTotal } from "./token-total.ts";
 
@@ -26,15 +31,18 @@ interface TokenAccount {
 export class Accounts {
   readonly #ledger: LedgerApi;
   readonly #clock: Clock;
+  readonly #hasher: Hasher;
   #prefixes = new Map<string, Account<PrefixTotal>>();
   /** Of the prefixes, the longest first. */
   #lengths: readonly number[] = [];
   #tokenRules = new Map<string, Quota>();
+  /** The accounts that are kept in claims: those of tokens, and those for the records of prefixes. */
   readonly #tokens = new Map<string, TokenAccount>();
   #isRefreshing = false;
   #cancelSweep: (() => void) | undefined;
 
-  constructor(ledger: LedgerApi, clock: Clock) {
+  constructor(ledger: LedgerApi, clock: Clock, hasher: Hasher) {
+    this.#hasher = hasher;
     this.#ledger = ledger;
     this.#clock = clock;
   }
@@ -58,7 +66,7 @@ export class Accounts {
       }
       const account =
         before.get(target) ?? new Account(quote(target), new PrefixTotal(target, this.#ledger, this.#clock));
-      account.quota = quota;
+      account.quota = withOverhead(quota);
       this.#prefixes.set(target, account);
     }
     const lengths = [...this.#prefixes.keys()]
@@ -73,7 +81,36 @@ export class Accounts {
     return hasRules || hasQuota(caller) ? this.#find(caller, contextId) : none;
   }
 
+  /** Returns the accounts that pay for the records which the server stores for a caller, the narrowest first. */
+  ofRecords(caller: Caller): readonly Account[] {
+    const targets = new Set(ownScopes(caller).flatMap(({ id, isPrefix }) => this.#targetsOf(id, isPrefix)));
+    // The same order for all callers, as in `of`.
+    const ofPrefixes = [...targets].sort().flatMap((target) => this.#ofPrefixRecords(target) ?? []);
+    return [...this.#ofTokens(caller), ...ofPrefixes].filter(({ quota }) => quota.overhead !== undefined);
+  }
+
+  /** Returns the accounts that pay for the claims of one of a caller's accounts. The claims of an operator's token are few. */
+  ofClaims(caller: Caller, claiming: Account): readonly Account[] {
+    const tokens = this.#ofTokens(caller);
+    const position = tokens.indexOf(claiming);
+    if (position < 0) return none;
+    const narrower = tokens.slice(0, position + 1);
+    const hasFamily = caller.familyScopes !== undefined;
+    return this.ofRecords(caller).filter(
+      (payer) => !narrower.includes(payer) && (hasFamily || tokens.includes(payer)),
+    );
+  }
+
   #find(caller: Caller, contextId: string): readonly Account[] {
+    const found = this.#ofTokens(caller);
+    for (const target of this.#targetsOf(contextId, false)) {
+      const account = this.#prefixes.get(target);
+      if (account !== undefined) found.push(account);
+    }
+    return found;
+  }
+
+  #ofTokens(caller: Caller): Account[] {
     const found: Account[] = [];
     const add = (account: Account | undefined): void => {
       if (account !== undefined && !found.includes(account)) found.push(account);
@@ -82,9 +119,14 @@ export class Accounts {
     const takesDefault = this.#tokenRules.has("*") && !caller.scopes.some(({ verb }) => verb === "grant");
     if (caller.id !== "") add(this.#ofToken(caller, takesDefault));
     for (let each = caller.maker; each !== undefined; each = each.maker) add(this.#ofToken(each, false));
-    if (!contextId.endsWith("*")) add(this.#prefixes.get(contextId));
-    for (const length of this.#lengths) add(this.#prefixes.get(`${contextId.slice(0, length)}*`));
     return found;
+  }
+
+  /** Returns the targets that would cover a context, or all contexts of a prefix, the narrowest first. */
+  #targetsOf(id: string, isPrefix: boolean): string[] {
+    const targets = isPrefix || id.endsWith("*") ? [] : [id];
+    for (const length of this.#lengths) if (length <= id.length) targets.push(`${id.slice(0, length)}*`);
+    return targets;
   }
 
   /** Counts the prefixes that have a total, one after the other, for the next reading of the metrics. Never rejects. */
@@ -110,16 +152,29 @@ export class Accounts {
     const rules = this.#tokenRules;
     const ruled = rules.get(id) ?? rules.get(name) ?? (takesDefault ? rules.get("*") : undefined);
     if (quota === undefined && ruled === undefined) return undefined;
+    return this.#claiming(id, name, "token", () => withOverhead(tightest(quota, ruled, rules.get(name))));
+  }
+
+  /** Records are in none of the contexts of a prefix, so they have an account of their own with the same limit. */
+  #ofPrefixRecords(target: string): Account | undefined {
+    const overhead = this.#prefixes.get(target)?.quota.overhead;
+    if (overhead === undefined) return undefined;
+    const id = `prefix/${hex(this.#hasher.sha256(encodeUtf8(target)).subarray(0, 16))}`;
+    return this.#claiming(id, target, "the access log of", () => ({ overhead }));
+  }
+
+  /** Returns the account that is kept in the claims of `id`. `quotaNow` is asked again when the rules have changed. */
+  #claiming(id: string, name: string, kind: string, quotaNow: () => Quota): Account {
     let known = this.#tokens.get(id);
     if (known === undefined) {
       known = {
-        account: new Account(`token ${quote(name)}`, new TokenTotal(id, this.#ledger)),
+        account: new Account(`${kind} ${quote(name)}`, new TokenTotal(id, this.#ledger)),
         rules: undefined,
       };
       this.#tokens.set(id, known);
     }
-    if (known.rules !== rules) known.account.quota = tightest(quota, ruled, rules.get(name));
-    known.rules = rules;
+    if (known.rules !== this.#tokenRules) known.account.quota = quotaNow();
+    known.rules = this.#tokenRules;
     this.#cancelSweep ??= this.#clock.after(sweepMs, () => this.#sweep());
     return known.account;
   }
@@ -133,9 +188,20 @@ export class Accounts {
         continue;
       }
       const isForgotten = this.#tokens.size > tokensMax && this.#tokens.delete(id);
-      if (isForgotten || account.total.hasSurplus(account.quota)) account.total.giveBack().catch(reportError);
+      const hasSurplus = account.total.hasSurplus(account.quota);
+      // Otherwise writes that fail could cause claims and refunds without end.
+      if (hasSurplus) account.total.add(account.quota, claimCost);
+      if (isForgotten || hasSurplus) account.total.giveBack().catch(reportError);
     }
   }
+}
+
+/** Returns the scopes that tell whose tenant a caller is: those to write, or else all that name contexts. An admin has none. */
+function ownScopes({ scopes: given, familyScopes }: Caller): readonly Scope[] {
+  const scopes = familyScopes ?? given;
+  if (allScopes.every((scope) => covers(scopes, scope))) return [];
+  const writing = scopes.filter(({ verb }) => verb === "append" || verb === "load");
+  return writing.length > 0 ? writing : scopes.filter(({ verb }) => verb === "read" || verb === "erase");
 }
 
 function hasQuota(tenant: Tenant): boolean {

@@ -14,20 +14,22 @@ export function limitedWrites(quotas: Quotas, caller: Caller, ledger: Writes): W
     append(contextId, input, terms) {
       const accounts = quotas.accounts.of(caller, contextId);
       if (accounts.length === 0) return ledger.append(contextId, input, terms);
-      return quotas.append(accounts, sized(contextId, [input], terms), () =>
+      return quotas.append({ caller, accounts }, sized(contextId, [input], terms), () =>
         ledger.append(contextId, input, terms),
       );
     },
     appendBatch(contextId, inputs, terms) {
       const accounts = quotas.accounts.of(caller, contextId);
       if (accounts.length === 0) return ledger.appendBatch(contextId, inputs, terms);
-      return quotas.append(accounts, sized(contextId, inputs, terms), () =>
+      return quotas.append({ caller, accounts }, sized(contextId, inputs, terms), () =>
         ledger.appendBatch(contextId, inputs, terms),
       );
     },
     load(input, chunks) {
       const accounts = quotas.accounts.of(caller, input.contextId);
-      return accounts.length === 0 ? ledger.load(input, chunks) : quotas.load(accounts, input, chunks);
+      return accounts.length === 0
+        ? ledger.load(input, chunks)
+        : quotas.load({ caller, accounts }, input, chunks);
     },
   };
 }

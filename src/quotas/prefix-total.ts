@@ -12,6 +12,7 @@ import type { Quota } from "../core/quota.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Total } from "./account.ts";
 import { type Amount, exceeded, minus, nothing, plus, units } from "./amount.ts";
+import { storedAmount } from "./overhead.ts";
 
 /** The pause after a count is this many times as long as the count took. */
 const restFactor = 20;
@@ -49,7 +50,9 @@ export class PrefixTotal implements Total {
     if (!this.isKnown || exceeded(quota, this.used, wanted) !== undefined) return false;
     if (this.#ledger.hasOthers) {
       const isBeyondShare = units.some(
-        (unit) => this.#added[unit] + wanted[unit] > share * ((quota[unit] ?? Infinity) - this.#listed[unit]),
+        (unit) =>
+          wanted[unit] > 0 &&
+          this.#added[unit] + wanted[unit] > share * ((quota[unit] ?? Infinity) - this.#listed[unit]),
       );
       if (isBeyondShare || this.#ageMs > 2 * this.#restMs) return false;
     }
@@ -98,11 +101,12 @@ export class PrefixTotal implements Total {
         prefix,
         startAfter,
         limit: isPrefix ? limits.listContextsMax : 1,
+        withErased: true,
       });
       pages += 1;
-      for (const { contextId, head, hiddenAt = 0 } of contexts)
-        if (isPrefix ? !isOwnContext(contextId) : contextId === prefix)
-          sum = plus(sum, { entries: head.latest - hiddenAt, bytes: head.bytes });
+      for (const context of contexts)
+        if (isPrefix ? !isOwnContext(context.contextId) : context.contextId === prefix)
+          sum = plus(sum, storedAmount(context));
       const last = contexts.at(-1);
       if (!isPrefix || !more || last === undefined) break;
       startAfter = last.contextId;

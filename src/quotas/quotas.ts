@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Caller } from "../access/caller.ts";
+import type { RecordCharges } from "../access/record-charges.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
@@ -16,6 +18,7 @@ import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { Account, Write } from "./account.ts";
 import { Accounts } from "./accounts.ts";
 import { type Amount, minus, nothing, plus } from "./amount.ts";
+import { claimCost, contextCost, entriesCost, recordCost } from "./overhead.ts";
 
 export interface QuotasParts extends Omit<LoadReaderOptions, "allowUnverified"> {
   readonly ledger: LedgerApi & StoredKeys;
@@ -33,40 +36,62 @@ export interface Appending {
 /** A load that has been sent is not refused for a wait as short as appends beside it cause. */
 const loadGraceMs = 1000;
 
-export class Quotas {
+const knownContextsMax = 10_000;
+
+/** A caller, and the accounts that its write falls under. */
+export interface Payer {
+  readonly caller: Caller;
+  readonly accounts: readonly Account[];
+}
+
+export class Quotas implements RecordCharges {
   readonly accounts: Accounts;
   /** By the name of the limit. */
   readonly refusals = new Map<string, number>();
   readonly #parts: QuotasParts;
+  /** Contexts that exist. A write to any other is taken to begin it, until a total has no room for that. */
+  readonly #knownContexts = new Set<string>();
 
   constructor(parts: QuotasParts) {
     this.#parts = parts;
-    this.accounts = new Accounts(parts.ledger, parts.clock);
+    this.accounts = new Accounts(parts.ledger, parts.clock, parts.hasher);
   }
 
   /** Calls `run` if all accounts allow it. Rejects with RESOURCE_EXHAUSTED otherwise. */
   async append<Result extends Receipt | readonly Receipt[]>(
-    accounts: readonly Account[],
+    payer: Payer,
     { contextId, inputs, sizes }: Appending,
     run: () => Promise<Result>,
   ): Promise<Result> {
-    this.#checkRates(accounts);
+    this.#checkRates(payer.accounts);
+    const costOf = (added: readonly number[], isFirst: boolean): Amount =>
+      plus(entriesCost(contextId, added), isFirst && added.length > 0 ? contextCost(contextId) : nothing);
     const write = {
-      cost: sumOf(sizes),
+      cost: costOf(sizes, !this.#knownContexts.has(contextId)),
       added: nothing,
       discount: async (): Promise<void> => {
         const keys = inputs.map(({ idempotencyKey }) => idempotencyKey);
-        if (keys.length > limits.batchEntriesMax || keys.every((key) => key === "")) return;
-        const known = new Set(await this.#parts.ledger.storedKeys(contextId, keys));
-        const isNew = (key = ""): boolean => key === "" || known.size < known.add(key).size;
-        write.cost = sumOf(sizes.filter((_, i) => isNew(keys[i])));
+        const mayRepeat = keys.length <= limits.batchEntriesMax && keys.some((key) => key !== "");
+        const known = new Set(mayRepeat ? await this.#parts.ledger.storedKeys(contextId, keys) : []);
+        const isNew = (key = ""): boolean => !mayRepeat || key === "" || known.size < known.add(key).size;
+        const isFirst =
+          known.size === 0 && !this.#knownContexts.has(contextId) && (await this.#sizeOf(contextId)) === 0;
+        write.cost = costOf(
+          sizes.filter((_, i) => isNew(keys[i])),
+          isFirst,
+        );
       },
     };
-    return await this.#spend(accounts, write, async () => {
+    return await this.#spend(payer, write, async () => {
       try {
         const result = await run();
         const receipts: readonly Receipt[] = "sequence" in result ? [result] : result;
-        write.added = sumOf(sizes.filter((_, i) => receipts[i]?.duplicate !== true));
+        const isFirst = receipts.some(({ sequence, duplicate }) => sequence === 1 && !duplicate);
+        write.added = costOf(
+          sizes.filter((_, i) => receipts[i]?.duplicate !== true),
+          isFirst,
+        );
+        if (receipts.length > 0) this.#noteContext(contextId);
         return result;
       } catch (error) {
         if (mayBeWritten(error)) write.added = write.cost;
@@ -79,11 +104,8 @@ export class Quotas {
    * Loads a snapshot. Its size shows only when it is unpacked, and that may happen on another node: so it is read here too, and the
    * ledger learns of its end, which publishes it, only if there is room.
    */
-  async load(
-    accounts: readonly Account[],
-    input: LoadInput,
-    chunks: AsyncIterable<Uint8Array>,
-  ): Promise<LoadResult> {
+  async load(payer: Payer, input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
+    const { accounts } = payer;
     this.#checkRates(accounts);
     const write = { cost: nothing, added: nothing, discount: () => Promise.resolve() };
     const ended = Promise.withResolvers<void>();
@@ -97,7 +119,7 @@ export class Quotas {
           resolve();
           return ended.promise;
         };
-        spending = this.#spend(accounts, write, run).catch(reject);
+        spending = this.#spend(payer, write, run).catch(reject);
       });
     try {
       const result = await this.#parts.ledger.load(input, this.#measured(accounts, input, chunks, admit));
@@ -112,26 +134,53 @@ export class Quotas {
     }
   }
 
+  spendOnRecord<Result>(caller: Caller, bytes: number, run: () => Promise<Result>): Promise<Result> {
+    const payer = { caller, accounts: this.accounts.ofRecords(caller) };
+    return this.#spend(payer, ...fixedWrite(recordCost(bytes), run));
+  }
+
+  addRecord(caller: Caller, bytes: number): void {
+    for (const { total, quota } of this.accounts.ofRecords(caller)) total.add(quota, recordCost(bytes));
+  }
+
+  /** Returns how many entries a context has. */
+  async #sizeOf(contextId: string): Promise<number> {
+    try {
+      const { head } = await this.#parts.ledger.describe(contextId);
+      this.#noteContext(contextId);
+      return head.latest;
+    } catch (error) {
+      if (error instanceof LedgerError && error.code === "NOT_FOUND") return 0;
+      throw error;
+    }
+  }
+
+  #noteContext(contextId: string): void {
+    if (this.#knownContexts.size >= knownContextsMax) this.#knownContexts.clear();
+    this.#knownContexts.add(contextId);
+  }
+
   async *#measured(
     accounts: readonly Account[],
     { contextId, allowUnverified }: LoadInput,
     chunks: AsyncIterable<Uint8Array>,
     admit: (cost: Amount) => Promise<void>,
   ): AsyncGenerator<Uint8Array, void> {
-    const { ledger, clock } = this.#parts;
-    const existing = await ledger.describe(contextId).then(
-      ({ head }) => head.latest,
-      (error: unknown) =>
-        error instanceof LedgerError && error.code === "NOT_FOUND" ? 0 : Promise.reject(error),
-    );
+    const { clock } = this.#parts;
+    const existing = await this.#sizeOf(contextId);
     const reader = createLoadReader({ ...this.#parts, allowUnverified });
     let cost = nothing;
     const measure = async (batches: Iterable<readonly LoadedEntry[]>): Promise<void> => {
       for (const batch of batches) {
+        const added = batch.filter(({ sequence }) => sequence > existing);
         cost = plus(
           cost,
-          sumOf(batch.filter(({ sequence }) => sequence > existing).map(({ bytes }) => bytes)),
+          entriesCost(
+            contextId,
+            added.map(({ bytes }) => bytes),
+          ),
         );
+        if (added[0]?.sequence === 1) cost = plus(cost, contextCost(contextId));
         // What can never fit does not fill the disk first.
         for (const account of accounts) this.#refuse(account.tooMuch(nothing, cost));
         await clock.yield();
@@ -146,16 +195,19 @@ export class Quotas {
   }
 
   async #spend<Result>(
-    accounts: readonly Account[],
+    { caller, accounts }: Payer,
     write: Write,
     run: () => Promise<Result>,
   ): Promise<Result> {
     const { cost } = write;
-    const from = (index: number): Promise<Result> =>
-      accounts[index]?.spend(write, () => from(index + 1)) ?? run();
+    const payForClaim = (claiming: Account): Promise<void> =>
+      spendInOrder(
+        this.accounts.ofClaims(caller, claiming),
+        ...fixedWrite(claimCost, () => Promise.resolve()),
+      );
     this.#charge(accounts, cost);
     try {
-      return await from(0);
+      return await spendInOrder(accounts, write, run, payForClaim);
     } catch (error) {
       if (error instanceof LedgerError && error.facts.reason === "QUOTA_EXCEEDED") this.#refuse(error);
       throw error;
@@ -188,8 +240,31 @@ export class Quotas {
   }
 }
 
-function sumOf(sizes: readonly number[]): Amount {
-  return { entries: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
+/** Calls `run` once each account has room for the write. */
+function spendInOrder<Result>(
+  accounts: readonly Account[],
+  write: Write,
+  run: () => Promise<Result>,
+  beforeClaim?: (claiming: Account) => Promise<void>,
+): Promise<Result> {
+  const from = (index: number): Promise<Result> => {
+    const account = accounts[index];
+    return account?.spend(write, () => from(index + 1), beforeClaim && (() => beforeClaim(account))) ?? run();
+  };
+  return from(0);
+}
+
+/** Returns a write whose cost is known, and the function that runs it. */
+function fixedWrite<Result>(cost: Amount, run: () => Promise<Result>): [Write, () => Promise<Result>] {
+  const write = { cost, added: nothing, discount: () => Promise.resolve() };
+  const counted = (): Promise<Result> => {
+    write.added = cost;
+    return run().catch((error: unknown) => {
+      if (!mayBeWritten(error)) write.added = nothing;
+      throw error;
+    });
+  };
+  return [write, counted];
 }
 
 function mayBeWritten(error: unknown): boolean {

@@ -13,11 +13,24 @@ import { decodeUtf8 } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { appendOwnRecord, OwnContextReader, type PagesSince } from "../own-contexts/own-context.ts";
 import type { Total } from "./account.ts";
-import { type Amount, amountOf, exceeded, minus, nothing, plus, type Unit, units } from "./amount.ts";
+import {
+  type Amount,
+  amountOf,
+  exceeded,
+  isNothing,
+  minus,
+  nothing,
+  plus,
+  type Unit,
+  units,
+} from "./amount.ts";
 
 /** A server claims ahead this part of the limit, and at most that part of what is left of it. */
 const aheadOfLimit = 1 / 1024;
 const aheadOfRoom = 1 / 16;
+
+/** Each claim takes disk itself, so a small limit of overhead is claimed in steps of this size. */
+const overheadAheadMin = 8 * 1024;
 
 const key = "claimed";
 
@@ -53,10 +66,11 @@ export class TokenTotal implements Total {
     );
   }
 
-  async provide(quota: Quota, wanted: () => Amount): Promise<void> {
+  async provide(quota: Quota, wanted: () => Amount, beforeClaim?: () => Promise<void>): Promise<void> {
     await this.#returning;
     await this.#read(0);
     while (!this.covers(quota, wanted()) && exceeded(quota, this.used, wanted()) === undefined) {
+      await beforeClaim?.();
       const amount = amountOf((unit) => {
         const missing = wanted()[unit] - this.#held[unit];
         return quota[unit] === undefined
@@ -71,23 +85,23 @@ export class TokenTotal implements Total {
     this.#held = amountOf((unit) => this.#held[unit] - (quota[unit] === undefined ? 0 : added[unit]));
   }
 
-  /** Tells if more is held than a server claims ahead, as after a write that failed. */
+  /** Tells if more is held than a server claims ahead, as after a write that failed, or if as much is used without a claim. */
   hasSurplus(quota: Quota): boolean {
-    return units.some((unit) => this.#held[unit] > aheadOfLimit * (quota[unit] ?? 0));
+    return units.some((unit) => Math.abs(this.#held[unit]) > stepOf(quota, unit));
   }
 
   /** Gives back what is held. No write may be under way. Never rejects: the amount stays claimed then. */
   async giveBack(): Promise<void> {
     const held = this.#held;
     this.#held = nothing;
-    if (units.some((unit) => held[unit] !== 0))
+    if (!isNothing(held))
       this.#returning = this.#append({ ...minus(nothing, held), limit: {} }).catch(() => {});
     await this.#returning;
   }
 
   #ahead(quota: Quota, unit: Unit, missing: number): number {
     const limit = quota[unit] ?? 0;
-    return Math.floor(Math.min(aheadOfLimit * limit, aheadOfRoom * (limit - this.#claimed[unit] - missing)));
+    return Math.floor(Math.min(stepOf(quota, unit), aheadOfRoom * (limit - this.#claimed[unit] - missing)));
   }
 
   #append(claim: Claim): Promise<number> {
@@ -114,10 +128,16 @@ export class TokenTotal implements Total {
   }
 }
 
+/** Returns the most that a server claims ahead. */
+function stepOf(quota: Quota, unit: Unit): number {
+  return Math.max(aheadOfLimit * (quota[unit] ?? 0), unit === "overhead" ? overheadAheadMin : 0);
+}
+
 /** Returns undefined for anything else, which a released version may have let a client append. */
 function claimOf(payload: Uint8Array): Claim | undefined {
   try {
-    const claim = JSON.parse(decodeUtf8(payload)) as Claim;
+    // The claims of released versions have only entries and bytes.
+    const claim = { contexts: 0, overhead: 0, ...(JSON.parse(decodeUtf8(payload)) as object) } as Claim;
     return units.every((unit) => Number.isSafeInteger(claim[unit]))
       ? { ...claim, limit: { ...claim.limit } }
       : undefined;

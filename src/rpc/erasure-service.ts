@@ -1,4 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { jsonBytes, type RecordCharges } from "../access/record-charges.ts";
 import { refused } from "../core/reasons.ts";
 import type { Erasures, Recorded } from "../erasure/erasures.ts";
 import type { LocalErasures } from "../erasure/local-erasures.ts";
@@ -15,6 +16,7 @@ export function erasureService(
   erasures: Erasures,
   local: Pick<LocalErasures, "compact">,
   remnants: readonly Pick<Remnant, "place" | "remedy">[],
+  charges: Pick<RecordCharges, "addRecord">,
 ): Served {
   return served(ErasureService, {
     async erase({ contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey }, context) {
@@ -24,11 +26,13 @@ export function erasureService(
         const text = whole ? "whole is set, and a sequence too" : "the request does not say what to erase";
         throw refused("ERASURE_RANGE_INVALID", text, { field: "whole", value: String(whole), remedy });
       }
-      const by = passOf(context).caller.author || "anonymous";
+      const { caller } = passOf(context);
+      const by = caller.author || "anonymous";
       const result = await erasures.erase(
         { contextId, from, to, by, reason, idempotencyKey },
         context.signal,
       );
+      if (!result.duplicate) charges.addRecord(caller, jsonBytes({ by, reason }));
       return eraseMessage(result, [...result.pending], [...remnants]);
     },
 

@@ -3,9 +3,11 @@ import { join } from "node:path";
 import { anonymous } from "../access/caller.ts";
 import { Gate, type GateParts, type Policy } from "../access/gate.ts";
 import { Issuer } from "../access/issuer.ts";
+import type { RecordCharges } from "../access/record-charges.ts";
 import { appendRecord, serverAuthor } from "../access/records.ts";
 import { RefusalTrail } from "../access/refusal-trail.ts";
 import { Register } from "../access/register.ts";
+import { Summarizer } from "../access/summarizer.ts";
 import { tokenCallers } from "../access/token-callers.ts";
 import { newToken } from "../access/token-text.ts";
 import type { HostPort, ServerConfig } from "../config.ts";
@@ -14,6 +16,7 @@ import { isLoopbackHost } from "../core/hosts.ts";
 import { accessService } from "../rpc/access-service.ts";
 import { accessLines } from "../rpc/metrics.ts";
 import { noteAdminPort } from "../system/admin-port.ts";
+import { startJob } from "../tasks/background-job.ts";
 import type { Feature } from "./feature.ts";
 import { keepFirstToken } from "./first-token.ts";
 import type { Foundation } from "./foundation.ts";
@@ -26,9 +29,14 @@ const startMs = 2000;
 const tokenFileMs = 15_000;
 const retryMs = 250;
 const quietAttempts = 4;
+const summaryMs = 1000;
 
 /** Tokens, and the gates that check the callers of both listeners. */
-export function accessFeature(server: Foundation, callers: Pick<GateParts, "sources" | "writesOf">): Access {
+export function accessFeature(
+  server: Foundation,
+  callers: Pick<GateParts, "sources" | "writesOf">,
+  charges: RecordCharges,
+): Access {
   const { config, log, ledger, clock, notices, draining, print, isLocalMemory } = server;
   const parts = {
     ledger,
@@ -41,8 +49,8 @@ export function accessFeature(server: Foundation, callers: Pick<GateParts, "sour
     olderServers: () => server.local.erasures.olderServers(),
   };
   const register = new Register(parts);
-  const issuer = new Issuer({ ...parts, register });
-  const trail = new RefusalTrail(ledger, clock);
+  const issuer = new Issuer({ ...parts, register, charges });
+  const trail = new RefusalTrail(ledger, clock, charges);
   draining.addEventListener("abort", () => trail.stop());
   const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail) };
   const gate = (address: HostPort): Gate => new Gate({ ...shared, policy: policyOf(config, address) });
@@ -61,6 +69,7 @@ export function accessFeature(server: Foundation, callers: Pick<GateParts, "sour
     // Makes the first token if one is needed, but waits only briefly: a cluster may not take entries yet.
     async started() {
       notePort();
+      startSummaries();
       if (needsTokens) for (const warning of warningsOf(config)) log.warn(warning);
       if (config.auth === "off" && !config.insecure && config.allowHost.length > 0)
         log.warn(
@@ -72,6 +81,21 @@ export function accessFeature(server: Foundation, callers: Pick<GateParts, "sour
       cancel();
     },
   };
+
+  function startSummaries(): void {
+    if (draining.aborted) return;
+    const summarizer = new Summarizer({ ...parts, register });
+    const job = startJob({
+      clock,
+      firstDelayMs: summaryMs,
+      // Each check may look at all tokens.
+      run: () => summarizer.writeIfDue().then(() => summaryMs + register.tokens.size / 10),
+      retry: { backoff: { firstMs: summaryMs, maxMs: 600_000 } },
+    });
+    draining.addEventListener("abort", () => {
+      job.stop().catch(reportError);
+    });
+  }
 
   /** Tells commands on this machine which port `admin.token` is for. */
   function notePort(): void {

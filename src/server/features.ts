@@ -23,10 +23,14 @@ export interface Features {
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
 export async function createFeatures(server: Foundation): Promise<Features> {
   const quotas = quotasFeature(server);
-  const access = accessFeature(server, { sources: await callerSources(server), writesOf: quotas.writesOf });
+  const access = accessFeature(
+    server,
+    { sources: await callerSources(server), writesOf: quotas.writesOf },
+    quotas.charges,
+  );
   const features = [
     postgresFeature(server),
-    erasureFeature(server),
+    erasureFeature(server, quotas.charges),
     server.extension,
     groupsFeature(server),
     backupsFeature(server),

@@ -1,4 +1,5 @@
 import type { PassParts } from "../access/pass.ts";
+import type { RecordCharges } from "../access/record-charges.ts";
 import { parseQuotaRule } from "../core/quota.ts";
 import { units } from "../quotas/amount.ts";
 import { limitedWrites } from "../quotas/limited-writes.ts";
@@ -10,6 +11,7 @@ import { followRuleFile } from "./rule-file.ts";
 
 export interface TenantLimits extends Feature {
   readonly writesOf: PassParts["writesOf"];
+  readonly charges: RecordCharges;
 }
 
 /** Puts the limits of the settings and of tokens to work. Throws ConfigError if their file cannot be used. */
@@ -25,6 +27,7 @@ export function quotasFeature(server: Foundation): TenantLimits {
     );
   return {
     writesOf: (caller, ledger) => limitedWrites(quotas, caller, ledger),
+    charges: quotas,
     metrics: () => metricsOf(quotas),
     // Gives back the amounts that were claimed ahead for tokens.
     close: () => accounts.close(),

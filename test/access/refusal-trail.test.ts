@@ -4,13 +4,18 @@ import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { entriesOf, ledgerWorld, payloadText } from "../support/ledger-world.ts";
-import { callerWith } from "./token-world.ts";
+import { callerWith, noCharges } from "./token-world.ts";
 
 const revoked = refused("TOKEN_REVOKED", "revoked");
 
 function trailWorld() {
   const { ledger, clock } = ledgerWorld();
-  return { ledger, clock, append: spyOn(ledger, "append"), trail: new RefusalTrail(ledger, clock) };
+  return {
+    ledger,
+    clock,
+    append: spyOn(ledger, "append"),
+    trail: new RefusalTrail(ledger, clock, noCharges),
+  };
 }
 
 test("a refusal for the server's own trouble is counted and not recorded", () => {

@@ -12,6 +12,7 @@ import { resolveConfig } from "../../src/config.ts";
 import { refused } from "../../src/core/reasons.ts";
 import type { GetRequest } from "../../src/ledger/ledger-api.ts";
 import { policyOf, warningsOf } from "../../src/server/access.ts";
+import { noCharges } from "./token-world.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";
 
@@ -186,6 +187,7 @@ test("refusals of a caller become one entry a minute", async () => {
   const trail = new RefusalTrail(
     { append: async (_, { payload }) => records.push(JSON.parse(Buffer.from(payload).toString())) as never },
     clock,
+    noCharges,
   );
   for (let i = 0; i < 100; i += 1)
     for (const id of ["", "a"]) trail.note({ ...anonymous, id }, refused("TOKEN_REVOKED", ""));

@@ -1,6 +1,7 @@
 import { anonymous, type Caller } from "../../src/access/caller.ts";
 import { Issuer } from "../../src/access/issuer.ts";
 import { Pass } from "../../src/access/pass.ts";
+import type { RecordCharges } from "../../src/access/record-charges.ts";
 import { Register } from "../../src/access/register.ts";
 import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
 import { parseScopes } from "../../src/access/scopes.ts";
@@ -31,8 +32,16 @@ export interface TokenWorld {
   readonly admin: Pass;
 }
 
+export const noCharges: RecordCharges = {
+  spendOnRecord: (_caller, _bytes, append) => append(),
+  addRecord() {},
+};
+
 /** Returns the access parts of one server. Several servers may share a ledger. */
-export function tokenWorld(ledger: Ledger = ledgerWorld().ledger): TokenWorld {
+export function tokenWorld(
+  ledger: Ledger = ledgerWorld().ledger,
+  charges: RecordCharges = noCharges,
+): TokenWorld {
   const clock = new ClockWithoutPauses();
   const draining = new AbortController();
   const notices: unknown[] = [];
@@ -44,7 +53,7 @@ export function tokenWorld(ledger: Ledger = ledgerWorld().ledger): TokenWorld {
     inherited: async () => 0,
     draining: draining.signal,
   });
-  const issuer = new Issuer({ ledger, register, olderServers: async () => olderServers });
+  const issuer = new Issuer({ ledger, register, charges, olderServers: async () => olderServers });
   const admin = passOf(ledger, anonymous);
   return { ledger, clock, register, issuer, draining, notices, olderServers, admin };
 }

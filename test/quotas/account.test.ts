@@ -25,7 +25,7 @@ function accountWith(quota: Quota, lookUp: () => Promise<void> = async () => {})
 }
 
 function writeOf(bytes: number): Write {
-  const cost = { entries: 1, bytes };
+  const cost = { ...nothing, entries: 1, bytes };
   return { cost, added: cost, discount: async () => {} };
 }
 
@@ -76,15 +76,15 @@ test("a total of bytes holds without one of entries", async () => {
 test("a rate below one entry a second lets one entry pass", () => {
   const account = accountWith({ "entries/s": 0.5 });
   expect(account.tooSoon(0)).toBeUndefined();
-  account.charge({ entries: 1, bytes: 1 }, 0);
+  account.charge({ ...nothing, entries: 1, bytes: 1 }, 0);
   expect(account.tooSoon(0)?.facts.retryAfterMs).toBe(2000);
 });
 
 test("idle time, or an amount that is given back after it has drained, is no credit", () => {
   const account = accountWith({ "entries/s": 1 });
-  account.charge({ entries: 1, bytes: 0 }, 9000);
+  account.charge({ ...nothing, entries: 1, bytes: 0 }, 9000);
   expect(account.tooSoon(9000)?.facts.retryAfterMs).toBe(1000);
-  account.charge({ entries: -5, bytes: 0 }, 9000);
-  account.charge({ entries: 1, bytes: 0 }, 9000);
+  account.charge({ ...nothing, entries: -5, bytes: 0 }, 9000);
+  account.charge({ ...nothing, entries: 1, bytes: 0 }, 9000);
   expect(account.tooSoon(9000)?.facts.retryAfterMs).toBe(1000);
 });

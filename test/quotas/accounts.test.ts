@@ -1,6 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import type { Caller } from "../../src/access/caller.ts";
 import { parseQuotaRule } from "../../src/core/quota.ts";
+import { nothing } from "../../src/quotas/amount.ts";
 import { callerWith } from "../access/token-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { quotaWorld } from "./quota-world.ts";
@@ -38,7 +39,7 @@ test("the accounts of at most 10,000 tokens are kept, and a busy one is never fo
   const { quotas, clock } = quotaWorld(["token:* entries/s=1"]);
   const accountOf = (i: number) => quotas.accounts.of({ ...planner, id: `${i}` }, "a")[0];
   const accounts = Array.from({ length: 10_001 }, (_, i) => accountOf(i));
-  const cost = { entries: 1, bytes: 1 };
+  const cost = { ...nothing, entries: 1, bytes: 1 };
   void accounts[0]?.spend({ cost, added: cost, discount: async () => {} }, () => new Promise(() => {}));
   await clock.advance(1000);
   expect([0, 1, 2].map((i) => accountOf(i) === accounts[i])).toEqual([true, false, true]);

@@ -2,6 +2,7 @@ import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
+import { nothing } from "../../src/quotas/amount.ts";
 import { PrefixTotal } from "../../src/quotas/prefix-total.ts";
 import { callerWith } from "../access/token-world.ts";
 import { erase } from "../erasure/erasing.ts";
@@ -9,7 +10,7 @@ import { outcomeOf } from "../support/ledger-clock.ts";
 import { append, appendMany, ledgerWorld } from "../support/ledger-world.ts";
 import { quotaWorld } from "./quota-world.ts";
 
-const one = { entries: 1, bytes: 1 };
+const one = { ...nothing, entries: 1, bytes: 1 };
 const usage = "converge-ledger/usage/t";
 
 function tokenOf(entries: number) {
@@ -43,8 +44,11 @@ test("one of several servers counts again after an eighth of the room, or after 
   const total = new PrefixTotal("a", { list: (range) => ledger.list(range), hasOthers: true }, clock);
   const quota = { entries: 80 };
   await total.refresh();
-  total.add(quota, { entries: 9, bytes: 9 });
-  expect([total.covers(quota, one), total.covers(quota, { entries: 2, bytes: 2 })]).toEqual([true, false]);
+  total.add(quota, { ...nothing, entries: 9, bytes: 9 });
+  expect([total.covers(quota, one), total.covers(quota, { ...nothing, entries: 2, bytes: 2 })]).toEqual([
+    true,
+    false,
+  ]);
   await clock.advance(1001);
   expect(total.covers(quota, one)).toBe(false);
 });
