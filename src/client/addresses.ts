@@ -5,6 +5,7 @@
  */
 
 import type { Fetch } from "./foreign-answer.ts";
+import { isProgramError } from "./program-error.ts";
 import { unreachable } from "./unreachable.ts";
 
 /** Returns addresses as the client calls them: with a scheme, without a slash at the end. Throws TypeError for what is none. */
@@ -55,7 +56,7 @@ export function fetchFromAny(addresses: readonly [string, ...string[]], fetch: F
       if (awayStatuses.has(response.status) || isUnknownStream(response.status, init)) next(used);
       return response;
     } catch (error) {
-      if (init?.signal?.aborted === true) throw error;
+      if (init?.signal?.aborted === true || isProgramError(error)) throw error;
       next(used);
       throw unreachable(address, error);
     }

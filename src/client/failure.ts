@@ -4,6 +4,7 @@ import { LedgerError } from "../core/errors.ts";
 import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.ts";
 import { foreignAnswerOf, isFinal } from "./foreign-answer.ts";
 import { hindranceOf } from "./hindrance.ts";
+import { isProgramError } from "./program-error.ts";
 
 /** What a program can know about a call that failed. */
 export interface Failure {
@@ -43,7 +44,8 @@ export function readFailure(thrown: unknown): Failure {
     retryAfterMs,
   };
   if (info === undefined) {
-    const isOfNetwork = fromNetwork.has(error.code) && !unsendable.test(error.rawMessage);
+    const isOfNetwork =
+      fromNetwork.has(error.code) && !unsendable.test(error.rawMessage) && !isProgramError(error);
     const reason = isOfNetwork ? "UNREACHABLE" : common.code;
     const answer = foreignAnswerOf(error);
     if (answer === undefined)

@@ -1,7 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { type Failure, readFailure } from "./failure.ts";
 import { isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
-import { VerificationError } from "./verification-error.ts";
 
 /**
  * Yields what one call streams; throws UNAVAILABLE once nothing came for `silenceMs`. Ends the call when it is left.
@@ -16,10 +15,13 @@ export async function* livelyStream<T>(
   const silence = (): void => {
     broken.abort(new ConnectError(`nothing arrived for ${silenceMs} ms`, Code.Unavailable));
   };
+  // Edge runtimes have no AbortSignal.any.
+  const abort = (): void => broken.abort(signal?.reason);
+  signal?.throwIfAborted();
+  signal?.addEventListener("abort", abort);
   let timer = setTimeout(silence, silenceMs);
   try {
-    const both = signal === undefined ? broken.signal : AbortSignal.any([signal, broken.signal]);
-    for await (const message of open(both)) {
+    for await (const message of open(broken.signal)) {
       // A caller may take its time between two messages; only waiting for the server counts.
       clearTimeout(timer);
       yield message;
@@ -30,6 +32,7 @@ export async function* livelyStream<T>(
     throw error;
   } finally {
     clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
     broken.abort(new ConnectError("the watch ended", Code.Canceled));
   }
 }
@@ -67,7 +70,8 @@ export async function* reconnecting<Message, Item>(
       failure = readFailure(new ConnectError("the server ended the watch", Code.Unavailable));
     } catch (error) {
       signal?.throwIfAborted();
-      if (error instanceof VerificationError) throw error;
+      // The transport reports every failure as a ConnectError. Any other error is that of a verifier or of this client.
+      if (!(error instanceof ConnectError)) throw error;
       failure = readFailure(error);
       const recovered = (await recover?.(failure, wasConnected)) ?? [];
       // The token has ended while the connection was open: the next one gets one attempt.

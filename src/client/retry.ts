@@ -1,3 +1,4 @@
+import { ConnectError } from "@connectrpc/connect";
 import { type Backoff, backoffMs } from "./backoff.ts";
 import { type Failure, readFailure } from "./failure.ts";
 import { pause } from "./pause.ts";
@@ -49,6 +50,8 @@ export async function withRetries<T>(
       return await call(timeoutMs === Infinity ? {} : { timeoutMs: leftMs });
     } catch (error) {
       signal?.throwIfAborted();
+      // The transport reports every failure as a ConnectError.
+      if (!(error instanceof ConnectError)) throw error;
       const failure = readFailure(error);
       if (policy.waitForRateLimits === true && failure.reason === "RATE_LIMITED") {
         await waitBefore(policy, signal, failure, (limited += 1));

@@ -3,6 +3,7 @@ import { createConnectTransport } from "@connectrpc/connect-web";
 import { fetchFromAny, readAddresses } from "./addresses.ts";
 import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.ts";
 import type { LedgerClientOptions } from "./ledger-client.ts";
+import { guardInterceptors } from "./program-error.ts";
 import { sendToken } from "./token.ts";
 
 /** Returns what makes one attempt of a call. */
@@ -13,7 +14,11 @@ export function ledgerTransport(
   return createConnectTransport({
     baseUrl: addresses[0],
     useBinaryFormat: true,
-    interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
+    interceptors: [
+      explainForeignAnswers,
+      sendToken(options.token),
+      ...guardInterceptors(options.interceptors ?? []),
+    ],
     fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)) as typeof globalThis.fetch,
   });
 }
