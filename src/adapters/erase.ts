@@ -8,6 +8,11 @@ export function isErasureRecord({ key, metadata }: LedgerEntry): boolean {
   return key === erasureKey && metadata["converge-ledger/erases"] !== undefined;
 }
 
+/** Returns the sequences, both inclusive, that an erasure record names. */
+export function erasedRangeOf(record: LedgerEntry): { readonly from: number; readonly to: number } {
+  return record.json();
+}
+
 /**
  * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
  * recorded. A second call asks the nodes again.

@@ -6,16 +6,18 @@
 
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
-import { eraseContexts } from "../erase.ts";
+import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
-import { Summaries } from "./summaries.ts";
+import { staleSummaryReason, Summaries } from "./summaries.ts";
 import { appendLines, isLine } from "./transcript.ts";
 
 export type LedgerSessionStoreOptions = AdapterOptions & {
   /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
   readonly foldSessionSummary?: FoldSummary;
+  /** Called when a transcript is loaded of which a part is erased: `console.warn` unless given. If it throws, the load fails. */
+  readonly onErased?: (error: Error) => void;
 };
 
 const summariesAtOnce = 16;
@@ -26,11 +28,14 @@ export class LedgerSessionStore {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
   readonly #summaries: Summaries | undefined;
+  readonly #onErased: (error: Error) => void;
   readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "claude/";
+    // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
+    this.#onErased = options.onErased ?? console.warn;
     if (options.foldSessionSummary === undefined) return;
     const summaries = new Summaries(this.#ledger, options.foldSessionSummary);
     this.#summaries = summaries;
@@ -64,9 +69,24 @@ export class LedgerSessionStore {
   async load(key: SessionKey): Promise<SessionEntry[] | null> {
     const contextId = await this.contextOf(key);
     const lines: SessionEntry[] = [];
-    for await (const entry of this.#ledger.get(contextId))
+    const erased: bigint[] = [];
+    let deletedThrough = 0;
+    for await (const entry of this.#ledger.get(contextId)) {
       if (isLine(entry)) lines.push(await this.#ledger.read(contextId, entry).json<SessionEntry>());
-    return lines.length === 0 ? null : lines;
+      else if (isErasureRecord(entry) && entry.json<{ whole: boolean }>().whole)
+        deletedThrough = erasedRangeOf(entry).to;
+      else if (entry.erased !== undefined && entry.erased.reason !== staleSummaryReason)
+        erased.push(entry.sequence);
+    }
+    if (lines.length === 0) return null;
+    const first = erased.find((sequence) => sequence > deletedThrough);
+    if (first !== undefined)
+      this.#onErased(
+        new Error(
+          `the transcript ${contextId} is incomplete, because entry ${first} is erased: delete the session, or set onErased to accept this`,
+        ),
+      );
+    return lines;
   }
 
   async listSessions(projectKey: string): Promise<ListedSession[]> {

@@ -10,6 +10,7 @@ interface Folded {
 }
 
 const summaryKey = "summary";
+export const staleSummaryReason = "summary of erased lines";
 const entriesPerSummary = 16n;
 
 /** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
@@ -39,7 +40,7 @@ export class Summaries {
     // Another process may have erased what the summary quotes, after it was read.
     for await (const entry of this.#ledger.get(contextId, { key: erasureKey, after, before: sequence })) {
       if (!isErasureRecord(entry)) continue;
-      await this.#ledger.eraseValue(contextId, sequence, { reason: "summary of erased lines" });
+      await this.#ledger.eraseValue(contextId, sequence, { reason: staleSummaryReason });
       return;
     }
   }

@@ -9,9 +9,10 @@ import type { NewValue } from "../../client/index.ts";
 import { entryOf, keyOf, type Namespace, randomName, type Thread, typeOf } from "./layout.ts";
 import { growthOf, joinPieces } from "./pieces.ts";
 import { Recent } from "./recent.ts";
+import type { ChannelSnapshot, Serialized } from "./serialize.ts";
 
-const inlineBytesMax = 256;
 const cachedCharactersMax = 32 * 1024 * 1024;
+const digestsMax = 50_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -25,15 +26,33 @@ export interface ValuePlan {
 export class ChannelValues {
   /** By context and key. No key is used twice, so a text is never out of date. */
   readonly #texts = new Recent<string>(cachedCharactersMax, ({ length }) => length);
+  /** Of whole values, by context and last key. They show that a value is unchanged when its text is not in memory. */
+  readonly #digests = new Recent<string>(digestsMax);
 
-  /** Returns undefined for a small value. `earlier` are the keys that the channel has in the parent checkpoint. */
+  /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
   async plan(
     namespace: Namespace,
-    [channel, value]: readonly [string, unknown],
+    { channel, value, serialized }: ChannelSnapshot,
     earlier: readonly string[],
-  ): Promise<ValuePlan | undefined> {
-    const [type, bytes] = await namespace.serde.dumpsTyped(value);
-    if (type === "json" && bytes.length <= inlineBytesMax) return undefined;
+    hasSameVersion: boolean,
+  ): Promise<ValuePlan> {
+    const digest = await digestOf(serialized);
+    if (earlier.length > 0) {
+      // The version does not show a change in place.
+      if (digest === this.#digests.get(digestKey(namespace, earlier))) return { keys: earlier };
+      if (hasSameVersion && (await isRandomized(namespace, value))) return { keys: earlier };
+    }
+    const plan = await this.#planChanged(namespace, channel, serialized, earlier);
+    this.#digests.set(digestKey(namespace, plan.keys), digest);
+    return plan;
+  }
+
+  async #planChanged(
+    namespace: Namespace,
+    channel: string,
+    [type, bytes]: Serialized,
+    earlier: readonly string[],
+  ): Promise<ValuePlan> {
     const key = `${await keyOf("value", namespace, channel)}:${randomName()}`;
     const text = jsonText(type, bytes);
     if (text === undefined) return { keys: [key], entry: entryOf(key, [type, bytes]) };
@@ -51,16 +70,18 @@ export class ChannelValues {
   async read(thread: Thread, keys: readonly string[]): Promise<unknown> {
     const pieces = await Promise.all(keys.map((key) => this.#piece(thread, key)));
     const opaque = pieces.find((piece) => typeof piece !== "string");
-    if (opaque !== undefined) return await thread.serde.loadsTyped(...opaque);
-    const text = joinPieces(pieces.filter((piece) => typeof piece === "string"));
-    return await thread.serde.loadsTyped("json", encoder.encode(text));
+    const texts = pieces.filter((piece) => typeof piece === "string");
+    const serialized: Serialized = opaque ?? ["json", encoder.encode(joinPieces(texts))];
+    const key = digestKey(thread, keys);
+    if (this.#digests.get(key) === undefined) this.#digests.set(key, await digestOf(serialized));
+    return await thread.serde.loadsTyped(...serialized);
   }
 
   forget({ contextId }: Thread): void {
-    this.#texts.deleteAll(`${contextId} `);
+    for (const remembered of [this.#texts, this.#digests]) remembered.deleteAll(`${contextId} `);
   }
 
-  async #piece(thread: Thread, key: string): Promise<string | [type: string, bytes: Uint8Array]> {
+  async #piece(thread: Thread, key: string): Promise<string | Serialized> {
     const { ledger, contextId } = thread;
     const cached = this.#texts.get(cacheKey(thread, key));
     if (cached !== undefined) return cached;
@@ -79,6 +100,23 @@ export class ChannelValues {
 
 function cacheKey({ contextId }: Thread, key: string): string {
   return `${contextId} ${key}`;
+}
+
+/** A piece always follows the same pieces, so the last key identifies a value. */
+function digestKey(thread: Thread, keys: readonly string[]): string {
+  return cacheKey(thread, keys.at(-1) ?? "");
+}
+
+async function digestOf([type, bytes]: Serialized): Promise<string> {
+  const digest = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);
+  return type + String.fromCharCode(...new Uint8Array(digest));
+}
+
+/** A serializer that encrypts may give other bytes for the same value each time. Then only versions can be compared. */
+async function isRandomized({ serde }: Thread, value: unknown): Promise<boolean> {
+  const twice = await Promise.all([serde.dumpsTyped(value), serde.dumpsTyped(value)]);
+  const [first, second] = await Promise.all(twice.map(digestOf));
+  return first !== second;
 }
 
 /** A serializer that encrypts may call its output JSON too. */

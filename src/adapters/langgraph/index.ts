@@ -13,6 +13,7 @@ import {
   type CheckpointMetadata,
   type CheckpointPendingWrite,
   type CheckpointTuple,
+  type DeltaChannelHistory,
   getCheckpointId,
   maxChannelVersion,
   type PendingWrite,
@@ -25,10 +26,12 @@ import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
 import { ChannelValues } from "./channel-values.ts";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.ts";
+import { checkHistory } from "./erased-history.ts";
 import { matchesFilter } from "./filter.ts";
-import { type Namespace, type Thread, valueOf } from "./layout.ts";
+import type { Namespace, Thread } from "./layout.ts";
 import { Outbox } from "./outbox.ts";
-import { CheckpointWriter, type Stored } from "./writer.ts";
+import { snapshotChannels } from "./serialize.ts";
+import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
 import { readWrites, writeEntries } from "./writes.ts";
 
 export type LedgerSaverOptions = AdapterOptions & {
@@ -68,7 +71,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
       likelyId ? readWrites(namespace, likelyId) : undefined,
     ]);
     if (entry === undefined) return undefined;
-    const stored = (await valueOf(namespace, entry)) as Stored;
+    const stored = await readStored(namespace, entry);
     return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
   }
 
@@ -80,7 +83,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     for await (const thread of this.#threadsOf(config)) {
       for await (const entry of await entriesOf(thread, config)) {
         if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id)) continue;
-        const stored = (await valueOf(thread, entry)) as Stored;
+        const stored = await readStored(thread, entry);
         if (!matchesFilter(stored.metadata, options.filter ?? {})) continue;
         yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
         left -= 1;
@@ -89,16 +92,32 @@ export class LedgerSaver extends BaseCheckpointSaver {
     }
   }
 
+  /** Throws if a part of the history may be erased. */
+  override async getDeltaChannelHistory(options: {
+    config: RunnableConfig;
+    channels: string[];
+  }): Promise<Record<string, DeltaChannelHistory>> {
+    const { config, channels } = options;
+    const history = await super.getDeltaChannelHistory(options);
+    // An erasure is recorded before it is carried out, so a check after the read misses none.
+    if (channels.length > 0 && config.configurable?.["thread_id"] !== undefined)
+      await checkHistory(await this.#namespaceOf(config), getCheckpointId(config), channels);
+    return history;
+  }
+
   async put(
     config: RunnableConfig,
     checkpoint: Checkpoint,
     metadata: CheckpointMetadata,
     newVersions: ChannelVersions,
   ): Promise<RunnableConfig> {
-    const namespace = await this.#namespaceOf(config);
+    const [channels, namespace] = await Promise.all([
+      snapshotChannels(this.serde, checkpoint.channel_values),
+      this.#namespaceOf(config),
+    ]);
     const thread_id = String(config.configurable?.["thread_id"]);
     const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
-    await this.#writer.put(namespace, { whole, parentId: getCheckpointId(config), newVersions });
+    await this.#writer.put(namespace, { whole, channels, parentId: getCheckpointId(config), newVersions });
     return configOf(whole, checkpoint.id);
   }
 

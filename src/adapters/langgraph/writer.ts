@@ -10,9 +10,10 @@ import { erasureKey } from "../erase.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import type { ChannelValues } from "./channel-values.ts";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
-import { checkpointKey, entryOf, type Namespace, type Thread } from "./layout.ts";
+import { checkpointKey, entryOf, type Namespace, type Thread, valueOf } from "./layout.ts";
 import type { Outbox } from "./outbox.ts";
 import { Recent } from "./recent.ts";
+import { type ChannelSnapshot, serialize } from "./serialize.ts";
 
 /** The payload of a checkpoint's entry. */
 export interface Stored {
@@ -25,9 +26,21 @@ export interface Stored {
   readonly values: Record<string, readonly string[]>;
 }
 
+/** Throws for an entry in which an earlier version of the saver has stored the serializer's placeholder. */
+export async function readStored(thread: Thread, entry: LedgerEntry): Promise<Stored> {
+  const stored = await valueOf(thread, entry);
+  if (typeof stored !== "string") return stored as Stored;
+  const parentId = entry.metadata["parent"];
+  const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
+  throw new Error(
+    `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized: ${goBack}call deleteThread`,
+  );
+}
+
 export interface NewCheckpoint {
-  /** Its checkpoint has all values. */
   readonly whole: Omit<Stored, "values">;
+  /** The values of its checkpoint, as they were when it was handed over. */
+  readonly channels: readonly ChannelSnapshot[];
   /** Empty for none. */
   readonly parentId: string;
   readonly newVersions: ChannelVersions;
@@ -106,7 +119,8 @@ export class CheckpointWriter {
       ...(added.parentId === "" ? {} : { parent: added.parentId }),
       ...(newest > id ? { newest } : {}),
     };
-    const entry = entryOf(checkpointKey(namespace), await namespace.serde.dumpsTyped(stored), facts);
+    const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
+    const entry = entryOf(checkpointKey(namespace), serialized, facts);
     const own = await this.#outbox.send(
       namespace.contextId,
       [...entries, await idEntry(namespace, id), entry],
@@ -119,28 +133,40 @@ export class CheckpointWriter {
 
   async #plan(
     namespace: Namespace,
-    { whole, parentId, newVersions }: NewCheckpoint,
+    added: NewCheckpoint,
     parent: Parent | undefined,
   ): Promise<{ stored: Stored; entries: NewValue[] }> {
-    const { channel_values, channel_versions } = whole.checkpoint;
+    const { whole, newVersions } = added;
     const entries: NewValue[] = [];
     const small: [string, unknown][] = [];
     const large: [string, readonly string[]][] = [];
-    for (const pair of Object.entries(channel_values)) {
-      const [channel] = pair;
+    for (const snapshot of added.channels) {
+      const { channel, inline } = snapshot;
       const isNew = Object.hasOwn(newVersions, channel);
-      // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
-      if (!isNew && parentId === "" && whole.metadata.source !== "fork") continue;
+      if (!isNew && hasOnlyNewValues(added)) continue;
+      if (inline !== undefined) {
+        small.push([channel, inline.copy]);
+        continue;
+      }
       const earlier = parent?.valueKeys.get(channel) ?? [];
-      const isSame = !isNew && earlier.length > 0 && parent?.versions[channel] === channel_versions[channel];
-      const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
-      if (plan === undefined) small.push(pair);
-      else large.push([channel, plan.keys]);
-      if (plan?.entry !== undefined) entries.push(plan.entry);
+      const hasSameVersion =
+        !isNew && parent?.versions[channel] === whole.checkpoint.channel_versions[channel];
+      const { keys, entry } = await this.#values.plan(namespace, snapshot, earlier, hasSameVersion);
+      large.push([channel, keys]);
+      if (entry !== undefined) entries.push(entry);
     }
     const checkpoint = { ...whole.checkpoint, channel_values: Object.fromEntries(small) };
     return { stored: { ...whole, checkpoint, values: Object.fromEntries(large) }, entries };
   }
+}
+
+/**
+ * LangGraph's validation suite requires that the input which begins a thread has only the channels of `newVersions`. The input of a
+ * graph is in `__start__`, and is kept like every other checkpoint, so that a copy without `newVersions` is complete.
+ */
+function hasOnlyNewValues({ whole: { metadata }, parentId, channels }: NewCheckpoint): boolean {
+  const isFirstInput = parentId === "" && metadata.source === "input" && metadata.step === -1;
+  return isFirstInput && !channels.some(({ channel }) => channel === "__start__");
 }
 
 function placeOf({ contextId, name }: Namespace, checkpointId = ""): string {

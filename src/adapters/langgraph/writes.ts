@@ -14,6 +14,7 @@ import {
 } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { entryOf, keyOf, type Namespace, randomName, valueOf } from "./layout.ts";
+import { serializeChannel } from "./serialize.ts";
 
 export interface TaskWrites {
   readonly checkpointId: string;
@@ -31,7 +32,13 @@ export async function writeEntries(
   return await Promise.all(
     writes.map(async ([channel, value], at) => {
       const idx = String(Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : at);
-      return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path, call });
+      return entryOf(key, await serializeChannel(namespace.serde, channel, value), {
+        task,
+        idx,
+        channel,
+        path,
+        call,
+      });
     }),
   );
 }

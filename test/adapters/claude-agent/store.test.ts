@@ -149,6 +149,22 @@ test("a list reads only the end of a transcript, and forgets what was erased", a
   expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 2" }]);
 });
 
+test("a transcript with an erased line is reported, and one that was deleted and stored again is not", async () => {
+  const onErased = (error: Error): never => {
+    throw error;
+  };
+  const [store, lines] = [
+    new LedgerSessionStore({ client: ledger, prefix: newPrefix(), onErased }),
+    conversation(3),
+  ];
+  await store.append(key, lines);
+  await ledger.erase(await store.contextOf(key), 2);
+  await expect(store.load(key)).rejects.toThrow("incomplete, because entry 2 is erased");
+  await store.delete(key);
+  await store.append(key, lines);
+  expect(await store.load(key)).toEqual(lines);
+});
+
 test("a second delete asks again about a subagent whose erasure is not confirmed", async () => {
   let isConfirmed = false;
   const store = newStore(newPrefix(), {
