@@ -13,11 +13,11 @@ const streams = createResumableStreamContext({
 
 // POST /api/chat
 async function POST(request) {
-  const { id } = await request.json();
+  const { id, messages } = await request.json();
   const generation = new AbortController(); // aborted by streams.stopStream(id), from any process
   return createUIMessageStreamResponse({
-    stream: answer(generation.signal),
-    consumeSseStream: streams.record(id, generation),
+    stream: answer(messages, generation.signal),
+    consumeSseStream: streams.record(id, generation, { messages }),
   });
 }
 
@@ -25,12 +25,16 @@ async function POST(request) {
 function GET(request) {
   const { pathname, searchParams } = new URL(request.url);
   const id = decodeURIComponent(pathname.split("/").at(-2));
-  return streams.resumeResponse(id, { lastMessageId: searchParams.get("last") });
+  return streams.resumeResponse(id, {
+    lastMessageId: searchParams.get("last"),
+    lastPartCount: searchParams.get("parts"),
+  });
 }
 
 // Yours would call streamText({ model, messages, abortSignal }) and toUIMessageStream.
-function answer(abortSignal) {
+function answer(originalMessages, abortSignal) {
   return createUIMessageStream({
+    originalMessages,
     async execute({ writer }) {
       writer.write({ type: "start" });
       writer.write({ type: "text-start", id: "text" });
@@ -49,12 +53,12 @@ const chatId = crypto.randomUUID();
 /** @type {import("ai").UIMessage[]} */
 const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "What do ferns like?" }] }];
 // The last message that the page has whole, never a partial answer: see docs/ai-sdk.md for how onFinish moves it on.
-const lastWhole = messages.at(-1)?.id ?? "";
+const lastWhole = messages.at(-1);
 const transport = new DefaultChatTransport({
   api: "http://localhost/api/chat",
   fetch: (url, init) => ({ GET, POST })[init.method](new Request(url, init)), // in place of a web server
   prepareReconnectToStreamRequest: ({ api, id }) => ({
-    api: `${api}/${id}/stream?last=${lastWhole}`,
+    api: `${api}/${id}/stream?last=${lastWhole?.id ?? ""}&parts=${lastWhole?.parts.length ?? 0}`,
   }),
 });
 

@@ -5,6 +5,10 @@ export const erasureKey = "converge-ledger/erasure";
 export function isErasureRecord({ key, metadata }) {
     return key === erasureKey && metadata["converge-ledger/erases"] !== undefined;
 }
+/** Returns the sequences, both inclusive, that an erasure record names. */
+export function erasedRangeOf(record) {
+    return record.json();
+}
 /**
  * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
  * recorded. A second call asks the nodes again.

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isProgramError } from "./program-error.js";
 import { unreachable } from "./unreachable.js";
 /** Returns addresses as the client calls them: with a scheme, without a slash at the end. Throws TypeError for what is none. */
 export function readAddresses(url) {
@@ -52,7 +53,7 @@ export function fetchFromAny(addresses, fetch) {
             return response;
         }
         catch (error) {
-            if (init?.signal?.aborted === true)
+            if (init?.signal?.aborted === true || isProgramError(error))
                 throw error;
             next(used);
             throw unreachable(address, error);

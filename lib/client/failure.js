@@ -4,6 +4,7 @@ import { LedgerError } from "../core/errors.js";
 import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.js";
 import { foreignAnswerOf, isFinal } from "./foreign-answer.js";
 import { hindranceOf } from "./hindrance.js";
+import { isProgramError } from "./program-error.js";
 const domain = "converge-ledger";
 /** Returns what is known about anything a call threw. */
 export function readFailure(thrown) {
@@ -19,7 +20,7 @@ export function readFailure(thrown) {
         retryAfterMs,
     };
     if (info === undefined) {
-        const isOfNetwork = fromNetwork.has(error.code) && !unsendable.test(error.rawMessage);
+        const isOfNetwork = fromNetwork.has(error.code) && !unsendable.test(error.rawMessage) && !isProgramError(error);
         const reason = isOfNetwork ? "UNREACHABLE" : common.code;
         const answer = foreignAnswerOf(error);
         if (answer === undefined)

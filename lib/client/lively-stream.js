@@ -1,7 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { readFailure } from "./failure.js";
 import { isEnough, waitBefore } from "./retry.js";
-import { VerificationError } from "./verification-error.js";
 /**
  * Yields what one call streams; throws UNAVAILABLE once nothing came for `silenceMs`. Ends the call when it is left.
  * `open` is given the signal that ends the call.
@@ -11,10 +10,13 @@ export async function* livelyStream(open, silenceMs, signal) {
     const silence = () => {
         broken.abort(new ConnectError(`nothing arrived for ${silenceMs} ms`, Code.Unavailable));
     };
+    // Edge runtimes have no AbortSignal.any.
+    const abort = () => broken.abort(signal?.reason);
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", abort);
     let timer = setTimeout(silence, silenceMs);
     try {
-        const both = signal === undefined ? broken.signal : AbortSignal.any([signal, broken.signal]);
-        for await (const message of open(both)) {
+        for await (const message of open(broken.signal)) {
             // A caller may take its time between two messages; only waiting for the server counts.
             clearTimeout(timer);
             yield message;
@@ -28,6 +30,7 @@ export async function* livelyStream(open, silenceMs, signal) {
     }
     finally {
         clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
         broken.abort(new ConnectError("the watch ended", Code.Canceled));
     }
 }
@@ -47,7 +50,8 @@ export async function* reconnecting({ open, read, recover, mayPass, heartbeatMs 
         }
         catch (error) {
             signal?.throwIfAborted();
-            if (error instanceof VerificationError)
+            // The transport reports every failure as a ConnectError. Any other error is that of a verifier or of this client.
+            if (!(error instanceof ConnectError))
                 throw error;
             failure = readFailure(error);
             const recovered = (await recover?.(failure, wasConnected)) ?? [];

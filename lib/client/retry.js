@@ -1,3 +1,4 @@
+import { ConnectError } from "@connectrpc/connect";
 import { backoffMs } from "./backoff.js";
 import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
@@ -22,6 +23,9 @@ export async function withRetries(policy, signal, call) {
         }
         catch (error) {
             signal?.throwIfAborted();
+            // The transport reports every failure as a ConnectError.
+            if (!(error instanceof ConnectError))
+                throw error;
             const failure = readFailure(error);
             if (policy.waitForRateLimits === true && failure.reason === "RATE_LIMITED") {
                 await waitBefore(policy, signal, failure, (limited += 1));

@@ -1,6 +1,7 @@
 import { createConnectTransport } from "@connectrpc/connect-web";
 import { fetchFromAny, readAddresses } from "./addresses.js";
 import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
+import { guardInterceptors } from "./program-error.js";
 import { sendToken } from "./token.js";
 /** Returns what makes one attempt of a call. */
 export function ledgerTransport(options) {
@@ -8,7 +9,11 @@ export function ledgerTransport(options) {
     return createConnectTransport({
         baseUrl: addresses[0],
         useBinaryFormat: true,
-        interceptors: [explainForeignAnswers, sendToken(options.token), ...(options.interceptors ?? [])],
+        interceptors: [
+            explainForeignAnswers,
+            sendToken(options.token),
+            ...guardInterceptors(options.interceptors ?? []),
+        ],
         fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)),
     });
 }

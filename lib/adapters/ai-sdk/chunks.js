@@ -1,5 +1,8 @@
 /** The last event of every stream of the AI SDK. */
 export const doneEvent = "data: [DONE]\n\n";
+export function isStartEvent(chunk) {
+    return typeof chunk !== "string" && chunk["type"] === "start";
+}
 export function textOf(chunk) {
     return typeof chunk === "string" ? chunk : `data: ${JSON.stringify(chunk)}\n\n`;
 }

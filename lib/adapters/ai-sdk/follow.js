@@ -9,16 +9,33 @@ import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
 /** After an outage of the ledger, a producer needs this long at most to try again. */
 const reconnectMs = 2500;
-/** Yields the batches of a stream, the empty ones too, and returns how it ended. */
-export async function* follow(log, stream, signal) {
+export function follow(log, stream, signal) {
+    return batchesIn(log, stream, (ifSilent) => stream.state === "running"
+        ? liveEntries(log, stream, () => log.change(stream, ifSilent()), signal)
+        : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n }));
+}
+/** Reads a stream that is not the current one. Its last batches may have been stored after the start of the next. */
+export function readEarlier(log, stream) {
+    const before = stream.state === "running" ? 0n : stream.since + 1n;
+    return batchesIn(log, stream, async function* () {
+        for await (const entry of log.ledger.get(log.contextId, { after: stream.start, before }))
+            if (changeIn(entry, stream) !== "replaced")
+                yield entry;
+    });
+}
+/** `entriesOf` is given a function that returns how the stream ends if nothing more arrives. */
+async function* batchesIn(log, stream, entriesOf) {
     let producer = stream.start;
     let count = 0;
     let ifSilent = "interrupted";
-    const entries = stream.state === "running"
-        ? liveEntries(log, stream, () => log.change(stream, ifSilent), signal)
-        : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n });
-    for await (const entry of entries) {
+    // An erased batch shows by the number of the next one, unless it was the last.
+    let mayLackEnd = false;
+    for await (const entry of entriesOf(() => ifSilent)) {
+        if (entry.erased !== undefined && ifSilent !== "finished")
+            mayLackEnd = true;
         const change = changeIn(entry, stream);
+        if (change !== undefined && mayLackEnd)
+            return "deleted";
         if (change === "running")
             [producer, count] = [entry.sequence, 0];
         else if (change === "interrupted" && entry.sequence < stream.since)
@@ -30,12 +47,13 @@ export async function* follow(log, stream, signal) {
         count += 1;
         if (entry.metadata["batch"] !== String(count))
             return "deleted";
+        mayLackEnd = false;
         const batch = await log.ledger.read(log.contextId, entry).json();
         if (batch.at(-1) === doneEvent)
             ifSilent = "finished";
         yield batch;
     }
-    return ifSilent;
+    return mayLackEnd ? "deleted" : ifSilent;
 }
 /** Yields entries as they arrive. After a silence it calls `giveUp`, and ends unless that has added an entry. */
 async function* liveEntries(log, { start, silenceMs }, giveUp, signal) {

@@ -5,6 +5,7 @@
  */
 import { type AdapterOptions } from "../connect.js";
 import type { Chunk } from "./chunks.js";
+import { type Message } from "./message.js";
 import { type MakeStream } from "./produce.js";
 export type { Chunk, MakeStream };
 export type ResumableStreamOptions = AdapterOptions & {
@@ -15,17 +16,25 @@ export type ResumableStreamOptions = AdapterOptions & {
     /** Told when a stream fails or cannot be stored: `console.error` unless given. */
     readonly onError?: (error: unknown) => void;
 };
+export interface RecordOptions {
+    /** The messages of the request. If the answer continues the last one, a replay has that message with its tool outputs and approvals. */
+    readonly messages?: readonly Message[] | undefined;
+}
+export interface ResumeOptions {
+    /** The id of the last message that the page has whole. */
+    readonly lastMessageId?: string | null | undefined;
+    /** The number of parts of that message. It shows whether the page lacks a continuation. Text, as in a query, is accepted. */
+    readonly lastPartCount?: number | string | null | undefined;
+}
 type Text = ReadableStream<string>;
 /** An id names one stream at a time, the newest. So the id of a chat can be used for all its answers. */
 export interface ResumableStreamContext {
     /** Returns a function for the SDK's option `consumeSseStream`. `generation` is aborted when the stream is not wanted any more. */
-    record(id: string, generation?: AbortController): (sse: {
+    record(id: string, generation?: AbortController, options?: RecordOptions): (sse: {
         stream: Text;
     }) => Promise<void>;
-    /** Answers the SDK's request to resume. An answer that has ended is replayed unless its id is `lastMessageId`, the last that the page has whole. */
-    resumeResponse(id: string, options?: {
-        readonly lastMessageId?: string | null | undefined;
-    }): Promise<Response>;
+    /** Answers the SDK's request to resume. An answer that has ended is replayed unless the page has it whole. */
+    resumeResponse(id: string, options?: ResumeOptions): Promise<Response>;
     /** Ends a running or interrupted stream, from any process. Returns false if there was none. */
     stopStream(id: string): Promise<boolean>;
     /** Adds the rest to an interrupted stream. Of several callers one gets true, and only its `makeRest` is called. */
@@ -36,7 +45,7 @@ export interface ResumableStreamContext {
     contextOf(id: string): Promise<string>;
     /** Starts a stream. It is stored whether or not the returned copy is read. */
     createNewResumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text>;
-    /** Returns null if the stream has ended, and undefined if there is none. */
+    /** Returns null if the stream has ended, and undefined if there is none. Without `skipCharacters`, a continued message is replayed from its beginning. */
     resumeExistingStream(id: string, skipCharacters?: number): Promise<Text | null | undefined>;
     /** Resumes the stream, or starts it if there is none. Returns null if it has ended. */
     resumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text | null>;

@@ -8,9 +8,11 @@ import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { requiredNameOf } from "../names.js";
 import { follow } from "./follow.js";
+import { continuedIn } from "./message.js";
 import { produce } from "./produce.js";
 import { replay } from "./replay.js";
 import { chunksKey, StreamLog } from "./stream-log.js";
+import { followMessage, readAll, startEventOf } from "./whole-message.js";
 const headers = {
     "content-type": "text/event-stream",
     "cache-control": "no-cache",
@@ -41,13 +43,16 @@ export function createResumableStreamContext(options) {
         waitUntil?.(stored);
         return replay(log, stream, { skipCharacters });
     };
-    const record = async (id, source, generation) => {
+    const record = async (id, source, generation, continued) => {
         const makeStream = (signal) => {
             signal.addEventListener("abort", () => generation?.abort());
             return source;
         };
         try {
-            const started = await inOrder(id, async (log) => ({ log, stream: await log.start(silenceMs) }));
+            const started = await inOrder(id, async (log) => ({
+                log,
+                stream: await log.start(silenceMs, continued),
+            }));
             await produce(started.log, started.stream, makeStream, onError);
         }
         catch (error) {
@@ -57,23 +62,26 @@ export function createResumableStreamContext(options) {
     };
     return {
         contextOf,
-        record: (id, generation) => ({ stream }) => {
-            const stored = record(id, stream, generation);
-            waitUntil?.(stored);
-            return stored;
+        record(id, generation, { messages } = {}) {
+            const continued = messages === undefined ? undefined : continuedIn(messages);
+            return ({ stream }) => {
+                const stored = record(id, stream, generation, continued);
+                waitUntil?.(stored);
+                return stored;
+            };
         },
-        resumeResponse: async (id, { lastMessageId } = {}) => await respond(await openSettled(id), lastMessageId ?? undefined),
+        resumeResponse: async (id, page = {}) => await respond(await openSettled(id), page),
         stopStream: (id) => inOrder(id, stop),
         continueStream: (id, makeRest) => inOrder(id, async (log) => {
             const stream = await log.current();
             if (stream?.state !== "interrupted")
                 return false;
-            const batches = [];
-            for await (const batch of follow(log, stream))
-                batches.push(batch);
+            const { chunks, ending } = await readAll(followMessage(log, stream));
+            if (ending === "deleted" || ending === "incomplete")
+                return false;
             const continued = await log.change(stream, "running");
             if (continued !== undefined)
-                run(log, continued, (signal) => makeRest(batches.flat(), signal));
+                run(log, continued, (signal) => makeRest(chunks, signal));
             return continued !== undefined;
         }),
         deleteStreams: (id) => inOrder(id, erase),
@@ -97,24 +105,29 @@ function isOpen({ state }) {
 }
 async function resume(log, skipCharacters) {
     const stream = await log.current();
-    return stream && (isOpen(stream) ? replay(log, stream, { skipCharacters }) : null);
+    return (stream &&
+        (isOpen(stream)
+            ? replay(log, stream, { skipCharacters, isWholeMessage: skipCharacters === undefined })
+            : null));
 }
-async function respond(log, lastMessageId) {
+async function respond(log, page) {
     const stream = await log.current();
-    if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, lastMessageId))))
+    if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, page))))
         return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
-    const text = replay(log, stream, { keepAlive: ":\n\n" });
+    const text = replay(log, stream, { keepAlive: ":\n\n", isWholeMessage: true });
     return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
 }
 /** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
-async function isMissed(log, stream, lastMessageId) {
-    if (lastMessageId === undefined)
+async function isMissed(log, stream, page) {
+    if (typeof page.lastMessageId !== "string")
         return false;
-    for await (const batch of follow(log, stream))
-        for (const chunk of batch)
-            if (typeof chunk !== "string" && chunk["type"] === "start" && chunk["messageId"] !== undefined)
-                return chunk["messageId"] !== lastMessageId;
-    return false;
+    const messageId = (await startEventOf(follow(log, stream)))?.["messageId"];
+    if (messageId === undefined)
+        return false;
+    if (messageId !== page.lastMessageId)
+        return true;
+    // The page has the message, but perhaps only as it was before this stream.
+    return Number(page.lastPartCount ?? Infinity) <= (stream.continues?.partCount ?? -1);
 }
 async function stop(log) {
     for (let stream = await log.current(); stream !== undefined && isOpen(stream);) {

@@ -4,9 +4,13 @@
  *
  * @module
  */
+import { atMost } from "./at-most.js";
 import { batchesOf } from "./batches.js";
+import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
 const heartbeatsPerSilence = 5;
+/** How long a replaced producer waits for the end of its source. */
+const lastBatchMs = 100;
 /** Resolves when the source has ended or is cancelled. */
 export async function produce(log, stream, makeStream, onError) {
     const unwanted = new AbortController();
@@ -39,7 +43,8 @@ async function store(log, stream, batches, stop) {
     if (stream.since > stream.start && (await log.current())?.since !== stream.since)
         return stop();
     let [after, count] = [stream.since, 0];
-    for await (const batch of batches) {
+    /** Returns the changes that others have made since the batch before. */
+    const put = async (batch) => {
         count += 1;
         const metadata = { producer: String(stream.since), batch: String(count) };
         const { sequence } = await ledger.put(contextId, chunksKey, JSON.stringify(batch), { metadata });
@@ -51,11 +56,20 @@ async function store(log, stream, batches, stop) {
                     changes.push(change);
             }
         after = sequence;
+        return changes;
+    };
+    for await (const batch of batches) {
+        const changes = await put(batch);
         if (changes.length === 0)
             continue;
+        // The page can continue a message before the end of this stream is stored. A replay of the message needs that end.
+        const isReplaced = changes.every((change) => change === "replaced");
+        const last = isReplaced ? (await atMost(lastBatchMs, batches.next()))?.value : undefined;
         stop();
+        if (last !== undefined && last.at(-1) === doneEvent)
+            changes.push(...(await put(last)));
         if (changes.includes("deleted"))
-            await eraseLate(log, sequence);
+            await eraseLate(log, after);
         return;
     }
     await log.change(stream, "finished");

@@ -8,7 +8,9 @@ interface ReplayOptions {
     readonly skipCharacters?: number | undefined;
     /** Sent for each heartbeat of the producer. */
     readonly keepAlive?: string;
+    /** True to include the beginning of a message that the stream continues. */
+    readonly isWholeMessage?: boolean;
 }
 /** Makes no call until the stream is read. */
-export declare function replay(log: StreamLog, stream: Stream, { skipCharacters, keepAlive }: ReplayOptions): ReadableStream<string>;
+export declare function replay(log: StreamLog, stream: Stream, { skipCharacters, keepAlive, isWholeMessage }: ReplayOptions): ReadableStream<string>;
 export {};

@@ -5,10 +5,16 @@
  */
 import { doneEvent, textOf } from "./chunks.js";
 import { follow } from "./follow.js";
+import { followMessage } from "./whole-message.js";
+const errorTexts = {
+    failed: "The answer failed.",
+    interrupted: "The answer was interrupted.",
+    incomplete: "The beginning of the answer is erased.",
+};
 /** Makes no call until the stream is read. */
-export function replay(log, stream, { skipCharacters = 0, keepAlive = "" }) {
+export function replay(log, stream, { skipCharacters = 0, keepAlive = "", isWholeMessage = false }) {
     const cancelled = new AbortController();
-    const texts = textsOf(follow(log, stream, cancelled.signal), keepAlive);
+    const texts = textsOf((isWholeMessage ? followMessage : follow)(log, stream, cancelled.signal), keepAlive);
     let skip = skipCharacters;
     return new ReadableStream({
         async pull(controller) {
@@ -36,10 +42,10 @@ async function* textsOf(batches, keepAlive) {
     const ending = next.value;
     if (ending === "finished")
         return;
-    const isFailure = ending === "failed" || ending === "interrupted";
-    const errorText = ending === "failed" ? "The answer failed." : "The answer was interrupted.";
+    const errorText = errorTexts[ending];
     if (isEvents !== false)
-        yield textOf(isFailure ? { type: "error", errorText } : { type: "abort", reason: ending }) + doneEvent;
-    else if (isFailure)
+        yield textOf(errorText === undefined ? { type: "abort", reason: ending } : { type: "error", errorText }) +
+            doneEvent;
+    else if (errorText !== undefined)
         throw new Error(errorText);
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import { type LedgerClient, type LedgerEntry } from "../../client/index.js";
+import type { Message } from "./message.js";
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 /** A state, or what has happened to the stream as a whole. */
 export type Change = State | "replaced" | "deleted";
@@ -16,6 +17,13 @@ export interface Stream {
     readonly since: bigint;
     /** After this long without an entry the producer counts as dead. */
     readonly silenceMs: number;
+    /** Null if the stream begins a message, and undefined if the application has not said. */
+    readonly continues?: ContinuedMessage | null;
+}
+export interface ContinuedMessage {
+    /** Of the entry that has the message. */
+    readonly sequence: number;
+    readonly partCount: number;
 }
 export declare const chunksKey = "chunks";
 /** Returns what an entry after its start means for a stream, if anything. */
@@ -28,8 +36,12 @@ export declare class StreamLog {
     newest(key?: string): Promise<LedgerEntry | undefined>;
     latestSequence(): Promise<bigint>;
     current(): Promise<Stream | undefined>;
-    /** Starts a stream that replaces the current one. */
-    start(silenceMs: number): Promise<Stream>;
+    /** Yields the streams before this one, the newest first. */
+    before({ start }: Stream): AsyncGenerator<Stream, void>;
+    /** Returns undefined if the message is erased. */
+    message({ sequence }: ContinuedMessage): Promise<Message | undefined>;
+    /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
+    start(silenceMs: number, continued?: Message | null): Promise<Stream>;
     /** Starts a stream unless there is one. */
     startFirst(silenceMs: number): Promise<Stream | undefined>;
     /** Returns undefined if another change came first. */

@@ -5,8 +5,9 @@
  * @module
  */
 import { readFailure } from "../../client/index.js";
-import { isErasureRecord } from "../erase.js";
+import { erasedRangeOf, isErasureRecord } from "../erase.js";
 const startKey = "start";
+const messageKey = "message";
 export const chunksKey = "chunks";
 const stateKeyOf = (start) => `state:${start}`;
 /** Returns what an entry after its start means for a stream, if anything. */
@@ -17,7 +18,7 @@ export function changeIn(entry, { start }) {
         return entry.json().state;
     if (!isErasureRecord(entry))
         return undefined;
-    const { from, to } = entry.json();
+    const { from, to } = erasedRangeOf(entry);
     return from <= start && start <= to ? "deleted" : undefined;
 }
 export class StreamLog {
@@ -35,18 +36,41 @@ export class StreamLog {
     }
     async current() {
         const start = await this.newest(startKey);
-        if (start === undefined)
-            return undefined;
-        const stream = started(start.sequence, start.json().silenceMs);
+        return start && (await this.#streamOf(start));
+    }
+    /** Yields the streams before this one, the newest first. */
+    async *before({ start }) {
+        for await (const entry of this.ledger.get(this.contextId, {
+            key: startKey,
+            before: start,
+            newestFirst: true,
+        }))
+            yield await this.#streamOf(entry);
+    }
+    /** Returns undefined if the message is erased. */
+    async message({ sequence }) {
+        for await (const entry of this.ledger.get(this.contextId, { after: BigInt(sequence - 1), limit: 1 }))
+            if (entry.key === messageKey)
+                return await this.ledger.read(this.contextId, entry).json();
+        return undefined;
+    }
+    async #streamOf(start) {
+        const stream = started(start.sequence, start.json());
         const changed = await this.newest(stateKeyOf(stream.start));
         if (changed === undefined)
             return stream;
         return { ...stream, state: changed.json().state, since: changed.sequence };
     }
-    /** Starts a stream that replaces the current one. */
-    async start(silenceMs) {
-        const { entry } = await this.ledger.append(this.contextId, startKey, { silenceMs });
-        return started(entry.sequence, silenceMs);
+    /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
+    async start(silenceMs, continued) {
+        const continues = continued && (await this.#storeMessage(continued));
+        const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
+        const { entry } = await this.ledger.append(this.contextId, startKey, start);
+        return started(entry.sequence, start);
+    }
+    async #storeMessage(message) {
+        const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message));
+        return { sequence: Number(sequence), partCount: message.parts.length };
     }
     /** Starts a stream unless there is one. */
     async startFirst(silenceMs) {
@@ -54,7 +78,7 @@ export class StreamLog {
         if ((await this.newest(startKey)) !== undefined)
             return undefined;
         const start = await this.#claim(latest, startKey, { silenceMs });
-        return start === undefined ? undefined : started(start, silenceMs);
+        return start === undefined ? undefined : started(start, { silenceMs });
     }
     /** Returns undefined if another change came first. */
     async change(stream, state) {
@@ -79,6 +103,6 @@ export class StreamLog {
         }
     }
 }
-function started(start, silenceMs) {
-    return { start, state: "running", since: start, silenceMs };
+function started(start, payload) {
+    return { ...payload, start, state: "running", since: start };
 }

@@ -4,10 +4,10 @@
  * @module
  */
 import { connect } from "../connect.js";
-import { eraseContexts } from "../erase.js";
+import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
-import { Summaries } from "./summaries.js";
+import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine } from "./transcript.js";
 const summariesAtOnce = 16;
 export class LedgerSessionStore {
@@ -16,10 +16,13 @@ export class LedgerSessionStore {
     #ledger;
     #prefix;
     #summaries;
+    #onErased;
     #writes = new KeyedSerialQueue();
     constructor(options) {
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
+        // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
+        this.#onErased = options.onErased ?? console.warn;
         if (options.foldSessionSummary === undefined)
             return;
         const summaries = new Summaries(this.#ledger, options.foldSessionSummary);
@@ -48,10 +51,22 @@ export class LedgerSessionStore {
     async load(key) {
         const contextId = await this.contextOf(key);
         const lines = [];
-        for await (const entry of this.#ledger.get(contextId))
+        const erased = [];
+        let deletedThrough = 0;
+        for await (const entry of this.#ledger.get(contextId)) {
             if (isLine(entry))
                 lines.push(await this.#ledger.read(contextId, entry).json());
-        return lines.length === 0 ? null : lines;
+            else if (isErasureRecord(entry) && entry.json().whole)
+                deletedThrough = erasedRangeOf(entry).to;
+            else if (entry.erased !== undefined && entry.erased.reason !== staleSummaryReason)
+                erased.push(entry.sequence);
+        }
+        if (lines.length === 0)
+            return null;
+        const first = erased.find((sequence) => sequence > deletedThrough);
+        if (first !== undefined)
+            this.#onErased(new Error(`the transcript ${contextId} is incomplete, because entry ${first} is erased: delete the session, or set onErased to accept this`));
+        return lines;
     }
     async listSessions(projectKey) {
         const sessions = await this.#below(await this.#projectOf(projectKey));

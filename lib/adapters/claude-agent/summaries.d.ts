@@ -5,6 +5,7 @@ interface Folded {
     readonly through: number;
     readonly data?: SessionSummary["data"] | undefined;
 }
+export declare const staleSummaryReason = "summary of erased lines";
 /** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
 export declare class Summaries {
     #private;

@@ -1,6 +1,7 @@
 import { erasureKey, isErasureRecord } from "../erase.js";
 import { isLine } from "./transcript.js";
 const summaryKey = "summary";
+export const staleSummaryReason = "summary of erased lines";
 const entriesPerSummary = 16n;
 /** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
 export class Summaries {
@@ -28,7 +29,7 @@ export class Summaries {
         for await (const entry of this.#ledger.get(contextId, { key: erasureKey, after, before: sequence })) {
             if (!isErasureRecord(entry))
                 continue;
-            await this.#ledger.eraseValue(contextId, sequence, { reason: "summary of erased lines" });
+            await this.#ledger.eraseValue(contextId, sequence, { reason: staleSummaryReason });
             return;
         }
     }

@@ -6,6 +6,7 @@
  */
 import type { NewValue } from "../../client/index.js";
 import { type Namespace, type Thread } from "./layout.js";
+import type { ChannelSnapshot } from "./serialize.js";
 /** Where a value is that is too large for the entry of its checkpoint. */
 export interface ValuePlan {
     readonly keys: readonly string[];
@@ -14,8 +15,8 @@ export interface ValuePlan {
 }
 export declare class ChannelValues {
     #private;
-    /** Returns undefined for a small value. `earlier` are the keys that the channel has in the parent checkpoint. */
-    plan(namespace: Namespace, [channel, value]: readonly [string, unknown], earlier: readonly string[]): Promise<ValuePlan | undefined>;
+    /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
+    plan(namespace: Namespace, { channel, value, serialized }: ChannelSnapshot, earlier: readonly string[], hasSameVersion: boolean): Promise<ValuePlan>;
     read(thread: Thread, keys: readonly string[]): Promise<unknown>;
     forget({ contextId }: Thread): void;
 }

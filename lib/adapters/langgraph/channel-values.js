@@ -7,18 +7,30 @@
 import { entryOf, keyOf, randomName, typeOf } from "./layout.js";
 import { growthOf, joinPieces } from "./pieces.js";
 import { Recent } from "./recent.js";
-const inlineBytesMax = 256;
 const cachedCharactersMax = 32 * 1024 * 1024;
+const digestsMax = 50_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 export class ChannelValues {
     /** By context and key. No key is used twice, so a text is never out of date. */
     #texts = new Recent(cachedCharactersMax, ({ length }) => length);
-    /** Returns undefined for a small value. `earlier` are the keys that the channel has in the parent checkpoint. */
-    async plan(namespace, [channel, value], earlier) {
-        const [type, bytes] = await namespace.serde.dumpsTyped(value);
-        if (type === "json" && bytes.length <= inlineBytesMax)
-            return undefined;
+    /** Of whole values, by context and last key. They show that a value is unchanged when its text is not in memory. */
+    #digests = new Recent(digestsMax);
+    /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
+    async plan(namespace, { channel, value, serialized }, earlier, hasSameVersion) {
+        const digest = await digestOf(serialized);
+        if (earlier.length > 0) {
+            // The version does not show a change in place.
+            if (digest === this.#digests.get(digestKey(namespace, earlier)))
+                return { keys: earlier };
+            if (hasSameVersion && (await isRandomized(namespace, value)))
+                return { keys: earlier };
+        }
+        const plan = await this.#planChanged(namespace, channel, serialized, earlier);
+        this.#digests.set(digestKey(namespace, plan.keys), digest);
+        return plan;
+    }
+    async #planChanged(namespace, channel, [type, bytes], earlier) {
         const key = `${await keyOf("value", namespace, channel)}:${randomName()}`;
         const text = jsonText(type, bytes);
         if (text === undefined)
@@ -37,13 +49,16 @@ export class ChannelValues {
     async read(thread, keys) {
         const pieces = await Promise.all(keys.map((key) => this.#piece(thread, key)));
         const opaque = pieces.find((piece) => typeof piece !== "string");
-        if (opaque !== undefined)
-            return await thread.serde.loadsTyped(...opaque);
-        const text = joinPieces(pieces.filter((piece) => typeof piece === "string"));
-        return await thread.serde.loadsTyped("json", encoder.encode(text));
+        const texts = pieces.filter((piece) => typeof piece === "string");
+        const serialized = opaque ?? ["json", encoder.encode(joinPieces(texts))];
+        const key = digestKey(thread, keys);
+        if (this.#digests.get(key) === undefined)
+            this.#digests.set(key, await digestOf(serialized));
+        return await thread.serde.loadsTyped(...serialized);
     }
     forget({ contextId }) {
-        this.#texts.deleteAll(`${contextId} `);
+        for (const remembered of [this.#texts, this.#digests])
+            remembered.deleteAll(`${contextId} `);
     }
     async #piece(thread, key) {
         const { ledger, contextId } = thread;
@@ -63,6 +78,20 @@ export class ChannelValues {
 }
 function cacheKey({ contextId }, key) {
     return `${contextId} ${key}`;
+}
+/** A piece always follows the same pieces, so the last key identifies a value. */
+function digestKey(thread, keys) {
+    return cacheKey(thread, keys.at(-1) ?? "");
+}
+async function digestOf([type, bytes]) {
+    const digest = await crypto.subtle.digest("SHA-256", bytes);
+    return type + String.fromCharCode(...new Uint8Array(digest));
+}
+/** A serializer that encrypts may give other bytes for the same value each time. Then only versions can be compared. */
+async function isRandomized({ serde }, value) {
+    const twice = await Promise.all([serde.dumpsTyped(value), serde.dumpsTyped(value)]);
+    const [first, second] = await Promise.all(twice.map(digestOf));
+    return first !== second;
 }
 /** A serializer that encrypts may call its output JSON too. */
 function jsonText(type, bytes) {

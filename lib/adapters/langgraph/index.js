@@ -9,10 +9,11 @@ import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
 import { ChannelValues } from "./channel-values.js";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.js";
+import { checkHistory } from "./erased-history.js";
 import { matchesFilter } from "./filter.js";
-import { valueOf } from "./layout.js";
 import { Outbox } from "./outbox.js";
-import { CheckpointWriter } from "./writer.js";
+import { snapshotChannels } from "./serialize.js";
+import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, writeEntries } from "./writes.js";
 export class LedgerSaver extends BaseCheckpointSaver {
     #ledger;
@@ -45,7 +46,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
         ]);
         if (entry === undefined)
             return undefined;
-        const stored = (await valueOf(namespace, entry));
+        const stored = await readStored(namespace, entry);
         return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
     }
     async *list(config, options = {}) {
@@ -58,7 +59,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
             for await (const entry of await entriesOf(thread, config)) {
                 if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id))
                     continue;
-                const stored = (await valueOf(thread, entry));
+                const stored = await readStored(thread, entry);
                 if (!matchesFilter(stored.metadata, options.filter ?? {}))
                     continue;
                 yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
@@ -68,11 +69,23 @@ export class LedgerSaver extends BaseCheckpointSaver {
             }
         }
     }
+    /** Throws if a part of the history may be erased. */
+    async getDeltaChannelHistory(options) {
+        const { config, channels } = options;
+        const history = await super.getDeltaChannelHistory(options);
+        // An erasure is recorded before it is carried out, so a check after the read misses none.
+        if (channels.length > 0 && config.configurable?.["thread_id"] !== undefined)
+            await checkHistory(await this.#namespaceOf(config), getCheckpointId(config), channels);
+        return history;
+    }
     async put(config, checkpoint, metadata, newVersions) {
-        const namespace = await this.#namespaceOf(config);
+        const [channels, namespace] = await Promise.all([
+            snapshotChannels(this.serde, checkpoint.channel_values),
+            this.#namespaceOf(config),
+        ]);
         const thread_id = String(config.configurable?.["thread_id"]);
         const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
-        await this.#writer.put(namespace, { whole, parentId: getCheckpointId(config), newVersions });
+        await this.#writer.put(namespace, { whole, channels, parentId: getCheckpointId(config), newVersions });
         return configOf(whole, checkpoint.id);
     }
     async putWrites(config, writes, task, path = "") {

@@ -8,6 +8,7 @@ import type { LedgerEntry } from "../../client/index.js";
 import type { ChannelValues } from "./channel-values.js";
 import { type Namespace, type Thread } from "./layout.js";
 import type { Outbox } from "./outbox.js";
+import { type ChannelSnapshot } from "./serialize.js";
 /** The payload of a checkpoint's entry. */
 export interface Stored {
     readonly thread_id: string;
@@ -18,9 +19,12 @@ export interface Stored {
     /** The keys of the other values, by channel. */
     readonly values: Record<string, readonly string[]>;
 }
+/** Throws for an entry in which an earlier version of the saver has stored the serializer's placeholder. */
+export declare function readStored(thread: Thread, entry: LedgerEntry): Promise<Stored>;
 export interface NewCheckpoint {
-    /** Its checkpoint has all values. */
     readonly whole: Omit<Stored, "values">;
+    /** The values of its checkpoint, as they were when it was handed over. */
+    readonly channels: readonly ChannelSnapshot[];
     /** Empty for none. */
     readonly parentId: string;
     readonly newVersions: ChannelVersions;

@@ -6,8 +6,18 @@
 import { erasureKey } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
-import { checkpointKey, entryOf } from "./layout.js";
+import { checkpointKey, entryOf, valueOf } from "./layout.js";
 import { Recent } from "./recent.js";
+import { serialize } from "./serialize.js";
+/** Throws for an entry in which an earlier version of the saver has stored the serializer's placeholder. */
+export async function readStored(thread, entry) {
+    const stored = await valueOf(thread, entry);
+    if (typeof stored !== "string")
+        return stored;
+    const parentId = entry.metadata["parent"];
+    const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
+    throw new Error(`checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized: ${goBack}call deleteThread`);
+}
 const rememberedMax = 10_000;
 export class CheckpointWriter {
     #outbox;
@@ -70,37 +80,46 @@ export class CheckpointWriter {
             ...(added.parentId === "" ? {} : { parent: added.parentId }),
             ...(newest > id ? { newest } : {}),
         };
-        const entry = entryOf(checkpointKey(namespace), await namespace.serde.dumpsTyped(stored), facts);
+        const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
+        const entry = entryOf(checkpointKey(namespace), serialized, facts);
         const own = await this.#outbox.send(namespace.contextId, [...entries, await idEntry(namespace, id), entry], "now");
         if (id > newest)
             this.#newestIds.set(placeOf(namespace), id);
         this.remember(namespace, own.to, stored);
         return own.from;
     }
-    async #plan(namespace, { whole, parentId, newVersions }, parent) {
-        const { channel_values, channel_versions } = whole.checkpoint;
+    async #plan(namespace, added, parent) {
+        const { whole, newVersions } = added;
         const entries = [];
         const small = [];
         const large = [];
-        for (const pair of Object.entries(channel_values)) {
-            const [channel] = pair;
+        for (const snapshot of added.channels) {
+            const { channel, inline } = snapshot;
             const isNew = Object.hasOwn(newVersions, channel);
-            // A value that is not new comes from an earlier checkpoint. The copy of a first one has no parent.
-            if (!isNew && parentId === "" && whole.metadata.source !== "fork")
+            if (!isNew && hasOnlyNewValues(added))
                 continue;
+            if (inline !== undefined) {
+                small.push([channel, inline.copy]);
+                continue;
+            }
             const earlier = parent?.valueKeys.get(channel) ?? [];
-            const isSame = !isNew && earlier.length > 0 && parent?.versions[channel] === channel_versions[channel];
-            const plan = isSame ? { keys: earlier } : await this.#values.plan(namespace, pair, earlier);
-            if (plan === undefined)
-                small.push(pair);
-            else
-                large.push([channel, plan.keys]);
-            if (plan?.entry !== undefined)
-                entries.push(plan.entry);
+            const hasSameVersion = !isNew && parent?.versions[channel] === whole.checkpoint.channel_versions[channel];
+            const { keys, entry } = await this.#values.plan(namespace, snapshot, earlier, hasSameVersion);
+            large.push([channel, keys]);
+            if (entry !== undefined)
+                entries.push(entry);
         }
         const checkpoint = { ...whole.checkpoint, channel_values: Object.fromEntries(small) };
         return { stored: { ...whole, checkpoint, values: Object.fromEntries(large) }, entries };
     }
+}
+/**
+ * LangGraph's validation suite requires that the input which begins a thread has only the channels of `newVersions`. The input of a
+ * graph is in `__start__`, and is kept like every other checkpoint, so that a copy without `newVersions` is complete.
+ */
+function hasOnlyNewValues({ whole: { metadata }, parentId, channels }) {
+    const isFirstInput = parentId === "" && metadata.source === "input" && metadata.step === -1;
+    return isFirstInput && !channels.some(({ channel }) => channel === "__start__");
 }
 function placeOf({ contextId, name }, checkpointId = "") {
     return `${contextId} ${name} ${checkpointId}`;

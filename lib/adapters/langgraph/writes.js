@@ -6,12 +6,19 @@
  */
 import { compareWritesSortKeys, WRITES_IDX_MAP, } from "@langchain/langgraph-checkpoint";
 import { entryOf, keyOf, randomName, valueOf } from "./layout.js";
+import { serializeChannel } from "./serialize.js";
 export async function writeEntries(namespace, { checkpointId, task, path, writes }) {
     const key = await keyOf("write", namespace, checkpointId);
     const call = `${randomName()}/${writes.length}`;
     return await Promise.all(writes.map(async ([channel, value], at) => {
         const idx = String(Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : at);
-        return entryOf(key, await namespace.serde.dumpsTyped(value), { task, idx, channel, path, call });
+        return entryOf(key, await serializeChannel(namespace.serde, channel, value), {
+            task,
+            idx,
+            channel,
+            path,
+            call,
+        });
     }));
 }
 /** Of writes with one task and index the first counts; of errors, interrupts and the like, whose index is negative, the last. */

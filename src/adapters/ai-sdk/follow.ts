@@ -9,37 +9,61 @@ import { atMost } from "./at-most.ts";
 import { type Chunk, doneEvent } from "./chunks.ts";
 import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from "./stream-log.ts";
 
-export type Ending = Exclude<Change, "running">;
+/** `incomplete`: the beginning of the message that the stream continues is erased. */
+export type Ending = Exclude<Change, "running"> | "incomplete";
+
+/** Yields the batches of a stream, the empty ones too, and returns how it ended. */
+export type Batches = AsyncGenerator<Chunk[], Ending>;
+
+type SilentEnding = "interrupted" | "finished";
 
 /** After an outage of the ledger, a producer needs this long at most to try again. */
 const reconnectMs = 2500;
 
-/** Yields the batches of a stream, the empty ones too, and returns how it ended. */
-export async function* follow(
+export function follow(log: StreamLog, stream: Stream, signal?: AbortSignal): Batches {
+  return batchesIn(log, stream, (ifSilent) =>
+    stream.state === "running"
+      ? liveEntries(log, stream, () => log.change(stream, ifSilent()), signal)
+      : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n }),
+  );
+}
+
+/** Reads a stream that is not the current one. Its last batches may have been stored after the start of the next. */
+export function readEarlier(log: StreamLog, stream: Stream): Batches {
+  const before = stream.state === "running" ? 0n : stream.since + 1n;
+  return batchesIn(log, stream, async function* () {
+    for await (const entry of log.ledger.get(log.contextId, { after: stream.start, before }))
+      if (changeIn(entry, stream) !== "replaced") yield entry;
+  });
+}
+
+/** `entriesOf` is given a function that returns how the stream ends if nothing more arrives. */
+async function* batchesIn(
   log: StreamLog,
   stream: Stream,
-  signal?: AbortSignal,
-): AsyncGenerator<Chunk[], Ending> {
+  entriesOf: (ifSilent: () => SilentEnding) => AsyncIterable<LedgerEntry>,
+): Batches {
   let producer: bigint | undefined = stream.start;
   let count = 0;
-  let ifSilent: "interrupted" | "finished" = "interrupted";
-  const entries =
-    stream.state === "running"
-      ? liveEntries(log, stream, () => log.change(stream, ifSilent), signal)
-      : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n });
-  for await (const entry of entries) {
+  let ifSilent: SilentEnding = "interrupted";
+  // An erased batch shows by the number of the next one, unless it was the last.
+  let mayLackEnd = false;
+  for await (const entry of entriesOf(() => ifSilent)) {
+    if (entry.erased !== undefined && ifSilent !== "finished") mayLackEnd = true;
     const change = changeIn(entry, stream);
+    if (change !== undefined && mayLackEnd) return "deleted";
     if (change === "running") [producer, count] = [entry.sequence, 0];
     else if (change === "interrupted" && entry.sequence < stream.since) producer = undefined;
     else if (change !== undefined) return change;
     if (entry.key !== chunksKey || entry.metadata["producer"] !== String(producer)) continue;
     count += 1;
     if (entry.metadata["batch"] !== String(count)) return "deleted";
+    mayLackEnd = false;
     const batch = await log.ledger.read(log.contextId, entry).json<Chunk[]>();
     if (batch.at(-1) === doneEvent) ifSilent = "finished";
     yield batch;
   }
-  return ifSilent;
+  return mayLackEnd ? "deleted" : ifSilent;
 }
 
 /** Yields entries as they arrive. After a silence it calls `giveUp`, and ends unless that has added an entry. */

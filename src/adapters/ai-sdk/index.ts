@@ -10,9 +10,11 @@ import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
+import { continuedIn, type Message } from "./message.ts";
 import { type MakeStream, produce } from "./produce.ts";
 import { replay } from "./replay.ts";
 import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
+import { followMessage, readAll, startEventOf } from "./whole-message.ts";
 
 export type { Chunk, MakeStream };
 
@@ -25,17 +27,30 @@ export type ResumableStreamOptions = AdapterOptions & {
   readonly onError?: (error: unknown) => void;
 };
 
+export interface RecordOptions {
+  /** The messages of the request. If the answer continues the last one, a replay has that message with its tool outputs and approvals. */
+  readonly messages?: readonly Message[] | undefined;
+}
+
+export interface ResumeOptions {
+  /** The id of the last message that the page has whole. */
+  readonly lastMessageId?: string | null | undefined;
+  /** The number of parts of that message. It shows whether the page lacks a continuation. Text, as in a query, is accepted. */
+  readonly lastPartCount?: number | string | null | undefined;
+}
+
 type Text = ReadableStream<string>;
 
 /** An id names one stream at a time, the newest. So the id of a chat can be used for all its answers. */
 export interface ResumableStreamContext {
   /** Returns a function for the SDK's option `consumeSseStream`. `generation` is aborted when the stream is not wanted any more. */
-  record(id: string, generation?: AbortController): (sse: { stream: Text }) => Promise<void>;
-  /** Answers the SDK's request to resume. An answer that has ended is replayed unless its id is `lastMessageId`, the last that the page has whole. */
-  resumeResponse(
+  record(
     id: string,
-    options?: { readonly lastMessageId?: string | null | undefined },
-  ): Promise<Response>;
+    generation?: AbortController,
+    options?: RecordOptions,
+  ): (sse: { stream: Text }) => Promise<void>;
+  /** Answers the SDK's request to resume. An answer that has ended is replayed unless the page has it whole. */
+  resumeResponse(id: string, options?: ResumeOptions): Promise<Response>;
   /** Ends a running or interrupted stream, from any process. Returns false if there was none. */
   stopStream(id: string): Promise<boolean>;
   /** Adds the rest to an interrupted stream. Of several callers one gets true, and only its `makeRest` is called. */
@@ -49,7 +64,7 @@ export interface ResumableStreamContext {
   contextOf(id: string): Promise<string>;
   /** Starts a stream. It is stored whether or not the returned copy is read. */
   createNewResumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text>;
-  /** Returns null if the stream has ended, and undefined if there is none. */
+  /** Returns null if the stream has ended, and undefined if there is none. Without `skipCharacters`, a continued message is replayed from its beginning. */
   resumeExistingStream(id: string, skipCharacters?: number): Promise<Text | null | undefined>;
   /** Resumes the stream, or starts it if there is none. Returns null if it has ended. */
   resumableStream(id: string, makeStream: MakeStream, skipCharacters?: number): Promise<Text | null>;
@@ -91,13 +106,21 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     waitUntil?.(stored);
     return replay(log, stream, { skipCharacters });
   };
-  const record = async (id: string, source: Text, generation: AbortController | undefined): Promise<void> => {
+  const record = async (
+    id: string,
+    source: Text,
+    generation: AbortController | undefined,
+    continued: Message | null | undefined,
+  ): Promise<void> => {
     const makeStream: MakeStream = (signal) => {
       signal.addEventListener("abort", () => generation?.abort());
       return source;
     };
     try {
-      const started = await inOrder(id, async (log) => ({ log, stream: await log.start(silenceMs) }));
+      const started = await inOrder(id, async (log) => ({
+        log,
+        stream: await log.start(silenceMs, continued),
+      }));
       await produce(started.log, started.stream, makeStream, onError);
     } catch (error) {
       onError(error);
@@ -106,24 +129,24 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   };
   return {
     contextOf,
-    record:
-      (id, generation) =>
-      ({ stream }) => {
-        const stored = record(id, stream, generation);
+    record(id, generation, { messages } = {}) {
+      const continued = messages === undefined ? undefined : continuedIn(messages);
+      return ({ stream }) => {
+        const stored = record(id, stream, generation, continued);
         waitUntil?.(stored);
         return stored;
-      },
-    resumeResponse: async (id, { lastMessageId } = {}) =>
-      await respond(await openSettled(id), lastMessageId ?? undefined),
+      };
+    },
+    resumeResponse: async (id, page = {}) => await respond(await openSettled(id), page),
     stopStream: (id) => inOrder(id, stop),
     continueStream: (id, makeRest) =>
       inOrder(id, async (log) => {
         const stream = await log.current();
         if (stream?.state !== "interrupted") return false;
-        const batches: Chunk[][] = [];
-        for await (const batch of follow(log, stream)) batches.push(batch);
+        const { chunks, ending } = await readAll(followMessage(log, stream));
+        if (ending === "deleted" || ending === "incomplete") return false;
         const continued = await log.change(stream, "running");
-        if (continued !== undefined) run(log, continued, (signal) => makeRest(batches.flat(), signal));
+        if (continued !== undefined) run(log, continued, (signal) => makeRest(chunks, signal));
         return continued !== undefined;
       }),
     deleteStreams: (id) => inOrder(id, erase),
@@ -159,25 +182,30 @@ function isOpen({ state }: Stream): boolean {
 
 async function resume(log: StreamLog, skipCharacters: number | undefined): Promise<Text | null | undefined> {
   const stream = await log.current();
-  return stream && (isOpen(stream) ? replay(log, stream, { skipCharacters }) : null);
+  return (
+    stream &&
+    (isOpen(stream)
+      ? replay(log, stream, { skipCharacters, isWholeMessage: skipCharacters === undefined })
+      : null)
+  );
 }
 
-async function respond(log: StreamLog, lastMessageId: string | undefined): Promise<Response> {
+async function respond(log: StreamLog, page: ResumeOptions): Promise<Response> {
   const stream = await log.current();
-  if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, lastMessageId))))
+  if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, page))))
     return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
-  const text = replay(log, stream, { keepAlive: ":\n\n" });
+  const text = replay(log, stream, { keepAlive: ":\n\n", isWholeMessage: true });
   return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
 }
 
 /** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
-async function isMissed(log: StreamLog, stream: Stream, lastMessageId: string | undefined): Promise<boolean> {
-  if (lastMessageId === undefined) return false;
-  for await (const batch of follow(log, stream))
-    for (const chunk of batch)
-      if (typeof chunk !== "string" && chunk["type"] === "start" && chunk["messageId"] !== undefined)
-        return chunk["messageId"] !== lastMessageId;
-  return false;
+async function isMissed(log: StreamLog, stream: Stream, page: ResumeOptions): Promise<boolean> {
+  if (typeof page.lastMessageId !== "string") return false;
+  const messageId = (await startEventOf(follow(log, stream)))?.["messageId"];
+  if (messageId === undefined) return false;
+  if (messageId !== page.lastMessageId) return true;
+  // The page has the message, but perhaps only as it was before this stream.
+  return Number(page.lastPartCount ?? Infinity) <= (stream.continues?.partCount ?? -1);
 }
 
 async function stop(log: StreamLog): Promise<boolean> {

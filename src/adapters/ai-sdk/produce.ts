@@ -5,13 +5,17 @@
  * @module
  */
 
+import { atMost } from "./at-most.ts";
 import { batchesOf } from "./batches.ts";
+import { type Chunk, doneEvent } from "./chunks.ts";
 import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from "./stream-log.ts";
 
 /** `signal` aborts when the stream is stopped, replaced, deleted or given up by its readers. */
 export type MakeStream = (signal: AbortSignal) => ReadableStream<string> | Promise<ReadableStream<string>>;
 
 const heartbeatsPerSilence = 5;
+/** How long a replaced producer waits for the end of its source. */
+const lastBatchMs = 100;
 
 /** Resolves when the source has ended or is cancelled. */
 export async function produce(
@@ -53,7 +57,8 @@ async function store(
   // A producer that continues a stream has not seen what came before its claim.
   if (stream.since > stream.start && (await log.current())?.since !== stream.since) return stop();
   let [after, count] = [stream.since, 0];
-  for await (const batch of batches) {
+  /** Returns the changes that others have made since the batch before. */
+  const put = async (batch: readonly Chunk[]): Promise<Change[]> => {
     count += 1;
     const metadata = { producer: String(stream.since), batch: String(count) };
     const { sequence } = await ledger.put(contextId, chunksKey, JSON.stringify(batch), { metadata });
@@ -64,9 +69,17 @@ async function store(
         if (change !== undefined) changes.push(change);
       }
     after = sequence;
+    return changes;
+  };
+  for await (const batch of batches) {
+    const changes = await put(batch);
     if (changes.length === 0) continue;
+    // The page can continue a message before the end of this stream is stored. A replay of the message needs that end.
+    const isReplaced = changes.every((change) => change === "replaced");
+    const last = isReplaced ? (await atMost(lastBatchMs, batches.next()))?.value : undefined;
     stop();
-    if (changes.includes("deleted")) await eraseLate(log, sequence);
+    if (last !== undefined && last.at(-1) === doneEvent) changes.push(...(await put(last)));
+    if (changes.includes("deleted")) await eraseLate(log, after);
     return;
   }
   await log.change(stream, "finished");

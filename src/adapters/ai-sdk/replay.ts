@@ -5,23 +5,32 @@
  */
 
 import { doneEvent, textOf } from "./chunks.ts";
-import { follow } from "./follow.ts";
+import { type Batches, type Ending, follow } from "./follow.ts";
 import type { Stream, StreamLog } from "./stream-log.ts";
+import { followMessage } from "./whole-message.ts";
 
 interface ReplayOptions {
   readonly skipCharacters?: number | undefined;
   /** Sent for each heartbeat of the producer. */
   readonly keepAlive?: string;
+  /** True to include the beginning of a message that the stream continues. */
+  readonly isWholeMessage?: boolean;
 }
+
+const errorTexts: Partial<Record<Ending, string>> = {
+  failed: "The answer failed.",
+  interrupted: "The answer was interrupted.",
+  incomplete: "The beginning of the answer is erased.",
+};
 
 /** Makes no call until the stream is read. */
 export function replay(
   log: StreamLog,
   stream: Stream,
-  { skipCharacters = 0, keepAlive = "" }: ReplayOptions,
+  { skipCharacters = 0, keepAlive = "", isWholeMessage = false }: ReplayOptions,
 ): ReadableStream<string> {
   const cancelled = new AbortController();
-  const texts = textsOf(follow(log, stream, cancelled.signal), keepAlive);
+  const texts = textsOf((isWholeMessage ? followMessage : follow)(log, stream, cancelled.signal), keepAlive);
   let skip = skipCharacters;
   return new ReadableStream<string>(
     {
@@ -40,7 +49,7 @@ export function replay(
 }
 
 /** An early end is an event that the SDK's client understands. A failure of any other text is thrown. */
-async function* textsOf(batches: ReturnType<typeof follow>, keepAlive: string): AsyncGenerator<string, void> {
+async function* textsOf(batches: Batches, keepAlive: string): AsyncGenerator<string, void> {
   let isEvents: boolean | undefined;
   let next = await batches.next();
   for (; !next.done; next = await batches.next()) {
@@ -50,9 +59,9 @@ async function* textsOf(batches: ReturnType<typeof follow>, keepAlive: string): 
   }
   const ending = next.value;
   if (ending === "finished") return;
-  const isFailure = ending === "failed" || ending === "interrupted";
-  const errorText = ending === "failed" ? "The answer failed." : "The answer was interrupted.";
+  const errorText = errorTexts[ending];
   if (isEvents !== false)
-    yield textOf(isFailure ? { type: "error", errorText } : { type: "abort", reason: ending }) + doneEvent;
-  else if (isFailure) throw new Error(errorText);
+    yield textOf(errorText === undefined ? { type: "abort", reason: ending } : { type: "error", errorText }) +
+      doneEvent;
+  else if (errorText !== undefined) throw new Error(errorText);
 }

@@ -6,7 +6,8 @@
  */
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
-import { isErasureRecord } from "../erase.ts";
+import { erasedRangeOf, isErasureRecord } from "../erase.ts";
+import type { Message } from "./message.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 
@@ -21,9 +22,21 @@ export interface Stream {
   readonly since: bigint;
   /** After this long without an entry the producer counts as dead. */
   readonly silenceMs: number;
+  /** Null if the stream begins a message, and undefined if the application has not said. */
+  readonly continues?: ContinuedMessage | null;
 }
 
+export interface ContinuedMessage {
+  /** Of the entry that has the message. */
+  readonly sequence: number;
+  readonly partCount: number;
+}
+
+/** The payload of a `start` entry. */
+type Start = Pick<Stream, "silenceMs" | "continues">;
+
 const startKey = "start";
+const messageKey = "message";
 export const chunksKey = "chunks";
 
 const stateKeyOf = (start: bigint): string => `state:${start}`;
@@ -33,7 +46,7 @@ export function changeIn(entry: LedgerEntry, { start }: Stream): Change | undefi
   if (entry.key === startKey) return "replaced";
   if (entry.key === stateKeyOf(start)) return entry.json<Pick<Stream, "state">>().state;
   if (!isErasureRecord(entry)) return undefined;
-  const { from, to } = entry.json<{ from: number; to: number }>();
+  const { from, to } = erasedRangeOf(entry);
   return from <= start && start <= to ? "deleted" : undefined;
 }
 
@@ -56,17 +69,44 @@ export class StreamLog {
 
   async current(): Promise<Stream | undefined> {
     const start = await this.newest(startKey);
-    if (start === undefined) return undefined;
-    const stream = started(start.sequence, start.json<Pick<Stream, "silenceMs">>().silenceMs);
+    return start && (await this.#streamOf(start));
+  }
+
+  /** Yields the streams before this one, the newest first. */
+  async *before({ start }: Stream): AsyncGenerator<Stream, void> {
+    for await (const entry of this.ledger.get(this.contextId, {
+      key: startKey,
+      before: start,
+      newestFirst: true,
+    }))
+      yield await this.#streamOf(entry);
+  }
+
+  /** Returns undefined if the message is erased. */
+  async message({ sequence }: ContinuedMessage): Promise<Message | undefined> {
+    for await (const entry of this.ledger.get(this.contextId, { after: BigInt(sequence - 1), limit: 1 }))
+      if (entry.key === messageKey) return await this.ledger.read(this.contextId, entry).json<Message>();
+    return undefined;
+  }
+
+  async #streamOf(start: LedgerEntry): Promise<Stream> {
+    const stream = started(start.sequence, start.json<Start>());
     const changed = await this.newest(stateKeyOf(stream.start));
     if (changed === undefined) return stream;
     return { ...stream, state: changed.json<Pick<Stream, "state">>().state, since: changed.sequence };
   }
 
-  /** Starts a stream that replaces the current one. */
-  async start(silenceMs: number): Promise<Stream> {
-    const { entry } = await this.ledger.append(this.contextId, startKey, { silenceMs });
-    return started(entry.sequence, silenceMs);
+  /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
+  async start(silenceMs: number, continued?: Message | null): Promise<Stream> {
+    const continues = continued && (await this.#storeMessage(continued));
+    const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
+    const { entry } = await this.ledger.append(this.contextId, startKey, start);
+    return started(entry.sequence, start);
+  }
+
+  async #storeMessage(message: Message): Promise<ContinuedMessage> {
+    const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message));
+    return { sequence: Number(sequence), partCount: message.parts.length };
   }
 
   /** Starts a stream unless there is one. */
@@ -74,7 +114,7 @@ export class StreamLog {
     const latest = await this.latestSequence();
     if ((await this.newest(startKey)) !== undefined) return undefined;
     const start = await this.#claim(latest, startKey, { silenceMs });
-    return start === undefined ? undefined : started(start, silenceMs);
+    return start === undefined ? undefined : started(start, { silenceMs });
   }
 
   /** Returns undefined if another change came first. */
@@ -104,6 +144,6 @@ export class StreamLog {
   }
 }
 
-function started(start: bigint, silenceMs: number): Stream {
-  return { start, state: "running", since: start, silenceMs };
+function started(start: bigint, payload: Start): Stream {
+  return { ...payload, start, state: "running", since: start };
 }

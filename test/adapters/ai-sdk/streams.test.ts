@@ -239,6 +239,8 @@ test("a continuation that throws at once fails its stream, and not the process",
 });
 
 test("mistakes are refused by name", async () => {
+  const messages = [{ id: "a", role: "assistant", content: "text" }] as never;
+  expect(() => streams.record("a", undefined, { messages })).toThrow("give UI messages");
   expect(() => createResumableStreamContext({ url, silenceMs: 5 })).toThrow("silenceMs is 5");
   expect(() => createResumableStreamContext({ url, ...{ keyPrefix: "a" } })).toThrow("give prefix");
   await expect(streams.resumeResponse("")).rejects.toThrow("id is empty");

@@ -1,0 +1,91 @@
+/**
+ * A message of the AI SDK as the events that build it. Only the page's copy of a message has the outputs of tools that ran in the
+ * page, and the answers to approval requests.
+ *
+ * @module
+ */
+/** Returns the message that an answer to these messages continues, or null if the answer is a new message. */
+export function continuedIn(messages) {
+    if (!Array.isArray(messages))
+        throw new TypeError(`messages is of type ${typeof messages}: give the list of messages of the request`);
+    const last = messages.at(-1);
+    if (last?.role !== "assistant")
+        return null;
+    const { id, role, metadata, parts } = last;
+    if (!Array.isArray(parts) || !parts.every((part) => typeof part?.type === "string"))
+        throw new TypeError("the last of messages has no list of parts: give UI messages, not model messages");
+    // The SDK adds to the message while the answer runs.
+    return JSON.parse(JSON.stringify({ id, role, metadata, parts }));
+}
+/** Returns the events between `start` and `finish`. Fields that are undefined are left out when an event is sent. */
+export function eventsOf({ metadata, parts }) {
+    const events = parts.flatMap((part, at) => eventsOfPart(part, `part-${at}`));
+    return metadata === undefined
+        ? events
+        : [{ type: "message-metadata", messageMetadata: metadata }, ...events];
+}
+function eventsOfPart(part, fallbackId) {
+    const { type, id = fallbackId, text, state, providerMetadata, citations } = part;
+    if (type === "step-start")
+        return [{ type: "start-step" }];
+    if (type === "dynamic-tool" || type.startsWith("tool-"))
+        return toolEvents(part);
+    // Files, sources, data and the like are their own events.
+    if (type !== "text" && type !== "reasoning")
+        return [part];
+    return [
+        { type: `${type}-start`, id, providerMetadata },
+        { type: `${type}-delta`, id, delta: text },
+        ...(state === "streaming" ? [] : [{ type: `${type}-end`, id, citations }]),
+    ];
+}
+function toolEvents(part) {
+    return [...inputEvents(part), ...approvalEvents(part), ...outputEvents(part)];
+}
+/** The event `tool-input-available` makes the page run the tool, so a call that has a result gets its input by other events. */
+function inputEvents(part) {
+    const { type, state, toolCallId, input, rawInput, errorText, providerExecuted, title, toolMetadata } = part;
+    const dynamic = type === "dynamic-tool" || undefined;
+    const toolName = dynamic ? part["toolName"] : type.slice("tool-".length);
+    const providerMetadata = part["callProviderMetadata"];
+    const call = { toolCallId, toolName, dynamic, providerExecuted, title, toolMetadata };
+    const start = { type: "tool-input-start", ...call, providerMetadata };
+    switch (state) {
+        case "input-streaming":
+        case "output-available":
+            return [start, { type: "tool-input-delta", toolCallId, inputTextDelta: JSON.stringify(input) ?? "" }];
+        case "output-error":
+            return [start, { type: "tool-input-error", ...call, input: input ?? rawInput ?? null, errorText }];
+        default:
+            return [{ type: "tool-input-available", ...call, providerMetadata, input }];
+    }
+}
+function approvalEvents({ toolCallId, approval }) {
+    if (typeof approval !== "object" || approval === null)
+        return [];
+    const { id: approvalId, approved, reason, descriptor, requestReason, ...rest } = approval;
+    const request = {
+        ...rest,
+        type: "tool-approval-request",
+        toolCallId,
+        approvalId,
+        approvalDescriptor: descriptor,
+        reason: requestReason,
+    };
+    return approved === undefined
+        ? [request]
+        : [request, { type: "tool-approval-response", approvalId, approved, reason }];
+}
+function outputEvents(part) {
+    const { state, toolCallId, output = null, errorText, preliminary, resultProviderMetadata: providerMetadata, } = part;
+    switch (state) {
+        case "output-available":
+            return [{ type: "tool-output-available", toolCallId, output, preliminary, providerMetadata }];
+        case "output-error":
+            return [{ type: "tool-output-error", toolCallId, errorText, providerMetadata }];
+        case "output-denied":
+            return [{ type: "tool-output-denied", toolCallId }];
+        default:
+            return [];
+    }
+}

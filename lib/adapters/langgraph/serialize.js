@@ -1,0 +1,50 @@
+/**
+ * Serializes values, and refuses those that cannot be. For a BigInt or a `toJSON` that throws, LangGraph's serializer does not fail:
+ * it returns a placeholder text instead of the whole value.
+ *
+ * @module
+ */
+const inlineBytesMax = 256;
+const placeholder = "[unable to serialize, circular reference is too complex to analyze]";
+const placeholderBytes = new TextEncoder().encode(JSON.stringify(placeholder));
+/** Throws a TypeError that begins with `subject` if the value cannot be serialized. */
+export async function serialize(serde, subject, value) {
+    // The serializer returns a Uint8Array itself, not a copy.
+    const given = value instanceof Uint8Array ? new Uint8Array(value) : value;
+    let serialized;
+    try {
+        serialized = await serde.dumpsTyped(given);
+    }
+    catch (cause) {
+        throw new TypeError(`${subject} cannot be serialized: ${String(cause)}`, { cause });
+    }
+    const [type, bytes] = serialized;
+    if (isPlaceholder(bytes) && value !== placeholder)
+        throw new TypeError(`${subject} cannot be serialized: it has a BigInt, or a toJSON or getter that throws; convert that value, or give LedgerSaver a serde for it`);
+    // JSON leaves out a function or a symbol, and an empty text could not be read.
+    return type === "json" && bytes.length === 0 ? await serde.dumpsTyped(undefined) : serialized;
+}
+export function serializeChannel(serde, channel, value) {
+    return serialize(serde, `the value of channel ${JSON.stringify(channel)}`, value);
+}
+/** Hands all values to the serializer before it returns. */
+export function snapshotChannels(serde, values) {
+    return Promise.all(Object.entries(values).map(async ([channel, value]) => {
+        const serialized = await serializeChannel(serde, channel, value);
+        return { channel, value, serialized, inline: await inlineCopyOf(serde, serialized) };
+    }));
+}
+async function inlineCopyOf(serde, [type, bytes]) {
+    if (type !== "json" || bytes.length > inlineBytesMax)
+        return undefined;
+    try {
+        return { copy: await serde.loadsTyped(type, bytes) };
+    }
+    catch {
+        // This process cannot load the value. Like a large one, it gets an entry of its own.
+        return undefined;
+    }
+}
+function isPlaceholder(bytes) {
+    return bytes.length === placeholderBytes.length && bytes.every((byte, at) => byte === placeholderBytes[at]);
+}
