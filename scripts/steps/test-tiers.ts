@@ -27,6 +27,7 @@ const longFolders = [
 const longFiles = [
   "access/tokens",
   "adapters/ai-sdk/browser",
+  "adapters/ai-sdk/edge",
   "adapters/langgraph/example",
   "adapters/langgraph/saver",
   "adapters/langgraph/validation",
