@@ -142,7 +142,8 @@ export async function restoreBackup(
   const signedIn = await fillStore({ backup, store, hasher, progress });
   const removals: AppliedRemovals[] = [];
   for (const source of sources) removals.push(await applyRemovals(source, store, hasher, progress));
-  const knownUntilMs = Math.max(Number(takenAtMs), ...sources.map((source) => source.knownUntilMs));
+  const wholeSources = sources.filter((_, index) => removals[index]?.unreadable.length === 0);
+  const knownUntilMs = Math.max(Number(takenAtMs), ...wholeSources.map((source) => source.knownUntilMs));
   const current = Math.max(signedIn, (await store.signedHead(nodeLogId))?.generation ?? 0);
   const generation = await restoredGeneration(current, beganMs, Number(takenAtMs));
   // Every context is in the generation of the log of logs at least.

@@ -178,6 +178,15 @@ describe("a damaged source", () => {
       { kind: "unreadable", problem: `${name} is damaged or missing` },
     ]);
   });
+
+  test("that is a backup fails if a later backup has replaced its pieces", async () => {
+    using server = await memoryServer();
+    await server.take();
+    const source = await backupSource(server.place, [], hasher);
+    await erase(server.ledger, "c", 1);
+    await server.take();
+    await expect(Array.fromAsync(source.removals)).rejects.toThrow("run the command again");
+  });
 });
 
 describe("a list", () => {
