@@ -60,7 +60,7 @@ export class RefusalTrail {
     const scope = reason === "SCOPE_MISSING" ? String(value) : undefined;
     const record = { id, name, count, reason, scope };
     const append = (): Promise<void> => appendRecord(this.#ledger, "refused", record, serverAuthor);
-    this.#charges.spendOnRecord(caller, jsonBytes(record), append).catch((error: unknown) => {
+    this.#charges.spendOnRecord(caller, jsonBytes(record), append, "refusal").catch((error: unknown) => {
       if (!(error instanceof LedgerError && error.facts.reason === "QUOTA_EXCEEDED")) tally.count += count;
     });
   }

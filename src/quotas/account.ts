@@ -123,7 +123,7 @@ export class Account<Kind extends Total = Total> {
     const name = unit === "overhead" ? "bytes of overhead" : unit;
     const text = `${this.#label} is limited to ${limit} ${name} in total, and ${cost[unit]} more would make ${value}`;
     const isLasting = unit === "overhead" || unit === "contexts";
-    const remedy = `waiting does not help, nor does erasure: ask the operator to raise the limit ${unit}`;
+    const remedy = `waiting does not help, nor does erasure: ask the operator to raise the limit ${unit}, or for a new token if that limit was issued with yours`;
     return refused("QUOTA_EXCEEDED", text, { field: unit, value, limit, ...(isLasting && { remedy }) });
   }
 

@@ -82,16 +82,23 @@ export class Accounts {
   }
 
   /** Returns the accounts that pay for the records which the server stores for a caller, the narrowest first. */
-  ofRecords(caller: Caller): readonly Account[] {
+  ofRecords(caller: Caller): readonly Account<TokenTotal>[] {
     const targets = new Set(ownScopes(caller).flatMap(({ id, isPrefix }) => this.#targetsOf(id, isPrefix)));
     // The same order for all callers, as in `of`.
     const ofPrefixes = [...targets].sort().flatMap((target) => this.#ofPrefixRecords(target) ?? []);
     return [...this.#ofTokens(caller), ...ofPrefixes].filter(({ quota }) => quota.overhead !== undefined);
   }
 
+  /** Recorded refusals have accounts of their own: whoever holds a revoked token must not use up the room of that token's maker. */
+  ofRefusals(caller: Caller): readonly Account[] {
+    return this.ofRecords(caller).map(({ total: { id }, quota: { overhead = 0 } }) =>
+      this.#claiming(`refusals/${id}`, id, "the refusals of", () => ({ overhead })),
+    );
+  }
+
   /** Returns the accounts that pay for the claims of one of a caller's accounts. The claims of an operator's token are few. */
   ofClaims(caller: Caller, claiming: Account): readonly Account[] {
-    const tokens = this.#ofTokens(caller);
+    const tokens: readonly Account[] = this.#ofTokens(caller);
     const position = tokens.indexOf(claiming);
     if (position < 0) return none;
     const narrower = tokens.slice(0, position + 1);
@@ -102,7 +109,7 @@ export class Accounts {
   }
 
   #find(caller: Caller, contextId: string): readonly Account[] {
-    const found = this.#ofTokens(caller);
+    const found: Account[] = this.#ofTokens(caller);
     for (const target of this.#targetsOf(contextId, false)) {
       const account = this.#prefixes.get(target);
       if (account !== undefined) found.push(account);
@@ -110,9 +117,9 @@ export class Accounts {
     return found;
   }
 
-  #ofTokens(caller: Caller): Account[] {
-    const found: Account[] = [];
-    const add = (account: Account | undefined): void => {
+  #ofTokens(caller: Caller): Account<TokenTotal>[] {
+    const found: Account<TokenTotal>[] = [];
+    const add = (account: Account<TokenTotal> | undefined): void => {
       if (account !== undefined && !found.includes(account)) found.push(account);
     };
     // On a caller that makes tokens, the default for each would become a limit for all of them together.
@@ -148,7 +155,7 @@ export class Accounts {
     await Promise.all(idle.map(({ account }) => account.total.giveBack()));
   }
 
-  #ofToken({ id, name, quota }: Tenant, takesDefault: boolean): Account | undefined {
+  #ofToken({ id, name, quota }: Tenant, takesDefault: boolean): Account<TokenTotal> | undefined {
     const rules = this.#tokenRules;
     const ruled = rules.get(id) ?? rules.get(name) ?? (takesDefault ? rules.get("*") : undefined);
     if (quota === undefined && ruled === undefined) return undefined;
@@ -156,7 +163,7 @@ export class Accounts {
   }
 
   /** Records are in none of the contexts of a prefix, so they have an account of their own with the same limit. */
-  #ofPrefixRecords(target: string): Account | undefined {
+  #ofPrefixRecords(target: string): Account<TokenTotal> | undefined {
     const overhead = this.#prefixes.get(target)?.quota.overhead;
     if (overhead === undefined) return undefined;
     const id = `prefix/${hex(this.#hasher.sha256(encodeUtf8(target)).subarray(0, 16))}`;
@@ -164,7 +171,7 @@ export class Accounts {
   }
 
   /** Returns the account that is kept in the claims of `id`. `quotaNow` is asked again when the rules have changed. */
-  #claiming(id: string, name: string, kind: string, quotaNow: () => Quota): Account {
+  #claiming(id: string, name: string, kind: string, quotaNow: () => Quota): Account<TokenTotal> {
     let known = this.#tokens.get(id);
     if (known === undefined) {
       known = {

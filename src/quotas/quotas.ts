@@ -134,8 +134,14 @@ export class Quotas implements RecordCharges {
     }
   }
 
-  spendOnRecord<Result>(caller: Caller, bytes: number, run: () => Promise<Result>): Promise<Result> {
-    const payer = { caller, accounts: this.accounts.ofRecords(caller) };
+  spendOnRecord<Result>(
+    caller: Caller,
+    bytes: number,
+    run: () => Promise<Result>,
+    kind?: "refusal",
+  ): Promise<Result> {
+    const accounts = kind === "refusal" ? this.accounts.ofRefusals(caller) : this.accounts.ofRecords(caller);
+    const payer = { caller, accounts };
     return this.#spend(payer, ...fixedWrite(recordCost(bytes), run));
   }
 

@@ -40,6 +40,7 @@ interface Claim extends Amount {
 }
 
 export class TokenTotal implements Total {
+  readonly id: string;
   readonly #contextId: string;
   readonly #ledger: Pick<LedgerApi, "append" | "get">;
   readonly #reader: OwnContextReader;
@@ -50,6 +51,7 @@ export class TokenTotal implements Total {
   #returning: Promise<unknown> = Promise.resolve();
 
   constructor(tokenId: string, ledger: Pick<LedgerApi, "append" | "get">) {
+    this.id = tokenId;
     this.#contextId = `${usagePrefix}${tokenId}`;
     this.#ledger = ledger;
     this.#reader = new OwnContextReader(ledger, this.#contextId);

@@ -98,7 +98,7 @@ test("at its limit a tenant can revoke at once, and not with a time", async () =
   expect((await issuer.revoke(pass, id, 0, true)).state).toBe("revoked");
 });
 
-test("refusals are recorded only while the limit has room", async () => {
+test("refusals are recorded only while their limit has room, and take none from appends", async () => {
   const { world, token } = await tenantWorld([], "overhead=1000");
   const trail = new RefusalTrail(world.ledger, world.clock, world.quotas);
   for (let minute = 0; minute < 10; minute += 1) {
@@ -106,6 +106,7 @@ test("refusals are recorded only while the limit has room", async () => {
     await world.clock.advance(60_000);
   }
   expect([await sizeOf(world, accessContextId), trail.byReason.get("TOKEN_REVOKED")]).toEqual([1 + 3, 10]);
+  expect(await world.append("a/1", token)).toBe("allowed");
 });
 
 test.each([
