@@ -87,7 +87,10 @@ test("get --since finds the entries of a time", async () => {
   const date = new Date(Number(BigInt(second) / 1_000_000n)).toISOString();
   expect((await cli(["get", "times", "--since", date, "--format", "raw"])).out).toEndWith("23");
   expect((await cli(["get", "times", "--since", "1h", "--format", "raw"])).out).toBe("123");
-  expect((await cli(["get", "times", "--since", "0s", "--format", "raw"])).out).toBe("");
+  expect(await cli(["get", "times", "--since", "0s", "--format", "raw"])).toMatchObject({
+    out: "",
+    err: expect.stringContaining("has no entries since"),
+  });
 });
 
 test.each([[["get", "demo", "--\u{1b}[2J"]], [["\u{1b}[2J"]], [["get", "\u{1b}[2J"]]])(

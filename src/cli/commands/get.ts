@@ -3,10 +3,12 @@ import { parseTime, timeAdvice } from "../../core/time-text.ts";
 import { sequenceBefore } from "../../core/windows-from-end.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
+import { latestSequence, notify } from "../notices.ts";
 import { count, sequence } from "../options.ts";
 import { exactOption, type ExactOptions, refusePattern } from "../patterns.ts";
 import { addEntryOptions, chosenFormat, type EntryOptions, printRange } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import { escapeText } from "../text.ts";
 
 interface GetOptions extends SessionOptions, EntryOptions, ExactOptions {
   readonly after: bigint;
@@ -74,6 +76,14 @@ async function getEntries(session: Session, contextId: string, options: GetOptio
   const after = start > options.after ? start : options.after;
   const range = { contextId, key, after, before, limit, newestFirst };
   await printRange(session, range, chosenFormat(options));
+  if (
+    timeNs !== undefined &&
+    start > 0n &&
+    start === (await latestSequence(session.client, contextId, session.signal))
+  ) {
+    const time = new Date(Number(timeNs / 1_000_000n)).toISOString();
+    await notify(session, "empty", `context ${escapeText(contextId)} has no entries since ${time}`);
+  }
 }
 
 /** Returns the newest sequence before a time. */

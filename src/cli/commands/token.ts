@@ -49,7 +49,7 @@ export function tokenCommand(io: CliIo): Command {
     )
     .option(
       "--limit <NAME=N>",
-      "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M or bytes=10GiB; repeatable",
+      "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M, bytes=10GiB, contexts=1000 or overhead=1GiB; repeatable",
       collect,
     )
     .option("--in <TIME>", "revoke: after this time instead of now", seconds)
