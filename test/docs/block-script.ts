@@ -23,6 +23,11 @@ export function startsServer({ language, text, first }: CodeBlock): boolean {
   return /^(?:npx )?converge-ledger serve\b/m.test(`${first}${language === "sh" ? text : ""}`);
 }
 
+/** Tells if a block runs a command that needs the server stopped. */
+export function needsStoppedServer({ text }: CodeBlock): boolean {
+  return /^converge-ledger keygen [^#\n]*--restored/m.test(text);
+}
+
 const python = await pythonWith("json, urllib.request");
 const grpcPython = await pythonWith("grpc, google.protobuf");
 
@@ -31,7 +36,7 @@ export function lacks({ language, text }: CodeBlock): string | undefined {
   const needed = [
     ...(language === "js" || /^npx /m.test(text) ? ["node"] : []),
     ...(/^sh \S*check\.sh /m.test(text) ? ["go", "sha256sum"] : []),
-    ...["curl", "jq", "protoc"].filter((name) => new RegExp(`^(?:.*\\| )?${name} `, "m").test(text)),
+    ...["curl", "jq", "protoc"].filter((name) => new RegExp(`(?:^|\\| |\\$\\()${name} `, "m").test(text)),
   ];
   if (language === "python" && python === undefined) return "python3";
   if (/^import grpc$/m.test(text) && (grpcPython === undefined || Bun.which("protoc") === null))

@@ -50,7 +50,7 @@ test("only these examples are not run", () => {
     "README.md: installs and builds the project",
     "README.md: test/package installs the package",
     "README.md: these are the project's own builds, tests and benchmarks",
-    "docs/ai-sdk.md: needs React; test/adapters/ai-sdk runs the same in a browser without it",
+    "docs/ai-sdk.md: needs React; test/adapters/ai-sdk/browser.test.ts runs this block in a browser",
     "docs/api.md: installs packages from PyPI",
     "docs/benchmarks.md: takes hours",
     "docs/client.md: test/package installs the package",

@@ -6,7 +6,7 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { linkPackages } from "../support/linked-packages.ts";
 import { until, within } from "../support/until.ts";
 import type { CodeBlock } from "./code-blocks.ts";
-import { commandOf, scriptOf, startsServer } from "./block-script.ts";
+import { commandOf, needsStoppedServer, scriptOf, startsServer } from "./block-script.ts";
 
 const blockTimeoutMs = 60_000;
 
@@ -50,7 +50,7 @@ export async function openPageFolder(): Promise<PageFolder> {
 
   const run = async (block: CodeBlock): Promise<void> => {
     // A reader has one server at an address, too.
-    if (startsServer(block)) await stop();
+    if (startsServer(block) || needsStoppedServer(block)) await stop();
     const command = await commandOf(block, imports, async (name, text) => {
       await Bun.write(`${path}/${name}`, atPorts(text, ports));
     });
