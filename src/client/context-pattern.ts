@@ -9,7 +9,7 @@ import { readFailure } from "./failure.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 
 interface Connection {
-  readonly client: LedgerClient;
+  readonly client: Pick<LedgerClient, "describe" | "list">;
   readonly signal: AbortSignal;
 }
 
