@@ -20,8 +20,8 @@ test("a server is not ready before its first token exists, however long that tak
   await asked.promise;
   const during = await status();
   // The start does not wait for the token for ever.
-  await using _server = await starting;
-  expect([during, await status()]).toEqual([503, 503]);
+  await using running = await starting;
+  expect([running.url, during, await status()]).toEqual([`http://${http}`, 503, 503]);
   released.resolve();
   await until("the server is ready", async () => (await status()) === 200);
 });
