@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { TreeGrowth } from "../proofs/merkle/grow-trees.ts";
+
 /** The durable state of one context: its last entry, and what the next append needs. */
 export interface Head {
   /** The internal log whose rows are this context's entries. */
@@ -191,6 +193,59 @@ export interface ListRange {
   readonly withErased?: boolean;
 }
 
+/** Contexts by the `appendedAtNs` of their heads, then by their ids, both descending. */
+export interface LastChangedRange {
+  readonly prefix: string;
+  /** Exclusive; undefined for the first page. */
+  readonly before: { readonly appendedAtNs: bigint; readonly contextId: string } | undefined;
+  readonly limit: number;
+}
+
+/** A context that has grown since the log of logs had a leaf of it. */
+export interface UnloggedContext extends StoredContext {
+  /** Its tree at the size of `head`, if the store has that without reading entries. */
+  readonly tree?: TreeGrowth;
+  /** Of its signed head, 0 if it has none; undefined if the store does not say. */
+  readonly generation?: number;
+}
+
+/**
+ * The order in which heads have moved, over all contexts but the log of logs. Each entry has one position, from 1 on without gaps, and
+ * keeps it. No reader sees a position before all lower ones, nor before `head` covers its entry.
+ */
+export interface CommitOrder {
+  /** Random. A restored or copied ledger has another order, with another id. */
+  readonly id: Uint8Array;
+  /** The newest position; 0 if there is none. */
+  readonly end: number;
+}
+
+/**
+ * Entries `after + 1` to `through` of a context, whose positions are consecutive and end at `position`. With `through < after` it is
+ * a {@link Removal} that left `through` entries, and takes one position. A later read may return a change joined with those that follow.
+ */
+export interface OrderedChange {
+  readonly position: number;
+  readonly contextId: string;
+  readonly after: number;
+  readonly through: number;
+}
+
+export interface ChangeRange {
+  /** A position, exclusive. The first change is returned whole, even if it begins earlier. */
+  readonly after: number;
+  readonly prefix: string;
+  readonly limit: number;
+}
+
+export interface ChangePage {
+  readonly changes: readonly OrderedChange[];
+  /** The next page begins after this position. The work for a page is bounded, so one without changes need not be the last. */
+  readonly searched: number;
+  /** {@link CommitOrder.end}. */
+  readonly end: number;
+}
+
 export interface Totals {
   readonly contexts: number;
   readonly entries: number;
@@ -258,6 +313,9 @@ export interface Store {
   findByIds(log: number, ids: readonly string[]): Promise<Map<string, StoredEntry>>;
   /** Returns contexts in the byte order of their ids. */
   list(range: ListRange): Promise<StoredContext[]>;
+  lastChanged(range: LastChangedRange): Promise<StoredContext[]>;
+  order(): Promise<CommitOrder>;
+  changes(range: ChangeRange): Promise<ChangePage>;
   totals(): Promise<Totals>;
   /**
    * Returns the packed content hashes of at most `count` rows of one log from sequence `first` on, committed or
@@ -269,8 +327,8 @@ export interface Store {
   /** Returns whether two rows of one log have the same findable id; looks at a bounded number from `after` on. */
   repeatedId(log: number, after: string): Promise<RepeatedId>;
   signedHead(contextId: string): Promise<SignedHead | undefined>;
-  /** Returns contexts that have grown since the log of logs had a leaf of them, in the byte order of their ids. */
-  unlogged(limit: number, startAfter?: string): Promise<StoredContext[]>;
+  /** Returns them in an order of the engine's choice; `after` is the last of the page before. */
+  unlogged(limit: number, after?: StoredContext): Promise<UnloggedContext[]>;
   /** Returns at most `limit` entries that are marked as damaged. */
   damaged(limit: number): Promise<{ readonly log: number; readonly sequence: number }[]>;
   /** Returns 16 random bytes that were chosen when the ledger was made. */

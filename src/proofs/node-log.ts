@@ -156,12 +156,12 @@ export class NodeLog {
     this.#updatedMs = clock.monotonicMs();
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
-    // One pass in the order of the ids: a context that grows again meanwhile waits for the next update.
-    for (let startAfter: string | undefined = nodeLogId; startAfter !== undefined;) {
-      const after: string = startAfter;
+    // One pass: a context that grows again meanwhile waits for the next update.
+    let after: GrownContext | undefined;
+    do {
       const grown = await this.#add(state, () => store.unlogged(limits.loggedContextsMax, after));
-      startAfter = grown[limits.loggedContextsMax - 1]?.contextId;
-    }
+      after = grown[limits.loggedContextsMax - 1];
+    } while (after !== undefined);
   }
 
   /** Writes the leaves of the contexts that `find` returns, and returns those. */

@@ -17,6 +17,7 @@ import {
   type Removal,
   StoreError,
 } from "../ledger/store-port.ts";
+import { OrderWriter } from "./commit-order.ts";
 import { EntryWriter } from "./entries/entry-writer.ts";
 import type { Block } from "./entries/frame.ts";
 import { ErasureWriter } from "./erasure-tables.ts";
@@ -53,6 +54,7 @@ export class CommitWriter {
   readonly #sql: Statements;
   readonly #entries: EntryWriter;
   readonly #totals: TotalsWriter;
+  readonly #order: OrderWriter;
   readonly #facts: FactsWriter;
   readonly #erasures: ErasureWriter;
   readonly #tables: TablesWriter | undefined;
@@ -70,6 +72,7 @@ export class CommitWriter {
     this.#totals = new TotalsWriter(db);
     this.#entries = new EntryWriter(db);
     this.#sql = prepareAll(db);
+    this.#order = new OrderWriter(db);
     this.#facts = new FactsWriter(db);
     this.#erasures = new ErasureWriter(db, this.#entries);
     this.#tables = createTables?.(db);
@@ -100,6 +103,9 @@ export class CommitWriter {
         return { kind: "head-moved", contextId: typeof moved === "string" ? moved : decodeUtf8(moved) };
       }
       const plan = this.#staged.plan(blocks, heads, (log) => this.#latestOf(log), extras);
+      for (const { contextId, from, to } of removals)
+        this.#order.add(encodeUtf8(contextId), from.latest, to?.latest ?? 0);
+      for (const { id, from, to } of heads) this.#order.add(id, from?.latest ?? 0, to.latest);
       this.#write(blocks, plan);
       this.#facts.write(extras, (log) => this.#lastOf(log, plan));
       for (const what of also) {
@@ -172,6 +178,7 @@ export class CommitWriter {
   finalize(): void {
     this.#entries.finalize();
     this.#totals.finalize();
+    this.#order.finalize();
     this.#facts.finalize();
     this.#erasures.finalize();
     this.#tables?.finalize();
@@ -309,6 +316,7 @@ export class CommitWriter {
 
   /** SQLite has already rolled back after some errors; a second one would throw. */
   #rollback(): void {
+    this.#order.rolledBack();
     if (this.#db.inTransaction) this.#sql.rollback.run();
   }
 }

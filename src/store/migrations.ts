@@ -13,6 +13,7 @@ import replicasSql from "./migrations/0004-replicas.sql" with { type: "text" };
 import soleCopiesSql from "./migrations/0005-sole-copies.sql" with { type: "text" };
 import erasureSql from "./migrations/0006-erasure.sql" with { type: "text" };
 import blocksSql from "./migrations/0007-blocks.sql" with { type: "text" };
+import heapSql from "./migrations/0008-heap.sql" with { type: "text" };
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 
 export interface Migration {
@@ -30,6 +31,7 @@ export const migrations: readonly Migration[] = [
   { version: 5, name: "sole-copies", sql: soleCopiesSql },
   { version: 6, name: "erasure", sql: erasureSql },
   { version: 7, name: "blocks", sql: blocksSql },
+  { version: 8, name: "heap", sql: heapSql },
 ];
 
 /** Marks the file as a ledger: "CLgr". */

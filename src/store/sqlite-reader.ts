@@ -7,7 +7,12 @@
 import { Database, type SQLQueryBindings, type Statement } from "bun:sqlite";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import {
+  type ChangePage,
+  type ChangeRange,
+  type CommitOrder,
   type Erased,
+  type LastChangedRange,
+  type StoredContext,
   type Head,
   type ListRange,
   type PendingErasure,
@@ -17,6 +22,8 @@ import {
   StoreError,
   type Totals,
 } from "../ledger/store-port.ts";
+import { OrderReader } from "./commit-order.ts";
+import { endOfPrefix } from "./end-of-prefix.ts";
 import { EntryReader } from "./entries/entry-reader.ts";
 import { hasBlocks } from "./entries/stored-block.ts";
 import { type FactRead, factReads, FactsReader } from "./facts.ts";
@@ -34,6 +41,7 @@ export class SqliteReader {
   readonly #facts: FactsReader;
   readonly #queries = new Map<string, Statement<unknown, SQLQueryBindings[]>>();
   readonly #hasBusyLog: boolean;
+  #order: OrderReader | undefined;
   #closed = false;
 
   /**
@@ -119,6 +127,27 @@ export class SqliteReader {
     });
   }
 
+  lastChanged({ prefix, before, limit }: LastChangedRange): StoredContext[] {
+    const sql = `SELECT id, ${headColumns} FROM context WHERE id <> x'' AND id >= ? AND id < ? AND (appended_at_ns, id) < (?, ?)
+      ORDER BY appended_at_ns DESC, id DESC LIMIT ?`;
+    const low = encodeUtf8(prefix);
+    const bound =
+      before === undefined
+        ? [2n ** 63n - 1n, Uint8Array.of(255)]
+        : [before.appendedAtNs, encodeUtf8(before.contextId)];
+    return this.query("list contexts", sql, low, endOfPrefix(low), ...bound, limit).map(toContext);
+  }
+
+  order(): CommitOrder {
+    return this.#reading("read the commit order", () => (this.#order ??= new OrderReader(this.#db)).order());
+  }
+
+  changes(range: ChangeRange): ChangePage {
+    return this.#inSnapshot("read the commit order", () =>
+      (this.#order ??= new OrderReader(this.#db)).changes(range),
+    );
+  }
+
   totals(): Totals {
     return this.#reading("read the totals", () => {
       const read = (sql: string): unknown[] | undefined => this.#prepared(sql).values()[0];
@@ -159,6 +188,7 @@ export class SqliteReader {
     if (this.#closed) return;
     this.#closed = true;
     this.#facts.finalize();
+    this.#order?.finalize();
     this.#entries.finalize();
     for (const statement of [...Object.values(this.#sql), ...this.#queries.values()]) statement.finalize();
     this.#db.close();
@@ -219,15 +249,6 @@ export function toErased(rows: readonly (readonly unknown[])[]): Map<number, Era
   return new Map(
     rows.map(([log, bytes, hiddenAt]) => [Number(log), { bytes: Number(bytes), hiddenAt: Number(hiddenAt) }]),
   );
-}
-
-/** Returns the first bytes after every id that begins with `prefix`. 0xff begins no UTF-8 text. */
-export function endOfPrefix(prefix: Uint8Array): Uint8Array {
-  const end = prefix.slice();
-  const last = end.at(-1);
-  if (last === undefined) return new Uint8Array([0xff]);
-  end[end.length - 1] = last + 1;
-  return end;
 }
 
 /** Prepared when they are needed: the commands for keys read files that do not have these tables yet. */

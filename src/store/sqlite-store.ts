@@ -83,6 +83,9 @@ type Reads = Pick<
   | "read"
   | "findByIds"
   | "list"
+  | "lastChanged"
+  | "order"
+  | "changes"
   | "totals"
   | "contentHashes"
   | "repeatedId"
@@ -107,7 +110,10 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     repeatedId: (log, after) => read((reader) => reader.repeatedId(log, after)),
     list: (range) => read((reader) => reader.list(range)),
     totals: () => read((reader) => reader.totals()),
-    unlogged: (limit, startAfter = "") => read((reader) => reader.unlogged(limit, startAfter)),
+    unlogged: (limit, after) => read((reader) => reader.unlogged(limit, after?.contextId ?? "")),
+    lastChanged: (range) => read((reader) => reader.lastChanged(range)),
+    order: () => read((reader) => reader.order()),
+    changes: (range) => read((reader) => reader.changes(range)),
     pendingErasures: (after, limit) => read((reader) => reader.pendingErasures(after, limit)),
     erased: (logs) => read((reader) => reader.erased(logs)),
     inheritedAccess: () => read((reader) => reader.inheritedAccess()),

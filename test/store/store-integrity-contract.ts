@@ -181,7 +181,7 @@ export function testStoreIntegrity(withStore: WithStore, hasOtherWriters: boolea
         for (const id of ["b", "a\u{10000}", "a\uFFFD", "a"]) heads.set(id, await append(store, id, 2));
         const wanted = ["a", "a\uFFFD", "a\u{10000}", "b"];
         const found = await store.unlogged(10);
-        expect(await store.unlogged(10, found[0]?.contextId)).toEqual(found.slice(1));
+        expect(await store.unlogged(10, found[0])).toEqual(found.slice(1));
         expect(found.map(({ contextId }) => contextId)).toEqual(wanted);
         expect(found.map(({ head }) => head)).toEqual(wanted.map((id) => heads.get(id) as Head));
         expect(await idsOf(store, 3)).toEqual(wanted.slice(0, 3));

@@ -1,5 +1,7 @@
 import {
+  type ChangePage,
   type Commit,
+  type CommitOrder,
   type CommitOutcome,
   type Compacted,
   type Erased,
@@ -10,10 +12,12 @@ import {
   type ReadRange,
   type RepeatedId,
   type SignedHead,
+  type StoredContext,
   type StoredEntry,
   StoreError,
   type StoreFailure,
   type Totals,
+  type UnloggedContext,
 } from "../../src/ledger/store-port.ts";
 import type { LastingStore } from "../../src/store/replaceable-store.ts";
 import { createMemoryStore } from "./memory-store.ts";
@@ -134,12 +138,24 @@ export class FaultyStore implements LastingStore {
     return this.#inner.signedHead(contextId);
   }
 
-  async unlogged(
-    limit: number,
-    startAfter?: string,
-  ): Promise<{ readonly contextId: string; readonly head: Head }[]> {
+  async unlogged(...range: Parameters<LastingStore["unlogged"]>): Promise<UnloggedContext[]> {
     this.#checkRead();
-    return this.#inner.unlogged(limit, startAfter);
+    return this.#inner.unlogged(...range);
+  }
+
+  async lastChanged(...range: Parameters<LastingStore["lastChanged"]>): Promise<StoredContext[]> {
+    this.#checkRead();
+    return this.#inner.lastChanged(...range);
+  }
+
+  async changes(...range: Parameters<LastingStore["changes"]>): Promise<ChangePage> {
+    this.#checkRead();
+    return this.#inner.changes(...range);
+  }
+
+  async order(): Promise<CommitOrder> {
+    this.#checkRead();
+    return this.#inner.order();
   }
 
   async damaged(limit: number): Promise<{ readonly log: number; readonly sequence: number }[]> {

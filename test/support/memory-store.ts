@@ -24,7 +24,7 @@ export function createMemoryStore(
 ): LastingStore {
   const db = Database.deserialize(emptyLedger(), { safeIntegers: true, strict: true });
   db.run("PRAGMA synchronous = OFF");
-  db.run("UPDATE node SET id = ?", [nodeId]);
+  db.run("UPDATE node SET id = ?, order_id = randomblob(8)", [nodeId]);
   const writer = new CommitWriter(db, createTables);
   const reader = new SqliteReader(db);
   let next = writer.nextLog;

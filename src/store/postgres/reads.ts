@@ -8,7 +8,8 @@ import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../../ledger/store-port.ts";
 import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
 import { toLengths } from "../page-reader.ts";
-import { endOfPrefix, headColumns, toContext, toErased, toHead, toPending } from "../sqlite-reader.ts";
+import { endOfPrefix } from "../end-of-prefix.ts";
+import { headColumns, toContext, toErased, toHead, toPending } from "../sqlite-reader.ts";
 import { batched, byNumber } from "./batched.ts";
 import { array, type Query, records } from "./connection.ts";
 
@@ -93,10 +94,13 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       );
       return repeatedAmong(rows.map(([id]) => id));
     },
-    async unlogged(limit, startAfter = "") {
+    async unlogged(limit, after) {
       const text = `SELECT id, ${headColumns} FROM ledger.context WHERE NOT logged AND id > $2 ORDER BY id LIMIT $1`;
-      return (await query(text, limit, encodeUtf8(startAfter))).map(toContext);
+      return (await query(text, limit, encodeUtf8(after?.contextId ?? ""))).map(toContext);
     },
+    lastChanged: () => Promise.reject(new Error("PostgreSQL has no commit order")),
+    order: () => Promise.reject(new Error("PostgreSQL has no commit order")),
+    changes: () => Promise.reject(new Error("PostgreSQL has no commit order")),
     async damaged(limit) {
       const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
       return rows.map(([log, sequence]) => ({ log: Number(log), sequence: Number(sequence) }));
