@@ -19,8 +19,12 @@ const simdProbe = new Uint8Array([
 ]);
 /** Loads the core. Rejects if the runtime has no WebAssembly, or its policy forbids it. */
 export async function loadMerkleCore(build = fittingBuild()) {
-    const bytes = decodeBase64(build === "simd" ? simdCore : scalarCore);
-    const { instance } = await WebAssembly.instantiate(bytes);
+    const { instance } = await WebAssembly.instantiate(moduleBytes(build));
+    return merkleCore(instance.exports);
+}
+/** As {@link loadMerkleCore}, for callers that cannot wait. Browsers may refuse it on their main thread. */
+export function loadMerkleCoreSync(build = fittingBuild()) {
+    const instance = new WebAssembly.Instance(new WebAssembly.Module(moduleBytes(build)));
     return merkleCore(instance.exports);
 }
 function merkleCore(core) {
@@ -31,7 +35,9 @@ function merkleCore(core) {
     const output = new Uint8Array(buffer, Number(core.output.value), inputBytes);
     const bounds = new Uint32Array(buffer, Number(core.bounds.value), hashesMax + 1);
     const subtrees = new Uint8Array(buffer, Number(core.frontier.value), 53 * hashBytes);
-    return { messageBytesMax: inputBytes, sha256, sha256Many, parents, pyramid, extend };
+    let hashed = 0;
+    const nodesHashed = () => hashed;
+    return { messageBytesMax: inputBytes, nodesHashed, sha256, sha256Many, parents, pyramid, extend };
     function sha256(bytes) {
         assert(bytes.length <= inputBytes, "the core takes short messages");
         input.set(bytes);
@@ -64,6 +70,12 @@ function merkleCore(core) {
     }
     function parents(level, profile) {
         const nodes = Math.floor(level.length / (2 * hashBytes));
+        hashed += nodes;
+        if (level.length <= inputBytes) {
+            input.set(level);
+            core.level(nodes, profileCodes[profile]);
+            return output.slice(0, hashBytes * nodes);
+        }
         const above = new Uint8Array(hashBytes * nodes);
         const nodesMax = hashesMax / 2;
         for (let done = 0; done < nodes; done += nodesMax) {
@@ -79,6 +91,7 @@ function merkleCore(core) {
         if (count <= hashesMax) {
             input.set(leaves);
             core.pyramid(count, profileCodes[profile]);
+            hashed += nodesAbove(count);
             return output.slice(0, hashBytes * nodesAbove(count));
         }
         const nodes = new Uint8Array(hashBytes * nodesAbove(count));
@@ -99,7 +112,10 @@ function merkleCore(core) {
             core.extend(size % 2 ** 32, Math.floor(size / 2 ** 32), count, profileCodes[profile]);
             size += count;
         }
-        return { size, subtrees: takeSubtrees(size) };
+        const after = takeSubtrees(size);
+        // Each node joins two subtrees into one.
+        hashed += (frontier.subtrees.length + leaves.length - after.length) / hashBytes;
+        return { size, subtrees: after };
     }
     /** The core has a place for each level, the smallest subtree first. */
     function placeSubtrees({ size, subtrees: packed }) {
@@ -130,6 +146,6 @@ function nodesAbove(leaves) {
         nodes += level;
     return nodes;
 }
-function decodeBase64(text) {
-    return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+function moduleBytes(build) {
+    return Uint8Array.from(atob(build === "simd" ? simdCore : scalarCore), (char) => char.charCodeAt(0));
 }

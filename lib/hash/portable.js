@@ -7,9 +7,11 @@ import { loadWasmHasher } from "./wasm.js";
  */
 export async function loadPortableHasher() {
     const [long, core] = await Promise.all([loadWasmHasher(), loadMerkleCore()]);
-    const { messageBytesMax, ...batches } = core;
+    const { messageBytesMax, parents, pyramid, extend } = core;
     const hasher = {
-        ...batches,
+        parents,
+        pyramid,
+        extend,
         stream: () => long.stream(),
         sha256: (bytes) => (bytes.length <= shortBytesMax ? core.sha256(bytes) : long.sha256(bytes)),
         sha256Many: (messages) => messages.every(({ length }) => length <= messageBytesMax)

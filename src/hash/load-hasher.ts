@@ -9,7 +9,7 @@ export interface HasherChoice {
   readonly hasher: Hasher;
   /** What hashes single messages and long ones. */
   readonly name: "native" | "hash-wasm";
-  /** What hashes whole levels of trees. */
+  /** What hashes the nodes of trees. */
   readonly trees: CoreBuild | "one by one";
   /** For the log: why these. */
   readonly reason: string;
@@ -22,10 +22,10 @@ export async function loadHasher(): Promise<Hasher> {
 
 /**
  * Chooses the native SHA-256 for single messages if there is one and it passes its self-check, because it is several
- * times faster than WebAssembly wherever it exists, and the WebAssembly Merkle core for whole levels of trees. Frontiers are native too.
+ * times faster than WebAssembly wherever it exists, and the WebAssembly Merkle core for every node of a tree.
  */
 export async function chooseHasher(
-  native: (SingleHasher & Partial<Pick<Hasher, "extend">>) | undefined = createNativeHasher(),
+  native: SingleHasher | undefined = createNativeHasher(),
   loadCore: (build: CoreBuild) => Promise<MerkleCore> = loadMerkleCore,
 ): Promise<HasherChoice> {
   const fault = native === undefined ? "this runtime has no native SHA-256" : selfCheck(native);
@@ -43,7 +43,7 @@ export async function chooseHasher(
   const passed = "the native SHA-256 passed its self-check";
   try {
     const { parents, pyramid, extend } = await loadCore(build);
-    const hasher = { ...single, parents, pyramid, extend: native.extend ?? extend };
+    const hasher = { ...single, parents, pyramid, extend };
     const coreFault = selfCheckBatches(hasher);
     if (coreFault === undefined) return { hasher, name: "native", trees: build, reason: passed };
     return oneByOne(`the Merkle core failed its self-check: ${coreFault}`);

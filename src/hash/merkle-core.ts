@@ -13,6 +13,8 @@ import { oneBits } from "../proofs/merkle/frontier.ts";
 export interface MerkleCore extends Omit<Hasher, "stream"> {
   /** What `sha256`, and each message of `sha256Many`, may have at most. */
   readonly messageBytesMax: number;
+  /** Returns how many tree nodes this instance has hashed. */
+  nodesHashed(): number;
 }
 
 export type CoreBuild = "simd" | "scalar";
@@ -47,8 +49,13 @@ const simdProbe = new Uint8Array([
 
 /** Loads the core. Rejects if the runtime has no WebAssembly, or its policy forbids it. */
 export async function loadMerkleCore(build: CoreBuild = fittingBuild()): Promise<MerkleCore> {
-  const bytes = decodeBase64(build === "simd" ? simdCore : scalarCore);
-  const { instance } = await WebAssembly.instantiate(bytes);
+  const { instance } = await WebAssembly.instantiate(moduleBytes(build));
+  return merkleCore(instance.exports as unknown as CoreExports);
+}
+
+/** As {@link loadMerkleCore}, for callers that cannot wait. Browsers may refuse it on their main thread. */
+export function loadMerkleCoreSync(build: CoreBuild = fittingBuild()): MerkleCore {
+  const instance = new WebAssembly.Instance(new WebAssembly.Module(moduleBytes(build)));
   return merkleCore(instance.exports as unknown as CoreExports);
 }
 
@@ -60,7 +67,9 @@ function merkleCore(core: CoreExports): MerkleCore {
   const output = new Uint8Array(buffer, Number(core.output.value), inputBytes);
   const bounds = new Uint32Array(buffer, Number(core.bounds.value), hashesMax + 1);
   const subtrees = new Uint8Array(buffer, Number(core.frontier.value), 53 * hashBytes);
-  return { messageBytesMax: inputBytes, sha256, sha256Many, parents, pyramid, extend };
+  let hashed = 0;
+  const nodesHashed = (): number => hashed;
+  return { messageBytesMax: inputBytes, nodesHashed, sha256, sha256Many, parents, pyramid, extend };
 
   function sha256(bytes: Uint8Array): Hash {
     assert(bytes.length <= inputBytes, "the core takes short messages");
@@ -95,6 +104,12 @@ function merkleCore(core: CoreExports): MerkleCore {
 
   function parents(level: Uint8Array, profile: ProfileName): Uint8Array {
     const nodes = Math.floor(level.length / (2 * hashBytes));
+    hashed += nodes;
+    if (level.length <= inputBytes) {
+      input.set(level);
+      core.level(nodes, profileCodes[profile]);
+      return output.slice(0, hashBytes * nodes);
+    }
     const above = new Uint8Array(hashBytes * nodes);
     const nodesMax = hashesMax / 2;
     for (let done = 0; done < nodes; done += nodesMax) {
@@ -111,6 +126,7 @@ function merkleCore(core: CoreExports): MerkleCore {
     if (count <= hashesMax) {
       input.set(leaves);
       core.pyramid(count, profileCodes[profile]);
+      hashed += nodesAbove(count);
       return output.slice(0, hashBytes * nodesAbove(count));
     }
     const nodes = new Uint8Array(hashBytes * nodesAbove(count));
@@ -132,7 +148,10 @@ function merkleCore(core: CoreExports): MerkleCore {
       core.extend(size % 2 ** 32, Math.floor(size / 2 ** 32), count, profileCodes[profile]);
       size += count;
     }
-    return { size, subtrees: takeSubtrees(size) };
+    const after = takeSubtrees(size);
+    // Each node joins two subtrees into one.
+    hashed += (frontier.subtrees.length + leaves.length - after.length) / hashBytes;
+    return { size, subtrees: after };
   }
 
   /** The core has a place for each level, the smallest subtree first. */
@@ -164,6 +183,6 @@ function nodesAbove(leaves: number): number {
   return nodes;
 }
 
-function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+function moduleBytes(build: CoreBuild): Uint8Array<ArrayBuffer> {
+  return Uint8Array.from(atob(build === "simd" ? simdCore : scalarCore), (char) => char.charCodeAt(0));
 }

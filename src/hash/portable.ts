@@ -9,9 +9,11 @@ import { loadWasmHasher } from "./wasm.ts";
  */
 export async function loadPortableHasher(): Promise<Hasher> {
   const [long, core] = await Promise.all([loadWasmHasher(), loadMerkleCore()]);
-  const { messageBytesMax, ...batches } = core;
+  const { messageBytesMax, parents, pyramid, extend } = core;
   const hasher: Hasher = {
-    ...batches,
+    parents,
+    pyramid,
+    extend,
     stream: () => long.stream(),
     sha256: (bytes) => (bytes.length <= shortBytesMax ? core.sha256(bytes) : long.sha256(bytes)),
     sha256Many: (messages) =>

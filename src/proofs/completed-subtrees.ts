@@ -1,14 +1,14 @@
-import { hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
+import { hashBytes, type Hasher, packHashes, unpackHashes } from "../core/hasher.ts";
 import { type NewRow, type NewSubtree, type Store, StoreError } from "../ledger/store-port.ts";
-import { emptyFrontier } from "./merkle/frontier.ts";
 
 /** Leaves of a subtree on level 1, and children of one on any level above. */
 export const subtreeWidth = 256;
 
-type Read = (first: number, count: number) => Promise<Uint8Array>;
+type Read = (log: number, first: number, count: number) => Promise<Uint8Array>;
 
-/** Hashes of consecutive children, packed, the first of which has the index `first`. */
+/** Hashes of consecutive children in one log, packed, the first of which has the index `first`. */
 interface Run {
+  readonly log: number;
   readonly first: number;
   readonly hashes: Uint8Array;
 }
@@ -29,65 +29,85 @@ export async function completedSubtrees(
   hasher: Hasher,
 ): Promise<NewSubtree[]> {
   const completed: NewSubtree[] = [];
-  const logs = new Set<number>();
-  for (const { log, sequence } of rows) if (sequence % subtreeWidth === 0) logs.add(log);
-  for (const log of logs) {
-    let run: Run | undefined = leavesOf(log, rows);
-    for (let level = 1; run !== undefined; level += 1) {
-      const read: Read =
-        level === 1
-          ? (first, count) => store.contentHashes(log, first + 1, count)
-          : (first, count) => store.subtreeRoots(log, level - 1, first, count);
-      run = await rootsAbove(run, read, hasher);
-      for (let i = 0; run !== undefined && i < run.hashes.length / hashBytes; i += 1) {
-        const root = run.hashes.slice(hashBytes * i, hashBytes * (i + 1));
-        completed.push({ log, level, index: run.first + i, root });
-      }
+  let runs = completingLeaves(rows);
+  for (let level = 1; runs.length > 0; level += 1) {
+    const read: Read =
+      level === 1
+        ? (log, first, count) => store.contentHashes(log, first + 1, count)
+        : (log, first, count) => store.subtreeRoots(log, level - 1, first, count);
+    const groups: Run[] = [];
+    for (const run of runs) {
+      const full = await fullGroups(run, read);
+      if (full !== undefined) groups.push(full);
     }
+    runs = rootsAbove(groups, hasher);
+    for (const { log, first, hashes } of runs)
+      for (const [i, root] of unpackHashes(hashes).entries())
+        completed.push({ log, level, index: first + i, root: root.slice() });
   }
   return completed;
 }
 
-/** Returns the leaves that a commit adds to one log. */
-function leavesOf(log: number, rows: readonly NewRow[]): Run {
-  const own = rows.filter((row) => row.log === log);
-  return {
+/** Returns the leaves that a commit adds to each log of which it completes a subtree. */
+function completingLeaves(rows: readonly NewRow[]): Run[] {
+  const byLog = new Map<number, NewRow[]>();
+  for (const { log, sequence } of rows) if (sequence % subtreeWidth === 0) byLog.set(log, []);
+  for (const row of rows) byLog.get(row.log)?.push(row);
+  return Array.from(byLog, ([log, own]) => ({
+    log,
     first: (own[0]?.sequence ?? 1) - 1,
     hashes: packHashes(own.map(({ contentHash }) => contentHash)),
-  };
+  }));
 }
 
-/** Returns the roots of the groups of `subtreeWidth` children that end in the run; undefined if there is none. */
-async function rootsAbove({ first, hashes }: Run, read: Read, hasher: Hasher): Promise<Run | undefined> {
-  const groupBytes = hashBytes * subtreeWidth;
+/** Returns the groups of `subtreeWidth` children that end in the run; undefined if there is none. */
+async function fullGroups({ log, first, hashes }: Run, read: Read): Promise<Run | undefined> {
   const lead = first % subtreeWidth;
+  if (lead + hashes.length / hashBytes < subtreeWidth) return undefined;
   let children = hashes;
   let start = first - lead;
-  if (lead > 0 && lead + hashes.length / hashBytes >= subtreeWidth) {
-    const before = await readAll(read, start, lead);
+  if (lead > 0) {
+    const before = await readAll(read, log, start, lead);
     if (before === undefined) {
       start += subtreeWidth;
       children = hashes.subarray(hashBytes * (subtreeWidth - lead));
-    } else {
-      children = new Uint8Array(before.length + hashes.length);
-      children.set(before);
-      children.set(hashes, before.length);
-    }
-  } else if (lead > 0) return undefined;
-  const groups = Math.floor(children.length / groupBytes);
-  if (groups === 0) return undefined;
-  const roots = new Uint8Array(hashBytes * groups);
-  for (let group = 0; group < groups; group += 1) {
-    const tile = children.subarray(groupBytes * group, groupBytes * (group + 1));
-    // The frontier of a full subtree is its root.
-    roots.set(hasher.extend(emptyFrontier, tile, "rfc6962").subtrees, hashBytes * group);
+    } else children = joined([before, hashes]);
   }
-  return { first: start / subtreeWidth, hashes: roots };
+  const bytes = children.length - (children.length % (hashBytes * subtreeWidth));
+  return bytes === 0 ? undefined : { log, first: start, hashes: children.subarray(0, bytes) };
 }
 
-async function readAll(read: Read, first: number, count: number): Promise<Uint8Array | undefined> {
+/** Hashes each level of all groups in one call, so that the lanes of the Merkle core are shared between logs. */
+function rootsAbove(groups: readonly Run[], hasher: Hasher): Run[] {
+  if (groups.length === 0) return [];
+  let nodes = joined(groups.map(({ hashes }) => hashes));
+  for (let width = subtreeWidth; width > 1; width /= 2) nodes = hasher.parents(nodes, "rfc6962");
+  let end = 0;
+  return groups.map(({ log, first, hashes }) => {
+    const start = end;
+    end += hashes.length / subtreeWidth;
+    return { log, first: first / subtreeWidth, hashes: nodes.subarray(start, end) };
+  });
+}
+
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
+  }
+  return all;
+}
+
+async function readAll(
+  read: Read,
+  log: number,
+  first: number,
+  count: number,
+): Promise<Uint8Array | undefined> {
   try {
-    const hashes = await read(first, count);
+    const hashes = await read(log, first, count);
     return hashes.length === hashBytes * count ? hashes : undefined;
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

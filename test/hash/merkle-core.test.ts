@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { hashBytes, type Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
 import { chooseHasher } from "../../src/hash/load-hasher.ts";
-import { loadMerkleCore, type MerkleCore } from "../../src/hash/merkle-core.ts";
+import { loadMerkleCore, loadMerkleCoreSync, type MerkleCore } from "../../src/hash/merkle-core.ts";
 import { loadPortableHasher } from "../../src/hash/portable.ts";
 import { selfCheckBatches } from "../../src/hash/self-check.ts";
 import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
@@ -13,7 +13,7 @@ type Batches = Omit<Hasher, "stream">;
 
 const implementations: [name: string, hasher: Batches][] = [
   ["the core with vectors", await loadMerkleCore("simd")],
-  ["the core without vectors", await loadMerkleCore("scalar")],
+  ["the core without vectors", loadMerkleCoreSync("scalar")],
   ["the portable hasher", await loadPortableHasher()],
   ["the chosen hasher", (await chooseHasher()).hasher],
 ];
@@ -120,6 +120,22 @@ test("chooseHasher() takes the native one for messages and the core for trees", 
     trees: "simd",
     reason: "the native SHA-256 passed its self-check",
   });
+});
+
+test("the chosen hasher has the core hash every node of a tree, and the core counts them", async () => {
+  const core = loadMerkleCoreSync();
+  const { hasher } = await chooseHasher(undefined, () => Promise.resolve(core));
+  const counted = (work: () => unknown): number => {
+    const before = core.nodesHashed();
+    work();
+    return core.nodesHashed() - before;
+  };
+  const frontier = referenceHasher.extend(emptyFrontier, hashes(7), "rfc6962");
+  expect(counted(() => hasher.extend(frontier, hashes(249), "rfc6962"))).toBe(251);
+  expect(counted(() => hasher.parents(hashes(9), "seed"))).toBe(4);
+  expect(counted(() => hasher.pyramid(hashes(256), "rfc6962"))).toBe(255);
+  expect(counted(() => hasher.pyramid(hashes(2 * hashesMax), "rfc6962"))).toBe(2 * hashesMax - 1);
+  expect(counted(() => frontierRoot(frontier, "rfc6962", hasher))).toBe(2);
 });
 
 describe("chooseHasher() hashes nodes one by one", () => {

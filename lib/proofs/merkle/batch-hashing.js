@@ -1,17 +1,26 @@
 import { hashBytes, packHashes, unpackHashes, } from "../../core/hasher.js";
-import { profiles } from "./tree-profile.js";
+/** The message of a node ends with its two children. RFC 6962 puts the byte 1 before them. */
+const prefixed = new Uint8Array(1 + 2 * hashBytes).fill(1);
+const nodeMessages = {
+    rfc6962: prefixed,
+    seed: prefixed.subarray(1),
+};
 /** Returns a Hasher that hashes one node after the other: the definition that faster ones are compared with. */
 export function batchHashing(single) {
     return { ...single, sha256Many, parents, pyramid, extend };
+    function node(left, right, profile) {
+        prefixed.set(left, 1);
+        prefixed.set(right, 1 + hashBytes);
+        return single.sha256(nodeMessages[profile]);
+    }
     function sha256Many(messages) {
         return packHashes(messages.map((message) => single.sha256(message)));
     }
     function parents(level, profile) {
-        const { node } = profiles[profile];
         const count = Math.floor(level.length / (2 * hashBytes));
         const above = new Uint8Array(hashBytes * count);
         for (let index = 0; index < count; index += 1)
-            above.set(node(hashAt(level, 2 * index), hashAt(level, 2 * index + 1), single), hashBytes * index);
+            above.set(node(hashAt(level, 2 * index), hashAt(level, 2 * index + 1), profile), hashBytes * index);
         return above;
     }
     function pyramid(leaves, profile) {
@@ -30,7 +39,6 @@ export function batchHashing(single) {
         return nodes;
     }
     function extend(frontier, leaves, profile) {
-        const { node } = profiles[profile];
         const subtrees = unpackHashes(frontier.subtrees);
         let { size } = frontier;
         for (let at = 0; at < leaves.length; at += hashBytes) {
@@ -39,7 +47,7 @@ export function batchHashing(single) {
             for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) {
                 const left = subtrees.pop();
                 if (left !== undefined)
-                    hash = node(left, hash, single);
+                    hash = node(left, hash, profile);
             }
             subtrees.push(hash);
             size += 1;

@@ -6,6 +6,7 @@
  */
 
 import { type Frontier, hashBytes, type Hasher } from "../../core/hasher.ts";
+import { copyHashes } from "./copy-hashes.ts";
 import { oneBits } from "./frontier.ts";
 
 /** A tree, and packed leaves that follow it. */
@@ -59,14 +60,15 @@ export function growTrees(
       end: leaves.length,
     };
   });
+  // No level has more nodes than the lowest.
+  const pairs = new Uint8Array(trees.reduce((sum, { leaves }) => sum + hashBytes + leaves.length, 0));
   for (let level = 1; growing.length > 0; level += 1) {
-    const pairs = new Uint8Array(growing.reduce((sum, { start, end }) => sum + hashBytes + end - start, 0));
     let used = 0;
     for (const one of growing) used = takePairs(one, pairs, used);
-    const parents = hasher.parents(pairs.subarray(0, used), "rfc6962");
+    const parents = used === 0 ? pairs : hasher.parents(pairs.subarray(0, used), "rfc6962");
     growing = growing.filter((one) => {
       one.nodes = parents;
-      if (one.start === one.end) copy(one.after, 0, one.before, 0, one.beforeEnd);
+      if (one.start === one.end) copyHashes(one.after, 0, one.before, 0, one.beforeEnd);
       else if (level % 8 === 0) onTiles?.(one.tree, level, one.size, parents.subarray(one.start, one.end));
       return one.start < one.end;
     });
@@ -79,23 +81,16 @@ function takePairs(one: Growing, pairs: Uint8Array, used: number): number {
   let end = used;
   if (one.size % 2 === 1) {
     one.beforeEnd -= hashBytes;
-    end = copy(pairs, end, one.before, one.beforeEnd, one.beforeEnd + hashBytes);
+    end = copyHashes(pairs, end, one.before, one.beforeEnd, one.beforeEnd + hashBytes);
   }
-  end = copy(pairs, end, one.nodes, one.start, one.end);
+  end = copyHashes(pairs, end, one.nodes, one.start, one.end);
   if ((end - used) % (2 * hashBytes) !== 0) {
     end -= hashBytes;
     one.afterEnd -= hashBytes;
-    copy(one.after, one.afterEnd, pairs, end, end + hashBytes);
+    copyHashes(one.after, one.afterEnd, pairs, end, end + hashBytes);
   }
   one.size = Math.floor(one.size / 2);
   one.start = used / 2;
   one.end = end / 2;
   return end;
-}
-
-/** Returns the offset after the copy. A loop is faster than making a view of one or two hashes. */
-function copy(target: Uint8Array, at: number, source: Uint8Array, start: number, end: number): number {
-  if (end - start > 2 * hashBytes) target.set(source.subarray(start, end), at);
-  else for (let i = start; i < end; i += 1) target[at + i - start] = source[i] as number;
-  return at + end - start;
 }

@@ -5,18 +5,24 @@
  * @module
  */
 
-import type { ProfileName, Hash, SingleHasher } from "../../core/hasher.ts";
+import { type Hash, hashBytes, type Hasher, type ProfileName, type SingleHasher } from "../../core/hasher.ts";
+
+type NodeHasher = Pick<Hasher, "parents">;
 
 export interface TreeProfile {
   readonly name: ProfileName;
   /** Returns the hash of an inner node. */
-  readonly node: (left: Hash, right: Hash, hasher: SingleHasher) => Hash;
+  readonly node: (left: Hash, right: Hash, hasher: NodeHasher) => Hash;
   /** Returns what stands above the last node of a level if it has no sibling. */
-  readonly odd: (last: Hash, hasher: SingleHasher) => Hash;
+  readonly odd: (last: Hash, hasher: NodeHasher) => Hash;
 }
 
 /** The log's tree. [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
-export const rfc6962: TreeProfile = { name: "rfc6962", node: prefixedNode, odd: (last) => last };
+export const rfc6962: TreeProfile = {
+  name: "rfc6962",
+  node: (left, right, hasher) => parent(left, right, "rfc6962", hasher),
+  odd: (last) => last,
+};
 
 /**
  * The tree of the first implementation: a node without a sibling is paired with itself, even a
@@ -24,8 +30,8 @@ export const rfc6962: TreeProfile = { name: "rfc6962", node: prefixedNode, odd: 
  */
 export const seed: TreeProfile = {
   name: "seed",
-  node: plainNode,
-  odd: (last, hasher) => plainNode(last, last, hasher),
+  node: (left, right, hasher) => parent(left, right, "seed", hasher),
+  odd: (last, hasher) => parent(last, last, "seed", hasher),
 };
 
 export const profiles: Readonly<Record<ProfileName, TreeProfile>> = { rfc6962, seed };
@@ -35,18 +41,10 @@ export function emptyRoot(hasher: SingleHasher): Hash {
   return hasher.sha256(new Uint8Array(0));
 }
 
-const prefixed = new Uint8Array(65);
-prefixed[0] = 1;
-const plain = new Uint8Array(64);
+const pair = new Uint8Array(2 * hashBytes);
 
-function prefixedNode(left: Hash, right: Hash, hasher: SingleHasher): Hash {
-  prefixed.set(left, 1);
-  prefixed.set(right, 33);
-  return hasher.sha256(prefixed);
-}
-
-function plainNode(left: Hash, right: Hash, hasher: SingleHasher): Hash {
-  plain.set(left, 0);
-  plain.set(right, 32);
-  return hasher.sha256(plain);
+function parent(left: Hash, right: Hash, profile: ProfileName, hasher: NodeHasher): Hash {
+  pair.set(left, 0);
+  pair.set(right, hashBytes);
+  return hasher.parents(pair, profile);
 }
