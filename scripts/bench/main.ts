@@ -15,8 +15,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
+import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
-import { appendAgents } from "./rows/append-agents.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
@@ -51,6 +51,7 @@ import { machineFacts } from "./run/machine.ts";
 import { table } from "./table.ts";
 
 const rows: readonly Row[] = [
+  ...agentRows,
   appendConnect,
   appendGrpc,
   appendStream,
@@ -67,7 +68,6 @@ const rows: readonly Row[] = [
   appendWithTrees,
   appendWithProof,
   appendContexts,
-  appendAgents,
   appendCosts,
   disk,
   appendWithToken,
@@ -98,6 +98,9 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --failovers N      rows cluster-failover (for each timing), postgres-failover and -pause: how many faults; default 5
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
+  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts; default 100000
+  --agent-seconds N  rows of agents' load: length of one turn; default 10
+  --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
 
@@ -117,6 +120,9 @@ export async function main(): Promise<number> {
       failovers: { type: "string", default: "5" },
       "cluster-entries": { type: "string", default: "100000" },
       "postgres-contexts": { type: "string", default: "100000" },
+      "agent-contexts": { type: "string", default: "100000" },
+      "agent-seconds": { type: "string", default: "10" },
+      messages: { type: "string" },
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
       help: { type: "boolean", default: false },
@@ -130,6 +136,11 @@ export async function main(): Promise<number> {
   }
   if (Bun.which(server[0] ?? "") === null && !existsSync(server[0] ?? "")) {
     console.error(`${server[0]} is not there: run bun scripts/build.ts first`);
+    return 2;
+  }
+  const refusal = refusalOfAgentOptions(values);
+  if (refusal !== undefined) {
+    console.error(refusal);
     return 2;
   }
   const chosen =
@@ -147,6 +158,9 @@ export async function main(): Promise<number> {
     failovers: Number(values.failovers),
     clusterEntries: Number(values["cluster-entries"]),
     postgresContexts: Number(values["postgres-contexts"]),
+    agentContexts: Number(values["agent-contexts"]),
+    agentSeconds: Number(values["agent-seconds"]),
+    messagesFile: values.messages,
     log: (text: string) => console.error(text),
   };
   const facts = await machineFacts(scratch.path);
@@ -168,8 +182,10 @@ async function runRows(bench: Bench, chosen: readonly Row[]): Promise<{ lines: L
       continue;
     }
     bench.log(`${row.name} ...`);
+    const beganMs = performance.now();
     try {
       lines.push(...(await row.run(bench)));
+      bench.log(`${row.name}: ${Math.round((performance.now() - beganMs) / 1000)} s`);
     } catch (error) {
       failed = true;
       bench.log(`${row.name}: failed: ${Bun.inspect(error)}`);

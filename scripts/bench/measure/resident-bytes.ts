@@ -1,9 +1,6 @@
 /** Memory of a process that is in RAM now, as Linux counts it. */
 export async function residentBytes(pid: number): Promise<number> {
-  const status = await Bun.file(`/proc/${pid}/status`).text();
-  const kilobytes = /^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1];
-  if (kilobytes === undefined) throw new Error(`Cannot read the memory of process ${pid}: no VmRSS`);
-  return Number(kilobytes) * 1024;
+  return await statusBytes(pid, "VmRSS");
 }
 
 /** Waits until the memory has not moved by 1 % for a second, at most ten seconds. */
@@ -31,4 +28,16 @@ export async function peakResidentBytes(pid: number, work: Promise<unknown>): Pr
   }
   await done;
   return peak;
+}
+
+/** The largest memory that a process has had in RAM since it began. */
+export async function highestResidentBytes(pid: number): Promise<number> {
+  return await statusBytes(pid, "VmHWM");
+}
+
+async function statusBytes(pid: number, field: string): Promise<number> {
+  const status = await Bun.file(`/proc/${pid}/status`).text();
+  const kilobytes = new RegExp(`^${field}:\\s+(\\d+) kB$`, "m").exec(status)?.[1];
+  if (kilobytes === undefined) throw new Error(`Cannot read the memory of process ${pid}: no ${field}`);
+  return Number(kilobytes) * 1024;
 }

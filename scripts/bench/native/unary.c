@@ -1,7 +1,6 @@
 /* Closed-loop unary calls: every stream slot sends the next request when its answer has ended. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/epoll.h>
 
 #include "h2.h"
@@ -22,41 +21,14 @@ static h2_head head;
 static size_t skip;
 /* A body may be so many of one length, of which each call sends any. */
 static size_t choices;
-/* With templates, each call sends a copy of any of them, with a number below `numbers` written into it as
-   `number_digits` decimal digits at `number_at`, and with random hex digits as its last `unique_digits` bytes. */
-static blob *templates;
-static size_t templates_count, template_length_max, numbers, number_at, number_digits, unique_digits;
 static uint64_t measure_from, measure_until, last_answer;
 static unsigned long done, failed;
-
-static void read_templates(void) {
-  while (option("template", (int)templates_count)) templates_count++;
-  templates = calloc(templates_count, sizeof *templates);
-  for (size_t i = 0; i < templates_count; i++) {
-    templates[i] = option_file("template", (int)i);
-    if (templates[i].length > template_length_max) template_length_max = templates[i].length;
-  }
-  numbers = (size_t)option_number("numbers", 1);
-  number_at = (size_t)option_number("number_at", 0);
-  number_digits = (size_t)option_number("number_digits", 0);
-  unique_digits = (size_t)option_number("unique_digits", 0);
-}
-
-static void fill_from_template(blob *body) {
-  blob template = templates[(size_t)random() % templates_count];
-  if (!body->bytes) body->bytes = malloc(template_length_max);
-  memcpy(body->bytes, template.bytes, body->length = template.length);
-  size_t number = (size_t)random() % numbers;
-  for (size_t i = number_digits; i > 0; i--, number /= 10) body->bytes[number_at + i - 1] = (uint8_t)('0' + number % 10);
-  for (size_t i = unique_digits; i > 0; i--) body->bytes[body->length - i] = (uint8_t)"0123456789abcdef"[random() >> 27];
-}
 
 static void begin(h2_stream *s) {
   call *c = s->owner;
   c->answered = 0;
   c->good = false;
   c->began_ns = now_ns();
-  if (templates_count) fill_from_template(&c->body);
   size_t length = c->body.length / choices;
   h2_request(s, &head, c->body.bytes + length * ((size_t)random() % choices), length, true);
 }
@@ -100,7 +72,6 @@ int unary_main(void) {
   skip = (size_t)option_number("skip", 0);
   choices = (size_t)option_number("choices", 1);
   srandom((unsigned)now_ns());
-  read_templates();
   int bodies = 0;
   while (option("body", bodies)) bodies++;
 
@@ -110,7 +81,7 @@ int unary_main(void) {
   measure_until = measure_from + (uint64_t)option_number("measure_ms", 2000) * 1000000u;
   for (int i = 0; i < connections; i++) {
     h2_open(&all[i], epoll, option_number("port", 0), streams, &events);
-    blob body = templates_count ? (blob){NULL, 0} : option_file("body", bodies ? i % bodies : 0);
+    blob body = option_file("body", bodies ? i % bodies : 0);
     call *calls = calloc((size_t)streams, sizeof *calls);
     for (int j = 0; j < streams; j++) {
       calls[j].body = body;

@@ -8,6 +8,7 @@ import { until } from "../run/until.ts";
 export const etcdPut = "/etcdserverpb.KV/Put";
 
 export interface Etcd extends AsyncDisposable {
+  readonly pid: number;
   readonly port: number;
   /** Grows by one with every Put. */
   revision(): Promise<number>;
@@ -20,7 +21,7 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   const port = await freePort();
   const client = `http://127.0.0.1:${port}`;
   const peer = `http://127.0.0.1:${await freePort()}`;
-  stack.use(
+  const { pid } = stack.use(
     startChild([
       ...["etcd", "--data-dir", data.path, "--name", "bench", "--log-level", "error"],
       // Its default of 2 GiB is full after a minute of large values.
@@ -44,10 +45,12 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
     throw error;
   }
   return {
+    pid,
     port,
     revision: async () => {
       const answer = await fetch(`${client}/v3/kv/range`, {
         method: "POST",
+        keepalive: false,
         body: JSON.stringify({ key: btoa("bench") }),
       });
       const { header } = (await answer.json()) as { header: { revision: string } };

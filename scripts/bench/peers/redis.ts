@@ -8,6 +8,8 @@ const pipelined = 16;
 const warmUpRequests = 50_000;
 
 export interface Redis extends AsyncDisposable {
+  readonly pid: number;
+  readonly port: number;
   /** Entries a second that XADD puts on disk, measured for about so long. */
   xadd(seconds: number): Promise<number>;
 }
@@ -26,6 +28,8 @@ export async function startRedis(bench: Bench): Promise<Redis> {
   await server.line(/Ready to accept connections/);
   let rate: number | undefined;
   return {
+    pid: server.pid,
+    port,
     xadd: async (seconds) => {
       rate ??= await xaddRate(port, warmUpRequests);
       rate = await xaddRate(port, Math.ceil(rate * seconds));

@@ -21,6 +21,12 @@ export interface Bench {
   readonly clusterEntries: number;
   /** Contexts of the large ledger in PostgreSQL. */
   readonly postgresContexts: number;
+  /** Contexts of the load of agents. The large ledgers have 100 entries for each, or 10 times as many contexts. */
+  readonly agentContexts: number;
+  /** Length of one turn of the load of agents. */
+  readonly agentSeconds: number;
+  /** A file of recorded messages, one a line, to store in place of generated ones. */
+  readonly messagesFile: string | undefined;
   log(text: string): void;
 }
 

@@ -54,38 +54,6 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
   ]);
 }
 
-/** Calls over gRPC that all differ: each is a copy of any template, with a drawn number and a random ending. */
-export interface TemplateLoad extends Pick<
-  UnaryLoad,
-  "port" | "path" | "connections" | "streams" | "seconds"
-> {
-  /** Messages in their envelopes. */
-  readonly templates: readonly Uint8Array[];
-  /** The place in every template for the decimal digits of a number below `count`. */
-  readonly number: { readonly at: number; readonly digits: number; readonly count: number };
-  /** So many bytes at the end become random hex digits. */
-  readonly uniqueDigits: number;
-}
-
-/** Closed-loop unary calls from templates. Throws if any was refused. */
-export async function templateLoad(bench: Bench, load: TemplateLoad): Promise<LoadResult> {
-  const result = await finished(bench, [
-    "unary",
-    ...(await heads(bench, "grpc", "unary", load.port, load.path)),
-    ...(await fileOptions(bench, "template", load.templates)),
-    `numbers=${load.number.count}`,
-    `number_at=${load.number.at}`,
-    `number_digits=${load.number.digits}`,
-    `unique_digits=${load.uniqueDigits}`,
-    `connections=${load.connections}`,
-    `streams=${load.streams}`,
-    "skip=5",
-    `warm_ms=${warmUpMs}`,
-    `measure_ms=${Math.round(load.seconds * 1000)}`,
-  ]);
-  return allAnswered(result);
-}
-
 export interface PipeLoad {
   readonly token?: string | undefined;
   readonly protocol: Protocol;
@@ -195,18 +163,21 @@ function watchersOf(child: Child): Watchers {
   };
 }
 
-async function finished(bench: Bench, options: readonly string[]): Promise<LoadResult> {
+/** Runs the generator to its end. */
+export async function finished(bench: Bench, options: readonly string[]): Promise<LoadResult> {
   return JSON.parse(await runChild([bench.load, ...options])) as LoadResult;
 }
 
-function allAnswered(result: LoadResult): LoadResult {
+/** Returns the result, or throws if a call was refused or none was answered. */
+export function allAnswered(result: LoadResult): LoadResult {
   if (result.failed > 0) throw new Error(`${result.failed} requests of the load were refused`);
   if (result.done === 0 || (result.silent ?? 0) > 0)
     throw new Error(`${result.silent ?? "all"} streams of the load are not answered any more`);
   return result;
 }
 
-async function heads(
+/** Returns the options of the generator that give the port and the header blocks of a call. */
+export async function heads(
   bench: Bench,
   protocol: Protocol,
   kind: "unary" | "stream",

@@ -1,0 +1,42 @@
+import type { Line } from "../../line.ts";
+import { cpuSeconds } from "../../measure/cpu-seconds.ts";
+import { type Ledger, startLedger } from "../../peers/ledger.ts";
+import type { Bench, Row } from "../../run/bench.ts";
+import { cursorLines } from "./cursor.ts";
+import { fillLedger } from "./ledger-state.ts";
+
+/** A ledger with ten times the contexts of the load: its processor time without calls, and the cursor of a watch of all contexts. */
+export const agentsIdle: Row = {
+  name: "agents-idle",
+  needs: ["gcc"],
+  run: async (bench): Promise<readonly Line[]> => {
+    const contexts = 10 * bench.agentContexts;
+    await using ledger = await startLedger(bench);
+    await fillLedger(bench, ledger, contexts);
+    return [await idleLine(bench, ledger, contexts), ...(await cursorLines(ledger, contexts))];
+  },
+};
+
+async function idleLine({ agentSeconds, rounds }: Bench, ledger: Ledger, contexts: number): Promise<Line> {
+  // The server finishes the merges of the fill.
+  await Bun.sleep(agentSeconds * 1000);
+  const scrubbedBefore = await scrubbedEntries(ledger);
+  const [cpuBefore, beganMs] = [await cpuSeconds(ledger.pid), performance.now()];
+  await Bun.sleep(rounds * agentSeconds * 1000);
+  const cpu = (await cpuSeconds(ledger.pid)) - cpuBefore;
+  const seconds = (performance.now() - beganMs) / 1000;
+  const scrubRate = Math.round(((await scrubbedEntries(ledger)) - scrubbedBefore) / seconds);
+  const ours = { value: (100 * cpu) / seconds, unit: "%" } as const;
+  return {
+    what: `an idle server with ${contexts.toLocaleString("en")} contexts, of one core`,
+    ours,
+    bar: { score: ours, better: "less", atLeast: 3, aim: 1 },
+    note: `it scrubs ${scrubRate.toLocaleString("en")} entries a second`,
+  };
+}
+
+async function scrubbedEntries(ledger: Ledger): Promise<number> {
+  const entries = /^converge_ledger_scrub_entries_total (\S+)$/m.exec(await ledger.metrics())?.[1];
+  if (entries === undefined) throw new Error("the metrics do not have converge_ledger_scrub_entries_total");
+  return Number(entries);
+}

@@ -1,0 +1,68 @@
+import { expect, test } from "bun:test";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Line } from "../../scripts/bench/line.ts";
+import { refusalOfAgentOptions } from "../../scripts/bench/rows/agents.ts";
+import { bun } from "../../scripts/steps/project.ts";
+import { capture } from "../../scripts/steps/run.ts";
+import { builtExecutable } from "../support/built-executable.ts";
+
+const lacksPeers = ["gcc", "etcd", "redis-server"].some((program) => Bun.which(program) === null);
+
+/** Runs rows at their smallest size. Each throws if its server does not have the acknowledged entries, and then has no lines. */
+async function runRows(rows: readonly string[], messages?: string): Promise<readonly Line[]> {
+  const folder = await mkdtemp(join(tmpdir(), "agent-rows-"));
+  try {
+    const [json, messagesFile] = [join(folder, "lines.json"), join(folder, "messages.jsonl")];
+    if (messages !== undefined) await Bun.write(messagesFile, messages);
+    const { report } = await capture([
+      ...[bun, "scripts/bench/main.ts", ...rows, "--server", await builtExecutable(), "--json", json],
+      ...["--agent-contexts", "130", "--agent-seconds", "0.05", "--rounds", "1"],
+      ...(messages === undefined ? [] : ["--messages", messagesFile]),
+    ]);
+    expect(report).not.toContain("failed");
+    return ((await Bun.file(json).json()) as { lines: Line[] }).lines;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+test.skipIf(lacksPeers)(
+  "the rows of agents' load measure each figure against the ledger, etcd and Redis",
+  async () => {
+    const lines = await runRows(["append-agents", "agents-stored", "agents-idle", "agents-disk"]);
+    expect(lines.map(({ what, against, bar }) => [what, against?.name, bar?.atLeast, bar?.aim])).toEqual([
+      ["agents' Append to 100 contexts", "to one", 0.9, 1],
+      ["agents' Append to 130 contexts", "to one", 0.6, 0.8],
+      ["agents' Append to 130 contexts", "etcd Put", 0.9, 1.5],
+      ["agents' Append to 130 contexts", "Redis XADD", 0.27, 0.5],
+      ["written to the disk for one append", "its payload", 5, 2],
+      ["p99 at 1,000 appends a second", "etcd Put", 2, 1],
+      ["peak memory under that load", undefined, 450, 250],
+      ["ready after kill -9", undefined, 1, 0.3],
+      ["agents' Append with 13,000 entries stored", "with one entry a context", 0.8, 1],
+      ["an idle server with 1,300 contexts, of one core", undefined, 3, 1],
+      ["cursor of watchAll at 1,300 contexts", undefined, 256, undefined],
+      ["resuming from it, with one new entry", undefined, undefined, undefined],
+      ["on disk for one agent message", "its payload", 1.1, 0.6],
+    ]);
+    expect(lines.filter(({ ours }) => !Number.isFinite(ours.value))).toEqual([]);
+  },
+);
+
+test("agents-disk stores the lines of --messages", async () => {
+  const [line] = await runRows(["agents-disk"], `${'{"text":"é"}\n'.repeat(50)}\n`);
+  expect(line).toMatchObject({ against: { value: 13 }, note: "50 recorded" });
+});
+
+test.each([
+  [{ "agent-contexts": "100k" }, '--agent-contexts is "100k"'],
+  [{ "agent-contexts": "99" }, "at least 100"],
+  [{ "agent-seconds": "0" }, '--agent-seconds is "0"'],
+  [{ messages: "missing.jsonl" }, '--messages is "missing.jsonl"'],
+])("refusalOfAgentOptions() names the fault of %j", (options, expected) => {
+  expect(refusalOfAgentOptions({ "agent-contexts": "100", "agent-seconds": "1", ...options })).toContain(
+    expected,
+  );
+});
