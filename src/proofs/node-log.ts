@@ -1,6 +1,6 @@
 import { refused } from "../core/reasons.ts";
 import { LedgerError } from "../core/errors.ts";
-import type { Hash, Hasher } from "../core/hasher.ts";
+import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Committer } from "../ledger/committer.ts";
@@ -13,18 +13,16 @@ import {
   type ReadRange,
   type Store,
   type StoredEntry,
+  type UnloggedContext,
 } from "../ledger/store-port.ts";
 import { type Checkpoints, contextNotFound } from "./checkpoints.ts";
+import { type HeadLeaf, HeadLeaves } from "./head-leaves.ts";
 import type { ContextEvidence } from "./integrity.ts";
-import { leafHash } from "./tlog/evidence.ts";
-import { firstGeneration } from "./tlog/origin.ts";
-import { type HeadRecord, headRecord, parseHeadRecord } from "./tlog/records.ts";
+import { type HeadRecord, parseHeadRecord } from "./tlog/records.ts";
 import type { Trees } from "./trees.ts";
 
 /** The log of logs is brought up to date on request at most this often. */
 const requestIntervalMs = 1000;
-/** Contexts that are looked at between two turns of the event loop. */
-const contextsPerTurn = 16;
 
 export interface NodeLogParts {
   readonly store: Store;
@@ -37,26 +35,13 @@ export interface NodeLogParts {
   readonly checkpoints: Checkpoints;
 }
 
-interface GrownContext {
-  readonly contextId: string;
-  /** On this node's disk. */
-  readonly head: Head;
-}
-
-/** One leaf of the log of logs. */
-interface HeadLeaf {
-  readonly contextId: string;
-  readonly size: number;
-  readonly record: Uint8Array;
-  readonly contentHash: Hash;
-}
-
 /**
  * The log of logs: a leaf for each new size of a context, so that one checkpoint covers every context. Kept in the
  * context without a name, whose entries are head records.
  */
 export class NodeLog {
   readonly #parts: NodeLogParts;
+  readonly #headLeaves: HeadLeaves;
   #updating: Promise<void> | undefined;
   #updatedMs = Number.NEGATIVE_INFINITY;
   /** Contexts of which something is being taken out. */
@@ -64,6 +49,10 @@ export class NodeLog {
 
   constructor(parts: NodeLogParts) {
     this.#parts = parts;
+    this.#headLeaves = new HeadLeaves({
+      ...parts,
+      logged: (contextId, generation) => this.logged(contextId, generation),
+    });
   }
 
   /** Adds a leaf for each context that has grown. Rejects with LedgerError or StoreError. */
@@ -157,8 +146,9 @@ export class NodeLog {
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
     // One pass: a context that grows again meanwhile waits for the next update.
-    let after: GrownContext | undefined;
+    let after: UnloggedContext | undefined;
     do {
+      if (after !== undefined) await clock.yield();
       const grown = await this.#add(state, () => store.unlogged(limits.loggedContextsMax, after));
       after = grown[limits.loggedContextsMax - 1];
     } while (after !== undefined);
@@ -167,8 +157,8 @@ export class NodeLog {
   /** Writes the leaves of the contexts that `find` returns, and returns those. */
   async #add(
     state: ContextState,
-    find: () => Promise<readonly GrownContext[]>,
-  ): Promise<readonly GrownContext[]> {
+    find: () => Promise<readonly UnloggedContext[]>,
+  ): Promise<readonly UnloggedContext[]> {
     for (;;) {
       state.catchUp();
       const { cuts, planned } = state;
@@ -226,52 +216,10 @@ export class NodeLog {
     });
   }
 
-  async #leaves(grown: readonly GrownContext[]): Promise<HeadLeaf[]> {
-    const leaves: HeadLeaf[] = [];
-    for (let at = 0; at < grown.length; at += contextsPerTurn) {
-      if (at > 0) await this.#parts.clock.yield();
-      const least = await this.#generationOf(nodeLogId);
-      const made = await Promise.all(
-        grown.slice(at, at + contextsPerTurn).map((one) => this.#leaf(one, least)),
-      );
-      for (const leaf of made)
-        if (leaf !== undefined && !this.#leftOut.has(leaf.contextId)) leaves.push(leaf);
-    }
-    return leaves;
-  }
-
-  /**
-   * A leaf is of what anybody may see. A context that cannot be read, that a load has replaced meanwhile, or of which
-   * something is being taken out, is left for the next time.
-   */
-  async #leaf(grown: GrownContext, leastGeneration: number): Promise<HeadLeaf | undefined> {
-    const { contexts, trees, hasher } = this.#parts;
-    const { contextId, head: local } = grown;
-    try {
-      const [visible] = (await contexts.sharing?.visible([grown])) ?? [grown];
-      if (visible === undefined || this.#leftOut.has(contextId)) return undefined;
-      const { log, latest: size } = visible.head;
-      const generation = Math.max(leastGeneration, await this.#generationOf(contextId));
-      // What is not committed keeps it unlogged, and is not to bring the same leaf again and again.
-      if (size < local.latest && (await this.logged(contextId, generation)) >= size) return undefined;
-      const record = headRecord({
-        contextId,
-        generation,
-        size,
-        root: await trees.passingRoot({ log, size }),
-      });
-      return { contextId, size, record, contentHash: leafHash(record, hasher) };
-    } catch (error) {
-      if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
-      return undefined;
-    }
-  }
-
-  /** Returns the generation that was signed last; a context is in that of the log of logs at least. Does not put it in memory. */
-  async #generationOf(contextId: string): Promise<number> {
-    const { contexts, store } = this.#parts;
-    const signed = contexts.peek(contextId)?.signed ?? (await store.signedHead(contextId));
-    return signed?.generation ?? firstGeneration;
+  /** A context of which something is being taken out is left for the next time. */
+  async #leaves(grown: readonly UnloggedContext[]): Promise<HeadLeaf[]> {
+    const isTaken = ({ contextId }: { readonly contextId: string }): boolean => !this.#leftOut.has(contextId);
+    return (await this.#headLeaves.of(grown.filter(isTaken))).filter(isTaken);
   }
 }
 

@@ -49,7 +49,7 @@ export class Trees {
   readonly #parts: TreesParts;
   /** What a tile has never changes: only more is added. The least recently used is first. */
   readonly #tiles = new Map<string, TileNodes>();
-  /** By log, of its last passing root. */
+  /** By log, its last passing frontier. Stays empty on a store that gives the trees of unlogged contexts. */
   readonly #edges = new Map<number, Frontier>();
   /** How often rows of any log have changed: what was read before is not remembered after. */
   #changes = 0;
@@ -74,11 +74,11 @@ export class Trees {
     return frontierRoot(await this.frontier(tree), "rfc6962", this.#parts.hasher);
   }
 
-  /** As `root`, for a size that no proof is expected of. Keeps the frontier instead of the last tile, to read only new leaves next time. */
-  async passingRoot({ log, size }: TreeAt): Promise<Hash> {
+  /** As `frontier`, for a size that no proof is expected of. Keeps the result instead of the last tile, to read only new leaves next time. */
+  async passingFrontier({ log, size }: TreeAt): Promise<Frontier> {
     const { store, hasher } = this.#parts;
     const count = size % subtreeWidth;
-    if (count === 0) return await this.root({ log, size });
+    if (count === 0) return await this.frontier({ log, size });
     const changes = this.#changes;
     let before = this.#edges.get(log) ?? emptyFrontier;
     if (before.size < size - count || before.size >= size)
@@ -89,7 +89,7 @@ export class Trees {
     if (size >= edgeLeavesMin && changes === this.#changes) {
       if (this.#edges.set(log, edge).size > limits.contextsCachedMax) this.#edges.clear();
     }
-    return frontierRoot(edge, "rfc6962", hasher);
+    return edge;
   }
 
   /** Returns the leaf at `index` and the hashes that prove it, from its sibling upwards. */

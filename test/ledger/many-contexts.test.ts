@@ -43,8 +43,8 @@ test("the next root for the log of logs reads only new leaves, unless the log ha
   const parts = { store, hasher, turn: async () => {}, found() {} };
   const trees = new Trees(parts);
   const readFor = async (size: number): Promise<number> => {
-    const expected = await new Trees(parts).root({ log: 1, size });
-    expect(await trees.passingRoot({ log: 1, size })).toEqual(expected);
+    const expected = await new Trees(parts).frontier({ log: 1, size });
+    expect(await trees.passingFrontier({ log: 1, size })).toEqual(expected);
     return read;
   };
   expect(await Array.fromAsync([3, 40, 45, 30, 300, 301], readFor)).toEqual([3, 40, 5, 30, 44, 1]);
@@ -53,5 +53,5 @@ test("the next root for the log of logs reads only new leaves, unless the log ha
     trees.forget(log);
     await readFor(log === undefined ? 320 : 310);
   }
-  expect(await factsOf(trees.passingRoot({ log: 1, size: 601 }))).toMatchObject({ sequence: 601 });
+  expect(await factsOf(trees.passingFrontier({ log: 1, size: 601 }))).toMatchObject({ sequence: 601 });
 });

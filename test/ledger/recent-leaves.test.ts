@@ -65,10 +65,10 @@ test("a root is not built on a damaged hash after a repair whose answer was lost
   const [original] = await ledger.replicas.rows(copy.state, { after: 0, through: 1, bytesMax: 1 });
   const row = { ...original, log, key: "k", contentHash: new Uint8Array(32) };
   await store.commit({ rows: [], heads: [], also: [{ kind: "repair", row }] });
-  await trees.passingRoot({ log, size: 20 });
+  await trees.passingFrontier({ log, size: 20 });
 
   store.faults.push({ kind: "fails", failure: "unknown", written: true });
   const repairing = ledger.replicas.repairs.repair(copy.state, 1, original, false);
   await expect(repairing).rejects.toMatchObject({ facts: { reason: "OUTCOME_UNKNOWN" } });
-  expect(await trees.passingRoot({ log, size: 21 })).toEqual(await trees.root({ log, size: 21 }));
+  expect(await trees.passingFrontier({ log, size: 21 })).toEqual(await trees.frontier({ log, size: 21 }));
 });
