@@ -58,6 +58,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   "converge.ledger.v1.LedgerService": {
     AppendBatch: on("append"),
     AppendStream: onEach("append"),
+    AppendMany: onEach("append"),
     SnapshotStream: on("read"),
     LoadStream: onEach("load"),
     ListContexts: onEach("read"),

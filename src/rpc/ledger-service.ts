@@ -2,6 +2,7 @@ import { refused } from "../core/reasons.ts";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
+import type { Metrics } from "../core/metrics.ts";
 import {
   type AppendBatchRequest,
   type AppendBatchResponse,
@@ -19,12 +20,17 @@ import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
 import { takesSalt, withProofs } from "./acknowledged.ts";
 import { writeBatchAnswer } from "./fast/plain-answers.ts";
+import { appendManyResponses } from "./append-many.ts";
+import { protocolOf } from "./protocol-of.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
 import { ledgerOf, passOf } from "./guard.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
-export function createLedgerService(draining: AbortSignal): ServiceImpl<typeof LedgerService> {
+export function createLedgerService(
+  metrics: Metrics,
+  draining: AbortSignal,
+): ServiceImpl<typeof LedgerService> {
   const watched = new ContextsWatched();
   return {
     appendBatch: (request, context) => appendBatch(ledgerOf(context), request, context),
@@ -32,6 +38,12 @@ export function createLedgerService(draining: AbortSignal): ServiceImpl<typeof L
     appendStream(requests, context) {
       refuseOverGrpcWeb(context, "AppendStream", "converge.ledger.v1.LedgerService/AppendBatch");
       return appendStream(ledgerOf(context), requests, context);
+    },
+
+    appendMany(request, context) {
+      const protocol = protocolOf(context.requestHeader);
+      const parts = { ledger: ledgerOf(context), metrics, protocol, timeoutMs: context.timeoutMs() };
+      return appendManyResponses(parts, request);
     },
 
     async *snapshotStream({ contextId }, context) {

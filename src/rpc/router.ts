@@ -6,7 +6,7 @@ import {
   type Interceptor,
 } from "@connectrpc/connect";
 import type { UniversalServerRequest, UniversalServerResponse } from "@connectrpc/connect/protocol";
-import type { Operation, Metrics, Protocol } from "../core/metrics.ts";
+import type { Operation, Metrics } from "../core/metrics.ts";
 import { limits } from "../core/limits.ts";
 import type { Log } from "../core/log.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
@@ -28,6 +28,7 @@ import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
 import { createLedgerService } from "./ledger-service.ts";
+import { protocolOf } from "./protocol-of.ts";
 import { createReflection } from "./reflection-service.ts";
 import { answerBody, answerQuery } from "./incoming/checked-body.ts";
 import { withParsedMessages } from "./incoming/parsed-messages.ts";
@@ -104,7 +105,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
   const { draining, over } = parts.shutdown;
   const measured = [
     served(ContextService, createContextService()),
-    served(LedgerService, createLedgerService(draining)),
+    served(LedgerService, createLedgerService(parts.metrics, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
     ...parts.services,
   ];
@@ -181,13 +182,6 @@ export function observeCalls(metrics: Metrics, names: ReadonlyMap<DescMethod, Op
       throw told;
     }
   };
-}
-
-/** Returns which protocol a request speaks. */
-function protocolOf(header: Headers): Protocol {
-  const type = header.get("content-type")?.toLowerCase() ?? "";
-  if (type.startsWith("application/grpc-web")) return "grpc-web";
-  return type.startsWith("application/grpc") ? "grpc" : "connect";
 }
 
 /**

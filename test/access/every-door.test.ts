@@ -11,7 +11,7 @@ import { createClient, type Transport } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { allScopes, scopeText } from "../../src/access/scopes.ts";
 import { newToken, tokenText } from "../../src/access/token-text.ts";
-import type { AppendStreamResponse } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
+import type { AppendManyResponse, AppendStreamResponse } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { Health } from "../../src/gen/grpc/health/v1/health_pb.ts";
 import { createHttpApp } from "../../src/rpc/http/app.ts";
 import { routes } from "../../src/rpc/http/rest/routes.ts";
@@ -33,7 +33,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
   "read:*": /\/(ListContexts|WatchContexts|ListContextStatus)$/,
-  "append:c": /\/(Append(Batch|Stream)?|Broadcast)$/,
+  "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
   operate: /^(Membership|Backup)Service\/|\/Compact$/,
@@ -165,15 +165,16 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     sequence: 1n,
     firstSize: 1n,
     options: { contextId: "c" },
-    ...(isAppend && { key: "k", entries: [{ key: "k" }] }),
+    ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };
   const stream = answers(transport, method, token, [request]);
   const first = stream.next();
   const told = await outcome(first);
   await stream.return(undefined);
-  if (told !== "OK" || method.name !== "AppendStream") return told;
-  const { result } = (await first).value as AppendStreamResponse;
-  return result.case === "error" ? (result.value.code === 7 ? "SCOPE_MISSING" : result.value.message) : "OK";
+  if (told !== "OK" || !/^Append(Stream|Many)$/.test(method.name)) return told;
+  const answer = (await first).value as AppendStreamResponse | AppendManyResponse;
+  const result = "results" in answer ? answer.results[0]?.result : answer.result;
+  return result?.case === "error" ? (result.value.code === 7 ? "SCOPE_MISSING" : result.value.message) : "OK";
 }
 
 test.each(["traces", "logs"])("POST /v1/%s needs append for its contexts", async (signal) => {

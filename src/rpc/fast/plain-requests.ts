@@ -17,7 +17,7 @@ export const plainBytesMax = 1024 * 1024;
 /** Bodies up to this size are not counted: connections have far more room than that in their windows. */
 export const uncountedBytesMax = 64 * 1024;
 
-interface PlainAppend extends AppendInput {
+export interface PlainAppend extends AppendInput {
   readonly contextId: string;
   readonly proof: boolean;
   readonly salt: boolean;
@@ -69,6 +69,22 @@ export function readAppend(bytes: Uint8Array): PlainAppend | undefined {
     return undefined;
   }
   return append;
+}
+
+/** Reads a converge.ledger.v1.AppendManyRequest within its limits. */
+export function readAppendMany(bytes: Uint8Array): PlainAppend[] | undefined {
+  if (bytes.length > limits.smallRequestBytesMax) return undefined;
+  const appends: PlainAppend[] = [];
+  try {
+    const reader = new WireReader(bytes);
+    while (!reader.done) {
+      const append = reader.uint() === 0x0a ? readAppend(reader.bytes()) : undefined;
+      if (append === undefined || appends.push(append) > limits.fieldRepeatsMax) return undefined;
+    }
+  } catch {
+    return undefined;
+  }
+  return appends;
 }
 
 /** Reads a converge.ledger.v1.AppendBatchRequest or AppendStreamRequest, which have the same fields. */

@@ -34,10 +34,11 @@ import {
   OpenWatch,
 } from "../fast/direct-calls.ts";
 import { framed, writeGetAnswer, writeWatchFrames } from "../fast/plain-answers.ts";
-import { plainBytesMax, uncountedBytesMax } from "../fast/plain-requests.ts";
+import { plainBytesMax, readAppendMany, uncountedBytesMax } from "../fast/plain-requests.ts";
 import { encodedFor, OutgoingAnswer, streamOf, TakenBody } from "../large/in-pieces.ts";
 import { largeGet } from "../large/large-message.ts";
 import { watchRequest } from "../messages.ts";
+import { appendManyOverConnect } from "./append-many-answer.ts";
 import { EventStream } from "./event-stream.ts";
 import { announcedLength, BodyReader, type ReceivedBody } from "./received-body.ts";
 import type { Pass } from "../../access/pass.ts";
@@ -53,6 +54,7 @@ export interface FastFetchParts {
 /** Answers a request on the general path; `body` is its body, if that was read. */
 export type General = (request: Request, pass: Pass, body: ReceivedBody) => Promise<Response>;
 
+const appendManyPath = "/converge.ledger.v1.LedgerService/AppendMany";
 const unaryType = "application/proto";
 const streamType = "application/connect+proto";
 const unaryHeaders = { "content-type": unaryType };
@@ -67,15 +69,16 @@ export function createFastFetch(
 
   return (request, path, pass, general) => {
     const method = methods.get(path);
-    if (method === undefined && path !== appendStreamPath) return undefined;
+    if (method === undefined && path !== appendStreamPath && path !== appendManyPath) return undefined;
     const terms = plainTerms(request, method === undefined || path === watchPath ? streamType : unaryType);
     if (terms === undefined) return undefined;
-    if (method === undefined)
+    if (path === appendStreamPath)
       return Promise.resolve(appendStreamOverConnect(parts, pass, request, terms.timeoutMs));
     const { length, timeoutMs } = terms;
     const take = (bytes: Uint8Array): Promise<Response> | undefined => {
-      const message = path === watchPath ? onlyMessage(bytes) : bytes;
+      const message = path === watchPath || path === appendManyPath ? onlyMessage(bytes) : bytes;
       if (message === undefined) return undefined;
+      if (method === undefined) return takeAppendMany(parts, pass, message, timeoutMs);
       const { promise, resolve } = Promise.withResolvers<Response>();
       return method(message, new ConnectCall(parts, pass, request, timeoutMs, resolve)) ? promise : undefined;
     };
@@ -93,6 +96,17 @@ export function createFastFetch(
     // Other calls would miss that their client has gone meanwhile.
     return length === undefined && path.includes("/Append") ? bodies.nextTurn().then(read) : read();
   };
+}
+
+function takeAppendMany(
+  { metrics }: FastFetchParts,
+  { ledger }: Pass,
+  message: Uint8Array,
+  timeoutMs: number | undefined,
+): Promise<Response> | undefined {
+  const appends = readAppendMany(message);
+  if (appends === undefined) return undefined;
+  return appendManyOverConnect({ ledger, metrics, protocol: "connect", timeoutMs }, appends, streamHeaders);
 }
 
 class ConnectCall implements DirectCall {

@@ -1,5 +1,5 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import type { Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
+import type { AppendRequest, AppendResponse, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
 import type { Status } from "../../../google/rpc/status_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -207,6 +207,75 @@ export type AppendStreamResponse = Message<"converge.ledger.v1.AppendStreamRespo
  * Use `create(AppendStreamResponseSchema)` to create a new message.
  */
 export declare const AppendStreamResponseSchema: GenMessage<AppendStreamResponse>;
+/**
+ * @generated from message converge.ledger.v1.AppendManyRequest
+ */
+export type AppendManyRequest = Message<"converge.ledger.v1.AppendManyRequest"> & {
+    /**
+     * At most 1,024.
+     *
+     * @generated from field: repeated converge.context.v1.AppendRequest appends = 1;
+     */
+    appends: AppendRequest[];
+};
+/**
+ * Describes the message converge.ledger.v1.AppendManyRequest.
+ * Use `create(AppendManyRequestSchema)` to create a new message.
+ */
+export declare const AppendManyRequestSchema: GenMessage<AppendManyRequest>;
+/**
+ * @generated from message converge.ledger.v1.AppendManyResponse
+ */
+export type AppendManyResponse = Message<"converge.ledger.v1.AppendManyResponse"> & {
+    /**
+     * In any order.
+     *
+     * @generated from field: repeated converge.ledger.v1.AppendResult results = 1;
+     */
+    results: AppendResult[];
+};
+/**
+ * Describes the message converge.ledger.v1.AppendManyResponse.
+ * Use `create(AppendManyResponseSchema)` to create a new message.
+ */
+export declare const AppendManyResponseSchema: GenMessage<AppendManyResponse>;
+/**
+ * @generated from message converge.ledger.v1.AppendResult
+ */
+export type AppendResult = Message<"converge.ledger.v1.AppendResult"> & {
+    /**
+     * The position in AppendManyRequest.appends, from 0.
+     *
+     * @generated from field: uint32 index = 1;
+     */
+    index: number;
+    /**
+     * @generated from oneof converge.ledger.v1.AppendResult.result
+     */
+    result: {
+        /**
+         * @generated from field: converge.context.v1.AppendResponse appended = 2;
+         */
+        value: AppendResponse;
+        case: "appended";
+    } | {
+        /**
+         * The error that Append returns for the same request.
+         *
+         * @generated from field: google.rpc.Status error = 3;
+         */
+        value: Status;
+        case: "error";
+    } | {
+        case: undefined;
+        value?: undefined;
+    };
+};
+/**
+ * Describes the message converge.ledger.v1.AppendResult.
+ * Use `create(AppendResultSchema)` to create a new message.
+ */
+export declare const AppendResultSchema: GenMessage<AppendResult>;
 /**
  * @generated from message converge.ledger.v1.SnapshotStreamRequest
  */
@@ -725,6 +794,18 @@ export declare const LedgerService: GenService<{
         methodKind: "bidi_streaming";
         input: typeof AppendStreamRequestSchema;
         output: typeof AppendStreamResponseSchema;
+    };
+    /**
+     * Several calls of converge.context.v1.ContextService/Append in one request of at most 64 KiB, to any
+     * contexts. They begin in order. Each succeeds or fails by itself, and is answered once, as soon as it
+     * has ended. Servers of commits 093cc6e and 5327396 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.AppendMany
+     */
+    appendMany: {
+        methodKind: "server_streaming";
+        input: typeof AppendManyRequestSchema;
+        output: typeof AppendManyResponseSchema;
     };
     /**
      * Copies a context of any size: chunks in order, then one message with the metadata.

@@ -6,7 +6,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.ts";
+import type { AppendRequest, AppendResponse, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.ts";
 import { file_converge_context_v1_context } from "../../context/v1/context_pb.ts";
 import type { Status } from "../../../google/rpc/status_pb.ts";
 import { file_google_rpc_status } from "../../../google/rpc/status_pb.ts";
@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/ledger.proto.
  */
 export const file_converge_ledger_v1_ledger: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IisKFVNuYXBzaG90U3RyZWFtUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJImkKFlNuYXBzaG90U3RyZWFtUmVzcG9uc2USDwoFY2h1bmsYASABKAxIABI2CgdzdW1tYXJ5GAIgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLlNuYXBzaG90U3VtbWFyeUgAQgYKBHBhcnQicAoPU25hcHNob3RTdW1tYXJ5EhAKCHNlcXVlbmNlGAEgASgEEhIKCnNpemVfYnl0ZXMYAiABKAQSNwoIbWV0YWRhdGEYAyABKAsyJS5jb252ZXJnZS5jb250ZXh0LnYxLlNuYXBzaG90TWV0YWRhdGEiVAoRTG9hZFN0cmVhbVJlcXVlc3QSMAoHb3B0aW9ucxgBIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Mb2FkT3B0aW9ucxINCgVjaHVuaxgCIAEoDCJqCgtMb2FkT3B0aW9ucxISCgpjb250ZXh0X2lkGAEgASgJEhYKDmZhaWxfaWZfZXhpc3RzGAIgASgIEhUKDWV4cGVjdGVkX3Jvb3QYAyABKAkSGAoQYWxsb3dfdW52ZXJpZmllZBgEIAEoCCKIAQoSTG9hZFN0cmVhbVJlc3BvbnNlEhgKEGVudHJpZXNfcmVzdG9yZWQYASABKAQSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhUKDWVudHJpZXNfYWRkZWQYAyABKAQSEgoKdW52ZXJpZmllZBgEIAEoCBIUCgxyZXN1bWVfdG9rZW4YBSABKAwiXgoTTGlzdENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0SEwoLd2l0aF9lcmFzZWQYBCABKAgiawoUTGlzdENvbnRleHRzUmVzcG9uc2USMQoIY29udGV4dHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8SDAoEbW9yZRgCIAEoCBISCgp1bmFuc3dlcmVkGAMgAygJIicKEUdldENvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiRgoSR2V0Q29udGV4dFJlc3BvbnNlEjAKB2NvbnRleHQYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8i4wEKC0NvbnRleHRJbmZvEhIKCmNvbnRleHRfaWQYASABKAkSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhMKC2VudHJ5X2NvdW50GAMgASgEEg0KBWJ5dGVzGAQgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBSABKAQSGwoTbGFzdF9hcHBlbmRlZF9hdF9ucxgGIAEoBBIPCgdsYW1wb3J0GAcgASgEEiMKFndob2xlX2VyYXN1cmVfc2VxdWVuY2UYCCABKARIAIgBAUIZChdfd2hvbGVfZXJhc3VyZV9zZXF1ZW5jZSJNCg9Db250ZXh0UG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIUCgxyZXN1bWVfdG9rZW4YAyABKAwikwEKFFdhdGNoQ29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRILCgNrZXkYAiABKAkSNgoJcG9zaXRpb25zGAMgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRQb3NpdGlvbhIQCghvbmx5X25ldxgEIAEoCBIUCgxoZWFydGJlYXRfbXMYBSABKA0i5QIKFVdhdGNoQ29udGV4dHNSZXNwb25zZRIxCgVlbnRyeRgBIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RW50cnlIABI3Cghwb3NpdGlvbhgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI0CgVyZXNldBgDIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI1CgdmYWlsdXJlGAQgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRGYWlsdXJlSAASNAoJY2F1Z2h0X3VwGAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkFsbENhdWdodFVwSAASNAoJaGVhcnRiZWF0GAYgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlN0cmVhbUFsaXZlSABCBwoFZXZlbnQiTQoMQ29udGV4dEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5IkcKDkNvbnRleHRGYWlsdXJlEhIKCmNvbnRleHRfaWQYASABKAkSIQoFZXJyb3IYAiABKAsyEi5nb29nbGUucnBjLlN0YXR1cyIfCgtBbGxDYXVnaHRVcBIQCghjb250ZXh0cxgBIAEoDSINCgtTdHJlYW1BbGl2ZTLSBQoNTGVkZ2VyU2VydmljZRJeCgtBcHBlbmRCYXRjaBImLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRCYXRjaFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kQmF0Y2hSZXNwb25zZRJlCgxBcHBlbmRTdHJlYW0SJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kU3RyZWFtUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRTdHJlYW1SZXNwb25zZSgBMAESaQoOU25hcHNob3RTdHJlYW0SKS5jb252ZXJnZS5sZWRnZXIudjEuU25hcHNob3RTdHJlYW1SZXF1ZXN0GiouY29udmVyZ2UubGVkZ2VyLnYxLlNuYXBzaG90U3RyZWFtUmVzcG9uc2UwARJdCgpMb2FkU3RyZWFtEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXNwb25zZSgBEmYKDExpc3RDb250ZXh0cxInLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udGV4dHNSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb250ZXh0c1Jlc3BvbnNlIgOQAgESYAoKR2V0Q29udGV4dBIlLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVzcG9uc2UiA5ACARJmCg1XYXRjaENvbnRleHRzEiguY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXNwb25zZTABYgZwcm90bzM", [file_converge_context_v1_context, file_google_rpc_status]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IkgKEUFwcGVuZE1hbnlSZXF1ZXN0EjMKB2FwcGVuZHMYASADKAsyIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QiRwoSQXBwZW5kTWFueVJlc3BvbnNlEjEKB3Jlc3VsdHMYASADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kUmVzdWx0IoUBCgxBcHBlbmRSZXN1bHQSDQoFaW5kZXgYASABKA0SNwoIYXBwZW5kZWQYAiABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlSAASIwoFZXJyb3IYAyABKAsyEi5nb29nbGUucnBjLlN0YXR1c0gAQggKBnJlc3VsdCIrChVTbmFwc2hvdFN0cmVhbVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJpChZTbmFwc2hvdFN0cmVhbVJlc3BvbnNlEg8KBWNodW5rGAEgASgMSAASNgoHc3VtbWFyeRgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN1bW1hcnlIAEIGCgRwYXJ0InAKD1NuYXBzaG90U3VtbWFyeRIQCghzZXF1ZW5jZRgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhIlQKEUxvYWRTdHJlYW1SZXF1ZXN0EjAKB29wdGlvbnMYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTG9hZE9wdGlvbnMSDQoFY2h1bmsYAiABKAwiagoLTG9hZE9wdGlvbnMSEgoKY29udGV4dF9pZBgBIAEoCRIWCg5mYWlsX2lmX2V4aXN0cxgCIAEoCBIVCg1leHBlY3RlZF9yb290GAMgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBCABKAgiiAEKEkxvYWRTdHJlYW1SZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIl4KE0xpc3RDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNEhMKC3dpdGhfZXJhc2VkGAQgASgIImsKFExpc3RDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSEgoKdW5hbnN3ZXJlZBgDIAMoCSInChFHZXRDb250ZXh0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIkYKEkdldENvbnRleHRSZXNwb25zZRIwCgdjb250ZXh0GAEgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvIuMBCgtDb250ZXh0SW5mbxISCgpjb250ZXh0X2lkGAEgASgJEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBITCgtlbnRyeV9jb3VudBgDIAEoBBINCgVieXRlcxgEIAEoBBIVCg1jcmVhdGVkX2F0X25zGAUgASgEEhsKE2xhc3RfYXBwZW5kZWRfYXRfbnMYBiABKAQSDwoHbGFtcG9ydBgHIAEoBBIjChZ3aG9sZV9lcmFzdXJlX3NlcXVlbmNlGAggASgESACIAQFCGQoXX3dob2xlX2VyYXN1cmVfc2VxdWVuY2UiTQoPQ29udGV4dFBvc2l0aW9uEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSFAoMcmVzdW1lX3Rva2VuGAMgASgMIpMBChRXYXRjaENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSCwoDa2V5GAIgASgJEjYKCXBvc2l0aW9ucxgDIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb24SEAoIb25seV9uZXcYBCABKAgSFAoMaGVhcnRiZWF0X21zGAUgASgNIuUCChVXYXRjaENvbnRleHRzUmVzcG9uc2USMQoFZW50cnkYASABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVudHJ5SAASNwoIcG9zaXRpb24YAiABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dFBvc2l0aW9uSAASNAoFcmVzZXQYAyABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dFBvc2l0aW9uSAASNQoHZmFpbHVyZRgEIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RmFpbHVyZUgAEjQKCWNhdWdodF91cBgFIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5BbGxDYXVnaHRVcEgAEjQKCWhlYXJ0YmVhdBgGIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5TdHJlYW1BbGl2ZUgAQgcKBWV2ZW50Ik0KDENvbnRleHRFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEikKBWVudHJ5GAIgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeSJHCg5Db250ZXh0RmFpbHVyZRISCgpjb250ZXh0X2lkGAEgASgJEiEKBWVycm9yGAIgASgLMhIuZ29vZ2xlLnJwYy5TdGF0dXMiHwoLQWxsQ2F1Z2h0VXASEAoIY29udGV4dHMYASABKA0iDQoLU3RyZWFtQWxpdmUysQYKDUxlZGdlclNlcnZpY2USXgoLQXBwZW5kQmF0Y2gSJi5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kQmF0Y2hSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2USZQoMQXBwZW5kU3RyZWFtEicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZFN0cmVhbVJlcXVlc3QaKC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kU3RyZWFtUmVzcG9uc2UoATABEl0KCkFwcGVuZE1hbnkSJS5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kTWFueVJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kTWFueVJlc3BvbnNlMAESaQoOU25hcHNob3RTdHJlYW0SKS5jb252ZXJnZS5sZWRnZXIudjEuU25hcHNob3RTdHJlYW1SZXF1ZXN0GiouY29udmVyZ2UubGVkZ2VyLnYxLlNuYXBzaG90U3RyZWFtUmVzcG9uc2UwARJdCgpMb2FkU3RyZWFtEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXNwb25zZSgBEmYKDExpc3RDb250ZXh0cxInLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udGV4dHNSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb250ZXh0c1Jlc3BvbnNlIgOQAgESYAoKR2V0Q29udGV4dBIlLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVzcG9uc2UiA5ACARJmCg1XYXRjaENvbnRleHRzEiguY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXNwb25zZTABYgZwcm90bzM", [file_converge_context_v1_context, file_google_rpc_status]);
 
 /**
  * The fields of converge.context.v1.AppendRequest that belong to one entry.
@@ -252,6 +252,82 @@ export const AppendStreamResponseSchema: GenMessage<AppendStreamResponse> = /*@_
   messageDesc(file_converge_ledger_v1_ledger, 5);
 
 /**
+ * @generated from message converge.ledger.v1.AppendManyRequest
+ */
+export type AppendManyRequest = Message<"converge.ledger.v1.AppendManyRequest"> & {
+  /**
+   * At most 1,024.
+   *
+   * @generated from field: repeated converge.context.v1.AppendRequest appends = 1;
+   */
+  appends: AppendRequest[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.AppendManyRequest.
+ * Use `create(AppendManyRequestSchema)` to create a new message.
+ */
+export const AppendManyRequestSchema: GenMessage<AppendManyRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 6);
+
+/**
+ * @generated from message converge.ledger.v1.AppendManyResponse
+ */
+export type AppendManyResponse = Message<"converge.ledger.v1.AppendManyResponse"> & {
+  /**
+   * In any order.
+   *
+   * @generated from field: repeated converge.ledger.v1.AppendResult results = 1;
+   */
+  results: AppendResult[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.AppendManyResponse.
+ * Use `create(AppendManyResponseSchema)` to create a new message.
+ */
+export const AppendManyResponseSchema: GenMessage<AppendManyResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 7);
+
+/**
+ * @generated from message converge.ledger.v1.AppendResult
+ */
+export type AppendResult = Message<"converge.ledger.v1.AppendResult"> & {
+  /**
+   * The position in AppendManyRequest.appends, from 0.
+   *
+   * @generated from field: uint32 index = 1;
+   */
+  index: number;
+
+  /**
+   * @generated from oneof converge.ledger.v1.AppendResult.result
+   */
+  result: {
+    /**
+     * @generated from field: converge.context.v1.AppendResponse appended = 2;
+     */
+    value: AppendResponse;
+    case: "appended";
+  } | {
+    /**
+     * The error that Append returns for the same request.
+     *
+     * @generated from field: google.rpc.Status error = 3;
+     */
+    value: Status;
+    case: "error";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message converge.ledger.v1.AppendResult.
+ * Use `create(AppendResultSchema)` to create a new message.
+ */
+export const AppendResultSchema: GenMessage<AppendResult> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 8);
+
+/**
  * @generated from message converge.ledger.v1.SnapshotStreamRequest
  */
 export type SnapshotStreamRequest = Message<"converge.ledger.v1.SnapshotStreamRequest"> & {
@@ -266,7 +342,7 @@ export type SnapshotStreamRequest = Message<"converge.ledger.v1.SnapshotStreamRe
  * Use `create(SnapshotStreamRequestSchema)` to create a new message.
  */
 export const SnapshotStreamRequestSchema: GenMessage<SnapshotStreamRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 6);
+  messageDesc(file_converge_ledger_v1_ledger, 9);
 
 /**
  * @generated from message converge.ledger.v1.SnapshotStreamResponse
@@ -299,7 +375,7 @@ export type SnapshotStreamResponse = Message<"converge.ledger.v1.SnapshotStreamR
  * Use `create(SnapshotStreamResponseSchema)` to create a new message.
  */
 export const SnapshotStreamResponseSchema: GenMessage<SnapshotStreamResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 7);
+  messageDesc(file_converge_ledger_v1_ledger, 10);
 
 /**
  * @generated from message converge.ledger.v1.SnapshotSummary
@@ -330,7 +406,7 @@ export type SnapshotSummary = Message<"converge.ledger.v1.SnapshotSummary"> & {
  * Use `create(SnapshotSummarySchema)` to create a new message.
  */
 export const SnapshotSummarySchema: GenMessage<SnapshotSummary> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 8);
+  messageDesc(file_converge_ledger_v1_ledger, 11);
 
 /**
  * @generated from message converge.ledger.v1.LoadStreamRequest
@@ -357,7 +433,7 @@ export type LoadStreamRequest = Message<"converge.ledger.v1.LoadStreamRequest"> 
  * Use `create(LoadStreamRequestSchema)` to create a new message.
  */
 export const LoadStreamRequestSchema: GenMessage<LoadStreamRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 9);
+  messageDesc(file_converge_ledger_v1_ledger, 12);
 
 /**
  * The fields of converge.context.v1.LoadRequest but the snapshot.
@@ -391,7 +467,7 @@ export type LoadOptions = Message<"converge.ledger.v1.LoadOptions"> & {
  * Use `create(LoadOptionsSchema)` to create a new message.
  */
 export const LoadOptionsSchema: GenMessage<LoadOptions> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 10);
+  messageDesc(file_converge_ledger_v1_ledger, 13);
 
 /**
  * @generated from message converge.ledger.v1.LoadStreamResponse
@@ -428,7 +504,7 @@ export type LoadStreamResponse = Message<"converge.ledger.v1.LoadStreamResponse"
  * Use `create(LoadStreamResponseSchema)` to create a new message.
  */
 export const LoadStreamResponseSchema: GenMessage<LoadStreamResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 11);
+  messageDesc(file_converge_ledger_v1_ledger, 14);
 
 /**
  * @generated from message converge.ledger.v1.ListContextsRequest
@@ -468,7 +544,7 @@ export type ListContextsRequest = Message<"converge.ledger.v1.ListContextsReques
  * Use `create(ListContextsRequestSchema)` to create a new message.
  */
 export const ListContextsRequestSchema: GenMessage<ListContextsRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 12);
+  messageDesc(file_converge_ledger_v1_ledger, 15);
 
 /**
  * @generated from message converge.ledger.v1.ListContextsResponse
@@ -499,7 +575,7 @@ export type ListContextsResponse = Message<"converge.ledger.v1.ListContextsRespo
  * Use `create(ListContextsResponseSchema)` to create a new message.
  */
 export const ListContextsResponseSchema: GenMessage<ListContextsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 13);
+  messageDesc(file_converge_ledger_v1_ledger, 16);
 
 /**
  * @generated from message converge.ledger.v1.GetContextRequest
@@ -516,7 +592,7 @@ export type GetContextRequest = Message<"converge.ledger.v1.GetContextRequest"> 
  * Use `create(GetContextRequestSchema)` to create a new message.
  */
 export const GetContextRequestSchema: GenMessage<GetContextRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 14);
+  messageDesc(file_converge_ledger_v1_ledger, 17);
 
 /**
  * @generated from message converge.ledger.v1.GetContextResponse
@@ -533,7 +609,7 @@ export type GetContextResponse = Message<"converge.ledger.v1.GetContextResponse"
  * Use `create(GetContextResponseSchema)` to create a new message.
  */
 export const GetContextResponseSchema: GenMessage<GetContextResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 15);
+  messageDesc(file_converge_ledger_v1_ledger, 18);
 
 /**
  * @generated from message converge.ledger.v1.ContextInfo
@@ -595,7 +671,7 @@ export type ContextInfo = Message<"converge.ledger.v1.ContextInfo"> & {
  * Use `create(ContextInfoSchema)` to create a new message.
  */
 export const ContextInfoSchema: GenMessage<ContextInfo> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 16);
+  messageDesc(file_converge_ledger_v1_ledger, 19);
 
 /**
  * What a reader has of one context.
@@ -629,7 +705,7 @@ export type ContextPosition = Message<"converge.ledger.v1.ContextPosition"> & {
  * Use `create(ContextPositionSchema)` to create a new message.
  */
 export const ContextPositionSchema: GenMessage<ContextPosition> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 17);
+  messageDesc(file_converge_ledger_v1_ledger, 20);
 
 /**
  * @generated from message converge.ledger.v1.WatchContextsRequest
@@ -677,7 +753,7 @@ export type WatchContextsRequest = Message<"converge.ledger.v1.WatchContextsRequ
  * Use `create(WatchContextsRequestSchema)` to create a new message.
  */
 export const WatchContextsRequestSchema: GenMessage<WatchContextsRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 18);
+  messageDesc(file_converge_ledger_v1_ledger, 21);
 
 /**
  * @generated from message converge.ledger.v1.WatchContextsResponse
@@ -740,7 +816,7 @@ export type WatchContextsResponse = Message<"converge.ledger.v1.WatchContextsRes
  * Use `create(WatchContextsResponseSchema)` to create a new message.
  */
 export const WatchContextsResponseSchema: GenMessage<WatchContextsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 19);
+  messageDesc(file_converge_ledger_v1_ledger, 22);
 
 /**
  * @generated from message converge.ledger.v1.ContextEntry
@@ -762,7 +838,7 @@ export type ContextEntry = Message<"converge.ledger.v1.ContextEntry"> & {
  * Use `create(ContextEntrySchema)` to create a new message.
  */
 export const ContextEntrySchema: GenMessage<ContextEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 20);
+  messageDesc(file_converge_ledger_v1_ledger, 23);
 
 /**
  * @generated from message converge.ledger.v1.ContextFailure
@@ -784,7 +860,7 @@ export type ContextFailure = Message<"converge.ledger.v1.ContextFailure"> & {
  * Use `create(ContextFailureSchema)` to create a new message.
  */
 export const ContextFailureSchema: GenMessage<ContextFailure> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 21);
+  messageDesc(file_converge_ledger_v1_ledger, 24);
 
 /**
  * @generated from message converge.ledger.v1.AllCaughtUp
@@ -803,7 +879,7 @@ export type AllCaughtUp = Message<"converge.ledger.v1.AllCaughtUp"> & {
  * Use `create(AllCaughtUpSchema)` to create a new message.
  */
 export const AllCaughtUpSchema: GenMessage<AllCaughtUp> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 22);
+  messageDesc(file_converge_ledger_v1_ledger, 25);
 
 /**
  * @generated from message converge.ledger.v1.StreamAlive
@@ -816,7 +892,7 @@ export type StreamAlive = Message<"converge.ledger.v1.StreamAlive"> & {
  * Use `create(StreamAliveSchema)` to create a new message.
  */
 export const StreamAliveSchema: GenMessage<StreamAlive> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 23);
+  messageDesc(file_converge_ledger_v1_ledger, 26);
 
 /**
  * Errors are as described for converge.context.v1.ContextService.
@@ -848,6 +924,18 @@ export const LedgerService: GenService<{
     methodKind: "bidi_streaming";
     input: typeof AppendStreamRequestSchema;
     output: typeof AppendStreamResponseSchema;
+  },
+  /**
+   * Several calls of converge.context.v1.ContextService/Append in one request of at most 64 KiB, to any
+   * contexts. They begin in order. Each succeeds or fails by itself, and is answered once, as soon as it
+   * has ended. Servers of commits 093cc6e and 5327396 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.LedgerService.AppendMany
+   */
+  appendMany: {
+    methodKind: "server_streaming";
+    input: typeof AppendManyRequestSchema;
+    output: typeof AppendManyResponseSchema;
   },
   /**
    * Copies a context of any size: chunks in order, then one message with the metadata.
