@@ -84,6 +84,13 @@ export const limits = {
   answerBytesMax: 64 * MiB,
   listContextsMax: 1000,
   listContextsDefault: 100,
+  /** Consumers of a ledger, and those whose names one `append` scope covers. */
+  consumersMax: 10_000,
+  consumersPerScopeMax: 100,
+  consumerCursorBytesMax: 8 * KiB,
+  listConsumersMax: 100,
+  /** Consumers that have series of their own in `/metrics`: those that lag most. */
+  consumerSeriesMax: 100,
   heartbeatMsMin: 100,
   heartbeatMsMax: 3_600_000,
 

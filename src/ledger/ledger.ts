@@ -6,6 +6,7 @@
 
 import { assert } from "../core/assert.ts";
 import type { LedgerError } from "../core/errors.ts";
+import type { ConsumerChange } from "../core/consumer.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Clock, Inflate, Random, Zstd } from "../core/ports.ts";
 import {
@@ -348,6 +349,11 @@ export class Ledger implements LedgerApi {
   /** What the scrub has done since it was started, and what damage is known. */
   get scrubbed(): ScrubReading {
     return this.#scrubber.reading;
+  }
+
+  /** Writes a change of a consumer with the next commit. Rejects with LedgerError. */
+  commitConsumer(change: ConsumerChange): Promise<void> {
+    return this.#committer.write({ extras: { consumers: [change] } });
   }
 
   /** What waits for the disk. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ConsumerChange } from "../core/consumer.ts";
 import type { TreeGrowth } from "../proofs/merkle/grow-trees.ts";
 
 /** The durable state of one context: its last entry, and what the next append needs. */
@@ -124,6 +125,8 @@ export interface CommitExtras {
   /** Contexts of which the log of logs now has a leaf of this size. */
   readonly logged?: readonly { readonly contextId: string; readonly size: number }[];
   readonly damage?: readonly DamageMark[];
+  /** For the file alone: PostgreSQL changes consumers with statements of their own. */
+  readonly consumers?: readonly ConsumerChange[];
   /** What other parts of the server write of their own in the same transaction, one after the other. */
   readonly also?: readonly object[];
 }

@@ -10,6 +10,7 @@ import { assert } from "../core/assert.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { CommitExtras, RepeatedId, SignedHead, Store } from "../ledger/store-port.ts";
+import { ConsumersWriter } from "./sqlite-consumers.ts";
 
 /** What each read of a fact is called when it fails. */
 export const factReads = {
@@ -126,9 +127,11 @@ export function compareBytes(left: Uint8Array, right: Uint8Array): number {
 
 export class FactsWriter {
   readonly #sql: WriteStatements;
+  readonly #consumers: ConsumersWriter;
 
   constructor(db: Database) {
     this.#sql = prepareWrites(db);
+    this.#consumers = new ConsumersWriter(db);
   }
 
   /**
@@ -136,7 +139,7 @@ export class FactsWriter {
    * on a log that was discarded meanwhile leaves nothing behind.
    */
   write(
-    { subtrees = [], signed = [], logged = [], damage = [] }: CommitExtras,
+    { subtrees = [], signed = [], logged = [], damage = [], consumers = [] }: CommitExtras,
     lastOf: (log: number) => number,
   ): void {
     for (const { log, level, index, root } of subtrees) {
@@ -150,6 +153,7 @@ export class FactsWriter {
       if (!damaged) this.#sql.clearDamaged.run(log, sequence);
       else if (sequence <= lastOf(log)) this.#sql.setDamaged.run(log, sequence);
     }
+    this.#consumers.write(consumers);
   }
 
   /** A context is gone: what was signed of it is not of the next one with its id. */
@@ -166,6 +170,7 @@ export class FactsWriter {
   }
 
   finalize(): void {
+    this.#consumers.finalize();
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
 }

@@ -14,6 +14,7 @@ import soleCopiesSql from "./migrations/0005-sole-copies.sql" with { type: "text
 import erasureSql from "./migrations/0006-erasure.sql" with { type: "text" };
 import blocksSql from "./migrations/0007-blocks.sql" with { type: "text" };
 import heapSql from "./migrations/0008-heap.sql" with { type: "text" };
+import consumersSql from "./migrations/0009-consumers.sql" with { type: "text" };
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 
 export interface Migration {
@@ -32,6 +33,7 @@ export const migrations: readonly Migration[] = [
   { version: 6, name: "erasure", sql: erasureSql },
   { version: 7, name: "blocks", sql: blocksSql },
   { version: 8, name: "heap", sql: heapSql },
+  { version: 9, name: "consumers", sql: consumersSql },
 ];
 
 /** Marks the file as a ledger: "CLgr". */
