@@ -12,3 +12,4 @@ export type { WatchAllItem, WatchAllOptions } from "./watch-all.js";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";
 export type { NewValue, PartList, Value } from "./split-value.js";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.js";
+export type { ListRecentOptions, RecentContexts } from "./list-recent.js";

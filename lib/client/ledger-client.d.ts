@@ -21,6 +21,7 @@ import { type Failure } from "./failure.js";
 import type { Fetch } from "./foreign-answer.js";
 import { type GroupCalls } from "./group-calls.js";
 import { type IntegrityCalls } from "./integrity-calls.js";
+import { type ListRecentOptions, type RecentContexts } from "./list-recent.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
@@ -126,6 +127,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
     /** Lists contexts in the byte order of their ids. */
     list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
+    /** Returns a page of the contexts by their last change, the newest first. */
+    listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
     /** Describes one context; throws NOT_FOUND if it has no entries. */
     describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
     /** Copies a context of up to 64 MiB. */

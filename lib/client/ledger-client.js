@@ -31,6 +31,7 @@ import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
 import { groupCalls } from "./group-calls.js";
 import { integrityCalls } from "./integrity-calls.js";
+import { listRecent } from "./list-recent.js";
 import { membershipCalls } from "./membership-calls.js";
 import { entryMessage } from "./new-entry.js";
 import { readNewest } from "./read-newest.js";
@@ -115,6 +116,7 @@ export function createLedgerClient(options) {
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
         watchAll: (range = {}) => watchAll((request, signal) => ledger.watchContexts(request, { signal }), range, policy, addresses.length),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
+        listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         describe: async (contextId, { signal } = {}) => {
             const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
             if (context === undefined)

@@ -75,6 +75,15 @@ export declare const limits: {
     readonly answerBytesMax: number;
     readonly listContextsMax: 1000;
     readonly listContextsDefault: 100;
+    /** Contexts, erased ones included, that one page of a list by last change looks at. */
+    readonly listRecentSearchedMax: 50000;
+    /** Consumers of a ledger, and those whose names one `append` scope covers. */
+    readonly consumersMax: 10000;
+    readonly consumersPerScopeMax: 100;
+    readonly consumerCursorBytesMax: number;
+    readonly listConsumersMax: 100;
+    /** Consumers that have series of their own in `/metrics`: those that lag most. */
+    readonly consumerSeriesMax: 100;
     readonly heartbeatMsMin: 100;
     readonly heartbeatMsMax: 3600000;
     /** Plain bytes of one snapshot block, unless one entry is larger. */

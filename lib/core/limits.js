@@ -77,6 +77,15 @@ export const limits = {
     answerBytesMax: 64 * MiB,
     listContextsMax: 1000,
     listContextsDefault: 100,
+    /** Contexts, erased ones included, that one page of a list by last change looks at. */
+    listRecentSearchedMax: 50_000,
+    /** Consumers of a ledger, and those whose names one `append` scope covers. */
+    consumersMax: 10_000,
+    consumersPerScopeMax: 100,
+    consumerCursorBytesMax: 8 * KiB,
+    listConsumersMax: 100,
+    /** Consumers that have series of their own in `/metrics`: those that lag most. */
+    consumerSeriesMax: 100,
     heartbeatMsMin: 100,
     heartbeatMsMax: 3_600_000,
     /** Plain bytes of one snapshot block, unless one entry is larger. */

@@ -6,18 +6,19 @@ import type {
   ContextPage,
   GetRequest,
   LedgerApi,
+  RecentPage,
   Watching,
   WatchRequest,
 } from "../ledger/ledger-api.ts";
 import type { GetResult } from "../ledger/reader.ts";
-import type { ListRange } from "../ledger/store-port.ts";
+import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";
 import type { Integrity, LogName } from "../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { SnapshotPart } from "../snapshots/snapshots.ts";
 import type { Need } from "./decide.ts";
 import type { Pass } from "./pass.ts";
-import { listReadable } from "./readable-list.ts";
+import { listReadable, listRecentReadable } from "./readable-list.ts";
 import type { ReservedContexts } from "./reserved-contexts.ts";
 import { type ContextVerb, covers, onAll, onContext } from "./scopes.ts";
 
@@ -88,6 +89,10 @@ export class GuardedLedger implements LedgerApi {
 
   list(range: ListRange): Promise<ContextPage> {
     return listReadable(this.#pass, range, (part) => this.#ledger.list(part));
+  }
+
+  listRecent(range: LastChangedRange): Promise<RecentPage> {
+    return listRecentReadable(this.#pass, range, this.#ledger);
   }
 
   onChange(listener: (contextId: string) => void): () => void {

@@ -1,7 +1,10 @@
 import { compareCodePoints } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
+import { compareRecent } from "../core/recent-position.ts";
+import type { LedgerApi, RecentPage } from "../ledger/ledger-api.ts";
+import { checkRecentRange, mergeRecent, positionOf } from "../ledger/recent-lists.ts";
 import { checkListLimit } from "../ledger/request-checks.ts";
-import type { ListRange } from "../ledger/store-port.ts";
+import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { Pass } from "./pass.ts";
 import { covers, type Scope, type Scopes } from "./scopes.ts";
 
@@ -39,6 +42,32 @@ export async function listReadable<Item extends { readonly contextId?: string }>
     if (more) break;
   }
   return { contexts, more, unanswered: [...unanswered].sort() };
+}
+
+/** Returns a page of the contexts that a caller may read, by their last change. Asks `ledger` once for each scope at most. */
+export async function listRecentReadable(
+  pass: Pick<Pass, "caller" | "demand">,
+  range: LastChangedRange,
+  ledger: Pick<LedgerApi, "list" | "listRecent">,
+): Promise<RecentPage> {
+  const asked: Scope = { verb: "read", id: range.prefix, isPrefix: true };
+  const { scopes } = pass.caller;
+  pass.demand(scopes.some(({ verb }) => verb === "read") ? "caller" : asked);
+  if (covers(scopes, asked)) return await ledger.listRecent(range);
+  const limit = checkRecentRange(range);
+  const { before } = range;
+  const pageOfOne = async (id: string): Promise<RecentPage> => {
+    const { contexts, unanswered = [] } = await ledger.list({ prefix: id, startAfter: "", limit: 1 });
+    const found = contexts.filter(
+      (context) =>
+        context.contextId === id && (before === undefined || compareRecent(before, positionOf(context)) < 0),
+    );
+    return { contexts: found, next: undefined, unanswered };
+  };
+  const pages: RecentPage[] = [];
+  for (const { id, isPrefix } of partsOf(asked, scopes))
+    pages.push(await (isPrefix ? ledger.listRecent({ ...range, prefix: id }) : pageOfOne(id)));
+  return mergeRecent(pages, limit);
 }
 
 /** Returns the scopes within `asked` in the order of their ids, without overlaps. */

@@ -62,6 +62,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     SnapshotStream: on("read"),
     LoadStream: onEach("load"),
     ListContexts: onEach("read"),
+    ListRecentContexts: onEach("read"),
     GetContext: on("read"),
     WatchContexts: onEach("read"),
   },

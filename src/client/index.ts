@@ -25,3 +25,4 @@ export type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";
 export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";
+export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";

@@ -46,6 +46,7 @@ import { type Failure, readFailure } from "./failure.ts";
 import type { Fetch } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
 import { integrityCalls, type IntegrityCalls } from "./integrity-calls.ts";
+import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
 import { entryMessage, type NewEntry } from "./new-entry.ts";
 import { readNewest } from "./read-newest.ts";
@@ -168,6 +169,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
   /** Lists contexts in the byte order of their ids. */
   list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
+  /** Returns a page of the contexts by their last change, the newest first. */
+  listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
   /** Describes one context; throws NOT_FOUND if it has no entries. */
   describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
   /** Copies a context of up to 64 MiB. */
@@ -272,6 +275,8 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       ),
     list: (range = {}) =>
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
+    listRecent: (range = {}) =>
+      listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
     describe: async (contextId, { signal } = {}) => {
       const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
       if (context === undefined) throw new Error(`the answer does not describe context ${quote(contextId)}`);

@@ -18,6 +18,7 @@ import {
   postgresUrl,
   quotaRules,
   retentionRules,
+  idleRetentionRules,
   serverUrl,
 } from "./kinds.ts";
 
@@ -283,6 +284,11 @@ const server = {
     "how many stored entries are verified each second in the background; 0 turns that off",
   ),
   retain: setting(retentionRules, [], "erase entries of these contexts when they are older than this"),
+  retainIdle: setting(
+    idleRetentionRules,
+    [],
+    "erase each of these contexts as a whole when nothing was appended to it for this long",
+  ),
   logLevel: setting(
     oneOf("debug", "info", "warn", "error"),
     "info",

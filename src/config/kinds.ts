@@ -4,7 +4,7 @@ import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { parseQuotaRule } from "../core/quota.ts";
-import { parseRetention } from "../core/retention.ts";
+import { parseIdleRetention, parseRetention } from "../core/retention.ts";
 import { durationUnits, parseDuration } from "../core/time-text.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
@@ -124,6 +124,17 @@ export const retentionRules: Kind<readonly string[]> = list(
   (value) =>
     parseRetention(value) === undefined
       ? { remedy: `write it like 'traces/*=30d': a prefix ends with *, and an age with ${durationUnits}` }
+      : { value },
+);
+
+export const idleRetentionRules: Kind<readonly string[]> = list(
+  "PATTERN=AGE",
+  "as for --retain, or a pattern for groups of contexts",
+  (value) =>
+    parseIdleRetention(value) === undefined
+      ? {
+          remedy: `write it like 'threads/*=30d', or 'threads/*/**=30d' for groups: an age ends with ${durationUnits}`,
+        }
       : { value },
 );
 

@@ -84,6 +84,8 @@ export const limits = {
   answerBytesMax: 64 * MiB,
   listContextsMax: 1000,
   listContextsDefault: 100,
+  /** Contexts, erased ones included, that one page of a list by last change looks at. */
+  listRecentSearchedMax: 50_000,
   /** Consumers of a ledger, and those whose names one `append` scope covers. */
   consumersMax: 10_000,
   consumersPerScopeMax: 100,

@@ -6,11 +6,15 @@ export const usagePrefix = `${reservedPrefix}usage/`;
 /** With the origin of a log of logs: its trusted times. */
 export const timestampsPrefix = `${reservedPrefix}timestamps/`;
 
+/** How far periodic jobs have examined the contexts of a large ledger. */
+export const progressContextId = `${reservedPrefix}progress`;
+
 /** Tells if only the server writes a context, whatever scopes a caller has. Nothing of it is ever erased. */
 export function isOwnContext(contextId: string): boolean {
   return (
     contextId === accessContextId ||
     contextId === `${reservedPrefix}backups` ||
+    contextId === progressContextId ||
     contextId.startsWith(usagePrefix) ||
     contextId.startsWith(timestampsPrefix)
   );

@@ -8,10 +8,16 @@ export interface RetentionRule {
   readonly age: string;
   /** Infinity for `forever`. */
   readonly ageMs: number;
+  /** True if a context is erased as a whole, once its newest entry has the age. */
+  readonly isIdle?: boolean;
+  /** Set if contexts expire in groups: this many parts of an id after the prefix, between slashes, name the group. */
+  readonly groupParts?: number;
 }
 
 const ageMsMin = 1000;
 const ageMsMax = 999_999 * dayMs;
+const roundMsMin = 1000;
+const roundMsMax = 3_600_000;
 
 /** Reads `PATTERN=AGE`, such as `traces/*=30d`; returns undefined for anything else, and for a prefix whose `*` was forgotten. */
 export function parseRetention(text: string): RetentionRule | undefined {
@@ -22,13 +28,53 @@ export function parseRetention(text: string): RetentionRule | undefined {
   return ageMs >= ageMsMin && ageMs <= ageMsMax ? { pattern, age, ageMs } : undefined;
 }
 
-/** Returns the rule of a context: that with its id, else that with the longest prefix; of two alike the one that keeps longer. */
+/** Like {@link parseRetention}, for whole idle contexts. A pattern for groups has a star for each part of a group's id, then `/**`. */
+export function parseIdleRetention(text: string): RetentionRule | undefined {
+  const [, prefix, more = "", age = ""] = /^([^*]*)\*((?:\/\*)*)\/\*\*=(\w+)$/.exec(text) ?? [];
+  const rule = parseRetention(prefix === undefined ? text : `${prefix}*=${age}`);
+  return rule && { ...rule, isIdle: true, ...(prefix !== undefined && { groupParts: 1 + more.length / 2 }) };
+}
+
+/** Returns the text that the ids of all contexts of a rule begin with. */
+export function prefixOf({ pattern }: RetentionRule): string {
+  return pattern.endsWith("*") ? pattern.slice(0, -1) : pattern;
+}
+
+/** Returns the id that names the group of a context of the rule; undefined if the rule has no groups, or the id has too few parts. */
+export function groupOf(rule: RetentionRule, contextId: string): string | undefined {
+  const { groupParts } = rule;
+  if (groupParts === undefined) return undefined;
+  const prefix = prefixOf(rule);
+  const parts = contextId.slice(prefix.length).split("/", groupParts);
+  return parts.length === groupParts ? prefix + parts.join("/") : undefined;
+}
+
+/**
+ * Returns the rule of a context: that with its id, else that with the longest prefix, else that with the most parts in its groups. Of
+ * two alike it is the one that keeps longer.
+ */
 export function retentionOf(rules: readonly RetentionRule[], contextId: string): RetentionRule | undefined {
+  return rules.filter((rule) => matches(rule, contextId)).sort(byPrecedence)[0];
+}
+
+function matches(rule: RetentionRule, contextId: string): boolean {
+  if (!rule.pattern.endsWith("*")) return rule.pattern === contextId;
+  if (!contextId.startsWith(prefixOf(rule))) return false;
+  return rule.groupParts === undefined || groupOf(rule, contextId) !== undefined;
+}
+
+function byPrecedence(a: RetentionRule, b: RetentionRule): number {
   const rank = ({ pattern }: RetentionRule): number =>
     pattern.endsWith("*") ? pattern.length : pattern.length + 2;
-  return rules
-    .filter(({ pattern }) =>
-      pattern.endsWith("*") ? contextId.startsWith(pattern.slice(0, -1)) : pattern === contextId,
-    )
-    .toSorted((a, b) => rank(b) - rank(a) || b.ageMs - a.ageMs)[0];
+  return (
+    rank(b) - rank(a) ||
+    (b.groupParts ?? 0) - (a.groupParts ?? 0) ||
+    b.ageMs - a.ageMs ||
+    Number(b.isIdle === true) - Number(a.isIdle === true)
+  );
+}
+
+/** Returns the time between two rounds of a rule. Each round adds a record to a context that has something to erase. */
+export function roundMs({ ageMs }: RetentionRule): number {
+  return Math.min(roundMsMax, Math.max(roundMsMin, ageMs / 10));
 }

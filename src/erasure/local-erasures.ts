@@ -5,6 +5,7 @@ import { refused } from "../core/reasons.ts";
 import { retentionOf, type RetentionRule } from "../core/retention.ts";
 import { listContexts } from "../ledger/context-lists.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { SequenceWaits } from "../ledger/sequence-waits.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store, StoredContext } from "../ledger/store-port.ts";
@@ -19,6 +20,7 @@ import { Recorder } from "./recorder.ts";
 
 interface ErasureParts extends LedgerInside {
   readonly others: OtherWriters | undefined;
+  readonly ledger: Pick<LedgerApi, "list" | "get">;
   readonly waits: SequenceWaits;
 }
 

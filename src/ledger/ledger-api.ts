@@ -6,11 +6,12 @@
  */
 
 import type { Cursor } from "../core/cursor.ts";
+import type { RecentPosition } from "../core/recent-position.ts";
 import type { AppendInput } from "../core/validate.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { Appended, Receipt } from "./append-unit.ts";
 import type { GetInput, GetResult } from "./reader.ts";
-import type { Head, ListRange, StoredEntry } from "./store-port.ts";
+import type { Head, LastChangedRange, ListRange, StoredEntry } from "./store-port.ts";
 import type { WatchSink } from "./watcher.ts";
 import type { Inclusion, Integrity } from "../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
@@ -82,6 +83,11 @@ export interface ContextPage {
   readonly unanswered?: readonly string[];
 }
 
+export interface RecentPage extends Omit<ContextPage, "more"> {
+  /** The next page begins after this position; undefined on the last page. Pages before the last may be short or empty. */
+  readonly next: RecentPosition | undefined;
+}
+
 export interface LedgerApi {
   /** What can be proven. */
   readonly integrity: Integrity;
@@ -107,6 +113,8 @@ export interface LedgerApi {
   watch(request: WatchRequest, sink: WatchSink): Promise<Watching>;
   /** Lists contexts in the byte order of their ids. */
   list(range: ListRange): Promise<ContextPage>;
+  /** Lists contexts by their last change, the newest first. */
+  listRecent(range: LastChangedRange): Promise<RecentPage>;
   /**
    * Calls `listener` with the id of a context each time when there is something else to see in this node's copy of it, until the
    * returned function is called. It must be quick, and must not throw.
@@ -126,4 +134,25 @@ export interface LedgerApi {
 export interface StoredKeys {
   /** Returns those of the idempotency keys that have an entry in the context. */
   storedKeys(contextId: string, keys: readonly string[]): Promise<readonly string[]>;
+}
+
+export interface ChangedRange {
+  readonly prefix: string;
+  /** The `mark` of an earlier report; empty for none. */
+  readonly since: string;
+  /** At most this many contexts of each node. */
+  readonly limit: number;
+}
+
+export interface ChangeReport {
+  readonly mark: string;
+  /** Ids of the contexts that have changed, maybe repeated. Undefined if any context may have. */
+  readonly changed: readonly string[] | undefined;
+  /** Contexts whose sizes will change without another report: an erasure is pending, or entries are not committed yet. */
+  readonly unsettled: readonly string[];
+}
+
+/** Spares periodic work a list of all contexts. */
+export interface ChangeFeed {
+  changedContexts(range: ChangedRange): Promise<ChangeReport>;
 }

@@ -24,6 +24,7 @@ import { LocalErasures } from "../erasure/local-erasures.ts";
 import { RepairOrder } from "../erasure/repair-order.ts";
 import type { Appended } from "./append-unit.ts";
 import { Appender } from "./appender.ts";
+import { reportChanges } from "./changed-contexts.ts";
 import { Committer } from "./committer.ts";
 import { type ContextState, ContextTable, type HeadObserver } from "./context-state.ts";
 import { IdSource, type Origin } from "./plan-entries.ts";
@@ -31,19 +32,24 @@ import { afterErasures, listContexts } from "./context-lists.ts";
 import { DatesAhead } from "./dates-ahead.ts";
 import type {
   AppendTerms,
+  ChangedRange,
+  ChangeReport,
   ContextInfo,
   ContextPage,
   GetRequest,
   LedgerApi,
+  RecentPage,
   WatchRequest,
 } from "./ledger-api.ts";
 import type { DamageObserver, DateObserver, LedgerObserver } from "./observer.ts";
 import { followOthers, historyInDoubt } from "./other-writers.ts";
 import { type GetResult, Reader } from "./reader.ts";
+import { listRecent } from "./recent-lists.ts";
 import { checkCopies, checkHeartbeat } from "./request-checks.ts";
 import { SequenceWaits } from "./sequence-waits.ts";
 import { fromStoreError } from "./store-failure.ts";
 import {
+  type LastChangedRange,
   type ListRange,
   nodeLogId,
   type OtherWriters,
@@ -85,6 +91,7 @@ export interface LedgerInside {
   readonly contexts: ContextTable;
   readonly committer: Committer;
   readonly appender: Appender;
+  readonly origin: Origin;
   readonly loader: Loader;
   readonly damage: DamageList;
   readonly repairOrder: RepairOrder;
@@ -172,6 +179,7 @@ export class Ledger implements LedgerApi {
     this.inside = {
       ...shared,
       appender: this.#appender,
+      origin,
       damage,
       verification,
       repairOrder: new RepairOrder(),
@@ -180,7 +188,7 @@ export class Ledger implements LedgerApi {
       loader: this.#loader,
       advanced: (state, rows) => this.#advanced(state, rows),
     };
-    this.erasures = new LocalErasures({ ...this.inside, others, waits: this.#waits });
+    this.erasures = new LocalErasures({ ...this.inside, others, ledger: this, waits: this.#waits });
     others?.tell(followOthers({ ...this.inside, waits: this.#waits, trees: this.#proofs.trees }));
     const scrubberParts = {
       store,
@@ -305,8 +313,16 @@ export class Ledger implements LedgerApi {
     return listContexts(this.inside, this.#contexts.sharing, range);
   }
 
+  listRecent(range: LastChangedRange): Promise<RecentPage> {
+    return listRecent(this.inside, this.#contexts.sharing, range);
+  }
+
   onChange(listener: (contextId: string) => void): () => void {
     return this.#watches.onChange(listener);
+  }
+
+  changedContexts(range: ChangedRange): Promise<ChangeReport> {
+    return reportChanges(this.inside, range);
   }
 
   storedKeys(contextId: string, keys: readonly string[]): Promise<readonly string[]> {

@@ -2,6 +2,7 @@ import { refused } from "../core/reasons.ts";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
+import { formatPageToken, parsePageToken } from "../core/recent-position.ts";
 import type { Metrics } from "../core/metrics.ts";
 import {
   type AppendBatchRequest,
@@ -63,6 +64,16 @@ export function createLedgerService(
     async listContexts(request, context) {
       const { contexts, more, unanswered = [] } = await ledgerOf(context).list(request);
       return { contexts: contexts.map(contextInfoMessage), more, unanswered: [...unanswered] };
+    },
+
+    async listRecentContexts({ prefix, pageToken, limit }, context) {
+      const range = { prefix, before: parsePageToken(pageToken, "page_token"), limit };
+      const { contexts, next, unanswered = [] } = await ledgerOf(context).listRecent(range);
+      return {
+        contexts: contexts.map(contextInfoMessage),
+        nextPageToken: formatPageToken(next),
+        unanswered: [...unanswered],
+      };
     },
 
     async getContext({ contextId }, context) {

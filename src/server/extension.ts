@@ -9,7 +9,7 @@ import type { LedgerError } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
 import type { Erasures } from "../erasure/erasures.ts";
 import type { Census } from "../ledger/census.ts";
-import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
+import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import type { Ledger, LedgerParts } from "../ledger/ledger.ts";
 import type { LastingStore } from "../store/replaceable-store.ts";
 import type { Groups } from "../groups/groups-port.ts";
@@ -41,7 +41,7 @@ export interface Extension extends Feature {
   /** Made from `ServerInside.ledgerParts`. */
   readonly local: Ledger;
   /** Answers clients. */
-  readonly ledger: LedgerApi & StoredKeys;
+  readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
   readonly erasures: Erasures;
   /** What a backup must have. */
   readonly census: Census;

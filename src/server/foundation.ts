@@ -9,7 +9,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
-import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
+import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import { Ledger } from "../ledger/ledger.ts";
 import type { OpenStore } from "../ledger/store-port.ts";
 import { NodeSigner } from "../proofs/keys/node-signer.ts";
@@ -56,7 +56,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   /** The ledger on this node's store. */
   readonly local: Ledger;
   /** Answers clients: the local ledger, or the extension's. */
-  readonly ledger: LedgerApi & StoredKeys;
+  readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
 }

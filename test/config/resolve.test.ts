@@ -52,6 +52,7 @@ const serverDefaults = {
   drainMs: 6000,
   scrubRate: 1000,
   retain: [],
+  retainIdle: [],
   logLevel: "info",
   logFormat: "auto",
 };
@@ -163,6 +164,7 @@ describe("resolveConfig()", () => {
       "drain-ms": ["0", "0", "0"],
       "scrub-rate": ["0", "0", "0"],
       retain: [["traces/*=30d"], "traces/*=30d", '["traces/*=30d"]'],
+      "retain-idle": [["threads/*/**=30d"], "threads/*/**=30d", '["threads/*/**=30d"]'],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
@@ -213,6 +215,7 @@ describe("resolveConfig()", () => {
       drainMs: 0,
       scrubRate: 0,
       retain: ["traces/*=30d"],
+      retainIdle: ["threads/*/**=30d"],
       logLevel: "debug",
       logFormat: "json",
     };

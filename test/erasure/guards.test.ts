@@ -148,7 +148,12 @@ describe("finishing", () => {
     const { ledger, clock } = await worldOf(1);
     await ledger.erasures.record(request("c", 1));
     const others = { doesUpkeep: false } as OtherWriters;
-    await new LocalErasures({ ...ledger["inside"], waits: new SequenceWaits(clock), others }).finishPending();
+    await new LocalErasures({
+      ...ledger["inside"],
+      ledger: ledger,
+      waits: new SequenceWaits(clock),
+      others,
+    }).finishPending();
     expect(await shape(ledger, "c")).toBe("p1 R");
   });
 });

@@ -141,7 +141,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
-      ...["identity", "quotas", "witness", "tasks", "mcp/memory-address.ts"],
+      ...["identity", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],

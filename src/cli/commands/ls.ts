@@ -1,4 +1,5 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
+import { limits } from "../../core/limits.ts";
 import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { noContextsText, notify } from "../notices.ts";
@@ -10,12 +11,15 @@ import { escapeText, row, timeText } from "../text.ts";
 interface LsOptions extends SessionOptions {
   readonly limit?: number;
   readonly startAfter?: string;
+  readonly recent?: boolean;
+  readonly pageToken?: string;
 }
 
 const examples = `
 Examples:
   converge-ledger ls
   converge-ledger ls agents/ -n 100
+  converge-ledger ls threads/ --recent -n 20
   converge-ledger ls --json
 
 Text columns, separated by tabs: context, newest sequence, bytes, time of the newest entry.`;
@@ -23,14 +27,21 @@ Text columns, separated by tabs: context, newest sequence, bytes, time of the ne
 /** `ls [PREFIX]`: lists contexts. */
 export function lsCommand(io: CliIo): Command {
   const command = new Command("ls")
-    .description("list contexts in the byte order of their ids")
+    .description("list contexts by id, or by last change")
     .argument("[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", "")
     .option("-n, --limit <N>", "at most this many", count)
-    .option("--start-after <CTX>", "only contexts after this id");
+    .option("--start-after <CTX>", "only contexts after this id")
+    .addOption(new Option("-t, --recent", "by last change, the newest first").conflicts("startAfter"))
+    .addOption(
+      new Option("--page-token <TOKEN>", "continue a list by last change")
+        .implies({ recent: true })
+        .conflicts("startAfter"),
+    );
   return serverCommand(io, command, examples, async (session, given: string, options: LsOptions) => {
     const { client, signal } = session;
     const { listedPrefix } = await import("../../client/context-pattern.ts");
     const prefix = await listedPrefix(session, given);
+    if (options.recent === true) return await printRecent(session, prefix, options);
     const { limit = Infinity, startAfter = "" } = options;
     const unanswered = new Set<string>();
     const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
@@ -42,6 +53,26 @@ export function lsCommand(io: CliIo): Command {
     if (isEmpty && prefix !== "" && startAfter === "") await notify(session, "empty", noContextsText(prefix));
     if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
   });
+}
+
+async function printRecent(session: Session, prefix: string, options: LsOptions): Promise<void> {
+  const { client, signal } = session;
+  const unanswered = new Set<string>();
+  let { limit: left = Infinity, pageToken = "" } = options;
+  let isEmpty = prefix !== "" && pageToken === "" && left > 0;
+  while (left > 0) {
+    const limit = Math.min(left, limits.listContextsMax);
+    const page = await client.listRecent({ prefix, pageToken, limit, signal });
+    for (const context of page.contexts) await printAnswer(session, context, contextLine);
+    for (const node of page.unanswered) unanswered.add(node);
+    isEmpty &&= page.contexts.length === 0;
+    pageToken = page.nextPageToken;
+    left = pageToken === "" ? 0 : left - limit;
+  }
+  if (isEmpty) await notify(session, "empty", noContextsText(prefix));
+  if (pageToken !== "")
+    await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
+  if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
 }
 
 async function tellUnanswered(session: Session, nodes: readonly string[]): Promise<void> {

@@ -253,7 +253,7 @@ export const forwardedList: ForwardedCall<ListRange, ContextPage> = messageCall(
   },
 );
 
-function contextInfo(message: ContextInfoMessage | undefined): ContextInfo {
+export function contextInfo(message: ContextInfoMessage | undefined): ContextInfo {
   const { contextId = "", latestSequence = 0n, bytes = 0n, lamport = 0n } = message ?? {};
   const { createdAtNs = 0n, lastAppendedAtNs: appendedAtNs = 0n } = message ?? {};
   const head = { latest: Number(latestSequence), bytes: Number(bytes), createdAtNs, appendedAtNs, lamport };

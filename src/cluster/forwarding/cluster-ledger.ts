@@ -17,10 +17,12 @@ import {
 } from "./calls.ts";
 import { ClusterAppends } from "./cluster-appends.ts";
 import { censusPages, forwardedCensus, ownCensus } from "./cluster-census.ts";
+import { changedOnAllNodes, forwardedChangedContexts } from "./cluster-changed-contexts.ts";
 import { ClusterCopies, ClusterLoads } from "./cluster-copies.ts";
 import { ClusterIntegrity, forwardedProve, forwardedTile, prove, proverNames } from "./cluster-integrity.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import { ClusterReads } from "./cluster-reads.ts";
+import { forwardedRecentList, listAllRecent } from "./cluster-recent-lists.ts";
 import { asLedgerError, ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
 import { toldToPeer } from "./outcomes.ts";
@@ -43,16 +45,19 @@ import { type AppendInput, checkText } from "../../core/validate.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type {
   AppendTerms,
+  ChangedRange,
+  ChangeReport,
   ContextInfo,
   ContextPage,
   GetRequest,
   LedgerApi,
+  RecentPage,
   Watching,
   WatchRequest,
 } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import { checkListLimit } from "../../ledger/request-checks.ts";
-import type { ListRange, StoredEntry } from "../../ledger/store-port.ts";
+import type { LastChangedRange, ListRange, StoredEntry } from "../../ledger/store-port.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
 import type { Inclusion, Integrity } from "../../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
@@ -123,6 +128,14 @@ export class ClusterLedger implements LedgerApi {
 
   list(range: ListRange): Promise<ContextPage> {
     return listAll(this.#parts, range);
+  }
+
+  listRecent(range: LastChangedRange): Promise<RecentPage> {
+    return listAllRecent(this.#parts, range);
+  }
+
+  changedContexts(range: ChangedRange): Promise<ChangeReport> {
+    return changedOnAllNodes(this.#parts, range);
   }
 
   /** As `Census.list`. */
@@ -227,6 +240,8 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),
       on(forwardedStoredKeys, ({ contextId, keys }, terms) => this.#reads.storedKeys(contextId, keys, terms)),
       on(forwardedList, (range) => this.#parts.local.list(range)),
+      on(forwardedRecentList, (range) => this.#parts.local.listRecent(range)),
+      on(forwardedChangedContexts, (range) => this.#parts.local.changedContexts(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),
       on(forwardedProve, (call, terms) => this.#reads.prove(call, terms)),

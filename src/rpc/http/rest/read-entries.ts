@@ -4,10 +4,11 @@ import { LedgerError, quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { contentType } from "../../../core/readable-payload.ts";
+import { formatPageToken, parsePageToken } from "../../../core/recent-position.ts";
 import { parseTime, timeAdvice } from "../../../core/time-text.ts";
 import { sequenceBefore } from "../../../core/windows-from-end.ts";
 import { decodeStored, decodeUnerased } from "../../../ledger/data-loss.ts";
-import type { ContextInfo, GetRequest } from "../../../ledger/ledger-api.ts";
+import type { ContextInfo, GetRequest, LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
@@ -275,7 +276,13 @@ export const contextsParameters: readonly QueryParameter[] = [
     name: "after",
     schema: { type: "string" },
     guesses: ["start_after", "from", "cursor"],
-    description: "only contexts after this id, in byte order",
+    description: "only contexts after this id, in byte order; with order=recent, the value that `next` has",
+  },
+  {
+    name: "order",
+    schema: { type: "string", enum: ["id", "recent"] },
+    guesses: ["sort", "sort_by", "order_by", "recent"],
+    description: "by id, which is the default, or by last change with the newest first",
   },
   {
     name: "limit",
@@ -293,18 +300,42 @@ export const contextsParameters: readonly QueryParameter[] = [
 export async function listContexts({ ledger, query }: Asked): Promise<Response> {
   const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
   const limit = query.number("limit") ?? limits.listContextsDefault;
-  const page = await ledger.list({ prefix, startAfter: query.text("after") ?? "", limit });
-  const last = page.contexts.at(-1)?.contextId;
-  const values = { prefix, limit: String(limit), after: last ?? "" };
+  const order = query.text("order") ?? "";
+  const listPage = order === "recent" ? pageByLastChange : pageById;
+  const page = await listPage(ledger, { prefix, after: query.text("after") ?? "", limit });
+  const values = { prefix, order, limit: String(limit), after: page.after };
   const next = Object.entries(values).flatMap(([name, value]) =>
     value === "" ? [] : [`${name}=${encodeURIComponent(value)}`],
   );
   const body = {
     contexts: page.contexts.map(describe),
-    ...(page.more && last !== undefined ? { next: `/v1/contexts?${next.join("&")}` } : {}),
+    ...(page.after === "" ? {} : { next: `/v1/contexts?${next.join("&")}` }),
     ...(page.unanswered === undefined || page.unanswered.length === 0 ? {} : { unanswered: page.unanswered }),
   };
   return jsonAnswer(body);
+}
+
+interface ListQuery {
+  readonly prefix: string;
+  readonly after: string;
+  readonly limit: number;
+}
+
+interface ListedPage {
+  readonly contexts: readonly ContextInfo[];
+  readonly unanswered?: readonly string[];
+  /** The parameter `after` of the next page; empty on the last page. */
+  readonly after: string;
+}
+
+async function pageById(ledger: LedgerApi, { prefix, after, limit }: ListQuery): Promise<ListedPage> {
+  const page = await ledger.list({ prefix, startAfter: after, limit });
+  return { ...page, after: (page.more ? page.contexts.at(-1)?.contextId : undefined) ?? "" };
+}
+
+async function pageByLastChange(ledger: LedgerApi, { prefix, after, limit }: ListQuery): Promise<ListedPage> {
+  const page = await ledger.listRecent({ prefix, before: parsePageToken(after, "after"), limit });
+  return { ...page, after: formatPageToken(page.next) };
 }
 
 export async function describeContext({ ledger, contextId }: Asked): Promise<Response> {

@@ -96,7 +96,7 @@ export const routes: readonly Route[] = [
     template: "/v1/contexts",
     operation: "ListContexts",
     name: "listContexts",
-    summary: "List contexts in the byte order of their ids",
+    summary: "List contexts by id, or by last change",
     parameters: contextsParameters,
     answers: { 200: { description: "A page of contexts.", content: { "application/json": "Contexts" } } },
     answer: listContexts,

@@ -491,6 +491,63 @@ export type ListContextsResponse = Message<"converge.ledger.v1.ListContextsRespo
  */
 export declare const ListContextsResponseSchema: GenMessage<ListContextsResponse>;
 /**
+ * @generated from message converge.ledger.v1.ListRecentContextsRequest
+ */
+export type ListRecentContextsRequest = Message<"converge.ledger.v1.ListRecentContextsRequest"> & {
+    /**
+     * Only contexts whose ids begin with these bytes.
+     *
+     * @generated from field: string prefix = 1;
+     */
+    prefix: string;
+    /**
+     * next_page_token of the page before; empty for the first page.
+     *
+     * @generated from field: string page_token = 2;
+     */
+    pageToken: string;
+    /**
+     * At most this many, up to 1,000; 0 means 100.
+     *
+     * @generated from field: uint32 limit = 3;
+     */
+    limit: number;
+};
+/**
+ * Describes the message converge.ledger.v1.ListRecentContextsRequest.
+ * Use `create(ListRecentContextsRequestSchema)` to create a new message.
+ */
+export declare const ListRecentContextsRequestSchema: GenMessage<ListRecentContextsRequest>;
+/**
+ * @generated from message converge.ledger.v1.ListRecentContextsResponse
+ */
+export type ListRecentContextsResponse = Message<"converge.ledger.v1.ListRecentContextsResponse"> & {
+    /**
+     * Without contexts that were erased as a whole. A page before the last may be short or empty.
+     *
+     * @generated from field: repeated converge.ledger.v1.ContextInfo contexts = 1;
+     */
+    contexts: ContextInfo[];
+    /**
+     * Empty on the last page.
+     *
+     * @generated from field: string next_page_token = 2;
+     */
+    nextPageToken: string;
+    /**
+     * Names of the cluster's nodes that did not answer, or are of a version without this call. Contexts that are stored only
+     * there are not listed.
+     *
+     * @generated from field: repeated string unanswered = 3;
+     */
+    unanswered: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ListRecentContextsResponse.
+ * Use `create(ListRecentContextsResponseSchema)` to create a new message.
+ */
+export declare const ListRecentContextsResponseSchema: GenMessage<ListRecentContextsResponse>;
+/**
  * @generated from message converge.ledger.v1.GetContextRequest
  */
 export type GetContextRequest = Message<"converge.ledger.v1.GetContextRequest"> & {
@@ -837,6 +894,16 @@ export declare const LedgerService: GenService<{
         methodKind: "unary";
         input: typeof ListContextsRequestSchema;
         output: typeof ListContextsResponseSchema;
+    };
+    /**
+     * Lists contexts by the time of their newest entry, the newest first: those of all nodes of the cluster that answer.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.ListRecentContexts
+     */
+    listRecentContexts: {
+        methodKind: "unary";
+        input: typeof ListRecentContextsRequestSchema;
+        output: typeof ListRecentContextsResponseSchema;
     };
     /**
      * Describes one context; NOT_FOUND if it has no entries.

@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/ledger.proto.
  */
 export const file_converge_ledger_v1_ledger: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IkgKEUFwcGVuZE1hbnlSZXF1ZXN0EjMKB2FwcGVuZHMYASADKAsyIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QiRwoSQXBwZW5kTWFueVJlc3BvbnNlEjEKB3Jlc3VsdHMYASADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kUmVzdWx0IoUBCgxBcHBlbmRSZXN1bHQSDQoFaW5kZXgYASABKA0SNwoIYXBwZW5kZWQYAiABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlSAASIwoFZXJyb3IYAyABKAsyEi5nb29nbGUucnBjLlN0YXR1c0gAQggKBnJlc3VsdCIrChVTbmFwc2hvdFN0cmVhbVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJpChZTbmFwc2hvdFN0cmVhbVJlc3BvbnNlEg8KBWNodW5rGAEgASgMSAASNgoHc3VtbWFyeRgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN1bW1hcnlIAEIGCgRwYXJ0InAKD1NuYXBzaG90U3VtbWFyeRIQCghzZXF1ZW5jZRgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhIlQKEUxvYWRTdHJlYW1SZXF1ZXN0EjAKB29wdGlvbnMYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTG9hZE9wdGlvbnMSDQoFY2h1bmsYAiABKAwiagoLTG9hZE9wdGlvbnMSEgoKY29udGV4dF9pZBgBIAEoCRIWCg5mYWlsX2lmX2V4aXN0cxgCIAEoCBIVCg1leHBlY3RlZF9yb290GAMgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBCABKAgiiAEKEkxvYWRTdHJlYW1SZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIl4KE0xpc3RDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNEhMKC3dpdGhfZXJhc2VkGAQgASgIImsKFExpc3RDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSEgoKdW5hbnN3ZXJlZBgDIAMoCSInChFHZXRDb250ZXh0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIkYKEkdldENvbnRleHRSZXNwb25zZRIwCgdjb250ZXh0GAEgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvIuMBCgtDb250ZXh0SW5mbxISCgpjb250ZXh0X2lkGAEgASgJEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBITCgtlbnRyeV9jb3VudBgDIAEoBBINCgVieXRlcxgEIAEoBBIVCg1jcmVhdGVkX2F0X25zGAUgASgEEhsKE2xhc3RfYXBwZW5kZWRfYXRfbnMYBiABKAQSDwoHbGFtcG9ydBgHIAEoBBIjChZ3aG9sZV9lcmFzdXJlX3NlcXVlbmNlGAggASgESACIAQFCGQoXX3dob2xlX2VyYXN1cmVfc2VxdWVuY2UiTQoPQ29udGV4dFBvc2l0aW9uEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSFAoMcmVzdW1lX3Rva2VuGAMgASgMIpMBChRXYXRjaENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSCwoDa2V5GAIgASgJEjYKCXBvc2l0aW9ucxgDIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb24SEAoIb25seV9uZXcYBCABKAgSFAoMaGVhcnRiZWF0X21zGAUgASgNIuUCChVXYXRjaENvbnRleHRzUmVzcG9uc2USMQoFZW50cnkYASABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVudHJ5SAASNwoIcG9zaXRpb24YAiABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dFBvc2l0aW9uSAASNAoFcmVzZXQYAyABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dFBvc2l0aW9uSAASNQoHZmFpbHVyZRgEIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RmFpbHVyZUgAEjQKCWNhdWdodF91cBgFIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5BbGxDYXVnaHRVcEgAEjQKCWhlYXJ0YmVhdBgGIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5TdHJlYW1BbGl2ZUgAQgcKBWV2ZW50Ik0KDENvbnRleHRFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEikKBWVudHJ5GAIgASgLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeSJHCg5Db250ZXh0RmFpbHVyZRISCgpjb250ZXh0X2lkGAEgASgJEiEKBWVycm9yGAIgASgLMhIuZ29vZ2xlLnJwYy5TdGF0dXMiHwoLQWxsQ2F1Z2h0VXASEAoIY29udGV4dHMYASABKA0iDQoLU3RyZWFtQWxpdmUysQYKDUxlZGdlclNlcnZpY2USXgoLQXBwZW5kQmF0Y2gSJi5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kQmF0Y2hSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2USZQoMQXBwZW5kU3RyZWFtEicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZFN0cmVhbVJlcXVlc3QaKC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kU3RyZWFtUmVzcG9uc2UoATABEl0KCkFwcGVuZE1hbnkSJS5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kTWFueVJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kTWFueVJlc3BvbnNlMAESaQoOU25hcHNob3RTdHJlYW0SKS5jb252ZXJnZS5sZWRnZXIudjEuU25hcHNob3RTdHJlYW1SZXF1ZXN0GiouY29udmVyZ2UubGVkZ2VyLnYxLlNuYXBzaG90U3RyZWFtUmVzcG9uc2UwARJdCgpMb2FkU3RyZWFtEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxvYWRTdHJlYW1SZXNwb25zZSgBEmYKDExpc3RDb250ZXh0cxInLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udGV4dHNSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb250ZXh0c1Jlc3BvbnNlIgOQAgESYAoKR2V0Q29udGV4dBIlLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVzcG9uc2UiA5ACARJmCg1XYXRjaENvbnRleHRzEiguY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXNwb25zZTABYgZwcm90bzM", [file_converge_context_v1_context, file_google_rpc_status]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IkgKEUFwcGVuZE1hbnlSZXF1ZXN0EjMKB2FwcGVuZHMYASADKAsyIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QiRwoSQXBwZW5kTWFueVJlc3BvbnNlEjEKB3Jlc3VsdHMYASADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kUmVzdWx0IoUBCgxBcHBlbmRSZXN1bHQSDQoFaW5kZXgYASABKA0SNwoIYXBwZW5kZWQYAiABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlSAASIwoFZXJyb3IYAyABKAsyEi5nb29nbGUucnBjLlN0YXR1c0gAQggKBnJlc3VsdCIrChVTbmFwc2hvdFN0cmVhbVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJpChZTbmFwc2hvdFN0cmVhbVJlc3BvbnNlEg8KBWNodW5rGAEgASgMSAASNgoHc3VtbWFyeRgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN1bW1hcnlIAEIGCgRwYXJ0InAKD1NuYXBzaG90U3VtbWFyeRIQCghzZXF1ZW5jZRgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhIlQKEUxvYWRTdHJlYW1SZXF1ZXN0EjAKB29wdGlvbnMYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTG9hZE9wdGlvbnMSDQoFY2h1bmsYAiABKAwiagoLTG9hZE9wdGlvbnMSEgoKY29udGV4dF9pZBgBIAEoCRIWCg5mYWlsX2lmX2V4aXN0cxgCIAEoCBIVCg1leHBlY3RlZF9yb290GAMgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBCABKAgiiAEKEkxvYWRTdHJlYW1SZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIl4KE0xpc3RDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNEhMKC3dpdGhfZXJhc2VkGAQgASgIImsKFExpc3RDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSEgoKdW5hbnN3ZXJlZBgDIAMoCSJOChlMaXN0UmVjZW50Q29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRISCgpwYWdlX3Rva2VuGAIgASgJEg0KBWxpbWl0GAMgASgNInwKGkxpc3RSZWNlbnRDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRISCgp1bmFuc3dlcmVkGAMgAygJIicKEUdldENvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiRgoSR2V0Q29udGV4dFJlc3BvbnNlEjAKB2NvbnRleHQYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8i4wEKC0NvbnRleHRJbmZvEhIKCmNvbnRleHRfaWQYASABKAkSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhMKC2VudHJ5X2NvdW50GAMgASgEEg0KBWJ5dGVzGAQgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBSABKAQSGwoTbGFzdF9hcHBlbmRlZF9hdF9ucxgGIAEoBBIPCgdsYW1wb3J0GAcgASgEEiMKFndob2xlX2VyYXN1cmVfc2VxdWVuY2UYCCABKARIAIgBAUIZChdfd2hvbGVfZXJhc3VyZV9zZXF1ZW5jZSJNCg9Db250ZXh0UG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIUCgxyZXN1bWVfdG9rZW4YAyABKAwikwEKFFdhdGNoQ29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRILCgNrZXkYAiABKAkSNgoJcG9zaXRpb25zGAMgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRQb3NpdGlvbhIQCghvbmx5X25ldxgEIAEoCBIUCgxoZWFydGJlYXRfbXMYBSABKA0i5QIKFVdhdGNoQ29udGV4dHNSZXNwb25zZRIxCgVlbnRyeRgBIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RW50cnlIABI3Cghwb3NpdGlvbhgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI0CgVyZXNldBgDIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI1CgdmYWlsdXJlGAQgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRGYWlsdXJlSAASNAoJY2F1Z2h0X3VwGAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkFsbENhdWdodFVwSAASNAoJaGVhcnRiZWF0GAYgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlN0cmVhbUFsaXZlSABCBwoFZXZlbnQiTQoMQ29udGV4dEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5IkcKDkNvbnRleHRGYWlsdXJlEhIKCmNvbnRleHRfaWQYASABKAkSIQoFZXJyb3IYAiABKAsyEi5nb29nbGUucnBjLlN0YXR1cyIfCgtBbGxDYXVnaHRVcBIQCghjb250ZXh0cxgBIAEoDSINCgtTdHJlYW1BbGl2ZTKrBwoNTGVkZ2VyU2VydmljZRJeCgtBcHBlbmRCYXRjaBImLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRCYXRjaFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kQmF0Y2hSZXNwb25zZRJlCgxBcHBlbmRTdHJlYW0SJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kU3RyZWFtUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRTdHJlYW1SZXNwb25zZSgBMAESXQoKQXBwZW5kTWFueRIlLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRNYW55UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRNYW55UmVzcG9uc2UwARJpCg5TbmFwc2hvdFN0cmVhbRIpLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN0cmVhbVJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuU25hcHNob3RTdHJlYW1SZXNwb25zZTABEl0KCkxvYWRTdHJlYW0SJS5jb252ZXJnZS5sZWRnZXIudjEuTG9hZFN0cmVhbVJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTG9hZFN0cmVhbVJlc3BvbnNlKAESZgoMTGlzdENvbnRleHRzEicuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb250ZXh0c1JlcXVlc3QaKC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnRleHRzUmVzcG9uc2UiA5ACARJ4ChJMaXN0UmVjZW50Q29udGV4dHMSLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFJlY2VudENvbnRleHRzUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0UmVjZW50Q29udGV4dHNSZXNwb25zZSIDkAIBEmAKCkdldENvbnRleHQSJS5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29udGV4dFJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29udGV4dFJlc3BvbnNlIgOQAgESZgoNV2F0Y2hDb250ZXh0cxIoLmNvbnZlcmdlLmxlZGdlci52MS5XYXRjaENvbnRleHRzUmVxdWVzdBopLmNvbnZlcmdlLmxlZGdlci52MS5XYXRjaENvbnRleHRzUmVzcG9uc2UwAWIGcHJvdG8z", [file_converge_context_v1_context, file_google_rpc_status]);
 
 /**
  * The fields of converge.context.v1.AppendRequest that belong to one entry.
@@ -578,6 +578,73 @@ export const ListContextsResponseSchema: GenMessage<ListContextsResponse> = /*@_
   messageDesc(file_converge_ledger_v1_ledger, 16);
 
 /**
+ * @generated from message converge.ledger.v1.ListRecentContextsRequest
+ */
+export type ListRecentContextsRequest = Message<"converge.ledger.v1.ListRecentContextsRequest"> & {
+  /**
+   * Only contexts whose ids begin with these bytes.
+   *
+   * @generated from field: string prefix = 1;
+   */
+  prefix: string;
+
+  /**
+   * next_page_token of the page before; empty for the first page.
+   *
+   * @generated from field: string page_token = 2;
+   */
+  pageToken: string;
+
+  /**
+   * At most this many, up to 1,000; 0 means 100.
+   *
+   * @generated from field: uint32 limit = 3;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListRecentContextsRequest.
+ * Use `create(ListRecentContextsRequestSchema)` to create a new message.
+ */
+export const ListRecentContextsRequestSchema: GenMessage<ListRecentContextsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 17);
+
+/**
+ * @generated from message converge.ledger.v1.ListRecentContextsResponse
+ */
+export type ListRecentContextsResponse = Message<"converge.ledger.v1.ListRecentContextsResponse"> & {
+  /**
+   * Without contexts that were erased as a whole. A page before the last may be short or empty.
+   *
+   * @generated from field: repeated converge.ledger.v1.ContextInfo contexts = 1;
+   */
+  contexts: ContextInfo[];
+
+  /**
+   * Empty on the last page.
+   *
+   * @generated from field: string next_page_token = 2;
+   */
+  nextPageToken: string;
+
+  /**
+   * Names of the cluster's nodes that did not answer, or are of a version without this call. Contexts that are stored only
+   * there are not listed.
+   *
+   * @generated from field: repeated string unanswered = 3;
+   */
+  unanswered: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListRecentContextsResponse.
+ * Use `create(ListRecentContextsResponseSchema)` to create a new message.
+ */
+export const ListRecentContextsResponseSchema: GenMessage<ListRecentContextsResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 18);
+
+/**
  * @generated from message converge.ledger.v1.GetContextRequest
  */
 export type GetContextRequest = Message<"converge.ledger.v1.GetContextRequest"> & {
@@ -592,7 +659,7 @@ export type GetContextRequest = Message<"converge.ledger.v1.GetContextRequest"> 
  * Use `create(GetContextRequestSchema)` to create a new message.
  */
 export const GetContextRequestSchema: GenMessage<GetContextRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 17);
+  messageDesc(file_converge_ledger_v1_ledger, 19);
 
 /**
  * @generated from message converge.ledger.v1.GetContextResponse
@@ -609,7 +676,7 @@ export type GetContextResponse = Message<"converge.ledger.v1.GetContextResponse"
  * Use `create(GetContextResponseSchema)` to create a new message.
  */
 export const GetContextResponseSchema: GenMessage<GetContextResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 18);
+  messageDesc(file_converge_ledger_v1_ledger, 20);
 
 /**
  * @generated from message converge.ledger.v1.ContextInfo
@@ -671,7 +738,7 @@ export type ContextInfo = Message<"converge.ledger.v1.ContextInfo"> & {
  * Use `create(ContextInfoSchema)` to create a new message.
  */
 export const ContextInfoSchema: GenMessage<ContextInfo> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 19);
+  messageDesc(file_converge_ledger_v1_ledger, 21);
 
 /**
  * What a reader has of one context.
@@ -705,7 +772,7 @@ export type ContextPosition = Message<"converge.ledger.v1.ContextPosition"> & {
  * Use `create(ContextPositionSchema)` to create a new message.
  */
 export const ContextPositionSchema: GenMessage<ContextPosition> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 20);
+  messageDesc(file_converge_ledger_v1_ledger, 22);
 
 /**
  * @generated from message converge.ledger.v1.WatchContextsRequest
@@ -753,7 +820,7 @@ export type WatchContextsRequest = Message<"converge.ledger.v1.WatchContextsRequ
  * Use `create(WatchContextsRequestSchema)` to create a new message.
  */
 export const WatchContextsRequestSchema: GenMessage<WatchContextsRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 21);
+  messageDesc(file_converge_ledger_v1_ledger, 23);
 
 /**
  * @generated from message converge.ledger.v1.WatchContextsResponse
@@ -816,7 +883,7 @@ export type WatchContextsResponse = Message<"converge.ledger.v1.WatchContextsRes
  * Use `create(WatchContextsResponseSchema)` to create a new message.
  */
 export const WatchContextsResponseSchema: GenMessage<WatchContextsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 22);
+  messageDesc(file_converge_ledger_v1_ledger, 24);
 
 /**
  * @generated from message converge.ledger.v1.ContextEntry
@@ -838,7 +905,7 @@ export type ContextEntry = Message<"converge.ledger.v1.ContextEntry"> & {
  * Use `create(ContextEntrySchema)` to create a new message.
  */
 export const ContextEntrySchema: GenMessage<ContextEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 23);
+  messageDesc(file_converge_ledger_v1_ledger, 25);
 
 /**
  * @generated from message converge.ledger.v1.ContextFailure
@@ -860,7 +927,7 @@ export type ContextFailure = Message<"converge.ledger.v1.ContextFailure"> & {
  * Use `create(ContextFailureSchema)` to create a new message.
  */
 export const ContextFailureSchema: GenMessage<ContextFailure> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 24);
+  messageDesc(file_converge_ledger_v1_ledger, 26);
 
 /**
  * @generated from message converge.ledger.v1.AllCaughtUp
@@ -879,7 +946,7 @@ export type AllCaughtUp = Message<"converge.ledger.v1.AllCaughtUp"> & {
  * Use `create(AllCaughtUpSchema)` to create a new message.
  */
 export const AllCaughtUpSchema: GenMessage<AllCaughtUp> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 25);
+  messageDesc(file_converge_ledger_v1_ledger, 27);
 
 /**
  * @generated from message converge.ledger.v1.StreamAlive
@@ -892,7 +959,7 @@ export type StreamAlive = Message<"converge.ledger.v1.StreamAlive"> & {
  * Use `create(StreamAliveSchema)` to create a new message.
  */
 export const StreamAliveSchema: GenMessage<StreamAlive> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_ledger, 26);
+  messageDesc(file_converge_ledger_v1_ledger, 28);
 
 /**
  * Errors are as described for converge.context.v1.ContextService.
@@ -967,6 +1034,16 @@ export const LedgerService: GenService<{
     methodKind: "unary";
     input: typeof ListContextsRequestSchema;
     output: typeof ListContextsResponseSchema;
+  },
+  /**
+   * Lists contexts by the time of their newest entry, the newest first: those of all nodes of the cluster that answer.
+   *
+   * @generated from rpc converge.ledger.v1.LedgerService.ListRecentContexts
+   */
+  listRecentContexts: {
+    methodKind: "unary";
+    input: typeof ListRecentContextsRequestSchema;
+    output: typeof ListRecentContextsResponseSchema;
   },
   /**
    * Describes one context; NOT_FOUND if it has no entries.

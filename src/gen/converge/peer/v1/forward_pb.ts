@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAliBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAliBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -602,4 +602,71 @@ export type StoredKeys = Message<"converge.peer.v1.StoredKeys"> & {
  */
 export const StoredKeysSchema: GenMessage<StoredKeys> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 18);
+
+/**
+ * Asks which of a node's own contexts have changed.
+ *
+ * @generated from message converge.peer.v1.ChangedContextsRequest
+ */
+export type ChangedContextsRequest = Message<"converge.peer.v1.ChangedContextsRequest"> & {
+  /**
+   * @generated from field: string prefix = 1;
+   */
+  prefix: string;
+
+  /**
+   * The mark of an earlier answer of that node; empty for none.
+   *
+   * @generated from field: string since = 2;
+   */
+  since: string;
+
+  /**
+   * @generated from field: uint32 limit = 3;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.ChangedContextsRequest.
+ * Use `create(ChangedContextsRequestSchema)` to create a new message.
+ */
+export const ChangedContextsRequestSchema: GenMessage<ChangedContextsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 19);
+
+/**
+ * @generated from message converge.peer.v1.ChangedContextsAnswer
+ */
+export type ChangedContextsAnswer = Message<"converge.peer.v1.ChangedContextsAnswer"> & {
+  /**
+   * @generated from field: string mark = 1;
+   */
+  mark: string;
+
+  /**
+   * False if any context may have changed.
+   *
+   * @generated from field: bool known = 2;
+   */
+  known: boolean;
+
+  /**
+   * @generated from field: repeated string changed = 3;
+   */
+  changed: string[];
+
+  /**
+   * Contexts with a pending erasure, or with entries that are not committed yet.
+   *
+   * @generated from field: repeated string unsettled = 4;
+   */
+  unsettled: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.ChangedContextsAnswer.
+ * Use `create(ChangedContextsAnswerSchema)` to create a new message.
+ */
+export const ChangedContextsAnswerSchema: GenMessage<ChangedContextsAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 20);
 

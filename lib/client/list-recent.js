@@ -1,0 +1,23 @@
+import { Code, ConnectError } from "@connectrpc/connect";
+import { limits } from "../core/limits.js";
+/** Returns a page that is full unless it is the last. The server's pages may be shorter. */
+export async function listRecent({ prefix = "", limit = limits.listContextsDefault, pageToken = "" }, send) {
+    if (!(limit >= 1 && Math.floor(limit) === limit))
+        throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
+    const contexts = [];
+    const unanswered = new Set();
+    do {
+        const size = Math.min(limit - contexts.length, limits.listContextsMax);
+        const page = await send({ prefix, limit: size, pageToken }).catch(explain);
+        contexts.push(...page.contexts);
+        for (const node of page.unanswered)
+            unanswered.add(node);
+        pageToken = page.nextPageToken;
+    } while (pageToken !== "" && contexts.length < limit);
+    return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
+}
+function explain(error) {
+    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
+        throw error;
+    throw new ConnectError("the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
+}

@@ -1,0 +1,61 @@
+import {
+  ChangedContextsAnswerSchema,
+  ChangedContextsRequestSchema,
+} from "../../gen/converge/peer/v1/forward_pb.ts";
+import type { ChangedRange, ChangeReport } from "../../ledger/ledger-api.ts";
+import { type ForwardedCall, messageCall } from "./calls.ts";
+import type { ClusterParts } from "./cluster-parts.ts";
+
+/** Asks a node which of its own contexts have changed. Nodes of commit 5327396 do not know the method. */
+export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = messageCall(
+  "changed-contexts",
+  { question: ChangedContextsRequestSchema, answer: ChangedContextsAnswerSchema },
+  {
+    toQuestion: (range: ChangedRange) => range,
+    toInput: ({ prefix, since, limit }) => ({ prefix, since, limit }),
+    toAnswer: ({ mark, changed, unsettled }: ChangeReport) => ({
+      mark,
+      known: changed !== undefined,
+      changed: [...(changed ?? [])],
+      unsettled: [...unsettled],
+    }),
+    toOutput: ({ mark, known, changed, unsettled }) => ({
+      mark,
+      changed: known ? changed : undefined,
+      unsettled,
+    }),
+  },
+);
+
+/** The mark of a node that is down. Its contexts count as changed once when it goes, and once when it returns. */
+const down = "down";
+const unknown: ChangeReport = { mark: "", changed: undefined, unsettled: [] };
+
+/** Joins the reports of all nodes. The mark is JSON with the mark of each node. */
+export async function changedOnAllNodes(parts: ClusterParts, range: ChangedRange): Promise<ChangeReport> {
+  const { local, view, relays, timing } = parts;
+  const marks = new Map(JSON.parse(range.since || "[]") as [string, string][]);
+  const nodeIds = [...new Set([view.selfId, ...view.roster()])];
+  const reportOf = async (nodeId: string): Promise<ChangeReport> => {
+    const own = { ...range, since: marks.get(nodeId) ?? "" };
+    if (nodeId === view.selfId) return await local.changedContexts(own);
+    if (!view.isAlive(nodeId))
+      return { mark: down, changed: own.since === down ? [] : undefined, unsettled: [] };
+    const call = forwardedChangedContexts;
+    const request = { hops: 1, method: call.method, body: call.encode(own) };
+    try {
+      return call.decodeAnswer(
+        (await relays.call(nodeId, "forward", request, { timeoutMs: timing.listMs })).body,
+      );
+    } catch {
+      return unknown;
+    }
+  };
+  const reports = await Promise.all(nodeIds.map(reportOf));
+  const isKnown = marks.size === nodeIds.length && reports.every(({ changed }) => changed !== undefined);
+  return {
+    mark: JSON.stringify(reports.map(({ mark }, index) => [nodeIds[index], mark])),
+    changed: isKnown ? reports.flatMap(({ changed }) => changed ?? []) : undefined,
+    unsettled: reports.flatMap(({ unsettled }) => unsettled),
+  };
+}

@@ -1,0 +1,58 @@
+import { formatPageToken, parsePageToken } from "../../core/recent-position.ts";
+import {
+  ListRecentContextsRequestSchema,
+  ListRecentContextsResponseSchema,
+} from "../../gen/converge/ledger/v1/ledger_pb.ts";
+import type { RecentPage } from "../../ledger/ledger-api.ts";
+import { checkRecentRange, mergeRecent } from "../../ledger/recent-lists.ts";
+import type { LastChangedRange } from "../../ledger/store-port.ts";
+import { contextInfoMessage } from "../../rpc/messages.ts";
+import { notExchanged } from "../replication/refusals.ts";
+import { contextInfo, type ForwardedCall, messageCall } from "./calls.ts";
+import type { ClusterParts } from "./cluster-parts.ts";
+
+/** Asks a node for the contexts that it keeps itself. Nodes of commit 5327396 do not know the method. */
+export const forwardedRecentList: ForwardedCall<LastChangedRange, RecentPage> = messageCall(
+  "list-recent",
+  { question: ListRecentContextsRequestSchema, answer: ListRecentContextsResponseSchema },
+  {
+    toQuestion: ({ prefix, before, limit }: LastChangedRange) => ({
+      prefix,
+      pageToken: formatPageToken(before),
+      limit,
+    }),
+    toInput: ({ prefix, pageToken, limit }) => ({
+      prefix,
+      before: parsePageToken(pageToken, "page_token"),
+      limit,
+    }),
+    toAnswer: ({ contexts, next }: RecentPage) => ({
+      contexts: contexts.map(contextInfoMessage),
+      nextPageToken: formatPageToken(next),
+    }),
+    toOutput: ({ contexts, nextPageToken }) => ({
+      contexts: contexts.map(contextInfo),
+      next: parsePageToken(nextPageToken, "next_page_token"),
+    }),
+  },
+);
+
+/** Lists the contexts of all nodes by their last change, and names the nodes that gave no list. */
+export async function listAllRecent(parts: ClusterParts, range: LastChangedRange): Promise<RecentPage> {
+  const limit = checkRecentRange(range);
+  const { local, view, timing } = parts;
+  const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
+  if (!view.hasExchanged && others.length === 0) throw notExchanged();
+  const request = { hops: 1, method: forwardedRecentList.method, body: forwardedRecentList.encode(range) };
+  const pageOf = async (nodeId: string): Promise<RecentPage> => {
+    const unanswered = { contexts: [], next: undefined, unanswered: [view.nameOf(nodeId)] };
+    if (!view.isAlive(nodeId)) return unanswered;
+    try {
+      const { body } = await parts.relays.call(nodeId, "forward", request, { timeoutMs: timing.listMs });
+      return forwardedRecentList.decodeAnswer(body);
+    } catch {
+      return unanswered;
+    }
+  };
+  return mergeRecent(await Promise.all([local.listRecent(range), ...others.map(pageOf)]), limit);
+}
