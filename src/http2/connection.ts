@@ -1,3 +1,4 @@
+import { ChurnMap } from "../core/churn-map.ts";
 import { limits } from "../core/limits.ts";
 import { Allowance } from "./allowance.ts";
 import { type Field, RequestHead } from "./fields.ts";
@@ -49,7 +50,7 @@ export class Connection implements StreamHost {
   readonly #events: ConnectionEvents;
   readonly #reader = new FrameReader((frame) => this.#take(frame));
   readonly #decoder = new HeaderDecoder();
-  readonly #streams = new Map<number, OpenStream>();
+  readonly #streams = new ChurnMap<number, OpenStream>();
   readonly #resets = new Allowance(
     "cancelled or malformed calls",
     limits.grpcCancelledCallsMax,
@@ -90,7 +91,7 @@ export class Connection implements StreamHost {
   }
 
   get streams(): Stream[] {
-    return [...this.#streams.values()];
+    return this.#streams.values();
   }
 
   /** The client has not read as far as the first GOAWAY, which waits behind data. */

@@ -51,7 +51,7 @@ export class AppendUnit implements Unit {
   readonly #origin: Origin;
   readonly #resolve: (appended: Appended[]) => void;
   readonly #reject: (error: Error) => void;
-  #reservations: Map<string, Reservation> | undefined;
+  #reservations: Reservation[] | undefined;
   #planned = nothingPlanned;
   #after: Head | undefined;
 
@@ -81,11 +81,17 @@ export class AppendUnit implements Unit {
       for (const slot of this.#slots) if (slot.kind === "pending") checkPending(slot);
     this.#planned = planEntries(this.state, this.#inputs, this.#origin);
     this.#after = this.#planned.length === 0 ? undefined : this.state.planned;
-    for (const entry of this.#planned) if (entry.findableId !== undefined) this.#reserve(entry);
+    const earlier = this.#reservations && new Map(this.#reservations.map((one) => [one.entry.id, one]));
+    for (const entry of this.#planned) {
+      if (entry.findableId === undefined) continue;
+      const reservation = earlier?.get(entry.id);
+      if (reservation === undefined) this.#reserve(entry);
+      else reservation.entry = entry;
+    }
   }
 
   newIds(): readonly string[] {
-    return [...(this.#reservations?.keys() ?? [])];
+    return this.#reservations?.map(({ entry }) => entry.id) ?? [];
   }
 
   found(stored: ReadonlyMap<string, StoredEntry>): void {
@@ -98,12 +104,12 @@ export class AppendUnit implements Unit {
     });
     this.#slots = markRepeated(this.#given);
     this.#inputs = newInputs(this.#slots);
-    for (const [id, reservation] of this.#reservations ?? []) {
-      if (!stored.has(id)) continue;
+    for (const reservation of this.#reservations ?? []) {
+      if (!stored.has(reservation.entry.id)) continue;
       reservation.failed = true;
-      this.#reservations?.delete(id);
-      this.state.pendingIds.delete(id);
+      this.state.release(reservation);
     }
+    this.#reservations = this.#reservations?.filter(({ failed }) => !failed);
   }
 
   rows(): readonly NewRow[] {
@@ -164,26 +170,21 @@ export class AppendUnit implements Unit {
   }
 
   failed(error: LedgerError): void {
-    for (const reservation of this.#reservations?.values() ?? []) reservation.failed = true;
+    for (const reservation of this.#reservations ?? []) reservation.failed = true;
     this.#release();
     this.#reject(error);
   }
 
   #reserve(entry: PlannedEntry): void {
-    this.#reservations ??= new Map();
-    const reservation = this.#reservations.get(entry.id);
-    if (reservation !== undefined) {
-      reservation.entry = entry;
-      return;
-    }
-    const fresh: Reservation = { entry, failed: false };
-    this.#reservations.set(entry.id, fresh);
-    this.state.pendingIds.set(entry.id, fresh);
+    const reservation: Reservation = { entry, failed: false };
+    if (this.#reservations === undefined) this.#reservations = [reservation];
+    else this.#reservations.push(reservation);
+    this.state.reserve(reservation);
   }
 
   #release(): void {
     if (this.#reservations === undefined) return;
-    for (const id of this.#reservations.keys()) this.state.pendingIds.delete(id);
+    for (const reservation of this.#reservations) this.state.release(reservation);
   }
 }
 

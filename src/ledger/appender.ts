@@ -5,6 +5,7 @@
  * @module
  */
 
+import { ChurnMap } from "../core/churn-map.ts";
 import { idempotentId } from "../core/entry-id.ts";
 import type { CheckedInput } from "../core/validate.ts";
 import type { Holder } from "../core/shared-pool.ts";
@@ -27,8 +28,8 @@ export class Appender {
   readonly #committer: Committer;
   readonly #store: Store;
   readonly #origin: Origin;
-  /** Appends that need the store before they can be queued, by context, oldest first. */
-  readonly #waiting = new Map<string, Waiting[]>();
+  /** By context, while the store is read for some of its appends: the later ones, oldest first. */
+  readonly #waiting = new ChurnMap<string, Waiting[]>();
   /** What they hold of the queue's bounds. */
   #waitingEntries = 0;
   #waitingBytes = 0;
@@ -69,6 +70,7 @@ export class Appender {
     return new Promise((resolve, reject) => {
       const waiting = this.#waiting.get(contextId);
       const state = this.#contexts.peek(contextId);
+      if (state !== undefined) state.wasUsed = true;
       const isReady =
         waiting === undefined && state !== undefined && !needsHead(state) && !inputs.some(hasKnownId);
       if (isReady) {
@@ -78,10 +80,8 @@ export class Appender {
       this.#waitingEntries += inputs.length;
       this.#waitingBytes += bytesOf(inputs);
       const one = { inputs: inputs.map((input) => this.#identified(contextId, input)), resolve, reject };
-      if (waiting === undefined) {
-        this.#waiting.set(contextId, [one]);
-        this.#admit(contextId).catch(reportError);
-      } else waiting.push(one);
+      if (waiting === undefined) this.#admit(contextId, state, one).catch(reportError);
+      else waiting.push(one);
     });
   }
 
@@ -96,17 +96,18 @@ export class Appender {
     this.#waitingBytes -= bytesOf(inputs);
   }
 
-  /** Queues what waits for one context, in order, until nothing waits. Never rejects. */
-  async #admit(contextId: string): Promise<void> {
-    for (;;) {
-      const group = this.#waiting.get(contextId) ?? [];
-      if (group.length === 0) {
-        this.#waiting.delete(contextId);
-        return;
-      }
-      this.#waiting.set(contextId, []);
+  /** Queues `first`, and then what comes to wait behind it, in order, until nothing waits. Never rejects. */
+  async #admit(contextId: string, cached: ContextState | undefined, first: Waiting): Promise<void> {
+    const later: Waiting[] = [];
+    this.#waiting.set(contextId, later);
+    let state = cached;
+    for (
+      let group: Waiting[] | undefined = [first];
+      group;
+      group = later.length > 0 ? later.splice(0) : undefined
+    ) {
       try {
-        const state = await this.#contexts.cached(contextId);
+        state ??= await this.#contexts.cached(contextId);
         state.pins += 1;
         try {
           if (needsHead(state)) await this.#contexts.refresh(state);
@@ -122,50 +123,54 @@ export class Appender {
         }
       }
     }
+    this.#waiting.delete(contextId);
   }
 
   async #admitGroup(state: ContextState, group: readonly Waiting[]): Promise<void> {
-    const ids = new Set<string>();
+    const ids = distinctIds(group);
     // Ids that are pending now, and committed by the time they are looked at, are found by the
     // reservation; ids committed before are found in the store.
-    const pending = new Map<string, Reservation>();
-    for (const { id } of group.flatMap(({ inputs }) => inputs)) {
-      if (id === undefined) continue;
-      const reservation = state.pendingIds.get(id);
-      if (reservation !== undefined) pending.set(id, reservation);
-      ids.add(id);
-    }
+    const pending = reservationsOf(state, ids);
     let stored = noEntries;
     // What is found holds only as long as nothing but the queue adds to the context.
-    for (let isCertain = ids.size === 0; !isCertain;) {
-      await (state.publishing ?? state.rebasing);
+    for (let isCertain = ids.length === 0; !isCertain;) {
+      const unsettled = state.publishing ?? state.rebasing;
+      if (unsettled !== undefined) await unsettled;
       // Entries that are not committed yet are found too: a retry must not become another.
       const { rebases, local } = state;
-      stored = local === undefined ? noEntries : await this.#store.findByIds(local.log, [...ids]);
+      stored = local === undefined ? noEntries : await this.#store.findByIds(local.log, ids);
       const isSettled = state.publishing === undefined && state.rebasing === undefined;
       isCertain = isSettled && state.rebases === rebases && state.local?.log === local?.log;
     }
-    for (const waiting of group) {
-      this.#release(waiting);
-      try {
-        const slots = waiting.inputs.some(hasKnownId)
-          ? waiting.inputs.map((input): Slot => {
-              const { id } = input;
-              if (id === undefined) return { kind: "new", input };
-              const reservation = state.pendingIds.get(id) ?? pending.get(id);
-              if (reservation?.failed === false) return { kind: "pending", input, reservation };
-              const found = stored.get(id);
-              return found === undefined
-                ? { kind: "new", input }
-                : storedSlot(state, found, input, this.#origin);
-            })
-          : undefined;
-        const known = slots && allStored(slots, state.head?.latest ?? 0);
-        if (known === undefined) this.#enqueue(state, waiting, slots);
-        else waiting.resolve(known.map((one) => withCopies(one, state, this.#origin)));
-      } catch (error) {
-        waiting.reject(fromStoreError(error));
-      }
+    for (const waiting of group) this.#decide(state, waiting, pending, stored);
+  }
+
+  /** Answers an append that only repeats visible entries, and queues any other. */
+  #decide(
+    state: ContextState,
+    waiting: Waiting,
+    pending: ReadonlyMap<string, Reservation> | undefined,
+    stored: ReadonlyMap<string, StoredEntry>,
+  ): void {
+    this.#release(waiting);
+    try {
+      const slots = waiting.inputs.some(hasKnownId)
+        ? waiting.inputs.map((input): Slot => {
+            const { id } = input;
+            if (id === undefined) return { kind: "new", input };
+            const reservation = state.reservationOf(id) ?? pending?.get(id);
+            if (reservation?.failed === false) return { kind: "pending", input, reservation };
+            const found = stored.get(id);
+            return found === undefined
+              ? { kind: "new", input }
+              : storedSlot(state, found, input, this.#origin);
+          })
+        : undefined;
+      const known = slots && allStored(slots, state.head?.latest ?? 0);
+      if (known === undefined) this.#enqueue(state, waiting, slots);
+      else waiting.resolve(known.map((one) => withCopies(one, state, this.#origin)));
+    } catch (error) {
+      waiting.reject(fromStoreError(error));
     }
   }
 
@@ -193,6 +198,22 @@ export class Appender {
 }
 
 const noEntries: ReadonlyMap<string, StoredEntry> = new Map();
+
+function distinctIds(group: readonly Waiting[]): readonly string[] {
+  const ids: string[] = [];
+  for (const { inputs } of group) for (const { id } of inputs) if (id !== undefined) ids.push(id);
+  return ids.length > 1 ? [...new Set(ids)] : ids;
+}
+
+/** Returns the reservations that a context has for any of `ids`; undefined if it has none. */
+function reservationsOf(state: ContextState, ids: readonly string[]): Map<string, Reservation> | undefined {
+  let found: Map<string, Reservation> | undefined;
+  for (const id of ids) {
+    const reservation = state.reservationOf(id);
+    if (reservation !== undefined) (found ??= new Map()).set(id, reservation);
+  }
+  return found;
+}
 
 /** Returns the answers if all of them are entries that readers can see. */
 function allStored(slots: readonly Slot[], latest: number): Appended[] | undefined {

@@ -74,6 +74,7 @@ export function moveHead(
 
 /** What one commit does to one context. */
 export interface Change {
+  readonly state: ContextState;
   to: Head;
   readonly rows: NewRow[];
 }
@@ -84,8 +85,8 @@ export interface Gathered {
   readonly commit: Commit;
   /** What rows do to each context. */
   readonly changes: Changes;
-  /** The head that each context has afterwards, of those whose head moves in any way. */
-  readonly after: ReadonlyMap<ContextState, Head | undefined>;
+  /** The heads that removals leave, before any rows are added. */
+  readonly left: ReadonlyMap<ContextState, Head | undefined>;
 }
 
 /** Returns what a batch of units writes, in their order, and what that does to each context. */
@@ -100,7 +101,7 @@ export function gather(batch: readonly Unit[]): Gathered {
     const to = unit.headAfter();
     if (unit.state === undefined || to === undefined) continue;
     const change = changes.get(unit.state);
-    if (change === undefined) changes.set(unit.state, { to, rows: [...added] });
+    if (change === undefined) changes.set(unit.state, { state: unit.state, to, rows: added.slice() });
     else {
       change.to = to;
       for (const row of added) change.rows.push(row);
@@ -108,12 +109,17 @@ export function gather(batch: readonly Unit[]): Gathered {
   }
   const extras = all.length === 0 ? undefined : joinExtras(all);
   const heads: HeadChange[] = [];
-  const after = headsLeft(batch, extras?.removals);
-  for (const [state, { to }] of changes) {
-    heads.push({ contextId: state.id, from: after.has(state) ? after.get(state) : state.local, to });
-    after.set(state, to);
-  }
-  return { commit: extras === undefined ? { rows, heads } : { rows, heads, ...extras }, changes, after };
+  const left = headsLeft(batch, extras?.removals);
+  for (const { state, to } of changes.values())
+    heads.push({ contextId: state.id, from: left.has(state) ? left.get(state) : state.local, to });
+  return { commit: extras === undefined ? { rows, heads } : { rows, heads, ...extras }, changes, left };
+}
+
+/** Returns the head that each context has after a commit, of those whose head moves in any way. */
+export function headsAfter({ changes, left }: Gathered): ReadonlyMap<ContextState, Head | undefined> {
+  const after = new Map(left);
+  for (const { state, to } of changes.values()) after.set(state, to);
+  return after;
 }
 
 /** Returns the heads that removals leave to the contexts of a batch. */

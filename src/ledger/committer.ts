@@ -9,7 +9,15 @@ import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
-import { type Change, gather, isEmpty, type Planned, type Unit, type Write } from "./commit-unit.ts";
+import {
+  type Change,
+  gather,
+  headsAfter,
+  isEmpty,
+  type Planned,
+  type Unit,
+  type Write,
+} from "./commit-unit.ts";
 import type { ContextState, HeadObserver } from "./context-state.ts";
 import { wasWritten } from "./lost-answer.ts";
 import { Rebaser } from "./rebaser.ts";
@@ -220,7 +228,7 @@ export class Committer {
   /** Writes a batch. Returns how to answer its units, or why nothing was written, with no unit answered. */
   async #commit(batch: readonly Unit[]): Promise<{ answer?: () => void; refused?: LedgerError }> {
     const gathered = gather(batch);
-    const { commit, changes, after } = gathered;
+    const { commit, changes } = gathered;
     let written = batch;
     let moved: ReadonlySet<ContextState> | undefined;
     if (!isEmpty(commit)) {
@@ -230,16 +238,16 @@ export class Committer {
           completesSubtrees(commit.rows) ? await this.#withSubtrees(commit) : commit,
         );
         if (outcome.kind === "head-moved") {
-          moved = ownAmong(after.keys(), [outcome.contextId]);
+          moved = ownAmong(headsAfter(gathered).keys(), [outcome.contextId]);
           if (moved.size > 0 && commit.removals === undefined) {
             this.#queue = this.#rebaser.take([...batch, ...this.#queue], moved);
             return {};
           }
-          for (const state of after.keys()) this.#unsure.add(state);
+          for (const state of headsAfter(gathered).keys()) this.#unsure.add(state);
           return { refused: headMoved(outcome.contextId) };
         }
         if (outcome.moved !== undefined) {
-          moved = ownAmong(after.keys(), outcome.moved);
+          moved = ownAmong(headsAfter(gathered).keys(), outcome.moved);
           written = this.#rebaser.take(batch, moved);
           this.#queue = this.#rebaser.take(this.#queue, moved);
         }
@@ -247,15 +255,15 @@ export class Committer {
       } catch (cause) {
         const isUnknown = cause instanceof StoreError && cause.failure === "unknown";
         if (!isUnknown || !this.#readsProve || !(await wasWritten(gathered, this.#store, this.#clock))) {
-          if (isUnknown) for (const state of after.keys()) this.#unsure.add(state);
+          if (isUnknown) for (const state of headsAfter(gathered).keys()) this.#unsure.add(state);
           return { refused: fromStoreError(cause) };
         }
       }
     }
     for (const unit of written) unit.written?.();
-    const announce = [...changes].map(([state, change]) =>
-      moved?.has(state) === true ? nothing : this.#advance(state, change),
-    );
+    const announce: (() => void)[] = [];
+    for (const change of changes.values())
+      if (moved?.has(change.state) !== true) announce.push(this.#advance(change));
     return {
       answer: () => {
         for (const tell of announce) tell();
@@ -279,7 +287,7 @@ export class Committer {
   }
 
   /** Moves a head and returns how to tell the observer. */
-  #advance(state: ContextState, { to, rows }: Change): () => void {
+  #advance({ state, to, rows }: Change): () => void {
     const before = state.local;
     state.local = to;
     this.#observer.dated?.(state.id, to.appendedAtNs);

@@ -1,3 +1,4 @@
+import { ChurnMap } from "../core/churn-map.ts";
 import { limits } from "../core/limits.ts";
 import type { SharedState, Sharing } from "./sharing.ts";
 import type { Head, NewRow, SignedHead, Store, StoredEntry } from "./store-port.ts";
@@ -39,7 +40,9 @@ export class ContextState {
   planned: Head | undefined;
   /** Set if other nodes keep the context too. */
   shared: SharedState | undefined;
-  #pendingIds: Map<string, Reservation> | undefined;
+  /** Of queued entries that carry an idempotency key. Most contexts have at most one at a time, and need no map. */
+  #reservation: Reservation | undefined;
+  #moreReservations: ChurnMap<string, Reservation> | undefined;
   /** Units of the queue that will change this context. */
   queuedUnits = 0;
   /** The tree up to `head`, once a proof was asked for; moves with `head`. */
@@ -60,6 +63,8 @@ export class ContextState {
   cuts = 0;
   /** Watchers, loads and the like that need this object to stay the only one of its context. */
   pins = 0;
+  /** True if the context was asked for since the table last considered evicting it. */
+  wasUsed = false;
 
   constructor(
     readonly id: string,
@@ -70,9 +75,23 @@ export class ContextState {
     this.planned = head;
   }
 
-  /** Queued entries that carry an idempotency key, by id. */
-  get pendingIds(): Map<string, Reservation> {
-    return (this.#pendingIds ??= new Map());
+  /** Returns the reservation of a queued entry. */
+  reservationOf(id: string): Reservation | undefined {
+    return this.#reservation?.entry.id === id ? this.#reservation : this.#moreReservations?.get(id);
+  }
+
+  /** Takes the reservation of an id that has none. */
+  reserve(reservation: Reservation): void {
+    if (this.#reservation === undefined) this.#reservation = reservation;
+    else (this.#moreReservations ??= new ChurnMap()).set(reservation.entry.id, reservation);
+  }
+
+  release(reservation: Reservation): void {
+    if (this.#reservation === reservation) this.#reservation = undefined;
+    else {
+      this.#moreReservations?.delete(reservation.entry.id);
+      if (this.#moreReservations?.size === 0) this.#moreReservations = undefined;
+    }
   }
 
   /** Keeps this object the only one of its context until what is returned is disposed of. */
@@ -128,9 +147,9 @@ const readsPerEviction = 256;
 export class ContextTable {
   readonly #store: Store;
   readonly #observer: HeadObserver | undefined;
-  /** Least recently used first. */
+  /** In the order in which they were read, or spared from eviction. */
   readonly #states = new Map<string, ContextState>();
-  readonly #loading = new Map<string, Promise<ContextState>>();
+  readonly #loading = new ChurnMap<string, Promise<ContextState>>();
   #reads = 0;
 
   /** Set before the first context is read. */
@@ -158,7 +177,8 @@ export class ContextTable {
 
   /** Returns the context with all that was acknowledged before the call, by whichever process. Throws StoreError. */
   load(contextId: string): Promise<ContextState> {
-    const mayBeOld = this.hasOtherWriters && (this.#states.has(contextId) || this.#loading.has(contextId));
+    const mayBeOld =
+      this.hasOtherWriters && (this.#states.get(contextId) ?? this.#loading.get(contextId)) !== undefined;
     const cached = this.cached(contextId);
     return mayBeOld ? cached.then((state) => this.refresh(state)) : cached;
   }
@@ -182,8 +202,7 @@ export class ContextTable {
   cached(contextId: string): Promise<ContextState> {
     const state = this.#states.get(contextId);
     if (state !== undefined) {
-      this.#states.delete(contextId);
-      this.#states.set(contextId, state);
+      state.wasUsed = true;
       return Promise.resolve(state);
     }
     const loading = this.#loading.get(contextId) ?? this.#read(contextId);
@@ -206,11 +225,13 @@ export class ContextTable {
   #evict(): void {
     const sizeMax = limits.contextsCachedMax - readsPerEviction;
     if (this.#states.size <= sizeMax) return;
-    // A bounded look at the oldest ones: those in use move to the young end.
+    // A bounded look at the oldest ones: those in use move to the young end, and so do those used lately while looks are to spare.
     let looks = 8 * readsPerEviction;
     for (const [contextId, state] of this.#states) {
+      const isSpared = !state.idle || (state.wasUsed && looks > this.#states.size - sizeMax);
+      state.wasUsed = false;
       this.#states.delete(contextId);
-      if (!state.idle) this.#states.set(contextId, state);
+      if (isSpared) this.#states.set(contextId, state);
       looks -= 1;
       if (looks === 0 || this.#states.size <= sizeMax) return;
     }

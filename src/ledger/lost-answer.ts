@@ -6,7 +6,7 @@
 
 import type { Clock } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import type { Gathered } from "./commit-unit.ts";
+import { type Gathered, headsAfter } from "./commit-unit.ts";
 import { type Store, StoreError } from "./store-port.ts";
 
 /** How long to wait for a store that restarts. */
@@ -28,10 +28,11 @@ export async function wasWritten(commit: Gathered, store: Reads, clock: Clock): 
   }
 }
 
-async function isStored({ after, changes }: Gathered, store: Reads): Promise<boolean> {
+async function isStored(commit: Gathered, store: Reads): Promise<boolean> {
+  const after = headsAfter(commit);
   for (const [state, to] of after) {
     const head = await store.head(state.id);
-    const last = changes.get(state)?.rows.at(-1);
+    const last = commit.changes.get(state)?.rows.at(-1);
     if (head?.log !== to?.log) return false;
     if (head === undefined || last === undefined) {
       if (head?.latest !== to?.latest) return false;

@@ -15,6 +15,17 @@ test("the oldest contexts leave the memory, unless they are in use", async () =>
   expect([table.peek("0"), table.peek("2000")?.id]).toEqual([undefined, "2000"]);
 });
 
+test("contexts that are used again stay longer, and the bound holds even if all are", async () => {
+  const table = new ContextTable({ ...createMemoryStore(), head: async () => undefined });
+  for (let index = 0; index < limits.contextsCachedMax - 512; index += 1) await table.load(`${index}`);
+  await table.load("1");
+  for (let index = 0; index < 1024; index += 1) await table.load(`later ${index}`);
+  expect([table.peek("0"), table.peek("1")?.id, table.peek("2")]).toEqual([undefined, "1", undefined]);
+  for (const { id } of table.all()) await table.load(id);
+  for (let index = 0; index < 1023; index += 1) await table.load(`last ${index}`);
+  expect([...table.all()].length).toBeLessThanOrEqual(limits.contextsCachedMax);
+});
+
 test("an update of the log of logs reaches the last context while the first ones keep growing", async () => {
   const { ledger, store } = ledgerWorld();
   const busy = Array.from({ length: limits.loggedContextsMax }, (_, index) => `busy ${index}`);
