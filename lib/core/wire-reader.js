@@ -1,5 +1,6 @@
 import { decodeUtf8 } from "./utf8.js";
-const asciiMax = 48;
+/** Beyond this length a TextDecoder is quicker than a loop. */
+const asciiMax = 12;
 /**
  * Reads a protobuf message field by field. Throws RangeError for bytes that end early and numbers that are too long, and
  * TypeError for text that is not UTF-8.

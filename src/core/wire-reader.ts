@@ -1,6 +1,7 @@
 import { decodeUtf8 } from "./utf8.ts";
 
-const asciiMax = 48;
+/** Beyond this length a TextDecoder is quicker than a loop. */
+const asciiMax = 12;
 
 /**
  * Reads a protobuf message field by field. Throws RangeError for bytes that end early and numbers that are too long, and

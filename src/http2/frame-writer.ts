@@ -1,16 +1,18 @@
 import { flag, frameHeadBytes, frameType, payloadBytesMax } from "./frames.ts";
 
+const firstBytes = 1024;
+
 /** Collects the frames of one write to a socket. */
 export class FrameWriter {
   length = 0;
-  #bytes = new Uint8Array(1024);
+  #bytes = Buffer.allocUnsafe(firstBytes);
 
   /** Begins a frame. Its payload follows by {@link add}. */
   begin(type: number, flags: number, id: number, length: number): void {
     const at = this.length;
     this.length += frameHeadBytes;
     if (this.length + length > this.#bytes.length) {
-      const larger = new Uint8Array(2 * (this.length + length));
+      const larger = Buffer.allocUnsafe(2 * (this.length + length));
       larger.set(this.#bytes);
       this.#bytes = larger;
     }
@@ -52,9 +54,20 @@ export class FrameWriter {
   /** Returns a copy of what was written, and starts again. */
   take(): Buffer {
     const taken = Buffer.allocUnsafe(this.length);
-    taken.set(this.#bytes.subarray(0, this.length));
-    this.length = 0;
+    taken.set(this.lend());
     return taken;
+  }
+
+  /** Returns what was written as a view, and starts again. The next frame overwrites it, unless {@link abandon} comes first. */
+  lend(): Buffer {
+    const view = this.#bytes.subarray(0, this.length);
+    this.length = 0;
+    return view;
+  }
+
+  /** Leaves the view that was lent to its holder. */
+  abandon(): void {
+    this.#bytes = Buffer.allocUnsafe(firstBytes);
   }
 }
 

@@ -7,6 +7,8 @@ import { writeLater, writeSoon } from "./write-turns.ts";
 export interface Wire {
   /** False asks for no more until the connection is told `drained`. */
   write(bytes: Buffer): boolean;
+  /** Bytes of writes that are still held by reference. Without this field all are. */
+  readonly writableLength?: number;
   /** Closes after what was written. */
   end(): void;
 }
@@ -69,6 +71,8 @@ export class Sender {
   #isScheduled = false;
   #isBlocked = false;
   #isClosed = false;
+  /** The socket was done with the last write when that returned. One with TLS never is. */
+  #writesAtOnce = false;
 
   constructor(wire: Wire) {
     this.#wire = wire;
@@ -136,10 +140,18 @@ export class Sender {
     }
     this.#burstBytes += writer.length;
     const isFull = writer.length >= writeBytes;
-    if (writer.length > 0) this.#isBlocked = !this.#wire.write(writer.take());
+    if (writer.length > 0) this.#writeOut();
     if (isFull) this.schedule();
     for (const { owner } of ended) owner.sent(true);
     for (const { owner } of emptied) owner.sent(false);
+  }
+
+  /** Spares a socket that keeps up the copy of what it is given. */
+  #writeOut(): void {
+    const isLent = this.#writesAtOnce;
+    this.#isBlocked = !this.#wire.write(isLent ? writer.lend() : writer.take());
+    this.#writesAtOnce = this.#wire.writableLength === 0;
+    if (isLent && !this.#writesAtOnce) writer.abandon();
   }
 
   #writeControl(): void {

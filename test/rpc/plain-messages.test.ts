@@ -6,7 +6,13 @@ import {
   AppendBatchResponseSchema,
   AppendStreamResponseSchema,
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { framed, writeBatchAnswer, writeStreamAnswer } from "../../src/rpc/fast/plain-answers.ts";
+import {
+  appendAnswerParts,
+  framed,
+  writeAppendAnswer,
+  writeBatchAnswer,
+  writeStreamAnswer,
+} from "../../src/rpc/fast/plain-answers.ts";
 
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const positive = fc.maxSafeNat().map((value) => Math.max(1, value));
@@ -62,4 +68,15 @@ test.each([
 ])("%s is read as itself where %s is likely", (text, likely) => {
   const bytes = Buffer.from(text);
   expect(new WireReader(Uint8Array.of(bytes.length, ...bytes)).text(likely)).toBe(text);
+});
+
+test("an answer to Append in parts has the bytes of the whole one", () => {
+  const receipt = { id: "", sequence: 1, appendedAtNs: 1n, lamport: 1n, duplicate: false, holders: 3 };
+  const contentHash = new Uint8Array(32).fill(7);
+  for (const copies of [1, 2])
+    for (const bytes of [1, 93, 94, 1500, 16_349, 16_350]) {
+      const appended = { ...receipt, copies, contentHash, wire: new Uint8Array(bytes).fill(9) };
+      const whole = Buffer.from(framed(writeAppendAnswer(appended, 0)));
+      expect(Buffer.concat(appendAnswerParts(appended))).toEqual(whole);
+    }
 });

@@ -11,9 +11,9 @@ import type { WatchRequest as WatchMessage } from "../../gen/converge/context/v1
 import type { LedgerApi, Watching, WatchRequest } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
-import { takesSalt, withProof, withProofs } from "../acknowledged.ts";
+import { type Acknowledged, takesSalt, withProof, withProofs } from "../acknowledged.ts";
 import { type ControlKind, controlFrame } from "../messages.ts";
-import { frameHeaderBytes, writeAppendAnswer, writeBatchAnswer } from "./plain-answers.ts";
+import { frameHeaderBytes, writeBatchAnswer } from "./plain-answers.ts";
 import { readAppend, readBatch, readGet, readWatch } from "./plain-requests.ts";
 import { callCode, deadlineExceeded, toConnectError } from "../connect-error.ts";
 import type { Pass } from "../../access/pass.ts";
@@ -29,6 +29,7 @@ export interface DirectCall {
   /** Counts bytes that are read for the answer. Throws UNAVAILABLE if there is no room for them. */
   hold(bytes: number): void;
   answer(operation: Operation, message: Uint8Array<ArrayBuffer>): void;
+  answerAppend(appended: Acknowledged): void;
   answerGet(result: GetResult): void;
   watch(request: WatchMessage): void;
   refuse(error: ConnectError): void;
@@ -74,7 +75,7 @@ export function directMethods(parts: {
       timeoutMs: call.timeoutMs,
     });
     settle(open, proof ? withProof(ledger, contextId, appending) : appending, (appended) =>
-      call.answer("Append", writeAppendAnswer(appended, call.prefix)),
+      call.answerAppend(appended),
     );
     return true;
   }
@@ -156,7 +157,7 @@ export function framedSink(
 /** Returns the message if the body is exactly one uncompressed frame. */
 export function onlyMessage(body: Uint8Array): Uint8Array | undefined {
   if (body.length < frameHeaderBytes || body[0] !== 0) return undefined;
-  const length = new DataView(body.buffer, body.byteOffset).getUint32(1);
+  const length = ((body[1] ?? 0) << 24) | ((body[2] ?? 0) << 16) | ((body[3] ?? 0) << 8) | (body[4] ?? 0);
   return length === body.length - frameHeaderBytes ? body.subarray(frameHeaderBytes) : undefined;
 }
 

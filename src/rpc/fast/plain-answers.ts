@@ -14,7 +14,7 @@ import {
 } from "../../core/entry-wire.ts";
 import { type Hash, hashBytes } from "../../core/hasher.ts";
 import { writeUtf8 } from "../../core/utf8.ts";
-import type { Receipt } from "../../ledger/append-unit.ts";
+import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 import type { Inclusion } from "../../proofs/integrity.ts";
@@ -47,6 +47,20 @@ export function writeAppendAnswer(appended: Acknowledged, prefix: number): Uint8
   bytes.set(tail, at);
   if (inclusion !== undefined) writeProofField(bytes, at + tail.length, appendProofTag, inclusion);
   return bytes;
+}
+
+/** Returns a framed converge.context.v1.AppendResponse without a proof in three parts, of which the second is the entry itself. */
+export function appendAnswerParts(appended: Appended): readonly Uint8Array[] {
+  const { wire, contentHash } = appended;
+  const tail = appendTailOf(appended);
+  const entryBytes = wire.length + contentHashFieldBytes;
+  const before = new Uint8Array(frameHeaderBytes + 1 + varintSize(entryBytes));
+  writeFrameHeader(before, 0, entryFieldSize(appended) + tail.length);
+  before[frameHeaderBytes] = 0x0a;
+  writeVarint(before, frameHeaderBytes + 1, entryBytes);
+  const after = new Uint8Array(contentHashFieldBytes + tail.length);
+  after.set(tail, writeContentHashField(after, 0, contentHash));
+  return [before, wire, after];
 }
 
 /** Returns a converge.context.v1.GetResponse. */

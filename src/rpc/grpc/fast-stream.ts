@@ -14,6 +14,7 @@ import type { BodyReader } from "../../http2/request-body.ts";
 import type { Stream } from "../../http2/stream.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
+import type { Acknowledged } from "../acknowledged.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { type Shutdown, shuttingDown } from "../shutdown.ts";
 import { answerCompression, type CompressAnswers, compressBytesMin } from "../compression.ts";
@@ -29,7 +30,13 @@ import {
   OpenWatch,
 } from "../fast/direct-calls.ts";
 import { joined } from "../fast/frame-splitter.ts";
-import { frameHeaderBytes, writeFrameHeader, writeGetAnswer } from "../fast/plain-answers.ts";
+import {
+  appendAnswerParts,
+  frameHeaderBytes,
+  writeAppendAnswer,
+  writeFrameHeader,
+  writeGetAnswer,
+} from "../fast/plain-answers.ts";
 import { plainBytesMax, uncountedBytesMax } from "../fast/plain-requests.ts";
 import { watchRequest } from "../messages.ts";
 import { answerCompressed, answerOk, endCall, grpcHeaders, type LargeAnswers } from "./grpc-answer.ts";
@@ -45,6 +52,9 @@ import type { Pass } from "../../access/pass.ts";
 
 /** A stream without a message gets its headers after this time, because its client may wait for them. Until then a refusal can be retried. */
 const streamHeadersMs = 50;
+
+/** From this size on, copying an entry into its answer costs more than sending the answer in three parts. */
+const sharedEntryBytesMin = 768;
 
 /** Hands a stream to the general path, with what has been read of its body. */
 type General = (received?: Buffer) => void;
@@ -159,6 +169,17 @@ class GrpcCall implements BodyReader, DirectCall {
         : undefined;
     if (compression === undefined) return answerOk(this.#stream, frame, unsent);
     answerCompressed(this.#stream, frame.subarray(frameHeaderBytes), unsent, compression).catch(reportError);
+  }
+
+  answerAppend(appended: Acknowledged): void {
+    const { wire, duplicate, inclusion } = appended;
+    // The entry of a retry may be a view that keeps a whole block of the store in memory.
+    const isPlainEntry = !duplicate && inclusion === undefined && wire.length <= uncountedAnswerBytes;
+    if (!isPlainEntry || wire.length < sharedEntryBytesMin)
+      return this.answer("Append", writeAppendAnswer(appended, frameHeaderBytes));
+    if (!this.#stream.respond(grpcHeaders)) return;
+    for (const part of appendAnswerParts(appended)) this.#stream.write(part);
+    endCall(this.#stream);
   }
 
   answerGet(result: GetResult): void {

@@ -33,7 +33,8 @@ import {
   watchPath,
   OpenWatch,
 } from "../fast/direct-calls.ts";
-import { framed, writeGetAnswer, writeWatchFrames } from "../fast/plain-answers.ts";
+import { framed, writeAppendAnswer, writeGetAnswer, writeWatchFrames } from "../fast/plain-answers.ts";
+import type { Acknowledged } from "../acknowledged.ts";
 import { plainBytesMax, readAppendMany, uncountedBytesMax } from "../fast/plain-requests.ts";
 import { encodedFor, OutgoingAnswer, streamOf, TakenBody } from "../large/in-pieces.ts";
 import { largeGet } from "../large/large-message.ts";
@@ -141,6 +142,10 @@ class ConnectCall implements DirectCall {
 
   answer(_: Operation, message: Uint8Array<ArrayBuffer>): void {
     this.#resolve(unaryResponse(message, message.length < compressBytesMin ? null : this.#accepted()));
+  }
+
+  answerAppend(appended: Acknowledged): void {
+    this.answer("Append", writeAppendAnswer(appended, this.prefix));
   }
 
   /** Returns the encodings that the answer may have. Requests on this path are not compressed. */
