@@ -6,7 +6,19 @@ import { testStoreContract } from "../store/store-contract.ts";
 import { until } from "../support/until.ts";
 import { describePostgres, openAt, type Opened } from "./with-postgres.ts";
 
-const tables = ["context", "entry", "subtree", "signed", "damaged", "staging", "replaced", "erased"];
+const tables = [
+  "context",
+  "entry",
+  "subtree",
+  "signed",
+  "damaged",
+  "staging",
+  "replaced",
+  "erased",
+  "pending_head",
+  "ordered_head",
+  "change",
+];
 
 test("the steps of the schema are as they were released", () => {
   expect(steps.map((sql) => Bun.SHA256.hash(sql, "hex"))).toMatchSnapshot();
@@ -23,6 +35,7 @@ describePostgres("the store in PostgreSQL", (server) => {
       async (use) => {
         await opened.postgres.execute(tables.map((table) => `DELETE FROM ledger.${table};`).join(""));
         await opened.postgres.execute("UPDATE ledger.erasure_state SET bytes = 0");
+        await opened.postgres.execute("UPDATE ledger.order_state SET last_position = 0");
         await use(opened.store);
       },
       { hasOtherWriters: true },

@@ -17,6 +17,7 @@ import {
 } from "./sample-rows.ts";
 import { testStoreErasure } from "./store-erasure-contract.ts";
 import { testStoreIntegrity } from "./store-integrity-contract.ts";
+import { testStoreOrder } from "./store-order-contract.ts";
 import { testStoreReads } from "./store-reads-contract.ts";
 
 /** Opens a store, hands it over and closes it again. */
@@ -25,6 +26,7 @@ export type WithStore = (use: (store: Store) => Promise<void>) => Promise<void>;
 /** Runs the contract against stores of one implementation. */
 export function testStoreContract(withStore: WithStore, { hasOtherWriters = false } = {}): void {
   testStoreReads(withStore);
+  testStoreOrder(withStore);
   testStoreErasure(withStore);
   testStoreIntegrity(withStore, hasOtherWriters);
 

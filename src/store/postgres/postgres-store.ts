@@ -19,6 +19,7 @@ import {
 import { singleFlight } from "../../tasks/serial.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
+import { PostgresOrder } from "./commit-order.ts";
 import { commitArguments, commitSql } from "./commit-statement.ts";
 import type { Query } from "./connection.ts";
 import { Database, type Deadlines } from "./database.ts";
@@ -177,6 +178,8 @@ export class Postgres implements OtherWriters {
     this.#repeat(database, "polling", () => this.#poll()).catch(crash.resolve);
     this.#repeat(database, "cleaning", () => this.#clean(database)).catch(crash.resolve);
     this.#repeat(database, "erasures", () => this.#lookForErasures().then(() => beatMs)).catch(crash.resolve);
+    const order = new PostgresOrder({ processId: this.processId, read: database.read, write: database.turn });
+    this.#repeat(database, "ordering", () => this.#advance(order)).catch(crash.resolve);
     const abort = async (): Promise<void> => {
       if (this.#database === database) this.#database = undefined;
       database.close();
@@ -196,6 +199,9 @@ export class Postgres implements OtherWriters {
         if (found.size > 0) await confirm();
         return found;
       },
+      order: order.order,
+      changes: (range) => order.changes(range),
+      lastChanged: (range) => order.lastChanged(range),
       crashed: crash.promise,
       close,
       abort,
@@ -340,6 +346,12 @@ export class Postgres implements OtherWriters {
     this.#damage = damage;
     const restMs = Math.min(pollRest.maxMs, pollRest.factor * (performance.now() - startMs));
     return Math.max(arrive === true ? pollMs.withHints : pollMs.without, restMs);
+  }
+
+  /** Without this, heads would pile up until the next follower comes. */
+  async #advance(order: PostgresOrder): Promise<number> {
+    if (this.doesUpkeep) await order.advance();
+    return beatMs;
   }
 
   async #clean(database: Database): Promise<number> {

@@ -15,7 +15,16 @@ import { array, type Query, records } from "./connection.ts";
 
 export type PostgresReads = Omit<
   Store & WholeStore,
-  "newLog" | "commit" | "discard" | "nodeId" | "erase" | "wipe" | "compact"
+  | "newLog"
+  | "commit"
+  | "discard"
+  | "nodeId"
+  | "erase"
+  | "wipe"
+  | "compact"
+  | "order"
+  | "changes"
+  | "lastChanged"
 >;
 
 type EntryRow = [sequence: bigint, contentHash: Buffer, wire: Buffer];
@@ -95,12 +104,9 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       return repeatedAmong(rows.map(([id]) => id));
     },
     async unlogged(limit, after) {
-      const text = `SELECT id, ${headColumns} FROM ledger.context WHERE NOT logged AND id > $2 ORDER BY id LIMIT $1`;
-      return (await query(text, limit, encodeUtf8(after?.contextId ?? ""))).map(toContext);
+      const rows = await query(unloggedSql, limit, encodeUtf8(after?.contextId ?? ""));
+      return rows.map((row) => ({ ...toContext(row), generation: Number(row.at(-1)) }));
     },
-    lastChanged: () => Promise.reject(new Error("PostgreSQL has no commit order")),
-    order: () => Promise.reject(new Error("PostgreSQL has no commit order")),
-    changes: () => Promise.reject(new Error("PostgreSQL has no commit order")),
     async damaged(limit) {
       const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
       return rows.map(([log, sequence]) => ({ log: Number(log), sequence: Number(sequence) }));
@@ -132,6 +138,10 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
     },
   };
 }
+
+const unloggedSql = `
+  SELECT id, ${headColumns}, coalesce((SELECT generation FROM ledger.signed WHERE context = c.id), 0)
+  FROM ledger.context c WHERE NOT logged AND id > $2 ORDER BY id LIMIT $1`;
 
 const misplacedMax = 100;
 /** An encoded entry begins with its id: a tag, the length as one byte or two, the text. */

@@ -11,8 +11,9 @@ import reads from "./migrations/0003-reads.sql" with { type: "text" };
 import processes from "./migrations/0004-processes.sql" with { type: "text" };
 import groups from "./migrations/0005-groups.sql" with { type: "text" };
 import erasure from "./migrations/0006-erasure.sql" with { type: "text" };
+import order from "./migrations/0007-order.sql" with { type: "text" };
 
-export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure];
+export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure, order];
 
 /** "CLgr". */
 const lockNumber = 0x434c6772;
@@ -25,7 +26,7 @@ const beginning = `
 /** Brings the schema to the last of `wanted`, while other processes wait. Throws an Error that says why it cannot. */
 export async function migrate(query: Query, mayCreate: boolean, wanted = steps): Promise<void> {
   const checksums = wanted.map((sql) => Bun.SHA256.hash(sql.replaceAll("\r\n", "\n"), "hex"));
-  for (let applied = await appliedSteps(query); ;) {
+  for (let applied = await appliedSteps(query, wanted.length); ;) {
     const { length } = applied;
     if (length > wanted.length)
       throw new Error(
@@ -49,13 +50,14 @@ export async function migrate(query: Query, mayCreate: boolean, wanted = steps):
       return;
     } catch (error) {
       // It fails at once for all but the first to get the lock.
-      if (sqlState(error) !== undefined) applied = await appliedSteps(query);
+      if (sqlState(error) !== undefined) applied = await appliedSteps(query, wanted.length);
       if (applied.length === length) throw error;
     }
   }
 }
 
-async function appliedSteps(query: Query): Promise<string[]> {
+/** Leaves out the steps after the `known` ones that a program can ignore. */
+async function appliedSteps(query: Query, known: number): Promise<string[]> {
   const found = await query<[string]>(
     "SELECT relname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE nspname = 'ledger'",
   );
@@ -67,8 +69,11 @@ async function appliedSteps(query: Query): Promise<string[]> {
   const optional = names.includes("optional_migration")
     ? "UNION SELECT step, sha256 FROM ledger.optional_migration"
     : "";
+  const compatible = names.includes("compatible_migration")
+    ? `UNION SELECT step, sha256 FROM ledger.compatible_migration WHERE step <= ${known}`
+    : "";
   const rows = await query<[number, string]>(
-    `SELECT step, sha256 FROM ledger.migration ${optional} ORDER BY step`,
+    `SELECT step, sha256 FROM ledger.migration ${optional} ${compatible} ORDER BY step`,
   );
   return rows.map(([, checksum]) => checksum);
 }
