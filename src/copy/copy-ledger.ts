@@ -218,7 +218,7 @@ class Copy {
             throw wrong(step.sequence > 0 ? `entry ${step.sequence}: ${step.detail}` : step.detail);
           if (step.kind === "result" && !sameBytes(step.head.root, root)) throw wrong("it has another root");
           if (step.kind === "progress" && contextId !== nodeLogId)
-            await this.progress("verifying", (done += step.pageEntries), total);
+            await this.progress("verifying", (done += step.cost.entries), total);
         }
       });
     }

@@ -5,15 +5,24 @@
  * @module
  */
 
+import { limits } from "../core/limits.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import type { DamageList } from "./damage-list.ts";
+import { ScrubPace, turnEntries, weightOf } from "./scrub-pace.ts";
+import { randomStart } from "./scrub-start.ts";
 import { isDamage } from "./verification-page.ts";
 import type { Verification } from "./verification.ts";
 import type { DamageObserver } from "../ledger/observer.ts";
-import { nodeLogId, type OtherWriters, type Store, StoreError } from "../ledger/store-port.ts";
+import {
+  nodeLogId,
+  type OtherWriters,
+  type Store,
+  type StoredContext,
+  StoreError,
+} from "../ledger/store-port.ts";
 
 export interface ScrubberParts {
-  readonly store: Pick<Store, "head" | "list" | "totals">;
+  readonly store: Pick<Store, "head" | "list">;
   /** Of the processes that share a store, one scrubs. */
   readonly others?: Pick<OtherWriters, "doesUpkeep"> | undefined;
   readonly clock: Clock;
@@ -39,6 +48,8 @@ export interface ScrubReading {
 }
 
 const listedContexts = 256;
+/** A context counts as so many entries, beside its own. */
+const contextWeight = 1;
 /** A walk begins at the earliest so long after the one before: a small ledger is not read without end. */
 const passMsMin = 60_000;
 /** How long to wait for a storage that does not answer, and after a mistake of this program. */
@@ -87,50 +98,42 @@ export class Scrubber {
   }
 
   async #run(): Promise<void> {
-    const { clock, damage, entriesPerSecond } = this.#parts;
+    const { store, random, clock, damage, entriesPerSecond } = this.#parts;
     // What earlier runs have marked is known and reported even if nothing is scrubbed.
     await this.#untilDone(() => damage.load());
     if (entriesPerSecond === 0) return;
     // Processes that live shorter than a walk would otherwise always see the same contexts.
-    const skipped = (await this.#untilDone(() => this.#randomPosition())) ?? 0;
-    if (skipped > 0) await this.#walk(skipped);
+    const start = await this.#untilDone(() => randomStart(store, random).catch(unlessDamage));
+    if (start !== undefined) await this.#walk(start);
     while (!this.#isStopped) {
       const startMs = clock.monotonicMs();
       if (await this.#pass()) {
         this.#passes += 1;
         this.#passEndMs = clock.monotonicMs();
       }
+      await this.#pace.settle();
       await this.#pace.wait(startMs + passMsMin - clock.monotonicMs());
     }
   }
 
   /** Walks over everything, and forgets the marks of logs that no context has. Returns whether it came to the end. */
   async #pass(): Promise<boolean> {
-    const { damage } = this.#parts;
+    const { store, damage } = this.#parts;
     const unseen = new Set(damage.logs);
     damage.recount();
-    if (!(await this.#walk(0, (log) => unseen.delete(log)))) return false;
+    const node = await this.#untilDone(async () => ({ head: await store.head(nodeLogId) }));
+    if (node?.head !== undefined) unseen.delete(node.head.log);
+    await this.#awaitUpkeep();
+    await this.#untilDone(() => this.#verify(nodeLogId));
+    if (!(await this.#walk("", (log) => unseen.delete(log))) || node === undefined) return false;
     for (const log of unseen) await damage.forget(log);
     return true;
   }
 
-  /**
-   * Verifies all logs but the first `skipped`, and calls `see` with the number of each. Returns false if it could not
-   * come to the end.
-   */
-  async #walk(skipped: number, see: (log: number) => void = () => {}): Promise<boolean> {
+  /** Verifies the contexts after an id, and calls `see` with the log of each. Returns false if it could not come to the end. */
+  async #walk(after: string, see: (log: number) => void = () => {}): Promise<boolean> {
     const { store, damage } = this.#parts;
-    let position = 0;
-    const visit = async (contextId: string, log: number | undefined): Promise<void> => {
-      position += 1;
-      if (position <= skipped || this.#isStopped) return;
-      if (log !== undefined) see(log);
-      while (this.#parts.others?.doesUpkeep === false && !this.#isStopped) await this.#pace.wait(retryMs);
-      await this.#untilDone(() => this.#verify(contextId));
-    };
-    const node = await this.#untilDone(async () => ({ head: await store.head(nodeLogId) }));
-    await visit(nodeLogId, node?.head?.log);
-    for (let startAfter = ""; !this.#isStopped;) {
+    for (let startAfter = after; !this.#isStopped;) {
       const range = { prefix: "", startAfter, limit: listedContexts };
       const page = await this.#untilDone(async () => {
         try {
@@ -145,39 +148,56 @@ export class Scrubber {
       const last = page.at(-1);
       if (last === undefined) {
         damage.troubled(undefined, undefined);
-        return node !== undefined;
+        return true;
       }
-      for (const { contextId, head } of page) await visit(contextId, head.log);
+      for (const { head } of page) see(head.log);
+      for (const turn of inTurns(page)) await this.#visit(turn);
       startAfter = last.contextId;
-      await this.#pace.spent({ entries: 1, bytes: 0 });
     }
     return false;
+  }
+
+  /** Short contexts are screened together. A long one, or one that may be damaged, is verified alone. */
+  async #visit(contexts: readonly StoredContext[]): Promise<void> {
+    const { verification, damage } = this.#parts;
+    await this.#awaitUpkeep();
+    const short = contexts.filter(
+      ({ contextId, head }) =>
+        head.latest <= limits.readPageEntries &&
+        damage.first(head.log, 0, limits.sequenceMax) === undefined &&
+        damage.troubleOf(contextId) === undefined,
+    );
+    const costs = (await this.#untilDone(() => verification.screen(short))) ?? [];
+    const left = new Set(contexts);
+    let weight = 0;
+    for (const [index, context] of short.entries()) {
+      const cost = costs[index];
+      if (cost === undefined) continue;
+      left.delete(context);
+      this.#entries += cost.entries;
+      weight += contextWeight + weightOf(cost);
+    }
+    await this.#pace.spent(weight);
+    for (const { contextId } of left) await this.#untilDone(() => this.#verify(contextId));
   }
 
   async #verify(contextId: string): Promise<void> {
     const { verification, damage } = this.#parts;
     try {
-      let entries = 0;
       for await (const step of verification.steps(contextId, this.#stopping.signal)) {
         if (step.kind !== "progress") continue;
-        entries += step.pageEntries;
-        this.#entries += step.pageEntries;
-        await this.#pace.spent({ entries: step.pageEntries, bytes: step.pageBytes });
+        this.#entries += step.cost.entries;
+        await this.#pace.spent(weightOf(step.cost));
       }
-      if (entries === 0) await this.#pace.spent({ entries: 1, bytes: 0 });
     } catch (error) {
       if (!isDamage(error)) throw error;
       damage.troubled(contextId, `it cannot be read: ${error.message}`);
-      await this.#pace.spent({ entries: 1, bytes: 0 });
     }
+    await this.#pace.spent(contextWeight);
   }
 
-  /** Returns how many logs to leave out at first, each as likely as the others. */
-  async #randomPosition(): Promise<number> {
-    const bytes = new Uint8Array(4);
-    this.#parts.random.fill(bytes);
-    const { contexts } = await this.#parts.store.totals();
-    return new DataView(bytes.buffer).getUint32(0) % (contexts + 1);
+  async #awaitUpkeep(): Promise<void> {
+    while (this.#parts.others?.doesUpkeep === false && !this.#isStopped) await this.#pace.wait(retryMs);
   }
 
   /**
@@ -200,68 +220,26 @@ export class Scrubber {
   }
 }
 
-/** How far a scrub may get ahead of its rate, so that it need not wake up for every page. */
-const aheadMs = 50;
-/** While the server is busy, how long a scrub rests before it looks again. */
-export const busyRestMs = 250;
-/** More appends than this waiting for their commit, or an event loop later than this, is a busy server. */
-const queuedEntriesMax = 256;
-const lateMsMax = 20;
-/** Bytes that count as much as one entry. */
-const bytesPerEntry = 16 * 1024;
-
-/** Holds a scrub to its rate, and back while the server is busy. */
-export class ScrubPace {
-  readonly #clock: Clock;
-  readonly #entriesPerSecond: number;
-  readonly #queued: () => { readonly entries: number };
-  readonly #signal: AbortSignal;
-  /** When the rate allows the next page. */
-  #readyMs: number;
-
-  constructor(parts: {
-    clock: Clock;
-    entriesPerSecond: number;
-    queued: () => { readonly entries: number };
-    signal: AbortSignal;
-  }) {
-    this.#clock = parts.clock;
-    this.#entriesPerSecond = parts.entriesPerSecond;
-    this.#queued = parts.queued;
-    this.#signal = parts.signal;
-    this.#readyMs = parts.clock.monotonicMs();
+/** Splits contexts into groups that take about one turn of the event loop. A long context is a group of its own. */
+function* inTurns(contexts: readonly StoredContext[]): Generator<StoredContext[]> {
+  let turn: StoredContext[] = [];
+  let weight = 0;
+  for (const context of contexts) {
+    const { latest: entries, bytes } = context.head;
+    const more = contextWeight + weightOf({ entries, bytes, keys: 1 });
+    if (turn.length > 0 && (weight >= turnEntries || more > turnEntries)) {
+      yield turn;
+      turn = [];
+      weight = 0;
+    }
+    turn.push(context);
+    weight += more;
   }
+  if (turn.length > 0) yield turn;
+}
 
-  /** Resolves when the next page may be read after one of this size, or when the signal fires. */
-  async spent(cost: { readonly entries: number; readonly bytes: number }): Promise<void> {
-    const entries = Math.max(cost.entries, cost.bytes / bytesPerEntry);
-    const nowMs = this.#clock.monotonicMs();
-    this.#readyMs = Math.max(nowMs - aheadMs, this.#readyMs) + (1000 * entries) / this.#entriesPerSecond;
-    let lateMs = await this.#rest(this.#readyMs - nowMs);
-    while (!this.#signal.aborted && (lateMs > lateMsMax || this.#queued().entries > queuedEntriesMax))
-      lateMs = await this.#rest(busyRestMs);
-  }
-
-  /** Resolves after `ms`, or earlier if the signal fires. */
-  async wait(ms: number): Promise<void> {
-    if (this.#signal.aborted) return;
-    await new Promise<void>((resolve) => {
-      const cancel = this.#clock.after(ms, done);
-      this.#signal.addEventListener("abort", done, { once: true });
-      const signal = this.#signal;
-      function done(): void {
-        cancel();
-        signal.removeEventListener("abort", done);
-        resolve();
-      }
-    });
-  }
-
-  /** Rests at least one turn of the event loop, and returns how much longer it took than asked. */
-  async #rest(ms: number): Promise<number> {
-    const startMs = this.#clock.monotonicMs();
-    if (ms > 0) await this.wait(ms);
-    else await this.#clock.yield();
-    return this.#clock.monotonicMs() - startMs - Math.max(0, ms);
-  }
+/** The walk reports a list that cannot be read. */
+function unlessDamage(error: unknown): undefined {
+  if (!isDamage(error)) throw error;
+  return undefined;
 }

@@ -109,6 +109,23 @@ export interface KeyFindings {
   readonly misplaced: ReadonlyMap<number, string>;
   /** Why it cannot be told of all of them. */
   readonly unreadable: string | undefined;
+  /** Distinct keys, each of which takes a read. */
+  readonly keys: number;
+}
+
+/** The work that a page has taken. */
+export interface PageCost {
+  readonly entries: number;
+  readonly bytes: number;
+  readonly keys: number;
+}
+
+export function pageCost({ rows, through }: RawPage, after: number, { keys }: KeyFindings): PageCost {
+  return {
+    entries: through - after,
+    bytes: rows.reduce((sum, { wire }) => sum + (wire?.length ?? 0), 0),
+    keys,
+  };
 }
 
 /** Checks that entries that follow each other are found under their own key and no other of these. One read for each key. */
@@ -126,11 +143,18 @@ export async function checkKeys(
     const sequences = sequencesByKey.get(content.key) ?? new Set();
     sequencesByKey.set(content.key, sequences.add(sequence));
   }
+  const keys = sequencesByKey.size;
   try {
     for (const [key, expected] of sequencesByKey) {
-      const range = { log, after: first - 1, through, key };
-      const entriesMax = verdicts.length;
-      const rows = await store.read({ ...range, entriesMax, bytesMax: Number.MAX_SAFE_INTEGER });
+      const rows = await store.read({
+        log,
+        after: first - 1,
+        through,
+        key,
+        entriesMax: verdicts.length,
+        bytesMax: Number.MAX_SAFE_INTEGER,
+      });
+      if (rows.length === expected.size && rows.every(({ sequence }) => expected.has(sequence))) continue;
       const found = new Set(rows.map(({ sequence }) => sequence));
       for (const sequence of found.difference(expected))
         misplaced.set(sequence, "it is found under a key that is not its own");
@@ -145,7 +169,7 @@ export async function checkKeys(
     }
   } catch (error) {
     if (!isDamage(error)) throw error;
-    return { misplaced, unreadable: `entries cannot be found by their key: ${error.message}` };
+    return { misplaced, keys, unreadable: `entries cannot be found by their key: ${error.message}` };
   }
-  return { misplaced, unreadable: undefined };
+  return { misplaced, keys, unreadable: undefined };
 }

@@ -10,12 +10,19 @@ import type { Clock } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { DamageList } from "./damage-list.ts";
 import { ErasureRecords } from "./erasure-records.ts";
-import { checkKeys, isDamage, judgePage, readRawPage } from "./verification-page.ts";
+import { checkKeys, isDamage, judgePage, type PageCost, pageCost, readRawPage } from "./verification-page.ts";
 import { type Verdict, VerificationSums } from "./verification-rows.ts";
+import { checkShort } from "./verification-short.ts";
 import { type FullSubtree, VerificationTree } from "./verification-tree.ts";
 import type { ContextTable } from "../ledger/context-state.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
-import { type Head, nodeLogId, type SignedHead, type Store } from "../ledger/store-port.ts";
+import {
+  type Head,
+  nodeLogId,
+  type SignedHead,
+  type Store,
+  type StoredContext,
+} from "../ledger/store-port.ts";
 import { signedHeadOf } from "../proofs/checkpoints.ts";
 import { subtreeWidth } from "../proofs/completed-subtrees.ts";
 import type { VerifyStep } from "../proofs/integrity.ts";
@@ -32,10 +39,7 @@ export interface VerificationParts {
 /** A step, with what it cost to read. */
 export type MeasuredStep =
   | Exclude<VerifyStep, { kind: "progress" }>
-  | (Extract<VerifyStep, { kind: "progress" }> & {
-      readonly pageEntries: number;
-      readonly pageBytes: number;
-    });
+  | (Extract<VerifyStep, { kind: "progress" }> & { readonly cost: PageCost });
 
 /** So many entries in a row that cannot be read are the device rather than the entries. */
 const unreadableMax = 256;
@@ -89,6 +93,25 @@ export class Verification {
         this.#running.delete(interruption);
       }
     }
+  }
+
+  /**
+   * Checks contexts of one page each, without the set-up of `steps`. Returns the cost of each that is intact, and undefined for each
+   * that needs `steps`. Marks nothing. Throws StoreError, but not for damage.
+   */
+  async screen(listed: readonly StoredContext[]): Promise<(PageCost | undefined)[]> {
+    const { store, contexts } = this.#parts;
+    // Asked together, so that a database answers with one statement.
+    const signedHeads = await Promise.allSettled(listed.map(({ contextId }) => store.signedHead(contextId)));
+    const costs: (PageCost | undefined)[] = [];
+    for (const [index, { contextId, head }] of listed.entries()) {
+      const signed = signedHeads[index];
+      const context = { contextId, head: contexts?.peek(contextId)?.local ?? head };
+      costs.push(
+        signed?.status === "fulfilled" ? await checkShort(this.#parts, context, signed.value) : undefined,
+      );
+    }
+    return costs;
   }
 
   /** Does not put the context in memory: a walk over all contexts would drive out those in use. */
@@ -192,10 +215,9 @@ class LogVerification {
         treeProblems.push(`entry ${unrecorded} is erased, and no entry records that`);
       if (treeProblems.length > 0 && !(await isCurrent())) return false;
       for (const detail of treeProblems) yield this.#found(0, detail);
-      const pageBytes = page.rows.reduce((sum, { wire }) => sum + (wire?.length ?? 0), 0);
-      const pageEntries = page.through - after;
+      const cost = pageCost(page, after, keys);
       after = page.through;
-      yield { kind: "progress", verified: after, total: latest, pageEntries, pageBytes };
+      yield { kind: "progress", verified: after, total: latest, cost };
       await clock.yield();
     }
     const headProblems = this.#headProblems();

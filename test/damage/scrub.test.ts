@@ -1,8 +1,9 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
+import { tombstone } from "../../src/core/erasure.ts";
 import type { Clock, Random } from "../../src/core/ports.ts";
 import { Scrubber, type ScrubberParts } from "../../src/damage/scrubber.ts";
-import { nodeLogId, StoreError } from "../../src/ledger/store-port.ts";
-import { type DamageWorld, damageWorld, fill, flipped, spoilRow } from "./damage-world.ts";
+import { type Head, nodeLogId, StoreError } from "../../src/ledger/store-port.ts";
+import { type DamageWorld, damageWorld, fill, flipped, hasher, spoilRow } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 
 const io = () => new StoreError("io", "malformed");
@@ -28,15 +29,39 @@ async function pass({ clock }: DamageWorld, ms: number): Promise<void> {
   }
 }
 
+/** Puts a tombstone in the place of an entry of the first log, without a record. */
+async function erase({ intact }: DamageWorld, sequence: number): Promise<void> {
+  const rows = await intact.read({
+    log: 1,
+    after: sequence - 1,
+    through: sequence,
+    entriesMax: 1,
+    bytesMax: 1,
+  });
+  const said = {
+    from: sequence,
+    to: sequence,
+    lastAtNs: 0n,
+    isWhole: false,
+    erasedAtNs: 1n,
+    by: "",
+    reason: "",
+    sequence: 3,
+  };
+  await intact.erase([{ log: 1, tombstones: rows.flatMap((row) => tombstone(row, said, hasher) ?? []) }]);
+}
+
 /** Notes which contexts are verified, in their order. */
 function visits(world: DamageWorld): string[] {
   const visited: string[] = [];
-  let isSecond = false;
+  let isSameCall = false;
+  const signedHead = world.overrides.signedHead ?? ((contextId) => world.intact.signedHead(contextId));
   world.overrides.signedHead = (contextId) => {
-    if (!isSecond) visited.push(contextId);
     // With that of a context the one of the log of logs is read, which says the least generation.
-    isSecond = !isSecond && contextId !== nodeLogId;
-    return world.intact.signedHead(contextId);
+    if (!isSameCall || contextId !== nodeLogId) visited.push(contextId);
+    isSameCall = true;
+    queueMicrotask(() => (isSameCall = false));
+    return signedHead(contextId);
   };
   return visited;
 }
@@ -71,6 +96,62 @@ describe("Scrubber", () => {
       expect(scrubber.reading.entries).toBeGreaterThan(allowed - 129);
       expect(scrubber.reading.entries).toBeLessThan(allowed + 129 + 25);
     }
+    await scrubber.stop();
+  });
+
+  test("takes one timer for dozens of short contexts, and counts each and its key as an entry", async () => {
+    const world = damageWorld();
+    await Promise.all(Array.from({ length: 900 }, (_, index) => fill(world, `c${index}`, 1)));
+    const [timers, turns] = [spyOn(world.clock, "after"), spyOn(world.clock, "yield")];
+    const alone = spyOn(world.verification, "steps");
+    const scrubber = scrubberOf(world);
+    scrubber.start();
+    await pass(world, 2000);
+    expect(scrubber.reading.entries).toBeWithin(667 - 43, 667 + 2 * 43);
+    expect(timers.mock.calls.length + turns.mock.calls.length).toBeLessThan(20);
+    expect(alone.mock.calls.filter(([contextId]) => contextId !== nodeLogId)).toEqual([]);
+    await scrubber.stop();
+  });
+
+  const signing =
+    (size: number) =>
+    (world: DamageWorld): void => {
+      world.overrides.signedHead = async (contextId) =>
+        contextId === "c" ? { contextId, generation: 1, size, root: new Uint8Array(32) } : undefined;
+    };
+  const faults: [report: string, spoil: (world: DamageWorld) => void | Promise<void>][] = [
+    ["c 2 (1): it is missing", (world) => spoilRow(world, 2, () => undefined)],
+    ["c 3 (1): it is missing", (world) => spoilRow(world, 3, () => undefined)],
+    ["c 0 (0): entry 2 is erased, and no entry records that", (world) => erase(world, 2)],
+    ["c 0 (0): the first 2 entries do not have the root that was signed for them", signing(2)],
+    ["c 0 (0): size 4 was signed, and there are 3 entries", signing(4)],
+    [
+      "c 1 (1): it is not found under its key",
+      (world) => {
+        world.overrides.read = async (range) =>
+          (await world.intact.read(range)).slice(range.key === "facts" ? 1 : 0);
+      },
+    ],
+    [
+      "c 0 (0): the context's head says 1 bytes, and its entries have 27",
+      (world) => {
+        const spoilt = (head: Head): Head => ({ ...head, bytes: 1 });
+        world.overrides.head = (contextId) =>
+          world.intact.head(contextId).then((head) => head && spoilt(head));
+        world.overrides.list = async (range) =>
+          (await world.intact.list(range)).map(({ contextId, head }) => ({ contextId, head: spoilt(head) }));
+      },
+    ],
+  ];
+  test.each(faults)("finds in a short context: %s", async (report, spoil) => {
+    const before = damageWorld();
+    await fill(before, "c", 3);
+    const world = damageWorld(before.intact);
+    await spoil(world);
+    const scrubber = scrubberOf(world);
+    scrubber.start();
+    await pass(world, 100);
+    expect(world.reports).toEqual([report]);
     await scrubber.stop();
   });
 
@@ -185,20 +266,18 @@ describe("Scrubber", () => {
   });
 
   test("goes on behind a context that it cannot read, and takes that back when it can", async () => {
-    const before = damageWorld();
-    for (const contextId of ["a", "b", "c"]) await fill(before, contextId, 3);
-    // A head that is in memory is not read.
-    const world = damageWorld(before.intact);
+    const world = damageWorld();
+    for (const contextId of ["a", "b", "c"]) await fill(world, contextId, 3);
+    world.overrides.signedHead = (contextId) =>
+      contextId === "b" ? Promise.reject(io()) : world.intact.signedHead(contextId);
     const visited = visits(world);
-    world.overrides.head = (contextId) =>
-      contextId === "b" ? Promise.reject(io()) : world.intact.head(contextId);
     const scrubber = scrubberOf(world);
     scrubber.start();
     await pass(world, 1000);
-    expect(visited).toEqual([nodeLogId, "a", "b", "c"]);
+    expect(visited).toEqual([nodeLogId, "a", "b", "c", "b"]);
     expect(world.reports).toEqual(["b 0 (0): it cannot be read: malformed"]);
     expect(scrubber.reading).toMatchObject({ passes: 1, damaged: 1 });
-    delete world.overrides.head;
+    delete world.overrides.signedHead;
     await pass(world, 61_000);
     expect(world.reports.slice(1)).toEqual(["b 0 (0) healed"]);
     expect(scrubber.reading).toMatchObject({ passes: 2, damaged: 0 });
@@ -217,7 +296,7 @@ describe("Scrubber", () => {
     const scrubber = scrubberOf(world);
     scrubber.start();
     await pass(world, 5000);
-    expect(visited).toEqual([nodeLogId, "a", "a", "a", "a", "b"]);
+    expect(visited).toEqual([nodeLogId, ..."abababab".split("")]);
     expect(world.reports).toEqual([]);
     await scrubber.stop();
   });
@@ -254,7 +333,8 @@ describe("Scrubber", () => {
     scrubber.start();
     await pass(world, 5000);
     expect(world.reports).toEqual(["scrub failed: TypeError: a mistake"]);
-    expect(visited).toEqual([nodeLogId, "a", "b"]);
+    expect(visited).toEqual([nodeLogId, "a", "b", "a", "b"]);
+    expect(scrubber.reading.entries).toBe(6);
     await scrubber.stop();
   });
 

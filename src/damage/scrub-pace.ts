@@ -1,0 +1,86 @@
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import type { PageCost } from "./verification-page.ts";
+
+/** How far a scrub may get ahead of its rate, so that it need not wake up for every page. */
+const aheadMs = 50;
+/** While the server is busy, how long a scrub rests before it looks again. */
+export const busyRestMs = 250;
+/** More appends than this waiting for their commit, or an event loop later than this, is a busy server. */
+const queuedEntriesMax = 256;
+const lateMsMax = 20;
+/** Bytes that count as much as one entry. */
+const bytesPerEntry = 16 * 1024;
+
+/** The work of one turn of the event loop, in entries. Less is not worth a timer. */
+export const turnEntries = limits.readPageEntries;
+
+/** Returns how many entries a page counts as. The read for a key costs about as much as an entry. */
+export function weightOf({ entries, bytes, keys }: PageCost): number {
+  return Math.max(entries, bytes / bytesPerEntry) + keys;
+}
+
+/** Holds a scrub to its rate, and back while the server is busy. */
+export class ScrubPace {
+  readonly #clock: Clock;
+  readonly #entriesPerSecond: number;
+  readonly #queued: () => { readonly entries: number };
+  readonly #signal: AbortSignal;
+  /** When the rate allows the next page. */
+  #readyMs: number;
+  /** Work since the last rest, in entries. */
+  #unpaid = 0;
+
+  constructor(parts: {
+    clock: Clock;
+    entriesPerSecond: number;
+    queued: () => { readonly entries: number };
+    signal: AbortSignal;
+  }) {
+    this.#clock = parts.clock;
+    this.#entriesPerSecond = parts.entriesPerSecond;
+    this.#queued = parts.queued;
+    this.#signal = parts.signal;
+    this.#readyMs = parts.clock.monotonicMs();
+  }
+
+  /** Counts work, in entries. Resolves when the rate allows more, or when the signal fires. */
+  async spent(entries: number): Promise<void> {
+    this.#unpaid += entries;
+    if (this.#unpaid >= turnEntries) await this.settle();
+  }
+
+  /** Rests for all the work that has been counted. */
+  async settle(): Promise<void> {
+    const entries = this.#unpaid;
+    this.#unpaid = 0;
+    const nowMs = this.#clock.monotonicMs();
+    this.#readyMs = Math.max(nowMs - aheadMs, this.#readyMs) + (1000 * entries) / this.#entriesPerSecond;
+    let lateMs = await this.#rest(this.#readyMs - nowMs);
+    while (!this.#signal.aborted && (lateMs > lateMsMax || this.#queued().entries > queuedEntriesMax))
+      lateMs = await this.#rest(busyRestMs);
+  }
+
+  /** Resolves after `ms`, or earlier if the signal fires. */
+  async wait(ms: number): Promise<void> {
+    if (this.#signal.aborted) return;
+    await new Promise<void>((resolve) => {
+      const cancel = this.#clock.after(ms, done);
+      this.#signal.addEventListener("abort", done, { once: true });
+      const signal = this.#signal;
+      function done(): void {
+        cancel();
+        signal.removeEventListener("abort", done);
+        resolve();
+      }
+    });
+  }
+
+  /** Rests at least one turn of the event loop, and returns how much longer it took than asked. */
+  async #rest(ms: number): Promise<number> {
+    const startMs = this.#clock.monotonicMs();
+    if (ms > 0) await this.wait(ms);
+    else await this.#clock.yield();
+    return this.#clock.monotonicMs() - startMs - Math.max(0, ms);
+  }
+}
