@@ -146,6 +146,15 @@ function joinExtras(all: readonly CommitExtras[]): CommitExtras {
   return joined;
 }
 
+/** Returns the rows of a commit that are not appended to the log of a head. */
+export function stagedRows({ rows, heads }: Commit): readonly NewRow[] {
+  const appended = heads.filter(({ from, to }) => from === undefined || from.log === to.log);
+  if (rows.length === appended.reduce((sum, { from, to }) => sum + to.latest - (from?.latest ?? 0), 0))
+    return [];
+  const logs = new Set(appended.map(({ to }) => to.log));
+  return rows.filter(({ log }) => !logs.has(log));
+}
+
 /** Returns whether a commit writes nothing. */
 export function isEmpty(commit: Commit): boolean {
   if (commit.rows.length > 0) return false;

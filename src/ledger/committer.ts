@@ -15,6 +15,7 @@ import {
   headsAfter,
   isEmpty,
   type Planned,
+  stagedRows,
   type Unit,
   type Write,
 } from "./commit-unit.ts";
@@ -23,7 +24,14 @@ import { wasWritten } from "./lost-answer.ts";
 import { Rebaser } from "./rebaser.ts";
 import { RecentLeaves } from "./recent-leaves.ts";
 import { fromStoreError, headMoved, overloaded } from "./store-failure.ts";
-import { type Commit, type Head, type OtherWriters, type Store, StoreError } from "./store-port.ts";
+import {
+  type Commit,
+  type Head,
+  type NewRow,
+  type OtherWriters,
+  type Store,
+  StoreError,
+} from "./store-port.ts";
 import { completedSubtrees, completesSubtrees } from "../proofs/completed-subtrees.ts";
 
 /** Learns what commits did; called after each, before their units are answered. */
@@ -61,6 +69,8 @@ export class Committer {
   readonly #observer: CommitObserver;
   /** Where others write too, what can be read need not be durable. Such a store resolves lost answers itself. */
   readonly #readsProve: boolean;
+  /** See `CommitExtras.subtrees`. */
+  readonly #storeGrowsTrees: boolean;
   readonly #rebaser: Rebaser;
   #queue: Unit[] = [];
   #queuedEntries = 0;
@@ -83,6 +93,7 @@ export class Committer {
     this.#hasher = parts.hasher;
     this.#observer = parts.observer;
     this.#readsProve = parts.others === undefined;
+    this.#storeGrowsTrees = parts.others === undefined;
     this.recentLeaves = new RecentLeaves(parts.store);
     this.#rebaser = new Rebaser({
       store: parts.store,
@@ -234,8 +245,9 @@ export class Committer {
     if (!isEmpty(commit)) {
       const startMs = this.#clock.monotonicMs();
       try {
+        const rows = this.#storeGrowsTrees ? stagedRows(commit) : commit.rows;
         const outcome = await this.#store.commit(
-          completesSubtrees(commit.rows) ? await this.#withSubtrees(commit) : commit,
+          completesSubtrees(rows) ? await this.#withSubtrees(commit, rows) : commit,
         );
         if (outcome.kind === "head-moved") {
           moved = ownAmong(headsAfter(gathered).keys(), [outcome.contextId]);
@@ -272,9 +284,9 @@ export class Committer {
     };
   }
 
-  async #withSubtrees(commit: Commit): Promise<Commit> {
+  async #withSubtrees(commit: Commit, rows: readonly NewRow[]): Promise<Commit> {
     const before = this.recentLeaves.before(commit);
-    const completed = await completedSubtrees(commit.rows, before, this.#hasher);
+    const completed = await completedSubtrees(rows, before, this.#hasher);
     return { ...commit, subtrees: [...(commit.subtrees ?? []), ...completed] };
   }
 
@@ -293,7 +305,7 @@ export class Committer {
     this.#observer.dated?.(state.id, to.appendedAtNs);
     const follows =
       (before === undefined || before.log === to.log) && rows.length === to.latest - (before?.latest ?? 0);
-    if (follows) this.recentLeaves.written(before, to, rows);
+    if (follows && !this.#storeGrowsTrees) this.recentLeaves.written(before, to, rows);
     const { shared } = state;
     if (shared !== undefined) return () => shared.stored(follows ? rows : undefined);
     state.conflicts = 0;

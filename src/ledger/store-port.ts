@@ -116,6 +116,7 @@ export interface CommitExtras {
    * left is discarded after the next start.
    */
   readonly unneeded?: readonly number[];
+  /** An engine without {@link OtherWriters} adds those of appended rows itself, some time later. */
   readonly subtrees?: readonly NewSubtree[];
   /**
    * Each takes the place of the one its context had. Among {@link OtherWriters} only if it is newer than that, or if it

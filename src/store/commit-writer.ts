@@ -19,9 +19,15 @@ import {
 } from "../ledger/store-port.ts";
 import { OrderWriter } from "./commit-order.ts";
 import { EntryWriter } from "./entries/entry-writer.ts";
+import { runsOf } from "./entries/block-writer.ts";
 import type { Block } from "./entries/frame.ts";
 import { ErasureWriter } from "./erasure-tables.ts";
 import { FactsWriter } from "./facts.ts";
+import { HeadReader } from "./heads/head-reader.ts";
+import { HeadWriter } from "./heads/head-writer.ts";
+import { tailEntriesDefault } from "./heap/merge-passes.ts";
+import { isPlainAppend } from "./heap/plain-append.ts";
+import { WritableHeap } from "./heap/writable-heap.ts";
 import type { PackedCommit, PackedHeadChange } from "./packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, toStoreError } from "./sqlite-failure.ts";
 import { StagedRows, type StagingPlan } from "./staged-rows.ts";
@@ -50,7 +56,10 @@ export interface TablesWriter {
 export class CommitWriter {
   /** The first log number that was never given out. */
   readonly nextLog: number;
+  /** Its merges run between commits, when the caller lets them. */
+  readonly heap: WritableHeap;
   readonly #db: Database;
+  readonly #heads: HeadWriter;
   readonly #sql: Statements;
   readonly #entries: EntryWriter;
   readonly #totals: TotalsWriter;
@@ -59,22 +68,26 @@ export class CommitWriter {
   readonly #erasures: ErasureWriter;
   readonly #tables: TablesWriter | undefined;
   readonly #staged: StagedRows;
-  /** Logs with rows that no head may cover: left by an earlier instance, or found by a wipe. */
+  /** Logs with rows that no head may cover: left by an earlier instance or a discard, or found by a wipe. */
   readonly #orphans = new Set<number>();
   /** Log numbers below this are reserved on disk. */
   #reserved: number;
 
   /** Takes over the connection of `openLedger`; `createTables` writes what others keep there. Throws what SQLite throws. */
-  constructor(db: Database, createTables?: (db: Database) => TablesWriter) {
+  constructor(db: Database, createTables?: (db: Database) => TablesWriter, tailEntries = tailEntriesDefault) {
     this.#db = db;
     this.nextLog = Number(queryOnce(db, "SELECT next_log FROM totals")[0]?.[0]);
     this.#reserved = this.#reserve(this.nextLog + logsReserved) ? this.nextLog + logsReserved : this.nextLog;
-    this.#totals = new TotalsWriter(db);
-    this.#entries = new EntryWriter(db);
+    const heap = (this.heap = new WritableHeap(db, tailEntries));
+    const heads = new HeadReader(db, heap.view.tail);
+    this.#totals = new TotalsWriter(db, heads);
+    heads.finalize();
+    this.#heads = new HeadWriter(db, heap.view, heap.merger);
+    this.#entries = new EntryWriter(db, heap.remover);
     this.#sql = prepareAll(db);
     this.#order = new OrderWriter(db);
     this.#facts = new FactsWriter(db);
-    this.#erasures = new ErasureWriter(db, this.#entries);
+    this.#erasures = new ErasureWriter(db, this.#entries, heap.view);
     this.#tables = createTables?.(db);
     try {
       this.#staged = new StagedRows(this.#tables?.archives());
@@ -91,13 +104,15 @@ export class CommitWriter {
    * after `unknown` this writer must not be used again.
    */
   commit({ blocks, heads }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
-    const { removals = [], also = [] } = extras;
+    const { removals = [], logged = [], also = [] } = extras;
+    const { entries: entriesBefore } = this.heap.view.tail;
     try {
       if (heads.length === 0 && blocks.length > 0) requireRoomForStaging(this.#db.filename, blocks);
       this.#sql.begin.run();
+      const runs = new Map(runsOf(blocks).map((run) => [run[0]?.log, run]));
       const moved =
         removals.find((removal) => !this.#remove(removal))?.contextId ??
-        heads.find((change) => !this.#moveHead(change))?.id;
+        heads.find((change) => !this.#moveHead(change, runs))?.id;
       if (moved !== undefined) {
         this.#rollback();
         return { kind: "head-moved", contextId: typeof moved === "string" ? moved : decodeUtf8(moved) };
@@ -106,7 +121,13 @@ export class CommitWriter {
       for (const { contextId, from, to } of removals)
         this.#order.add(encodeUtf8(contextId), from.latest, to?.latest ?? 0);
       for (const { id, from, to } of heads) this.#order.add(id, from?.latest ?? 0, to.latest);
-      this.#write(blocks, plan);
+      for (const block of blocks) this.#erasures.written(block);
+      this.#writeStaged([...runs.values()].flat(), plan);
+      for (const { contextId, size } of logged) {
+        const log = this.#heads.logOf(encodeUtf8(contextId));
+        if (log !== undefined) this.heap.writer.mark(log, size);
+      }
+      this.heap.writer.writeDigest();
       this.#facts.write(extras, (log) => this.#lastOf(log, plan));
       for (const what of also) {
         assert(this.#tables !== undefined, "nothing is written for a part of the server that is not there");
@@ -117,6 +138,8 @@ export class CommitWriter {
       const syncMicros = this.#sync("commit");
       this.#staged.apply(plan);
       this.#totals.apply(counted);
+      this.heap.writer.committed();
+      this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore);
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();
@@ -145,7 +168,11 @@ export class CommitWriter {
     try {
       const keep = Math.max(after, this.#latestOf(log));
       this.#staged.forget(log, keep);
-      return this.#deleteAfter(log, keep);
+      const wasOrphan = this.#orphans.has(log);
+      this.#orphans.add(log);
+      const more = this.#deleteAfter(log, keep);
+      if (!more && (!wasOrphan || keep === this.#latestOf(log))) this.#orphans.delete(log);
+      return more;
     } catch (error) {
       this.#rollback();
       throw this.#failure(`discard rows of log ${log}`, error);
@@ -176,6 +203,8 @@ export class CommitWriter {
 
   /** Releases the statements, so that the connection can be closed. */
   finalize(): void {
+    this.heap.finalize();
+    this.#heads.finalize();
     this.#entries.finalize();
     this.#totals.finalize();
     this.#order.finalize();
@@ -187,40 +216,41 @@ export class CommitWriter {
 
   /** Returns false if the context has another head than the removal is based on. */
   #remove({ contextId, from, to, archive }: Removal): boolean {
-    const base = [encodeUtf8(contextId), from.log, from.latest] as const;
-    const { changes } =
-      to === undefined
-        ? this.#sql.deleteHead.run(...base)
-        : this.#sql.cutHead.run(to.latest, to.lamport, to.appendedAtNs, to.bytes, to.createdAtNs, ...base);
-    if (changes !== 1) return false;
+    const id = encodeUtf8(contextId);
+    if (!this.#heads.isAt(id, from)) return false;
     const left = to?.latest ?? 0;
     if (archive === undefined) this.#facts.forgetSigned(contextId);
     else {
       this.#entries.deleteAfter(from.log, from.latest);
       this.#entries.move(from.log, left, archive);
     }
+    if (to === undefined) this.#heads.delete(id, from.log);
+    else this.#heads.update(to, false);
     this.#facts.forget(from.log, left);
     this.#erasures.cut(from.log, to);
     return true;
   }
 
-  /** Returns false if the context has another head than the change is based on. */
-  #moveHead({ id, from, to }: PackedHeadChange): boolean {
-    const values = [to.latest, to.lamport, to.appendedAtNs, to.bytes, to.createdAtNs] as const;
-    if (from === undefined) return this.#sql.insertHead.run(id, to.log, ...values).changes === 1;
-    const base = [id, from.log, from.latest] as const;
-    if (from.log !== to.log) {
-      this.#erasures.cut(from.log, undefined);
-      return this.#sql.switchHead.run(to.log, ...values, ...base).changes === 1;
+  /**
+   * Returns false if the context has another head than the change is based on. The blocks of a plain append go to the heap, and are
+   * taken out of `runs`.
+   */
+  #moveHead(change: PackedHeadChange, runs: Map<number | undefined, Block[]>): boolean {
+    const { from, to } = change;
+    const run = runs.get(to.log);
+    const hasOtherRows = this.#staged.has(to.log) || this.#orphans.has(to.log);
+    const mayBePlain = run !== undefined && !hasOtherRows && !this.heap.passes.isStuck(to.log);
+    if (mayBePlain && isPlainAppend(change, run) && this.#heads.admit(change)) {
+      this.heap.writer.append(run, to);
+      runs.delete(to.log);
+      return true;
     }
-    // Most heads keep their log and still wait for the log of logs; both indexes are then left alone.
-    if (this.#sql.moveHead.run(...values, ...base).changes === 1) return true;
-    return this.#sql.moveLoggedHead.run(...values, to.latest, ...base).changes === 1;
+    if (from !== undefined && from.log !== to.log) this.#erasures.cut(from.log, undefined);
+    return this.#heads.move(change);
   }
 
-  #write(blocks: readonly Block[], plan: StagingPlan): void {
+  #writeStaged(blocks: readonly Block[], plan: StagingPlan): void {
     this.#entries.write(blocks);
-    for (const block of blocks) this.#erasures.written(block);
     for (const log of plan.opened) this.#sql.openStaging.run(log);
     for (const log of plan.closed) if (!this.#orphans.has(log)) this.#sql.closeStaging.run(log);
   }
@@ -228,6 +258,7 @@ export class CommitWriter {
   #repair(row: NewRow): void {
     if (row.sequence > this.#latestOf(row.log)) return;
     this.#entries.repair(row);
+    this.#heads.forgetFrontier(row.log);
     this.#erasures.pendAgain(row.log, row.sequence);
   }
 
@@ -275,7 +306,7 @@ export class CommitWriter {
 
   /** Returns the latest sequence that a head covers in `log`, 0 if none does. */
   #latestOf(log: number): number {
-    return Number(this.#sql.latestOf.values(log)[0]?.[0] ?? 0);
+    return this.#heads.latestOf(log);
   }
 
   /** Ends the transaction on disk and returns how many microseconds that took. */
@@ -307,6 +338,7 @@ export class CommitWriter {
   }
 
   #failure(action: string, error: unknown): StoreError {
+    this.heap.noteFailure(error);
     return toStoreError(action, error, preciseCode(error, this.#directory));
   }
 
@@ -316,6 +348,7 @@ export class CommitWriter {
 
   /** SQLite has already rolled back after some errors; a second one would throw. */
   #rollback(): void {
+    this.heap.writer.rolledBack();
     this.#order.rolledBack();
     if (this.#db.inTransaction) this.#sql.rollback.run();
   }
@@ -324,26 +357,11 @@ export class CommitWriter {
 type Statements = ReturnType<typeof prepareAll>;
 
 function prepareAll(db: Database) {
-  const headColumns = "latest = ?, lamport = ?, appended_at_ns = ?, bytes = ?, created_at_ns = ?";
-  const base = "id = ? AND log = ? AND latest = ?";
   const prepare = (sql: string): Statement => db.prepare(sql);
   return {
     begin: prepare("BEGIN IMMEDIATE"),
     commit: prepare("COMMIT"),
     rollback: prepare("ROLLBACK"),
-    insertHead: prepare(
-      `INSERT INTO context (id, log, latest, lamport, appended_at_ns, bytes, created_at_ns)
-       VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING`,
-    ),
-    moveHead: prepare(`UPDATE context SET ${headColumns} WHERE ${base} AND logged = 0`),
-    moveLoggedHead: prepare(
-      `UPDATE context SET ${headColumns}, logged = (logged = 1 AND latest = ?) WHERE ${base}`,
-    ),
-    switchHead: prepare(`UPDATE context SET log = ?, ${headColumns}, logged = 0 WHERE ${base}`),
-    deleteHead: prepare(`DELETE FROM context WHERE ${base}`),
-    // Whatever leaf the log of logs has of it is one of the history that goes.
-    cutHead: prepare(`UPDATE context SET ${headColumns}, logged = 0 WHERE ${base}`),
-    latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
     openStaging: prepare("INSERT OR IGNORE INTO staging (log) VALUES (?)"),
     closeStaging: prepare("DELETE FROM staging WHERE log = ?"),
   };

@@ -12,6 +12,7 @@ import type { ErasureStep, Head } from "../ledger/store-port.ts";
 import { BlockReader } from "./entries/block-reader.ts";
 import type { EntryWriter } from "./entries/entry-writer.ts";
 import { type Block, FrameCursor, stretchEntries, stretchOf } from "./entries/frame.ts";
+import type { HeapView } from "./heap/heap-view.ts";
 import { unlessDamaged } from "./sqlite-failure.ts";
 
 const recordKey = encodeUtf8(erasureKey);
@@ -27,8 +28,10 @@ export class ErasureWriter {
   readonly #sql: ReturnType<typeof prepareAll>;
   readonly #entries: EntryWriter;
   readonly #blocks: BlockReader;
+  readonly #heap: HeapView;
 
-  constructor(db: Database, entries: EntryWriter) {
+  constructor(db: Database, entries: EntryWriter, heap: HeapView) {
+    this.#heap = heap;
     this.#entries = entries;
     this.#blocks = new BlockReader(db);
     this.#sql = prepareAll(db);
@@ -44,6 +47,13 @@ export class ErasureWriter {
   /** Makes the records of a log pending, from sequence `first` on. Those of a damaged block follow when that is repaired. */
   pendAgain(log: number, first: number): void {
     this.#sql.pendRows.run(log, recordKey, first);
+    const rest = { log, after: first - 1, through: Number.MAX_SAFE_INTEGER };
+    for (const sequence of this.#heap.reader.sequencesOfKey(
+      this.#heap.pointers.stateOf(log),
+      rest,
+      recordKey,
+    ))
+      this.#sql.pend.run(log, sequence);
     const records = { log, key: erasureKey, entriesMax: Infinity, bytesMax: Infinity, lengthsOnly: true };
     for (const [before, last] of this.#sql.recordBlocks.values(log, recordKey, stretchOf(first))) {
       const range = { ...records, after: Math.max(first - 1, Number(before)), through: Number(last) };

@@ -139,7 +139,7 @@ export class FactsWriter {
    * on a log that was discarded meanwhile leaves nothing behind.
    */
   write(
-    { subtrees = [], signed = [], logged = [], damage = [], consumers = [] }: CommitExtras,
+    { subtrees = [], signed = [], damage = [], consumers = [] }: CommitExtras,
     lastOf: (log: number) => number,
   ): void {
     for (const { log, level, index, root } of subtrees) {
@@ -148,7 +148,6 @@ export class FactsWriter {
     }
     for (const { contextId, generation, size, root } of signed)
       this.#sql.putSigned.run(encodeUtf8(contextId), generation, size, root);
-    for (const { contextId, size } of logged) this.#sql.setLogged.run(encodeUtf8(contextId), size);
     for (const { log, sequence, damaged } of damage) {
       if (!damaged) this.#sql.clearDamaged.run(log, sequence);
       else if (sequence <= lastOf(log)) this.#sql.setDamaged.run(log, sequence);
@@ -183,8 +182,6 @@ function prepareWrites(db: Database) {
     putSubtree: prepare("INSERT OR REPLACE INTO subtree (log, level, position, root) VALUES (?, ?, ?, ?)"),
     putSigned: prepare("INSERT OR REPLACE INTO signed (context, generation, size, root) VALUES (?, ?, ?, ?)"),
     deleteSigned: prepare("DELETE FROM signed WHERE context = ?"),
-    // A context that has grown since waits for its next leaf.
-    setLogged: prepare("UPDATE context SET logged = 1 WHERE id = ? AND latest = ?"),
     setDamaged: prepare("INSERT OR IGNORE INTO damaged (log, sequence) VALUES (?, ?)"),
     clearDamaged: prepare("DELETE FROM damaged WHERE log = ? AND sequence = ?"),
     deleteSubtrees: prepare("DELETE FROM subtree WHERE log = ? AND level = ? AND position >= ?"),

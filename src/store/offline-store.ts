@@ -7,14 +7,14 @@
 import type { Database } from "bun:sqlite";
 import { accessContextId } from "../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type { Head, SignedHead, Store, StoredContext, WholeStore } from "../ledger/store-port.ts";
+import type { SignedHead, Store, StoredContext, WholeStore } from "../ledger/store-port.ts";
 import { dataPaths } from "./data-directory.ts";
-import { EntryReader } from "./entries/entry-reader.ts";
 import { blockFaults } from "./entries/block-faults.ts";
 import { FactsReader } from "./facts.ts";
+import { FileReaders } from "./file-readers.ts";
+import { heapFaults } from "./heap/heap-faults.ts";
 import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
 import { queryOnce, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
-import { uncounted } from "./totals.ts";
 
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
 export interface OfflineStore extends WholeStore, Pick<Store, "inheritedAccess">, Disposable {
@@ -45,34 +45,26 @@ const tokensSchema = 6;
 const blocksSchema = 7;
 
 function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
-  const reader = new EntryReader(db);
-  const sql = prepareAll(db);
+  const file = new FileReaders(db);
+  const { heap, heads, entries: reader } = file;
   const integrity = schema < integritySchema ? undefined : integrityReads(db);
+  let hasTail = false;
+  const withTail = <T>(action: string, work: () => T): T =>
+    attempt(action, () => {
+      if (!hasTail) heap?.catchUp();
+      hasTail = true;
+      return work();
+    });
   const reading = async <T>(action: string, work: () => T): Promise<T> => attempt(action, work);
   return {
-    head: (contextId) =>
-      reading("read a context's head", () => {
-        const row = sql.head.values(encodeUtf8(contextId))[0];
-        return row === undefined ? undefined : toHead(row, 0);
-      }),
-    read: (range) =>
-      reading(`read entries after ${range.after} of log ${range.log}`, () => reader.read(range)),
+    head: async (contextId) => withTail("read a context's head", () => heads.head(contextId)),
+    read: async (range) =>
+      withTail(`read entries after ${range.after} of log ${range.log}`, () => reader.read(range)),
     contexts: (startAfter, limit) =>
-      attempt("list contexts", () =>
-        sql.list
-          .values(encodeUtf8(startAfter), limit)
-          .map((row) => ({ contextId: decodeUtf8(row[0] as Uint8Array), head: toHead(row, 1) })),
-      ),
-    totals: () =>
-      reading("read the totals", () => {
-        const more = schema < blocksSchema ? { entries: 0, bytes: 0 } : uncounted;
-        const [contexts, entries, bytes] =
-          queryOnce(db, `SELECT contexts, entries + ${more.entries}, bytes + ${more.bytes} FROM totals`)[0] ??
-          [];
-        return { contexts: Number(contexts), entries: Number(entries), bytes: Number(bytes) };
-      }),
-    contentHashes: (log, first, count) =>
-      reading(`read hashes of log ${log}`, () => reader.contentHashes(log, first, count)),
+      withTail("list contexts", () => heads.list({ prefix: "", startAfter, limit })),
+    totals: async () => withTail("read the totals", () => file.totals()),
+    contentHashes: async (log, first, count) =>
+      withTail(`read hashes of log ${log}`, () => reader.contentHashes(log, first, count)),
     subtreeRoots: (log, level, first, count) =>
       reading(
         `read subtrees of log ${log}`,
@@ -84,8 +76,7 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       reading("read the inherited access context", () => {
         if (schema >= tokensSchema)
           return Number(queryOnce(db, "SELECT latest FROM inherited_access")[0]?.[0] ?? 0);
-        const [row] = sql.head.values(encodeUtf8(accessContextId));
-        return row === undefined ? 0 : toHead(row, 0).latest;
+        return heads.head(accessContextId)?.latest ?? 0;
       }),
     faults: () =>
       attempt("check the file", () =>
@@ -93,17 +84,17 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
           .map(([text]) => String(text))
           .filter((text) => text !== "ok")
           .concat(schema < blocksSchema ? [] : (unlessDamaged(() => blockFaults(db, faultsMax)) ?? []))
+          .concat((heap && unlessDamaged(() => heapFaults(db, heap, faultsMax))) ?? [])
           .slice(0, faultsMax),
       ),
     isOfCluster: () =>
       schema >= rosterSchema &&
       attempt("read the roster", () => Number(queryOnce(db, "SELECT count(*) FROM roster")[0]?.[0]) > 1),
-    misplacedIds: (log) => attempt(`read ids of log ${log}`, () => reader.misplacedIds(log, faultsMax)),
+    misplacedIds: (log) => withTail(`read ids of log ${log}`, () => reader.misplacedIds(log, faultsMax)),
     signedHeads: (startAfter, limit) =>
       attempt("read signed heads", () => integrity?.signedHeads(startAfter, limit) ?? []),
     [Symbol.dispose]: () => {
-      for (const statement of Object.values(sql)) statement.finalize();
-      reader.finalize();
+      file.finalize();
       integrity?.finalize();
       close();
     },
@@ -139,26 +130,4 @@ function attempt<T>(action: string, work: () => T): T {
   } catch (error) {
     throw toStoreError(action, error);
   }
-}
-
-function toHead(row: readonly unknown[], offset: number): Head {
-  const [log, latest, bytes, lamport, appendedAtNs, createdAtNs] = row.slice(offset);
-  return {
-    log: Number(log),
-    latest: Number(latest),
-    bytes: Number(bytes),
-    lamport: BigInt(String(lamport)),
-    appendedAtNs: BigInt(String(appendedAtNs)),
-    createdAtNs: BigInt(String(createdAtNs)),
-  };
-}
-
-function prepareAll(db: Database) {
-  // Opened by flags, this connection returns numbers, which are exact only below 2^53.
-  const exact = (column: string) => `CAST(${column} AS TEXT)`;
-  const headColumns = `log, latest, bytes, ${["lamport", "appended_at_ns", "created_at_ns"].map(exact).join(", ")}`;
-  return {
-    head: db.prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),
-    list: db.prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? ORDER BY id LIMIT ?`),
-  };
 }

@@ -5,7 +5,7 @@
  */
 
 import { Database, type SQLQueryBindings, type Statement } from "bun:sqlite";
-import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import { decodeUtf8 } from "../core/utf8.ts";
 import {
   type ChangePage,
   type ChangeRange,
@@ -21,14 +21,14 @@ import {
   type StoredEntry,
   StoreError,
   type Totals,
+  type UnloggedContext,
 } from "../ledger/store-port.ts";
 import { OrderReader } from "./commit-order.ts";
-import { endOfPrefix } from "./end-of-prefix.ts";
-import { EntryReader } from "./entries/entry-reader.ts";
-import { hasBlocks } from "./entries/stored-block.ts";
 import { type FactRead, factReads, FactsReader } from "./facts.ts";
-import { toStoreError, unlessDamaged } from "./sqlite-failure.ts";
-import { uncounted } from "./totals.ts";
+import { FileReaders } from "./file-readers.ts";
+import { LastChanged } from "./heads/last-changed.ts";
+import { UnloggedHeads } from "./heads/unlogged-heads.ts";
+import { toStoreError } from "./sqlite-failure.ts";
 
 /** Pages that the reader keeps in memory; any commit empties it, the system's page cache stays. */
 const readerCacheKiB = 4 * 1024;
@@ -36,11 +36,12 @@ const readerCacheKiB = 4 * 1024;
 /** Every method throws StoreError: `io` if the file cannot be read or is damaged, `closed` after `close`. */
 export class SqliteReader {
   readonly #db: Database;
-  readonly #sql: Statements;
-  readonly #entries: EntryReader;
+  readonly #sql: Record<"begin" | "end", Statement>;
+  readonly #file: FileReaders;
   readonly #facts: FactsReader;
   readonly #queries = new Map<string, Statement<unknown, SQLQueryBindings[]>>();
-  readonly #hasBusyLog: boolean;
+  #unlogged: UnloggedHeads | undefined;
+  #lastChanged: LastChanged | undefined;
   #order: OrderReader | undefined;
   #closed = false;
 
@@ -58,45 +59,49 @@ export class SqliteReader {
     this.#db.run("PRAGMA cell_size_check = ON");
     // With mmap a damaged disk would end the process instead of failing one read.
     this.#db.run("PRAGMA mmap_size = 0");
-    this.#hasBusyLog = hasBlocks(this.#db);
-    this.#sql = prepareAll(this.#db);
-    this.#entries = new EntryReader(this.#db);
+    this.#sql = { begin: this.#db.prepare("BEGIN"), end: this.#db.prepare("ROLLBACK") };
+    this.#file = new FileReaders(this.#db);
     this.#facts = new FactsReader(this.#db);
   }
 
   head(contextId: string): Head | undefined {
-    return this.#reading("read a context's head", () => {
-      const row = this.#sql.head.values(encodeUtf8(contextId))[0];
-      return row === undefined ? undefined : toHead(row, 0);
-    });
+    return this.#inSnapshot("read a context's head", () => this.#file.heads.head(contextId));
   }
 
   read(range: ReadRange): StoredEntry[] {
-    return this.#reading(`read entries after ${range.after} of log ${range.log}`, () =>
-      this.#entries.read(range),
+    return this.#inSnapshot(`read entries after ${range.after} of log ${range.log}`, () =>
+      this.#file.entries.read(range),
     );
   }
 
   /** In one snapshot, so that an entry that is erased meanwhile is found in one form or the other. */
   findByIds(log: number, ids: readonly string[]): Map<string, StoredEntry> {
-    return this.#inSnapshot(`find entries of log ${log} by id`, () => {
-      const latest = Number(this.#sql.latestOf.values(log)[0]?.[0] ?? 0);
-      return this.#entries.findByIds(log, latest, ids);
-    });
+    return this.#inSnapshot(`find entries of log ${log} by id`, () =>
+      this.#file.entries.findByIds(log, ids, () => this.#file.heads.ofLog(log)?.head.latest ?? 0),
+    );
   }
 
   contentHashes(log: number, first: number, count: number): Uint8Array {
-    return this.#reading("read content hashes", () => this.#entries.contentHashes(log, first, count));
+    return this.#inSnapshot("read content hashes", () => this.#file.entries.contentHashes(log, first, count));
   }
 
   repeatedId(log: number, after: string): RepeatedId {
-    return this.#inSnapshot("look for repeated ids", () => this.#entries.repeatedId(log, after));
+    return this.#inSnapshot("look for repeated ids", () => this.#file.entries.repeatedId(log, after));
   }
 
   pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): PendingErasure[] {
-    return this.#reading("read which erasures are pending", () =>
-      this.#prepared(ofErasure.pending).values(after.log, after.sequence, limit).map(toPending),
-    );
+    return this.#inSnapshot("read which erasures are pending", () => {
+      const pending: PendingErasure[] = [];
+      for (const row of this.#prepared(ofErasure.pending).iterate(after.log, after.sequence)) {
+        if (pending.length >= limit) break;
+        const [log = 0, sequence = 0] = Object.values(row as object).map(Number);
+        const context = this.#file.heads.ofLog(log);
+        // Records of loads under way are passed over.
+        if (context !== undefined && sequence <= context.head.latest)
+          pending.push({ contextId: context.contextId, log, sequence });
+      }
+      return pending;
+    });
   }
 
   erased(logs: readonly number[]): Map<number, Erased> {
@@ -113,53 +118,39 @@ export class SqliteReader {
     });
   }
 
-  list({ prefix, startAfter, limit }: ListRange): { readonly contextId: string; readonly head: Head }[] {
-    return this.#reading("list contexts", () => {
-      const low = encodeUtf8(prefix);
-      const after = encodeUtf8(startAfter);
-      // One lower bound, the tighter one, so that SQLite seeks to it.
-      // Without a prefix it is exclusive: the empty id is that of the log of logs.
-      const rows =
-        Buffer.compare(after, low) >= 0
-          ? this.#sql.listAfter.values(after, endOfPrefix(low), limit)
-          : this.#sql.listFrom.values(low, endOfPrefix(low), limit);
-      return rows.map(toContext);
-    });
+  list(range: ListRange): StoredContext[] {
+    return this.#inSnapshot("list contexts", () => this.#file.heads.list(range));
   }
 
-  lastChanged({ prefix, before, limit }: LastChangedRange): StoredContext[] {
-    const sql = `SELECT id, ${headColumns} FROM context WHERE id <> x'' AND id >= ? AND id < ? AND (appended_at_ns, id) < (?, ?)
-      ORDER BY appended_at_ns DESC, id DESC LIMIT ?`;
-    const low = encodeUtf8(prefix);
-    const bound =
-      before === undefined
-        ? [2n ** 63n - 1n, Uint8Array.of(255)]
-        : [before.appendedAtNs, encodeUtf8(before.contextId)];
-    return this.query("list contexts", sql, low, endOfPrefix(low), ...bound, limit).map(toContext);
-  }
-
-  order(): CommitOrder {
-    return this.#reading("read the commit order", () => (this.#order ??= new OrderReader(this.#db)).order());
-  }
-
-  changes(range: ChangeRange): ChangePage {
-    return this.#inSnapshot("read the commit order", () =>
-      (this.#order ??= new OrderReader(this.#db)).changes(range),
+  lastChanged(range: LastChangedRange): StoredContext[] {
+    const { heap, heads } = this.#file;
+    return this.#inSnapshot("list contexts", () =>
+      (this.#lastChanged ??= new LastChanged(this.#db, heap?.tail, heads)).page(range),
     );
   }
 
+  order(): CommitOrder {
+    return this.#reading("read the commit order", () => this.#orderReader().order());
+  }
+
+  changes(range: ChangeRange): ChangePage {
+    return this.#inSnapshot("read the commit order", () => this.#orderReader().changes(range));
+  }
+
   totals(): Totals {
-    return this.#reading("read the totals", () => {
-      const read = (sql: string): unknown[] | undefined => this.#prepared(sql).values()[0];
-      const exact = this.#hasBusyLog ? unlessDamaged(() => read(ofErasure.totalsWithBusy)) : undefined;
-      const [contexts, entries, bytes] = exact ?? read(ofErasure.totals) ?? [];
-      return { contexts: Number(contexts), entries: Number(entries), bytes: Number(bytes) };
+    return this.#inSnapshot("read the totals", () => {
+      const { contexts, entries, bytes } = this.#file.totals();
+      const erased = Number(this.#prepared(ofErasure.erasedBytes).values()[0]?.[0]);
+      return { contexts, entries, bytes: Math.max(0, bytes - erased) };
     });
   }
 
-  unlogged(limit: number, startAfter: string): { readonly contextId: string; readonly head: Head }[] {
-    return this.#reading("read which contexts have grown", () =>
-      this.#sql.unlogged.values(encodeUtf8(startAfter), limit).map(toContext),
+  /** A file from before step 8 is only read where nothing can be written, so it has none. */
+  unlogged(limit: number, after?: StoredContext): UnloggedContext[] {
+    const { heap, heads } = this.#file;
+    if (heap === undefined) return [];
+    return this.#inSnapshot("read which contexts have grown", () =>
+      (this.#unlogged ??= new UnloggedHeads(this.#db, heap.tail, heads)).page(limit, after?.head.log),
     );
   }
 
@@ -189,9 +180,19 @@ export class SqliteReader {
     this.#closed = true;
     this.#facts.finalize();
     this.#order?.finalize();
-    this.#entries.finalize();
+    this.#unlogged?.finalize();
+    this.#lastChanged?.finalize();
+    this.#file.finalize();
     for (const statement of [...Object.values(this.#sql), ...this.#queries.values()]) statement.finalize();
     this.#db.close();
+  }
+
+  #orderReader(): OrderReader {
+    if (this.#file.heap !== undefined) return (this.#order ??= new OrderReader(this.#db));
+    throw new StoreError(
+      "full",
+      "Cannot read the commit order: the ledger file gets one as soon as it can be written; mount it writable, with free space",
+    );
   }
 
   #prepared(sql: string): Statement<unknown, SQLQueryBindings[]> {
@@ -204,6 +205,7 @@ export class SqliteReader {
     return this.#reading(action, () => {
       this.#sql.begin.run();
       try {
+        this.#file.heap?.catchUp();
         return work();
       } finally {
         if (this.#db.inTransaction) this.#sql.end.run();
@@ -221,26 +223,6 @@ export class SqliteReader {
   }
 }
 
-export const headColumns = "log, latest, lamport, appended_at_ns, bytes, created_at_ns";
-
-/** Reads a row of the id and `headColumns`. */
-export function toContext(row: readonly unknown[]): { readonly contextId: string; readonly head: Head } {
-  return { contextId: decodeUtf8(row[0] as Uint8Array), head: toHead(row, 1) };
-}
-
-/** Reads the columns of `headColumns` from `offset` on. */
-export function toHead(row: readonly unknown[], offset: number): Head {
-  const [log, latest, lamport, appendedAtNs, bytes, createdAtNs] = row.slice(offset) as bigint[];
-  return {
-    log: Number(log),
-    latest: Number(latest),
-    lamport: BigInt(lamport ?? 0n),
-    appendedAtNs: BigInt(appendedAtNs ?? 0n),
-    bytes: Number(bytes),
-    createdAtNs: BigInt(createdAtNs ?? 0n),
-  };
-}
-
 export function toPending([id, log, sequence]: readonly unknown[]): PendingErasure {
   return { contextId: decodeUtf8(id as Uint8Array), log: Number(log), sequence: Number(sequence) };
 }
@@ -253,28 +235,7 @@ export function toErased(rows: readonly (readonly unknown[])[]): Map<number, Era
 
 /** Prepared when they are needed: the commands for keys read files that do not have these tables yet. */
 const ofErasure = {
-  pending: `SELECT id, p.log, sequence FROM pending_erasure p CROSS JOIN context USING (log)
-       WHERE (p.log, sequence) > (?, ?) AND sequence <= latest ORDER BY p.log, sequence LIMIT ?`,
+  pending: "SELECT log, sequence FROM pending_erasure WHERE (log, sequence) > (?, ?) ORDER BY log, sequence",
   erasedFrom: "SELECT log, bytes, hidden_at FROM erased WHERE rowid >= ? ORDER BY log LIMIT 1",
-  totalsWithBusy: `SELECT contexts, entries + ${uncounted.entries}, max(0, bytes + ${uncounted.bytes} - erased_bytes)
-       FROM totals CROSS JOIN erasure_state USING (one)`,
-  totals:
-    "SELECT contexts, entries, max(0, bytes - erased_bytes) FROM totals CROSS JOIN erasure_state USING (one)",
+  erasedBytes: "SELECT erased_bytes FROM erasure_state",
 };
-
-type Statements = ReturnType<typeof prepareAll>;
-
-function prepareAll(db: Database) {
-  const prepare = (sql: string): Statement => db.prepare(sql);
-  return {
-    head: prepare(`SELECT ${headColumns} FROM context WHERE id = ?`),
-    begin: prepare("BEGIN"),
-    end: prepare("ROLLBACK"),
-    latestOf: prepare("SELECT latest FROM context WHERE log = ?"),
-    listFrom: prepare(`SELECT id, ${headColumns} FROM context WHERE id >= ? AND id < ? ORDER BY id LIMIT ?`),
-    listAfter: prepare(`SELECT id, ${headColumns} FROM context WHERE id > ? AND id < ? ORDER BY id LIMIT ?`),
-    unlogged: prepare(
-      `SELECT id, ${headColumns} FROM context WHERE logged = 0 AND id > ? ORDER BY id LIMIT ?`,
-    ),
-  };
-}

@@ -110,7 +110,7 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     repeatedId: (log, after) => read((reader) => reader.repeatedId(log, after)),
     list: (range) => read((reader) => reader.list(range)),
     totals: () => read((reader) => reader.totals()),
-    unlogged: (limit, after) => read((reader) => reader.unlogged(limit, after?.contextId ?? "")),
+    unlogged: (limit, after) => read((reader) => reader.unlogged(limit, after)),
     lastChanged: (range) => read((reader) => reader.lastChanged(range)),
     order: () => read((reader) => reader.order()),
     changes: (range) => read((reader) => reader.changes(range)),

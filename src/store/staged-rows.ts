@@ -108,6 +108,11 @@ export class StagedRows {
     for (const log of plan.settled) this.#archives.delete(log);
   }
 
+  /** Tells if a log has rows that no head covers. */
+  has(log: number): boolean {
+    return this.#spans.has(log);
+  }
+
   isArchive(log: number): boolean {
     return this.#archives.has(log);
   }

@@ -9,6 +9,7 @@ import type { Notices } from "../core/log.ts";
 import { StoreError } from "../ledger/store-port.ts";
 import { type DataPaths, dataPaths, directoryError, fileBytes, prepareDirectory } from "./data-directory.ts";
 import { DirectoryLock } from "./directory-lock.ts";
+import { damagedPointerOf } from "./heap/pointers.ts";
 import { openLoneReader } from "./lone-reader.ts";
 import { networkWarning } from "./network-file-system.ts";
 import { makeLogDurable, toOpenError } from "./open-ledger.ts";
@@ -82,7 +83,13 @@ export class StoreAccess {
   async read<T>(work: (reader: SqliteReader) => T): Promise<T> {
     if (this.#reader === undefined) await this.#reopening;
     if (this.#reader === undefined) throw this.#refusal;
-    return work(this.#reader);
+    try {
+      return work(this.#reader);
+    } catch (error) {
+      const pointer = damagedPointerOf(error);
+      if (pointer !== undefined) this.#writer?.repairPointers(pointer);
+      throw error;
+    }
   }
 
   /** Throws StoreError if the heads are not certain: a writer has ended, and the file was not opened again. */

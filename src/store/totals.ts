@@ -7,14 +7,23 @@
 
 import type { Database, Statement } from "bun:sqlite";
 import type { Head, Removal } from "../ledger/store-port.ts";
+import type { HeadReader } from "./heads/head-reader.ts";
 import type { PackedHeadChange } from "./packed-commit.ts";
 import { queryOnce, unlessDamaged } from "./sqlite-failure.ts";
 
-/** Expressions on the row of `totals`: the entries and bytes that it lacks. */
-export const uncounted = {
-  entries: "coalesce((SELECT latest - busy_latest FROM context WHERE log = busy_log), 0)",
-  bytes: "coalesce((SELECT context.bytes - busy_bytes FROM context WHERE log = busy_log), 0)",
-} as const;
+/** Returns the entries and bytes that the row lacks; none if the head of the busy log cannot be read. Throws what SQLite throws. */
+export function uncounted(
+  [log, latest, bytes]: readonly unknown[],
+  heads: Pick<HeadReader, "ofLog">,
+): { readonly entries: number; readonly bytes: number } {
+  const head =
+    log === null || log === undefined ? undefined : unlessDamaged(() => heads.ofLog(Number(log)))?.head;
+  if (head === undefined) return { entries: 0, bytes: 0 };
+  return { entries: head.latest - Number(latest), bytes: head.bytes - Number(bytes) };
+}
+
+/** The columns that {@link uncounted} takes, from step 7 on. */
+export const busyColumns = "busy_log, busy_latest, busy_bytes";
 
 /** What the stored row says, and the entries and bytes that it lacks. */
 export interface Counted {
@@ -31,9 +40,8 @@ export class TotalsWriter {
   readonly #add: Statement;
   #counted: Counted;
 
-  constructor(db: Database) {
-    const sql = `SELECT ${uncounted.entries}, ${uncounted.bytes} FROM totals`;
-    const [entries = 0, bytes = 0] = unlessDamaged(() => queryOnce(db, sql)[0]?.map(Number)) ?? [];
+  constructor(db: Database, heads: Pick<HeadReader, "ofLog">) {
+    const { entries, bytes } = uncounted(queryOnce(db, `SELECT ${busyColumns} FROM totals`)[0] ?? [], heads);
     this.#counted = { busyLog: undefined, nextLog: 0, entries, bytes };
     this.#add = db.prepare(
       `UPDATE totals SET contexts = contexts + ?, entries = entries + ?, bytes = bytes + ?, next_log = ?,

@@ -12,6 +12,7 @@ import {
   StoreError,
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
+import type { DamagedPointer } from "./heap/pointers.ts";
 import { LoneClient } from "./lone-client.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import { packCommit } from "./packed-commit.ts";
@@ -130,6 +131,11 @@ export class WriterClient {
     const reply = await this.#call(call, { kind: "compact", call });
     if (reply.kind !== "compacted") throw unexpected(reply);
     return reply.sizes;
+  }
+
+  /** Has damaged pointers made anew, in the background. */
+  repairPointers(pointer: DamagedPointer): void {
+    if (this.#state === "open") this.#post({ kind: "repair-pointers", pointer });
   }
 
   /** Lets the calls under way finish, then closes the file. */

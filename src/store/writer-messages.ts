@@ -12,6 +12,7 @@ import type {
   StoreFailure,
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
+import type { DamagedPointer } from "./heap/pointers.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import type { SharedCommit } from "./shared-commit.ts";
 import type { StoreOpenFailure } from "./sqlite-failure.ts";
@@ -36,6 +37,8 @@ export type WriterRequest =
   | { readonly kind: "erase"; readonly call: number; readonly steps: readonly ErasureStep[] }
   | { readonly kind: "wipe"; readonly call: number; readonly descriptors: Descriptors }
   | { readonly kind: "compact"; readonly call: number }
+  /** Has no reply. */
+  | { readonly kind: "repair-pointers"; readonly pointer: DamagedPointer }
   /** Ends the Worker's work: nothing may follow. */
   | { readonly kind: "close" };
 

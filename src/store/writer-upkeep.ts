@@ -1,5 +1,5 @@
 /**
- * What the writer does between commits: checkpoints of the WAL, and discarding what a crash left.
+ * What the writer does between commits: merges of the tail, checkpoints of the WAL, and discarding what a crash left.
  *
  * @module
  */
@@ -12,12 +12,18 @@ import type { WriteAheadLog } from "./write-ahead-log.ts";
 export interface Upkeep {
   /** Call after each acknowledged commit. */
   committed(): void;
+  /** Call after a repair of pointers may have been planned. */
+  repairSoon(): void;
   stop(): void;
 }
 
 /** Quiet time after which the WAL is copied, by how much there is. */
 const idleMs = { fewBytes: 1000, manyBytes: 10 };
+/** Quiet time after which the whole tail is merged, and the pause between those steps. */
+const mergeMs = { quiet: 3000, pause: 1 };
 const orphanPauseMs = 5;
+
+type Chore = "checkpoint" | "discard" | "merge";
 /** After a failure, such as a full disk. */
 const retryMs = 1000;
 
@@ -33,11 +39,56 @@ export function startUpkeep(
   let commits = 0;
   let checkpointTimer: ReturnType<typeof setTimeout> | undefined;
   let orphanTimer: ReturnType<typeof setTimeout> | undefined = setTimeout(discardOrphans, orphanPauseMs);
-  const problems = new Map<"checkpoint" | "discard", string>();
+  const problems = new Map<Chore, string>();
+  let mergeTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Commits and other calls, without the steps of merges. */
+  let calls = 0;
   // A start on a full disk leaves a log that could not be copied.
   lookAgain(idleMs.manyBytes);
 
+  mergeLater(mergeMs.quiet);
+
   function committed(): void {
+    calls += 1;
+    merging(() => writer.heap.passes.runDue());
+    mergeLater(mergeMs.quiet);
+    repairSoon();
+    written();
+  }
+
+  function repairSoon(): void {
+    if (!writer.heap.needsRepair || problems.has("merge")) return;
+    clearTimeout(mergeTimer);
+    mergeTimer = setTimeout(mergeIfQuiet, 0, calls);
+  }
+
+  function mergeLater(afterMs: number): void {
+    mergeTimer ??= setTimeout(mergeIfQuiet, afterMs, calls);
+  }
+
+  function mergeIfQuiet(callsBefore: number): void {
+    mergeTimer = undefined;
+    if (calls !== callsBefore && !writer.heap.needsRepair) return mergeLater(mergeMs.quiet);
+    if (!merging(() => writer.heap.step())) return;
+    mergeLater(mergeMs.pause);
+    written();
+  }
+
+  /** Returns whether `steps` has done anything, and did not fail. */
+  function merging(steps: () => boolean): boolean {
+    try {
+      const hasRun = steps();
+      if (hasRun) solved("merge");
+      return hasRun;
+    } catch (error) {
+      problems.set("merge", toStoreError("merge recent commits into the indexes", error).message);
+      tell();
+      mergeLater(retryMs);
+      return false;
+    }
+  }
+
+  function written(): void {
     commits += 1;
     if (!problems.has("checkpoint") && wal.pendingBytes() >= limits.walBytesMax) {
       tidy(() => wal.checkpoint() === 0 && !wal.isLong);
@@ -88,7 +139,7 @@ export function startUpkeep(
     }
   }
 
-  function solved(name: "checkpoint" | "discard"): void {
+  function solved(name: Chore): void {
     if (problems.delete(name)) tell();
   }
 
@@ -98,9 +149,11 @@ export function startUpkeep(
 
   return {
     committed,
+    repairSoon,
     stop() {
       clearTimeout(checkpointTimer);
       clearTimeout(orphanTimer);
+      clearTimeout(mergeTimer);
     },
   };
 }

@@ -7,6 +7,7 @@
 
 import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
+import { limits } from "../core/limits.ts";
 import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
@@ -118,9 +119,13 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
     case "compact":
       parts.jobs.add(job(parts.wiper, request));
       break;
+    case "repair-pointers":
+      writer.heap.planRepair(request.pointer);
+      break;
     case "close":
-      close(parts);
+      return close(parts);
   }
+  upkeep.repairSoon();
 }
 
 function commit(
@@ -166,6 +171,11 @@ function close({ db, writer, wal, upkeep, jobs, fileWatch, requests }: OpenWrite
   jobs.stop();
   clearInterval(fileWatch);
   upkeep.stop();
+  try {
+    while (writer.heap.passes.step()) if (wal.pendingBytes() >= limits.walBytesMax) wal.checkpoint();
+  } catch {
+    // Nothing is lost: the digests stay, and the next start reads them.
+  }
   writer.finalize();
   wal.finalize();
   try {

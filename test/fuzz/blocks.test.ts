@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { type Block, checkFrame, seal } from "../../src/store/entries/frame.ts";
+import { seal } from "../../src/store/checksum.ts";
+import { type Block, checkFrame } from "../../src/store/entries/frame.ts";
 import { toBlocks } from "../../src/store/entries/packed-blocks.ts";
 import { rowsOf } from "../../src/store/entries/stored-block.ts";
 import { unlessDamaged } from "../../src/store/sqlite-failure.ts";

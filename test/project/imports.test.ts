@@ -38,7 +38,15 @@ const rules: Readonly<Record<string, Rule>> = {
   snapshots: { mayUse: ["core", "ledger", "proofs", "damage", "tasks"], packages: none },
   damage: { mayUse: ["core", "ledger", "proofs", "store"], packages: ["node:"] },
   store: {
-    mayUse: ["core", "ledger/store-port.ts", "groups/journal-port.ts", ...files],
+    mayUse: [
+      "core",
+      "ledger/store-port.ts",
+      "groups/journal-port.ts",
+      "hash/merkle-core.ts",
+      "proofs/merkle/frontier.ts",
+      "proofs/merkle/grow-trees.ts",
+      ...files,
+    ],
     packages: ["bun", "bun:sqlite", "node:"],
   },
   copy: {

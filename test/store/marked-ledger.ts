@@ -12,7 +12,7 @@ import { migrate, migrations } from "../../src/store/migrations.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { sampleHead, sampleRow, sampleTombstone } from "./sample-rows.ts";
-import { EntryReader } from "../../src/store/entries/entry-reader.ts";
+import { FileReaders } from "../../src/store/file-readers.ts";
 
 const logs = [1, 2, 3, 4, 5, 6, 7];
 
@@ -99,11 +99,12 @@ export class MarkedLedger {
   }
 
   lost(db: Database): string[] {
-    const reader = new EntryReader(db);
-    using _ = { [Symbol.dispose]: () => reader.finalize() };
+    const file = new FileReaders(db);
+    using _ = { [Symbol.dispose]: () => file.finalize() };
     return [...this.live].flatMap(([mark, { log, sequence, key, wire }]) => {
       try {
-        const [found] = reader.read({
+        file.heap?.catchUp();
+        const [found] = file.entries.read({
           log,
           key,
           after: sequence - 1,

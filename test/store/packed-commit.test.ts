@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Commit, Head, HeadChange, NewRow } from "../../src/ledger/store-port.ts";
 import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
-import { lastOf, seal } from "../../src/store/entries/frame.ts";
+import { seal } from "../../src/store/checksum.ts";
+import { lastOf } from "../../src/store/entries/frame.ts";
 import { rowsOf } from "../../src/store/entries/stored-block.ts";
 
 const safe = fc.maxSafeNat();

@@ -6,6 +6,9 @@ import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
 import { readsOf } from "../../src/store/sqlite-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 
+/** Short, so that every test meets merges. */
+const tailEntries = 48;
+
 let empty: Uint8Array | undefined;
 
 /** Returns what an empty ledger file has: making it takes several milliseconds. */
@@ -25,15 +28,18 @@ export function createMemoryStore(
   const db = Database.deserialize(emptyLedger(), { safeIntegers: true, strict: true });
   db.run("PRAGMA synchronous = OFF");
   db.run("UPDATE node SET id = ?, order_id = randomblob(8)", [nodeId]);
-  const writer = new CommitWriter(db, createTables);
+  const writer = new CommitWriter(db, createTables, tailEntries);
   const reader = new SqliteReader(db);
   let next = writer.nextLog;
   return {
     ...readsOf(async (work) => work(reader)),
     head: async (contextId) => reader.head(contextId),
     newLog: () => next++,
-    commit: async ({ rows, heads, ...extras }) =>
-      writer.commit(unpackCommit(packCommit({ rows, heads })), extras, next),
+    async commit({ rows, heads, ...extras }) {
+      const outcome = writer.commit(unpackCommit(packCommit({ rows, heads })), extras, next);
+      writer.heap.passes.runDue();
+      return outcome;
+    },
     discard: async (log, after) => writer.discard(log, after),
     erase: async (steps) => writer.erase(steps),
     // It has no files.

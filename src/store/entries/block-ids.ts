@@ -66,9 +66,7 @@ export class BlockIds {
       while (cursor?.next()) {
         const id = cursor.id();
         if (id === undefined) continue;
-        // An encoded entry begins with its id: a tag, the length as one byte or two, the text.
-        const at = cursor.wireStart + (id.length < 128 ? 2 : 3);
-        const isOwn = cursor.key().length === 0 || sameBytes(row.wires.subarray(at, at + id.length), id);
+        const isOwn = cursor.key().length === 0 || hasOwnId(cursor, row.wires);
         if (isOwn && this.#sql.isListed.get(log, idHash(this.#seed, id), cursor.sequence) !== null) continue;
         if (sequences.push(cursor.sequence) === limit) return sequences;
       }
@@ -95,6 +93,14 @@ export class BlockIds {
     }
     throw new DamageError(`entry ${sequence} does not have the id that it is listed under`);
   }
+}
+
+/** Tells if the findable id of an entry is the one that its wire begins with: a tag, the length as one byte or two, the text. */
+export function hasOwnId(cursor: FrameCursor, wires: Uint8Array): boolean {
+  const id = cursor.id();
+  if (id === undefined) return false;
+  const at = cursor.wireStart + (id.length < 128 ? 2 : 3);
+  return sameBytes(wires.subarray(at, at + id.length), id);
 }
 
 function prepareAll(db: Database) {

@@ -95,7 +95,7 @@ export class BlockReader {
 type HashRow = [last: number, count: number, hashes: Uint8Array | null, before?: number];
 
 /** Returns at most `limit` entries of a block that are in a range, in the order of the range. */
-function entriesOf(
+export function entriesOf(
   row: BlockRow,
   range: ReadRange,
   key: Uint8Array | undefined,
@@ -122,7 +122,7 @@ function entriesOf(
 }
 
 /** Takes a row with lengths in place of hashes and wires. */
-function withBlanks({ last, count, key, frame, hashes, wires }: BlockRow): BlockRow {
+export function withBlanks({ last, count, key, frame, hashes, wires }: BlockRow): BlockRow {
   return { last, count, key, frame, hashes: blank(Number(hashes)), wires: blank(Number(wires)) };
 }
 

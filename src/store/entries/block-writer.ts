@@ -7,6 +7,8 @@
 import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../../core/hasher.ts";
 import type { NewRow } from "../../ledger/store-port.ts";
+import { seal } from "../checksum.ts";
+import type { HeapBlock } from "../heap/heap-remover.ts";
 import { unlessDamaged } from "../sqlite-failure.ts";
 import {
   type Block,
@@ -15,7 +17,6 @@ import {
   FrameCursor,
   idHash,
   lastOf,
-  seal,
   stretchEntries,
   stretchOf,
 } from "./frame.ts";
@@ -97,17 +98,29 @@ export class BlockWriter {
     this.#relistKeys(log, removed);
   }
 
-  /** Writes the entries of small blocks again as large ones. Holds them all in memory. Throws DamageError. */
-  merge(range: Range): void {
-    const removed: Removed = { keys: new Map(), hasUnknownKeys: false };
-    const rows: NewRow[] = [];
-    for (const [rowId, block] of this.#blocksOf(range)) {
-      rows.push(...rowsOf(block));
-      this.#sql.deleteBlock.run(rowId);
-      this.#unlist(block, () => false, removed);
+  /** Takes a block that leaves `heap`, changed as by `rewrite`. Returns false, having written nothing, if nothing in it changes. */
+  adopt(source: HeapBlock, range: Range, change: Change, ifDamaged: "drop" | "throw"): boolean {
+    const block = source.read();
+    const rows = ifDamaged === "throw" ? rowsOf(block) : unlessDamaged(() => rowsOf(block));
+    const isInRange = (sequence: number): boolean => sequence > range.after && sequence <= range.through;
+    let isChanged = isInRange;
+    if (rows === undefined) {
+      const removed: Removed = { keys: new Map(), hasUnknownKeys: false };
+      this.#keepDamaged(block, range, removed);
+      this.#relistKeys(range.log, removed);
+    } else {
+      const changed = rows.map((row) => (isInRange(row.sequence) ? change(row) : row));
+      isChanged = (sequence) => rows[sequence - block.sequence] !== changed[sequence - block.sequence];
+      if (!rows.some(({ sequence }) => isChanged(sequence))) return false;
+      for (const run of runsOf(toBlocks(changed.filter((row) => row !== undefined))))
+        this.#insert(run, -1, isChanged);
     }
-    for (const run of runsOf(toBlocks(rows))) this.#insert(run, -1, () => false);
-    this.#relistKeys(range.log, removed);
+    // The others are listed as their pointers were: their ids may be damaged in the block.
+    const ids = source.idHashes.flatMap((hash, index) =>
+      hash === undefined || isChanged(source.first + index) ? [] : [hash, source.first + index],
+    );
+    this.#listIds(range.log, ids);
+    return true;
   }
 
   /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, newest first. */
@@ -132,8 +145,18 @@ export class BlockWriter {
     }
   }
 
+  #dropDamaged(rowId: number, block: Block, range: Range, removed: Removed): void {
+    this.#sql.deleteBlock.run(rowId);
+    this.#sql.sweepIds.run(
+      range.log,
+      Math.max(block.sequence, range.after + 1),
+      Math.min(lastOf(block), range.through),
+    );
+    this.#keepDamaged(block, range, removed);
+  }
+
   /** Entries outside the range stay damaged, and keep their hashes, which proofs and repairs need, and their ids, so that retries fail. */
-  #dropDamaged(rowId: number, block: Block, { log, after, through }: Range, removed: Removed): void {
+  #keepDamaged(block: Block, { log, after, through }: Range, removed: Removed): void {
     const [before, end] = [block.sequence - 1, lastOf(block)];
     const hashes = block.hashes instanceof Uint8Array ? block.hashes : nothing;
     const keep = (from: number, last: number): void => {
@@ -142,8 +165,6 @@ export class BlockWriter {
       this.#sql.insertBlock.run(log, last, last - from, block.key, nothing, kept, nothing);
       noteStretch(removed, last);
     };
-    this.#sql.deleteBlock.run(rowId);
-    this.#sql.sweepIds.run(log, Math.max(before, after) + 1, Math.min(end, through));
     keep(before, after);
     keep(through, end);
     noteStretch(removed, end);

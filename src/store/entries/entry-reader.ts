@@ -1,5 +1,5 @@
 /**
- * Reads the entries of a file of any version: from blocks, from rows of before step 7, or from both. No entry is in both.
+ * Reads the entries of a file of any version: from `heap`, `block`, and `entry`. No entry is in two of them.
  *
  * @module
  */
@@ -9,19 +9,27 @@ import { hashBytes } from "../../core/hasher.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, RepeatedId, StoredEntry } from "../../ledger/store-port.ts";
 import { tombstoneId } from "../erasure-tables.ts";
+import type { HeapView } from "../heap/heap-view.ts";
 import { BlockIds } from "./block-ids.ts";
 import { BlockReader } from "./block-reader.ts";
 import { hasRows, RowReader } from "./row-reader.ts";
 import { hasBlocks } from "./stored-block.ts";
+
+interface Source {
+  read(range: ReadRange): StoredEntry[];
+}
 
 /** Methods throw what SQLite throws, and DamageError. */
 export class EntryReader {
   readonly #rows: RowReader | undefined;
   readonly #blocks: BlockReader | undefined;
   readonly #ids: BlockIds | undefined;
+  readonly #heap: HeapView | undefined;
   readonly #finders: readonly (RowReader | BlockIds)[];
 
-  constructor(db: Database) {
+  /** A file from before step 8 has no heap. */
+  constructor(db: Database, heap: HeapView | undefined) {
+    this.#heap = heap;
     if (hasBlocks(db)) {
       this.#ids = new BlockIds(db);
       this.#blocks = new BlockReader(db);
@@ -31,31 +39,20 @@ export class EntryReader {
   }
 
   read(range: ReadRange): StoredEntry[] {
-    const { after, through, entriesMax, bytesMax, newestFirst = false } = range;
-    const [near, far] = newestFirst ? [this.#blocks, this.#rows] : [this.#rows, this.#blocks];
-    const page = near?.read(range) ?? [];
-    if (far === undefined) return page;
-    const last = page.at(-1)?.sequence;
-    if (last === undefined) return far.read(range);
-    // A repair can put a block between rows, so even a full page may lack entries before its last.
-    const isFull = page.length >= entriesMax || bytesOf(page, range) >= bytesMax;
-    const rest = !isFull
-      ? { after, through }
-      : newestFirst
-        ? { after: last - 1, through }
-        : { after, through: last };
-    if (page.length === rest.through - rest.after) return page;
-    const all = [...page, ...far.read({ ...range, ...rest })];
-    all.sort((a, b) => (newestFirst ? b.sequence - a.sequence : a.sequence - b.sequence));
-    let bytes = 0;
-    const end = all.findIndex((entry) => (bytes += bytesOf([entry], range)) >= bytesMax);
-    return all.slice(0, end === -1 ? entriesMax : Math.min(entriesMax, end + 1));
+    const older: Source = { read: (part) => readBoth(this.#rows, this.#blocks, part) };
+    const heap = this.#heap;
+    if (heap === undefined) return older.read(range);
+    const state = heap.pointers.stateOf(range.log);
+    if (state?.hasBlocks === false && range.through <= state.latest) return heap.reader.read(state, range);
+    return readBoth(older, { read: (part) => heap.reader.read(state, part) }, range);
   }
 
   contentHashes(log: number, first: number, count: number): Uint8Array {
+    const state = this.#heap?.pointers.stateOf(log);
     const pieces: Uint8Array[] = [];
     for (let done = 0; done < count;) {
-      let piece = this.#rows?.contentHashes(log, first + done, count - done);
+      let piece = this.#heap?.reader.contentHashes(state, log, first + done, count - done);
+      if (!piece?.length) piece = this.#rows?.contentHashes(log, first + done, count - done);
       if (!piece?.length) piece = this.#blocks?.contentHashes(log, first + done, count - done);
       if (!piece?.length) break;
       if (piece.length === count * hashBytes) return piece;
@@ -65,14 +62,19 @@ export class EntryReader {
     return Bun.concatArrayBuffers(pieces, Infinity, true);
   }
 
-  /** Finds entries through `latest`. Call it in a transaction, like `repeatedId`. */
-  findByIds(log: number, latest: number, ids: readonly string[]): Map<string, StoredEntry> {
+  /** Finds entries that a head covers; `latestOf` is asked in a file without a heap. Call it in a transaction, like `repeatedId`. */
+  findByIds(log: number, ids: readonly string[], latestOf: () => number): Map<string, StoredEntry> {
     const found = new Map<string, StoredEntry>();
-    const withTombstones = this.#finders.filter((finder) => finder.hasTombstones(log));
+    const state = this.#heap?.pointers.stateOf(log);
+    const latest = this.#heap === undefined ? latestOf() : (state?.latest ?? 0);
+    const finders = state?.hasBlocks === false ? [] : this.#finders;
+    // No tombstone is in the heap.
+    const withTombstones = finders.filter((finder) => finder.hasTombstones(log));
     for (const id of ids) {
       let entry: StoredEntry | undefined;
       const bytes = encodeUtf8(id);
-      for (const finder of this.#finders) entry ??= finder.find(log, bytes, latest, false);
+      for (const finder of finders) entry ??= finder.find(log, bytes, latest, false);
+      if (state !== undefined) entry ??= this.#heap?.reader.find(state, bytes);
       for (const finder of withTombstones) entry ??= finder.find(log, tombstoneId(id), latest, true);
       if (entry !== undefined) found.set(id, entry);
     }
@@ -85,13 +87,37 @@ export class EntryReader {
   }
 
   misplacedIds(log: number, limit: number): number[] {
-    return this.#finders.flatMap((finder) => finder.misplaced(log, limit)).slice(0, limit);
+    const inHeap = this.#heap?.reader.misplaced(this.#heap.pointers.stateOf(log), log, limit) ?? [];
+    return [...this.#finders.flatMap((finder) => finder.misplaced(log, limit)), ...inHeap].slice(0, limit);
   }
 
   finalize(): void {
     this.#blocks?.finalize();
     for (const finder of this.#finders) finder.finalize();
   }
+}
+
+/** Reads a page from two tables, of which the first usually has the older entries. */
+function readBoth(older: Source | undefined, newer: Source | undefined, range: ReadRange): StoredEntry[] {
+  const { after, through, entriesMax, bytesMax, newestFirst = false } = range;
+  const [near, far] = newestFirst ? [newer, older] : [older, newer];
+  const page = near?.read(range) ?? [];
+  if (far === undefined) return page;
+  const last = page.at(-1)?.sequence;
+  if (last === undefined) return far.read(range);
+  // Erasures and repairs mix the tables, so even a full page may lack entries before its last.
+  const isFull = page.length >= entriesMax || bytesOf(page, range) >= bytesMax;
+  const rest = !isFull
+    ? { after, through }
+    : newestFirst
+      ? { after: last - 1, through }
+      : { after, through: last };
+  if (page.length === rest.through - rest.after) return page;
+  const all = [...page, ...far.read({ ...range, ...rest })];
+  all.sort((a, b) => (newestFirst ? b.sequence - a.sequence : a.sequence - b.sequence));
+  let bytes = 0;
+  const end = all.findIndex((entry) => (bytes += bytesOf([entry], range)) >= bytesMax);
+  return all.slice(0, end === -1 ? entriesMax : Math.min(entriesMax, end + 1));
 }
 
 /** Returns what counts towards `bytesMax`. */

@@ -1,5 +1,6 @@
 /**
- * All changes to entries. New ones go into blocks; rows of `entry`, from before step 7, are changed where they are.
+ * All changes to entries but plain appends. Staged entries go into `block`, and so do those of `heap` when their block changes. Rows of
+ * `entry`, from before step 7, are changed where they are.
  *
  * @module
  */
@@ -10,11 +11,11 @@ import { entryOf, tombstoneKey } from "../../core/erasure.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { NewRow, Tombstone } from "../../ledger/store-port.ts";
-import { BlockWriter, type Change, runsOf } from "./block-writer.ts";
+import type { HeapRemover } from "../heap/heap-remover.ts";
+import { BlockWriter, type Change, type Range, runsOf } from "./block-writer.ts";
 import { type Block, lastOf } from "./frame.ts";
 import { toBlocks } from "./packed-blocks.ts";
 import { hasRows } from "./row-reader.ts";
-import { SmallBlocks } from "./small-blocks.ts";
 
 /** One discard deletes at most this many entries, and stops after the row that reaches this many bytes. */
 const discardEntriesMax = 256;
@@ -27,9 +28,10 @@ export class EntryWriter {
   readonly #blocks: BlockWriter;
   readonly #sql: ReturnType<typeof prepareAll>;
   readonly #hasRows: boolean;
-  readonly #smallBlocks = new SmallBlocks();
+  readonly #heap: HeapRemover;
 
-  constructor(db: Database) {
+  constructor(db: Database, heap: HeapRemover) {
+    this.#heap = heap;
     this.#hasRows = hasRows(db);
     this.#blocks = new BlockWriter(db);
     this.#sql = prepareAll(db);
@@ -42,13 +44,16 @@ export class EntryWriter {
       if (this.#hasRows) this.#sql.deleteRows.run(log, sequence - 1, lastOf(run[run.length - 1] as Block));
       this.#blocks.append(run);
     }
-    const due = this.#smallBlocks.written(blocks);
-    if (due !== undefined) this.#blocks.merge(due);
   }
 
   deleteAfter(log: number, after: number): void {
     this.#sql.deleteRows.run(log, after, end);
-    this.#blocks.rewrite({ log, after, through: end }, () => undefined, "drop");
+    const range = { log, after, through: end };
+    this.#blocks.rewrite(range, () => undefined, "drop");
+    this.#heap.remove(
+      range,
+      (block) => block.first > after || this.#blocks.adopt(block, range, () => undefined, "drop"),
+    );
   }
 
   /** Deletes a bounded number of the newest entries after `keep`; true while more are left. */
@@ -57,6 +62,7 @@ export class EntryWriter {
     const sizes = [
       ...(this.#sql.sizes.values(...range) as number[][]),
       ...this.#blocks.newestSizes(...range),
+      ...this.#heap.newestSizes(...range),
     ];
     sizes.sort(([a = 0], [b = 0]) => b - a);
     let after = keep;
@@ -78,7 +84,7 @@ export class EntryWriter {
   /** Moves the entries after `after` to the empty log `archive`. */
   move(log: number, after: number, archive: number): void {
     this.#sql.moveRows.run(archive, log, after);
-    this.#blocks.rewrite({ log, after, through: end }, (row) => ({ ...row, log: archive }), "drop");
+    this.#rewrite({ log, after, through: end }, (row) => ({ ...row, log: archive }), "drop");
   }
 
   /** Returns the `freedBytes` of the tombstones that have replaced an entry. */
@@ -104,7 +110,7 @@ export class EntryWriter {
       bytes += freedBytes;
       return { log, sequence, key: tombstoneKey, findableId, contentHash, wire };
     };
-    if (left.size > 0) this.#blocks.rewrite(range, change, "throw");
+    if (left.size > 0) this.#rewrite(range, change, "throw");
     return bytes;
   }
 
@@ -117,13 +123,18 @@ export class EntryWriter {
       const keepsId = (old.key === tombstoneKey) === (row.key === tombstoneKey);
       return { ...row, findableId: row.findableId ?? (keepsId ? repairedId(old, row) : undefined) };
     };
-    this.#blocks.rewrite({ log: row.log, after: row.sequence - 1, through: row.sequence }, change, "drop");
+    this.#rewrite({ log: row.log, after: row.sequence - 1, through: row.sequence }, change, "drop");
     if (!isFound) this.#blocks.append(toBlocks([row]));
   }
 
   finalize(): void {
     this.#blocks.finalize();
     for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  #rewrite(range: Range, change: Change, ifDamaged: "drop" | "throw"): void {
+    this.#blocks.rewrite(range, change, ifDamaged);
+    this.#heap.remove(range, (block) => this.#blocks.adopt(block, range, change, ifDamaged));
   }
 
   #eraseRow(log: number, { sequence, contentHash, wire, findableId }: Tombstone): boolean {

@@ -10,9 +10,10 @@
 
 import { hashBytes } from "../../core/hasher.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
+import { checkSeal, checksumBytes, type Soundness } from "../checksum.ts";
 import { DamageError } from "../sqlite-failure.ts";
 
-/** A row of the table `block`. */
+/** A row of the table `block`, or of `heap` with plain wires. */
 export interface Block {
   readonly log: number;
   /** Of the first entry. */
@@ -28,7 +29,6 @@ export interface Block {
 export const blockEntriesMax = 64;
 /** Sequences that share a row of `block_key`. */
 export const stretchEntries = 64;
-export const checksumBytes = 4;
 export const slotBytes = 3;
 /** An id in the wire is its first field: a tag, one byte of length, the text. */
 export const idPlace = { none: 0, wire: 64, frame: 128 } as const;
@@ -41,32 +41,10 @@ export function stretchOf(last: number): number {
   return Math.floor(last / stretchEntries);
 }
 
-/** Writes the checksum of a frame. */
-export function seal(frame: Uint8Array, last: number): void {
-  frame[0] = frame[1] = frame[2] = frame[3] = 0;
-  const checksum = Bun.hash.crc32(frame, last >>> 0);
-  for (let i = 0; i < checksumBytes; i += 1) frame[i] = checksum >>> (8 * i);
-}
-
-/**
- * Checks a stored frame. One flipped bit is corrected in memory, so that it does not cost all entries of the block. Its place follows
- * from the checksum, as a CRC is linear.
- */
-export function checkFrame(frame: unknown, last: number, count: number): "sound" | "corrected" | "damaged" {
+/** Checks a stored frame. One flipped bit is corrected in memory, so that it does not cost all entries of the block. */
+export function checkFrame(frame: unknown, last: number, count: number): Soundness {
   if (!(frame instanceof Uint8Array) || !(count >= 1 && count <= blockEntriesMax)) return "damaged";
-  if (frame.length < checksumBytes + slotBytes * count) return "damaged";
-  const stored = checksumIn(frame);
-  seal(frame, last);
-  const difference = stored ^ checksumIn(frame);
-  if (difference === 0) return "sound";
-  if ((difference & (difference - 1)) === 0) return "corrected";
-  for (let bit = 8 * frame.length - 1, effect = 1; bit >= 8 * checksumBytes; bit -= 1) {
-    effect = (effect >>> 1) ^ (effect & 1 ? 0xedb88320 : 0);
-    if (effect !== difference) continue;
-    frame[bit >> 3] = (frame[bit >> 3] ?? 0) ^ (1 << (bit & 7));
-    return "corrected";
-  }
-  return "damaged";
+  return frame.length < checksumBytes + slotBytes * count ? "damaged" : checkSeal(frame, last);
 }
 
 export function damagedBlock(last: number, count: number): DamageError {
@@ -192,10 +170,6 @@ function addsUp({ count, frame, hashes, wires }: Block): boolean {
   let bytes = 0;
   for (let index = 0; index < count; index += 1) bytes += u16(frame, checksumBytes + slotBytes * index);
   return bytes === wires.length && hashes.length === hashBytes * count;
-}
-
-function checksumIn(frame: Uint8Array): number {
-  return u16(frame, 0) | (u16(frame, 2) << 16);
 }
 
 function u16(bytes: Uint8Array, at: number): number {

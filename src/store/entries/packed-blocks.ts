@@ -9,7 +9,8 @@ import { assert } from "../../core/assert.ts";
 import { hashBytes } from "../../core/hasher.ts";
 import { writeUtf8 } from "../../core/utf8.ts";
 import type { NewRow } from "../../ledger/store-port.ts";
-import { type Block, blockEntriesMax, checksumBytes, idPlace, slotBytes } from "./frame.ts";
+import { checksumBytes } from "../checksum.ts";
+import { type Block, blockEntriesMax, idPlace, slotBytes } from "./frame.ts";
 
 const headBytes = 32;
 const severalKeys = 65_535;

@@ -9,7 +9,8 @@ import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../.
 import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
 import { toLengths } from "../page-reader.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
-import { headColumns, toContext, toErased, toHead, toPending } from "../sqlite-reader.ts";
+import { headColumns, toContext, toHead } from "../heads/head-columns.ts";
+import { toErased, toPending } from "../sqlite-reader.ts";
 import { batched, byNumber } from "./batched.ts";
 import { array, type Query, records } from "./connection.ts";
 

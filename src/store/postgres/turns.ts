@@ -7,7 +7,7 @@
 import { backoffMs } from "../../core/backoff.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { OtherWriters } from "../../ledger/store-port.ts";
-import { toHead } from "../sqlite-reader.ts";
+import { toHead } from "../heads/head-columns.ts";
 import { batched } from "./batched.ts";
 import { inLockOrder } from "./commit-statement.ts";
 import { type Query, records } from "./connection.ts";

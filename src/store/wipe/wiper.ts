@@ -45,6 +45,7 @@ export class Wiper {
     const written = (this.#written ??= new WrittenPages(descriptors.walIndex));
     this.#wal.onUse = () => written.note();
     yield* this.#discardLeftovers();
+    yield* this.#writer.heap.forgetRemoved();
     if (
       !this.#isDamaged &&
       Number(queryOnce(this.#db, "SELECT has_remnants FROM erasure_state")[0]?.[0]) === 1
@@ -75,6 +76,7 @@ export class Wiper {
   *compact(): Steps<Compacted> {
     requireIntact(this.#db);
     yield* this.#discardLeftovers();
+    yield* this.#writer.heap.forgetRemoved();
     yield* this.#drain("TRUNCATE");
     const bytesBefore = fileBytes(this.#db.filename) ?? 0;
     rebuildFile(this.#db);

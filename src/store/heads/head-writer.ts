@@ -1,0 +1,117 @@
+/**
+ * Writes the tables `context` and `head` for commits. A plain append changes neither, but for the first one of a context: its head goes
+ * into the digest.
+ *
+ * @module
+ */
+
+import type { Database, Statement } from "bun:sqlite";
+import type { Head } from "../../ledger/store-port.ts";
+import type { HeapView } from "../heap/heap-view.ts";
+import type { LogMerger } from "../heap/log-merger.ts";
+import type { PackedHeadChange } from "../packed-commit.ts";
+
+/** Works within the caller's transaction. Throws what SQLite throws, and DamageError. */
+export class HeadWriter {
+  readonly #heap: HeapView;
+  readonly #merger: LogMerger;
+  readonly #sql: ReturnType<typeof prepareAll>;
+
+  constructor(db: Database, heap: HeapView, merger: LogMerger) {
+    this.#heap = heap;
+    this.#merger = merger;
+    this.#sql = prepareAll(db);
+  }
+
+  /** Returns the latest sequence that a head covers in `log`, 0 if none does. */
+  latestOf(log: number): number {
+    return this.#heap.pointers.stateOf(log)?.latest ?? 0;
+  }
+
+  logOf(id: Uint8Array): number | undefined {
+    return this.#sql.logOf.values(id)[0]?.[0] as number | undefined;
+  }
+
+  /** Tells if a context has this head, and was created at `createdAtNs` if that is given. */
+  isAt(id: Uint8Array, { log, latest }: Pick<Head, "log" | "latest">, createdAtNs?: bigint): boolean {
+    const [row] = this.#sql.base.values(log, id, createdAtNs ?? null) as [number, number][];
+    if (row === undefined) return false;
+    const newest = this.#heap.tail.newestOf(log, row[1]);
+    return latest === (newest === undefined ? row[0] : this.#heap.tail.lastOf(newest));
+  }
+
+  /** Prepares a change whose head goes into the digest. Returns false if it must be written by `move`. */
+  admit({ id, from, to }: PackedHeadChange): boolean {
+    if (from !== undefined) return this.isAt(id, from, to.createdAtNs);
+    if (this.#sql.insertName.run(id, to.log).changes === 0) return false;
+    this.#sql.insertEmpty.run(to.log, id, to.createdAtNs, this.#heap.tail.end);
+    return true;
+  }
+
+  /** Moves a head over entries of `block`. Returns false if the context has another head than the change is based on. */
+  move({ id, from, to }: PackedHeadChange): boolean {
+    if (from === undefined ? this.#sql.insertName.run(id, to.log).changes === 0 : !this.isAt(id, from))
+      return false;
+    if (from?.log === to.log) {
+      this.update(to, from.latest === to.latest);
+      return true;
+    }
+    if (from !== undefined) {
+      this.#merger.retire(from.log);
+      this.#sql.deleteHead.run(from.log);
+      this.#sql.rename.run(to.log, id);
+    }
+    this.#sql.insertHead.run(to.log, id, ...valuesOf(to), this.#heap.tail.end);
+    return true;
+  }
+
+  /** Overwrites the head of a log. Unless it `hasSameEntries`, its tree and its leaf in the log of logs do not fit any more. */
+  update(to: Head, hasSameEntries: boolean): void {
+    this.#merger.settle(to.log);
+    this.#sql.update.run(...valuesOf(to), to.log);
+    if (!hasSameEntries) this.#sql.reset.run(to.log);
+  }
+
+  delete(id: Uint8Array, log: number): void {
+    this.#merger.retire(log);
+    // A trigger deletes the head.
+    this.#sql.deleteName.run(id);
+  }
+
+  /** A content hash of the log may have changed. */
+  forgetFrontier(log: number): void {
+    this.#sql.forgetFrontier.run(log);
+  }
+
+  finalize(): void {
+    for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+}
+
+function valuesOf({ latest, lamport, appendedAtNs, bytes, createdAtNs }: Head): (number | bigint)[] {
+  return [latest, lamport, appendedAtNs, bytes, createdAtNs];
+}
+
+function prepareAll(db: Database) {
+  const prepare = (sql: string): Statement => db.prepare(sql).safeIntegers(false);
+  const columns =
+    "log, id, latest, lamport, appended_at_ns, bytes, created_at_ns, logged, has_blocks, merged";
+  return {
+    logOf: prepare("SELECT log FROM context WHERE id = ?"),
+    base: prepare(
+      "SELECT latest, merged FROM head WHERE log = ? AND id = ? AND coalesce(created_at_ns = ?, 1)",
+    ),
+    insertName: prepare("INSERT INTO context (id, log) VALUES (?, ?) ON CONFLICT (id) DO NOTHING"),
+    rename: prepare("UPDATE context SET log = ? WHERE id = ?"),
+    deleteName: prepare("DELETE FROM context WHERE id = ?"),
+    // It is in neither index until its first merge.
+    insertEmpty: prepare(`INSERT INTO head (${columns}) VALUES (?, ?, 0, 0, 0, 0, ?, 1, 0, ?)`),
+    insertHead: prepare(`INSERT INTO head (${columns}) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 1, ?)`),
+    update: prepare(
+      "UPDATE head SET latest = ?, lamport = ?, appended_at_ns = ?, bytes = ?, created_at_ns = ? WHERE log = ?",
+    ),
+    reset: prepare("UPDATE head SET logged = 0, has_blocks = 1, frontier = NULL WHERE log = ?"),
+    forgetFrontier: prepare("UPDATE head SET frontier = NULL WHERE log = ?"),
+    deleteHead: prepare("DELETE FROM head WHERE log = ?"),
+  };
+}

@@ -1,0 +1,109 @@
+/**
+ * Appends blocks to `heap`, and writes the digest of each commit.
+ *
+ * @module
+ */
+
+import type { Database, Statement } from "bun:sqlite";
+import { seal } from "../checksum.ts";
+import { type Block, lastOf } from "../entries/frame.ts";
+import { idSeedOf } from "../entries/stored-block.ts";
+import { DigestBuilder, type HeadValues } from "./digest.ts";
+import { Compressor } from "./heap-rows.ts";
+import type { Tail, TailSize } from "./tail.ts";
+
+/** Works within the caller's transaction, whose end must be told. Throws what SQLite throws. */
+export class HeapWriter {
+  readonly #tail: Tail;
+  readonly #seed: number;
+  readonly #sql: ReturnType<typeof prepareAll>;
+  readonly #digest = new DigestBuilder();
+  readonly #compressor = new Compressor();
+  /** Positions that the digest under way has taken. */
+  #taken = 0;
+  /** Set while the tail has a digest that is not committed. */
+  #before: TailSize | undefined;
+
+  constructor(db: Database, tail: Tail) {
+    this.#tail = tail;
+    this.#seed = idSeedOf(db);
+    this.#sql = prepareAll(db);
+  }
+
+  /** Takes the blocks that one commit appends to a log, and the head after them. */
+  append(run: readonly Block[], head: HeadValues): void {
+    for (const block of run) {
+      const { log, count, key, frame, hashes, wires } = block;
+      const position = this.#nextPosition();
+      const last = lastOf(block);
+      const compressed = this.#compressor.compress(wires);
+      seal(frame, last);
+      this.#sql.insertBlock.run(
+        position,
+        log,
+        last,
+        count,
+        head.lamport,
+        head.appendedAtNs,
+        head.bytes,
+        compressed === undefined ? null : wires.length,
+        key,
+        frame,
+        hashes,
+        compressed ?? wires,
+      );
+      this.#digest.addBlock(block, position, head, this.#seed);
+    }
+  }
+
+  /** Notes that the log of logs has a leaf of this size. */
+  mark(log: number, size: number): void {
+    this.#digest.addMark(log, this.#nextPosition(), size);
+  }
+
+  /** Writes the digest of the blocks and marks so far. The rest of the transaction sees them. */
+  writeDigest(): void {
+    if (this.#taken === 0) return;
+    const tail = this.#tail;
+    const position = tail.end + this.#taken;
+    this.#sql.insertDigest.run(position, this.#digest.finish(tail.end, position));
+    this.#before ??= tail.size;
+    tail.add(position, this.#digest.records);
+    this.#clear();
+  }
+
+  committed(): void {
+    this.#before = undefined;
+  }
+
+  rolledBack(): void {
+    if (this.#before !== undefined) this.#tail.cutBack(this.#before);
+    this.#before = undefined;
+    this.#clear();
+  }
+
+  finalize(): void {
+    for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  #nextPosition(): number {
+    this.#taken += 1;
+    return this.#tail.end + this.#taken;
+  }
+
+  #clear(): void {
+    this.#taken = 0;
+    this.#digest.clear();
+  }
+}
+
+function prepareAll(db: Database) {
+  const prepare = (sql: string): Statement => db.prepare(sql).safeIntegers(false);
+  return {
+    insertBlock: prepare(
+      `INSERT INTO heap (position, log, last, count, lamport, appended_at_ns, bytes, plain_bytes, key, frame, hashes, wires)
+       VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+    ),
+    insertDigest: prepare("INSERT INTO digest (position, records) VALUES (?, ?)"),
+  };
+}

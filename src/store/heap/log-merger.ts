@@ -1,0 +1,214 @@
+/**
+ * Merges the records of logs from the tail into `head`, `stretch`, `finder` and `subtree`. A merge changes nothing that a reader sees.
+ *
+ * @module
+ */
+
+import type { Database, Statement } from "bun:sqlite";
+import { type Frontier, hashBytes } from "../../core/hasher.ts";
+import { loadMerkleCoreSync, type MerkleCore } from "../../hash/merkle-core.ts";
+import { emptyFrontier, oneBits } from "../../proofs/merkle/frontier.ts";
+import { growTrees } from "../../proofs/merkle/grow-trees.ts";
+import { sealed, unsealed } from "../checksum.ts";
+import { EntryReader } from "../entries/entry-reader.ts";
+import { stretchEntries } from "../entries/frame.ts";
+import { FactsReader, subtreeLeaves, subtreeLevelMax } from "../facts.ts";
+import { DamageError } from "../sqlite-failure.ts";
+import type { HeapView } from "./heap-view.ts";
+import { firstAfter, openSpan } from "./log-pointers.ts";
+import { placeOf, pointerBytes, sealPointers } from "./pointers.ts";
+import { FinderRows, type StretchWriter } from "./stretch-writer.ts";
+
+/** The unmerged blocks of a log. */
+export interface Unmerged {
+  readonly log: number;
+  /** `latest` and `merged` of its row. */
+  readonly stored: number;
+  readonly merged: number;
+  readonly sealedPointers: Uint8Array | null;
+  readonly sealedFrontier: Uint8Array | null;
+  readonly records: readonly number[];
+}
+
+/** Pointers from sequence `first` on: those that go to `stretch`, and those that stay in the row of `head`. */
+interface SplitPointers {
+  readonly first: number;
+  readonly full: Uint8Array;
+  readonly open: Uint8Array;
+}
+
+let core: MerkleCore | undefined;
+
+/** Returns how many tree nodes the merges of this thread have hashed in the Merkle core. */
+export function nodesMerged(): number {
+  return core?.nodesHashed() ?? 0;
+}
+
+/** Returns the frontier in a row of `head`; undefined if it has none, or a damaged one. */
+export function storedFrontier(log: number, size: number, value: unknown): Frontier | undefined {
+  if (size === 0) return emptyFrontier;
+  const subtrees = unsealed(value, placeOf(log, size));
+  return subtrees?.length === hashBytes * oneBits(size) ? { size, subtrees } : undefined;
+}
+
+/** Works within the caller's transaction. Throws what SQLite throws, and DamageError. */
+export class LogMerger {
+  readonly #heap: HeapView;
+  readonly #stretches: StretchWriter;
+  readonly #entries: EntryReader;
+  readonly #facts: FactsReader;
+  readonly #sql: ReturnType<typeof prepareAll>;
+
+  constructor(db: Database, heap: HeapView, stretches: StretchWriter) {
+    this.#heap = heap;
+    this.#stretches = stretches;
+    this.#entries = new EntryReader(db, heap);
+    this.#facts = new FactsReader(db);
+    this.#sql = prepareAll(db);
+  }
+
+  /** Returns the blocks up to position `through`, of about `entriesMax` entries; undefined if no head names the log. */
+  unmerged(log: number, through = Infinity, entriesMax = Infinity): Unmerged | undefined {
+    const [row] = this.#sql.row.values(log) as [number, number, Uint8Array | null, Uint8Array | null][];
+    if (row === undefined) return undefined;
+    const [stored, merged, sealedPointers, sealedFrontier] = row;
+    const { tail } = this.#heap;
+    const blocks = tail.blocksOf(log);
+    const from = firstAfter(tail, blocks, merged);
+    const to = Math.min(
+      firstAfter(tail, blocks, through),
+      firstAfter(tail, blocks, merged, stored + entriesMax) + 1,
+    );
+    return { log, stored, merged, sealedPointers, sealedFrontier, records: blocks.slice(from, to) };
+  }
+
+  /** Returns the rows of `finder` that a merge of these blocks needs. */
+  finderRows(unmerged: Unmerged): FinderRows {
+    const { first, full } = this.#split(unmerged);
+    return new FinderRows(first, full);
+  }
+
+  /** With `isListed`, `finder` has the rows of these blocks already. */
+  merge(logs: readonly Unmerged[], isListed = false): void {
+    const { tail } = this.#heap;
+    const grown = logs.filter(({ records }) => records.length > 0);
+    const frontiers = this.#growTrees(grown);
+    for (const one of grown) {
+      const { log, merged, records } = one;
+      const { first, full, open } = this.#split(one);
+      if (full.length > 0) this.#store(log, first, full, isListed);
+      const newest = records[records.length - 1] as number;
+      const latest = tail.lastOf(newest);
+      const { lamport, appendedAtNs, bytes } = tail.headOf(newest);
+      const frontier = frontiers.get(log);
+      this.#sql.putHead.run(
+        latest,
+        lamport,
+        appendedAtNs,
+        bytes,
+        newest === tail.newestOf(log, merged) && tail.markedSize(log, merged) === latest ? 1 : 0,
+        tail.positionOf(newest),
+        frontier === undefined ? null : sealed(frontier.subtrees, placeOf(log, latest)),
+        open.length === 0 ? null : sealPointers(open, log, latest),
+        log,
+      );
+    }
+    for (const { log, stored, merged, records } of logs) {
+      const isMarked = tail.newestOf(log, merged) === undefined && tail.markedSize(log, merged) === stored;
+      if (records.length === 0 && isMarked) this.#sql.setLogged.run(log);
+    }
+  }
+
+  /** Moves all pointers of a log to `stretch`, so that its head and its blocks can be changed in the tables alone. */
+  settle(log: number): void {
+    const unmerged = this.unmerged(log);
+    if (unmerged === undefined) return;
+    this.merge([unmerged]);
+    const { bytes, first, count } = openSpan(this.unmerged(log) as Unmerged);
+    if (count > 0) this.#store(log, first, bytes, false);
+    this.#sql.settle.run(this.#heap.tail.end, log);
+  }
+
+  /** As `settle`, for a log whose row is about to be deleted. Leaves `finder` alone, so that damage there does not keep the log. */
+  retire(log: number): void {
+    const unmerged = this.unmerged(log);
+    if (unmerged === undefined) return;
+    const { bytes, first } = openSpan(unmerged);
+    this.#stretches.append(log, first, this.#heap.tail.pointersOf(unmerged.records, bytes));
+  }
+
+  finalize(): void {
+    this.#entries.finalize();
+    this.#facts.finalize();
+    for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  #split(unmerged: Unmerged): SplitPointers {
+    const { bytes, first } = openSpan(unmerged);
+    const pointers = this.#heap.tail.pointersOf(unmerged.records, bytes);
+    const latest = first - 1 + pointers.length / pointerBytes;
+    const fullBytes = Math.max(0, pointers.length - pointerBytes * (latest % stretchEntries));
+    return { first, full: pointers.subarray(0, fullBytes), open: pointers.subarray(fullBytes) };
+  }
+
+  #store(log: number, first: number, pointers: Uint8Array, isListed: boolean): void {
+    this.#stretches.append(log, first, pointers);
+    if (!isListed) this.#stretches.list(log, new FinderRows(first, pointers));
+  }
+
+  /** Writes the subtrees that the blocks complete, and returns the new frontier of each log whose old one is known. */
+  #growTrees(logs: readonly Unmerged[]): Map<number, Frontier | undefined> {
+    const trees = logs.flatMap(({ log, stored, sealedFrontier, records }) => {
+      const frontier = storedFrontier(log, stored, sealedFrontier) ?? this.#computeFrontier(log, stored);
+      return frontier === undefined ? [] : { log, frontier, leaves: this.#heap.tail.hashesOf(records) };
+    });
+    const frontiers = growTrees(trees, (core ??= loadMerkleCoreSync()), (tree, level, first, roots) => {
+      for (let at = 0; at < roots.length; at += hashBytes) {
+        const root = roots.subarray(at, at + hashBytes);
+        this.#sql.putSubtree.run(trees[tree]?.log, level / 8, first + at / hashBytes, root);
+      }
+    });
+    return new Map(trees.map(({ log }, tree) => [log, frontiers[tree]]));
+  }
+
+  /** Returns undefined if a subtree or a hash is missing; proofs then compute and write what they need. */
+  #computeFrontier(log: number, size: number): Frontier | undefined {
+    const parts: Uint8Array[] = [];
+    for (let level = subtreeLevelMax; level >= 0; level -= 1) {
+      const nodes = Math.floor(size / subtreeLeaves(level));
+      const count = nodes % subtreeLeaves(1);
+      if (count === 0) continue;
+      const hashes =
+        level === 0
+          ? this.#contentHashes(log, nodes - count + 1, count)
+          : this.#facts.subtreeRoots(log, level, nodes - count, count);
+      if (hashes?.length !== hashBytes * count) return undefined;
+      parts.push((core ??= loadMerkleCoreSync()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
+    }
+    return { size, subtrees: Bun.concatArrayBuffers(parts, Infinity, true) };
+  }
+
+  /** Damage that SQLite itself finds ends the transaction, so it is not caught. */
+  #contentHashes(log: number, first: number, count: number): Uint8Array | undefined {
+    try {
+      return this.#entries.contentHashes(log, first, count);
+    } catch (error) {
+      if (error instanceof DamageError) return undefined;
+      throw error;
+    }
+  }
+}
+
+function prepareAll(db: Database) {
+  const prepare = (sql: string): Statement => db.prepare(sql).safeIntegers(false);
+  return {
+    row: prepare("SELECT latest, merged, pointers, frontier FROM head WHERE log = ?"),
+    putHead: prepare(
+      `UPDATE head SET latest = ?, lamport = ?, appended_at_ns = ?, bytes = ?, logged = ?, merged = ?, frontier = ?, pointers = ?
+       WHERE log = ?`,
+    ),
+    setLogged: prepare("UPDATE head SET logged = 1 WHERE log = ? AND logged = 0"),
+    settle: prepare("UPDATE head SET pointers = NULL, merged = ? WHERE log = ?"),
+    putSubtree: prepare("INSERT OR REPLACE INTO subtree (log, level, position, root) VALUES (?, ?, ?, ?)"),
+  };
+}

@@ -1,0 +1,296 @@
+/**
+ * When and in which steps the tail is merged. A pass takes the logs in their order, so that it writes each page once. Commits pay for its
+ * steps, which therefore cannot fall behind. Each step is a transaction of its own, without a sync: its loss would change nothing.
+ *
+ * @module
+ */
+
+import type { Database, Statement } from "bun:sqlite";
+import { queryOnce, sqliteCode } from "../sqlite-failure.ts";
+import type { Steps } from "../wipe/step-queue.ts";
+import { DigestBuilder } from "./digest.ts";
+import type { HeapView } from "./heap-view.ts";
+import type { LogMerger, Unmerged } from "./log-merger.ts";
+import type { StretchWriter } from "./stretch-writer.ts";
+
+/** Entries of the tail at which a pass begins. */
+export const tailEntriesDefault = 65_536;
+
+/** Each takes a few milliseconds. */
+const perStep = { logs: 192, entries: 4096, finderRows: 2048, digestBytes: 512 * 1024 } as const;
+/** Each committed entry pays for merging this many, and for moving this many rows of `finder`. */
+const pace = { entries: 2, finderRows: 4 } as const;
+/** Level 0 of a log is moved when the log has grown by this factor, if it has so many entries for each one that a pass adds. */
+const promotion = { growth: 9 / 8, entriesPerAdded: 32, entriesMin: 2048 } as const;
+
+interface MergeParts {
+  readonly heap: HeapView;
+  readonly merger: LogMerger;
+  readonly stretches: StretchWriter;
+  readonly tailEntries: number;
+  /** Learns of damage that keeps a log from being merged. */
+  readonly onDamage: (error: unknown) => void;
+}
+
+/** Yields the entries that each step has merged. */
+type Pass = Generator<number, void>;
+
+/** Methods throw what SQLite throws. Call them between transactions. */
+export class MergePasses {
+  readonly #db: Database;
+  readonly #parts: MergeParts;
+  readonly #sql: ReturnType<typeof prepareAll>;
+  readonly #synchronous: number;
+  #pass: Pass | undefined;
+  /** The end of the tail when the last complete pass began, or the digest that it wrote itself. */
+  #mergedThrough = -1;
+  /** Logs that the last pass could not merge, and the entries that it kept for them. */
+  #stuck = new Set<number>();
+  #carriedEntries = 0;
+  /** Logs whose level 0 is being moved, with the next hash. */
+  readonly #promotions = new Map<number, number>();
+  readonly #credit = { entries: 0, finderRows: 0 };
+
+  constructor(db: Database, parts: MergeParts) {
+    this.#db = db;
+    this.#parts = parts;
+    this.#sql = prepareAll(db);
+    this.#synchronous = Number(queryOnce(db, "PRAGMA synchronous")[0]?.[0]);
+  }
+
+  /** Appends to such a log must not make the tail longer. */
+  isStuck(log: number): boolean {
+    return this.#stuck.has(log);
+  }
+
+  /** Takes the entries and marks of a commit. */
+  committed(entries: number): void {
+    const { heap, tailEntries } = this.#parts;
+    if (heap.tail.entries >= tailEntries + this.#carriedEntries) this.#pass ??= this.#run();
+    if (this.#pass !== undefined) this.#credit.entries += pace.entries * entries;
+    if (this.#promotions.size > 0) this.#credit.finderRows += pace.finderRows * entries;
+  }
+
+  /** Runs the steps that commits have paid for. Returns whether there were any. */
+  runDue(): boolean {
+    const credit = this.#credit;
+    let hasRun = false;
+    for (; this.#pass !== undefined && credit.entries > 0; hasRun = true) this.#stepPass();
+    for (; this.#promotions.size > 0 && credit.finderRows > 0; hasRun = true) this.#stepPromotion();
+    return hasRun;
+  }
+
+  /** Runs one step towards an empty tail; false if none was left. */
+  step(): boolean {
+    if (this.#pass !== undefined || this.#parts.heap.tail.end > this.#mergedThrough) this.#stepPass();
+    else if (this.#promotions.size > 0) this.#stepPromotion();
+    else return false;
+    return true;
+  }
+
+  /** Ends when the file has no digest up to a position. */
+  *mergeThrough(position: number): Steps<void> {
+    while (this.#mergedThrough < position) {
+      this.#stepPass();
+      yield;
+    }
+  }
+
+  /** The next pass begins even if nothing is committed until then. */
+  retry(log: number): void {
+    if (this.#stuck.delete(log)) this.#mergedThrough = -1;
+  }
+
+  finalize(): void {
+    for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  /** After a failure the next pass begins anew. */
+  #stepPass(): void {
+    const pass = this.#pass ?? this.#run();
+    const credit = this.#credit.entries;
+    this.#pass = undefined;
+    this.#credit.entries = 0;
+    const { done, value } = pass.next();
+    if (done === true) return;
+    this.#pass = pass;
+    this.#credit.entries = Math.max(-perStep.entries, credit - value);
+  }
+
+  #stepPromotion(): void {
+    const [log, from] = this.#promotions.entries().next().value as [number, number];
+    this.#promotions.delete(log);
+    let next: number | undefined;
+    this.#unlessDamaged(() => (next = this.#parts.stretches.promote(log, from, perStep.finderRows)));
+    if (next !== undefined) this.#promotions.set(log, next);
+    // A short log has fewer rows than a step takes.
+    const rows = next === undefined ? perStep.finderRows / 8 : perStep.finderRows;
+    this.#credit.finderRows =
+      this.#promotions.size === 0 ? 0 : Math.max(-rows, this.#credit.finderRows - rows);
+  }
+
+  *#run(): Pass {
+    const { tail } = this.#parts.heap;
+    const through = tail.end;
+    const stuck = new Set<number>();
+    let batch: number[] = [];
+    let entries = 0;
+    for (const log of tail.sortedLogs()) {
+      const own = Math.max(1, tail.entriesOf(tail.blocksOf(log)));
+      if (own > perStep.entries) yield* this.#stuckIfDamaged(this.#mergeBusy(log, through), log, stuck);
+      else {
+        batch.push(log);
+        entries += own;
+      }
+      if (batch.length < perStep.logs && entries < perStep.entries) continue;
+      this.#mergeBatch(batch, stuck);
+      yield entries;
+      [batch, entries] = [[], 0];
+    }
+    if (batch.length > 0) this.#mergeBatch(batch, stuck);
+    const ownEnd = this.#finish(through, stuck);
+    // Digests on damaged pages stay, and are not read again.
+    for (let more = true; more;) {
+      more = false;
+      this.#unlessDamaged(() => (more = this.#deleteDigests(through)));
+      if (more) yield perStep.logs;
+    }
+    this.#mergedThrough = ownEnd;
+  }
+
+  /** Damage that one log meets does not keep the others. */
+  #mergeBatch(logs: readonly number[], stuck: Set<number>): void {
+    const { merger } = this.#parts;
+    const isMerged = this.#unlessDamaged(() => {
+      const unmerged = logs.flatMap((log) => merger.unmerged(log) ?? []);
+      merger.merge(unmerged);
+      for (const one of unmerged) this.#notePromotion(one);
+    });
+    if (isMerged) return;
+    if (logs.length === 1) stuck.add(logs[0] as number);
+    else for (const log of logs) this.#mergeBatch([log], stuck);
+  }
+
+  /** Lists all hashes first, in the order of `finder`, so that its pages are written once and not by each step. */
+  *#mergeBusy(log: number, through: number): Pass {
+    const { heap, merger, stretches } = this.#parts;
+    const all = merger.unmerged(log, through);
+    if (all === undefined) return;
+    const rows = merger.finderRows(all);
+    const entries = heap.tail.entriesOf(all.records);
+    for (let start = 0; start < rows.length; start += perStep.finderRows) {
+      // An erasure has settled the log meanwhile, and its hashes must not come back.
+      if (heap.pointers.stateOf(log)?.merged !== all.merged) break;
+      const end = Math.min(rows.length, start + perStep.finderRows);
+      this.#transact(() => stretches.list(log, rows, start, end));
+      yield (entries * (end - start)) / rows.length / 2;
+    }
+    for (;;) {
+      const some = merger.unmerged(log, through, perStep.entries);
+      if (some === undefined) return;
+      this.#transact(() => merger.merge([some], true));
+      if (some.records.length === 0) return this.#notePromotion(all);
+      yield perStep.entries / 2;
+    }
+  }
+
+  *#stuckIfDamaged(steps: Pass, log: number, stuck: Set<number>): Pass {
+    try {
+      yield* steps;
+    } catch (error) {
+      this.#requireDamage(error);
+      stuck.add(log);
+    }
+  }
+
+  #notePromotion({ log, stored, records }: Unmerged): void {
+    const added = this.#parts.heap.tail.entriesOf(records);
+    if (stored < Math.max(promotion.entriesMin, promotion.entriesPerAdded * added)) return;
+    const era = (size: number): number => Math.floor(Math.log(size) / Math.log(promotion.growth));
+    if (era(stored + added) > era(stored) && !this.#promotions.has(log))
+      this.#promotions.set(log, -(2 ** 31));
+  }
+
+  /** Gives up the digests through a position; the blocks of stuck logs go to a new one. Returns the position up to which nothing is new. */
+  #finish(through: number, stuck: Set<number>): number {
+    const { tail } = this.#parts.heap;
+    const carried = new DigestBuilder();
+    let entries = 0;
+    for (const log of stuck) {
+      for (const record of tail.blocksOf(log)) carried.addRecord(tail.bytesOf(record));
+      entries += tail.entriesOf(tail.blocksOf(log));
+    }
+    const { end } = tail;
+    if (tail.size.digests > 0) {
+      this.#transact(() => {
+        if (entries > 0) this.#sql.insertDigest.run(end + 1, carried.finish(end, end + 1));
+        this.#sql.setMerged.run(through);
+      });
+    }
+    if (entries > 0) tail.add(end + 1, carried.records);
+    tail.drop(through);
+    this.#stuck = stuck;
+    this.#carriedEntries = entries;
+    return end === through ? tail.end : through;
+  }
+
+  /** Returns true while more are left. */
+  #deleteDigests(through: number): boolean {
+    let bytes = 0;
+    let last = 0;
+    for (const row of this.#sql.digestSizes.iterate(through) as Iterable<{
+      position: number;
+      size: number;
+    }>) {
+      last = row.position;
+      bytes += row.size;
+      if (bytes >= perStep.digestBytes) break;
+    }
+    if (last > 0) this.#sql.deleteDigests.run(last);
+    return bytes >= perStep.digestBytes;
+  }
+
+  /** Runs `work` in a transaction; false if that has met damage. */
+  #unlessDamaged(work: () => unknown): boolean {
+    try {
+      this.#transact(work);
+      return true;
+    } catch (error) {
+      this.#requireDamage(error);
+      return false;
+    }
+  }
+
+  #requireDamage(error: unknown): void {
+    if (!sqliteCode(error).startsWith("SQLITE_CORRUPT")) throw error;
+    this.#parts.onDamage(error);
+  }
+
+  #transact(work: () => unknown): void {
+    const db = this.#db;
+    // NORMAL is 1: the next sync of the write-ahead log covers this transaction too.
+    db.run(`PRAGMA synchronous = ${Math.min(1, this.#synchronous)}`);
+    try {
+      this.#sql.begin.run();
+      work();
+      this.#sql.commit.run();
+    } finally {
+      if (db.inTransaction) db.run("ROLLBACK");
+      db.run(`PRAGMA synchronous = ${this.#synchronous}`);
+    }
+  }
+}
+
+function prepareAll(db: Database) {
+  const prepare = (sql: string): Statement => db.prepare(sql).safeIntegers(false);
+  return {
+    begin: prepare("BEGIN IMMEDIATE"),
+    commit: prepare("COMMIT"),
+    insertDigest: prepare("INSERT INTO digest (position, records) VALUES (?, ?)"),
+    setMerged: prepare("UPDATE totals SET merged = ?1, merged_2 = ?1, merged_3 = ?1"),
+    digestSizes: prepare(
+      "SELECT position, length(records) AS size FROM digest WHERE position <= ? ORDER BY position",
+    ),
+    deleteDigests: prepare("DELETE FROM digest WHERE position <= ?"),
+  };
+}

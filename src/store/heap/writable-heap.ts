@@ -1,0 +1,83 @@
+import type { Database } from "bun:sqlite";
+import type { Steps } from "../wipe/step-queue.ts";
+import { HeapRemover } from "./heap-remover.ts";
+import { HeapView } from "./heap-view.ts";
+import { HeapWriter } from "./heap-writer.ts";
+import { LogMerger } from "./log-merger.ts";
+import { MergePasses } from "./merge-passes.ts";
+import { repairPointers } from "./pointer-repair.ts";
+import { type DamagedPointer, damagedPointerOf, stretchNumber } from "./pointers.ts";
+import { StretchWriter } from "./stretch-writer.ts";
+
+/** Further damage is met again, and repaired then. */
+const waitingRepairsMax = 1024;
+
+/** The heap on the writer's connection. Methods throw what SQLite throws, and DamageError. */
+export class WritableHeap {
+  readonly view: HeapView;
+  readonly writer: HeapWriter;
+  readonly merger: LogMerger;
+  readonly remover: HeapRemover;
+  readonly passes: MergePasses;
+  readonly #db: Database;
+  readonly #stretches: StretchWriter;
+  /** By log and stretch. */
+  readonly #repairs = new Map<string, { readonly log: number; readonly steps: Steps<void> }>();
+
+  constructor(db: Database, tailEntries: number) {
+    this.#db = db;
+    const heap = (this.view = new HeapView(db));
+    try {
+      heap.catchUp();
+    } catch (error) {
+      heap.finalize();
+      throw error;
+    }
+    const stretches = (this.#stretches = new StretchWriter(db, heap.pointers));
+    const merger = (this.merger = new LogMerger(db, heap, stretches));
+    this.writer = new HeapWriter(db, heap.tail);
+    this.remover = new HeapRemover(db, heap, merger, stretches);
+    const onDamage = (error: unknown): void => this.noteFailure(error);
+    this.passes = new MergePasses(db, { heap, merger, stretches, tailEntries, onDamage });
+  }
+
+  get needsRepair(): boolean {
+    return this.#repairs.size > 0;
+  }
+
+  /** Plans a repair if the cause of a failure is a damaged pointer. */
+  noteFailure(error: unknown): void {
+    const pointer = damagedPointerOf(error);
+    if (pointer !== undefined) this.planRepair(pointer);
+  }
+
+  planRepair(pointer: DamagedPointer): void {
+    const key = `${pointer.log} ${stretchNumber(pointer.sequence)}`;
+    if (this.#repairs.has(key) || this.#repairs.size >= waitingRepairsMax) return;
+    this.#repairs.set(key, {
+      log: pointer.log,
+      steps: repairPointers(this.#db, this.view, this.#stretches, pointer),
+    });
+  }
+
+  /** Runs one step of a repair, or else of a merge; false if none was left. Call it between transactions. */
+  step(): boolean {
+    const [repair] = this.#repairs;
+    if (repair === undefined) return this.passes.step();
+    const [key, { log, steps }] = repair;
+    if (steps.next().done !== true) return true;
+    this.#repairs.delete(key);
+    this.passes.retry(log);
+    return true;
+  }
+
+  /** Ends when no digest has a hash of the key or id of an entry that was taken out before. */
+  forgetRemoved(): Steps<void> {
+    return this.passes.mergeThrough(this.remover.removedThrough);
+  }
+
+  finalize(): void {
+    for (const part of [this.view, this.#stretches, this.merger, this.writer, this.remover, this.passes])
+      part.finalize();
+  }
+}
