@@ -28,7 +28,7 @@ const wrongHash =
 test.each([
   {
     what: "a head that went back",
-    sql: "UPDATE context SET latest = 1 WHERE id = CAST('a' AS BLOB)",
+    sql: "UPDATE head SET latest = 1 WHERE id = CAST('a' AS BLOB)",
     says: /context "a" .* 3 entries, and it has 1/,
   },
   {

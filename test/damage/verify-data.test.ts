@@ -74,14 +74,14 @@ describe("verifyData()", () => {
     ["a node of a tree", "UPDATE subtree SET root = zeroblob(32)", ["long 0"]],
     [
       "the bytes of a head",
-      "UPDATE context SET bytes = bytes + 1 WHERE id = CAST('long' AS BLOB)",
+      "UPDATE head SET bytes = bytes + 1 WHERE id = CAST('long' AS BLOB)",
       // The totals follow the head of the context that was written last.
       ["long 0"],
     ],
-    ["the clock of a head", "UPDATE context SET lamport = 0 WHERE id = CAST('long' AS BLOB)", ["long 0"]],
+    ["the clock of a head", "UPDATE head SET lamport = 0 WHERE id = CAST('long' AS BLOB)", ["long 0"]],
     [
       "the size of a head",
-      "UPDATE context SET latest = 299 WHERE id = CAST('long' AS BLOB)",
+      "UPDATE head SET latest = 299 WHERE id = CAST('long' AS BLOB)",
       ["long 0", "node 1"],
     ],
     [

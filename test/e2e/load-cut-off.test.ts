@@ -15,6 +15,7 @@ import { answerOf } from "../support/interop-client.ts";
 import { snapshotOfEntries } from "../support/ledger-snapshot.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
+import { blocksTable } from "../store/entry-table.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
@@ -176,7 +177,7 @@ async function totalsOf(server: ServerProcess): Promise<{ contexts: string[]; en
 
 /** Counts the rows of entries in the file, also of those that no client can see. */
 function rowsOf(data: string): number {
-  return numberOf(data, "SELECT total(count) FROM block WHERE key = CAST('k' AS BLOB)");
+  return numberOf(data, `SELECT total(count) FROM ${blocksTable} WHERE key = CAST('k' AS BLOB)`);
 }
 
 /** Pages of the file, those that are free and those in the write-ahead log included. */

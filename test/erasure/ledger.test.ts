@@ -24,6 +24,7 @@ import {
 } from "../support/ledger-world.ts";
 import { until } from "../support/until.ts";
 import { damageOf, erase, never, request, shape, worldOf } from "./erasing.ts";
+import { blocksTable } from "../store/entry-table.ts";
 
 const log = { kind: "context", contextId: "c" } as const;
 const unrecorded = {
@@ -370,7 +371,7 @@ describe("a snapshot", () => {
     await appendMany(source, "c", 4100);
     const snapshot = await snapshotOf(source, "c");
     const rows = async (): Promise<number> =>
-      Number((await store.query("count", "SELECT total(count) FROM block"))[0]?.[0]);
+      Number((await store.query("count", `SELECT total(count) FROM ${blocksTable}`))[0]?.[0]);
     async function* paused(): AsyncGenerator<Uint8Array> {
       yield snapshot.subarray(0, -1);
       await until("rows are staged", async () => (await rows()) > 1);

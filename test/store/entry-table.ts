@@ -5,16 +5,23 @@
  */
 
 import type { Database } from "bun:sqlite";
-import { BlockWriter } from "../../src/store/entries/block-writer.ts";
+import { BlockWriter, type Change } from "../../src/store/entries/block-writer.ts";
 import { type BlockRow, rowsOf, toBlock } from "../../src/store/entries/stored-block.ts";
+import { heapColumns, type HeapRow, plainWires } from "../../src/store/heap/heap-rows.ts";
+import { tailEntriesDefault } from "../../src/store/heap/merge-passes.ts";
+import { WritableHeap } from "../../src/store/heap/writable-heap.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
 
-/** While `work` runs, `entry` is a table with a row for each entry of a block. Updates and deletions then go into the blocks. */
+/**
+ * While `work` runs, `entry` is a table with a row for each entry of a block, and `head` has every head. Updates and deletions of
+ * entries then go into the blocks.
+ */
 export function withEntryTable(db: Database, work: () => unknown): void {
   db.run("BEGIN IMMEDIATE; CREATE TEMP TABLE entry AS SELECT * FROM main.entry LIMIT 0");
-  using blocks = db.prepare("SELECT * FROM block").safeIntegers(false);
+  const heap = new WritableHeap(db, tailEntriesDefault);
+  heap.merger.merge([...heap.view.tail.sortedLogs()].flatMap((log) => heap.merger.unmerged(log) ?? []));
   using insert = db.prepare("INSERT INTO temp.entry VALUES (?, ?, CAST(? AS BLOB), CAST(? AS BLOB), ?, ?)");
-  for (const block of blocks.all() as (BlockRow & { log: number })[]) {
+  for (const block of allBlocks(db)) {
     for (const { log, sequence, findableId = null, key, contentHash, wire } of rowsOf(
       toBlock(block.log, block),
     ))
@@ -29,12 +36,23 @@ export function withEntryTable(db: Database, work: () => unknown): void {
   ) as [unknown, unknown, string | null, string | null, Uint8Array, Uint8Array][];
   const writer = new BlockWriter(db);
   for (const [log, sequence, id, key, contentHash, wire] of changed) {
-    writer.rewrite(
-      { log: Number(log), after: Number(sequence) - 1, through: Number(sequence) },
-      (row) => (key === null ? undefined : { ...row, findableId: id ?? undefined, key, contentHash, wire }),
-      "throw",
-    );
+    const range = { log: Number(log), after: Number(sequence) - 1, through: Number(sequence) };
+    const change: Change = (row) =>
+      key === null ? undefined : { ...row, findableId: id ?? undefined, key, contentHash, wire };
+    writer.rewrite(range, change, "throw");
+    heap.remover.remove(range, (block) => writer.adopt(block, range, change, "throw"));
   }
   writer.finalize();
+  heap.finalize();
   db.run("DROP TABLE temp.entry; DROP TABLE original; COMMIT");
+}
+
+/** A table of `log`, `count` and `key` for SQL, with the blocks of `block` and `heap`. */
+export const blocksTable = "(SELECT log, count, key FROM block UNION ALL SELECT log, count, key FROM heap)";
+
+function allBlocks(db: Database): (BlockRow & { readonly log: number })[] {
+  using blocks = db.prepare("SELECT * FROM block").safeIntegers(false);
+  using heap = db.prepare(`SELECT ${heapColumns} FROM heap`).safeIntegers(false);
+  const appended = (heap.all() as HeapRow[]).map((row) => ({ ...row, wires: plainWires(row) }));
+  return [...(blocks.all() as HeapRow[]), ...appended];
 }

@@ -19,6 +19,7 @@ import { sharedWorld } from "../support/shared-world.ts";
 import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import { blocksTable } from "../../store/entry-table.ts";
 
 describe("a ledger file", () => {
   test("keeps replicas, archives and forks when it is closed and opened", async () => {
@@ -112,7 +113,7 @@ describe("CommitWriter", () => {
     expect(open.db.query(staged).values()).toEqual([[`${log},${archive}`]]);
     for (const each of [log, archive]) expect(open.writer.discard(each, 0)).toBe(false);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
-    expect(open.number("SELECT total(count) FROM block")).toBe(0);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(0);
   });
 
   test("discards after a restart what was dropped or settled before, and keeps archives", () => {
@@ -134,7 +135,9 @@ describe("CommitWriter", () => {
     let steps = 1;
     while (open.writer.discardOrphans()) steps += 1;
     expect(steps).toBe(4);
-    const counts = open.db.query("SELECT log, total(count) FROM block GROUP BY log ORDER BY log").values();
+    const counts = open.db
+      .query(`SELECT log, total(count) FROM ${blocksTable} GROUP BY log ORDER BY log`)
+      .values();
     expect(counts.map((row) => row.map(Number))).toEqual([
       [kept, 100],
       [again, 7],
@@ -160,9 +163,9 @@ describe("CommitWriter", () => {
       }),
     );
     while (open.writer.discardOrphans());
-    expect(open.number(`SELECT total(count) FROM block WHERE log = ${log}`)).toBe(7);
-    expect(open.number(`SELECT total(count) FROM block WHERE log = ${archive}`)).toBe(2);
-    expect(open.number("SELECT total(count) FROM block WHERE key = CAST('stale' AS BLOB)")).toBe(0);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable} WHERE log = ${log}`)).toBe(7);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable} WHERE log = ${archive}`)).toBe(2);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable} WHERE key = CAST('stale' AS BLOB)`)).toBe(0);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
   });
 });
