@@ -80,10 +80,11 @@ export async function fill(
   contextId: string,
   count: number,
   keys: readonly string[] = ["facts"],
+  batchSize = 1000,
 ): Promise<Appended[]> {
   const entries: Appended[] = [];
-  for (let start = 0; start < count; start += 1000) {
-    const batch = Array.from({ length: Math.min(1000, count - start) }, (_, i) =>
+  for (let start = 0; start < count; start += batchSize) {
+    const batch = Array.from({ length: Math.min(batchSize, count - start) }, (_, i) =>
       checkAppend(
         input({
           key: keys[(start + i) % keys.length] ?? "",

@@ -18,8 +18,9 @@ async function withSpoiled(
   using directory = temporaryDirectory();
   const before = await openSqliteStore({ directory: directory.path, workerUrl });
   const world = damageWorld(before);
-  await fill(world, "c", count, ["a", "b"]);
-  await fill(world, "healthy", count);
+  // Blocks this small are not compressed, so that their payloads can be found in the file.
+  await fill(world, "c", count, ["a", "b"], 4);
+  await fill(world, "healthy", count, undefined, 4);
   await before.close();
   const path = join(directory.path, "ledger.db");
   const file = readFileSync(path);

@@ -81,8 +81,8 @@ describe("verifyData()", () => {
     ["the clock of a head", "UPDATE head SET lamport = 0 WHERE id = CAST('long' AS BLOB)", ["long 0"]],
     [
       "the size of a head",
-      "UPDATE head SET latest = 299 WHERE id = CAST('long' AS BLOB)",
-      ["long 0", "node 1"],
+      "UPDATE head SET latest = 256, pointers = NULL WHERE id = CAST('long' AS BLOB)",
+      ["long 0", "node 1", "file 0"],
     ],
     [
       "a signed root",
@@ -95,7 +95,7 @@ describe("verifyData()", () => {
       "DELETE FROM context WHERE id = CAST('long' AS BLOB)",
       ["node 1", "long 0", "file 0"],
     ],
-    ["the log of logs that is gone", "DELETE FROM context WHERE id = x''", ["node 0"]],
+    ["the log of logs that is gone", "DELETE FROM context WHERE id = x''", ["node 0", "file 0"]],
     ["the sum of all entries", "UPDATE totals SET entries = 5", ["file 0"]],
     ["the id an entry is found by", "UPDATE entry SET id = x'78' WHERE id IS NOT NULL", ["é/short 2"]],
   ])("finds %s", async (_, sql, expected) => {
@@ -164,19 +164,22 @@ describe("verifyData()", () => {
 
   test("finds an index that does not fit its table", async () => {
     using copy = copied();
-    const { bytes, start, pageBytes } = await pageOf(copy.path, "block_by_last");
+    const { bytes, start, pageBytes } = await pageOf(copy.path, "stretch_by_number");
     // A key is near the end of its cell, and the first cell at the end of its page.
     bytes[start + pageBytes - 3] = (bytes[start + pageBytes - 3] ?? 0) ^ 1;
     await Bun.write(`${copy.path}/ledger.db`, bytes);
     const steps = await verify(copy.path);
     expect(damageOf(steps)).toContainEqual(
-      expect.objectContaining({ log: { kind: "file" }, detail: expect.stringContaining("block_by_last") }),
+      expect.objectContaining({
+        log: { kind: "file" },
+        detail: expect.stringContaining("stretch_by_number"),
+      }),
     );
   });
 
   test("goes on where a page of the file cannot be read", async () => {
     using copy = copied();
-    await overwritePage(copy.path, "block");
+    await overwritePage(copy.path, "heap");
     const steps = await verify(copy.path);
     expect(damageOf(steps).length).toBeGreaterThan(0);
     expect(steps.at(-1)).toMatchObject({ kind: "result", contexts: 2 });

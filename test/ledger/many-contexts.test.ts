@@ -35,6 +35,7 @@ test("an update of the log of logs reaches the last context while the first ones
     if (++pages < 4) await Promise.all(busy.map((id) => append(ledger, id)));
     return await unlogged(...range);
   });
+  await Promise.all(busy.map((id) => append(ledger, id)));
   await append(ledger, "last");
   await ledger.updateNodeLog();
   const logged = store.commits.flatMap((commit) => commit.logged ?? []);

@@ -38,7 +38,7 @@ test("the log that has not completed a subtree for the longest time gives way", 
   expect(await leavesUpTo(leaves, sampleHead(1, 257))).toHaveLength(32);
 });
 
-test("a replica reads its leaves back only after a truncation or damage", async () => {
+test("the appends of a replica read no leaves back, also after a truncation or damage", async () => {
   const copy = await SharedCopy.of(sharedWorld());
   const { ledger, store } = copy.world;
   let next = 0;
@@ -50,9 +50,9 @@ test("a replica reads its leaves back only after a truncation or damage", async 
   await readsOf(300);
   expect(await readsOf(256)).toBe(0);
   await copy.truncate(520);
-  expect(await readsOf(256)).toBe(1);
+  expect(await readsOf(256)).toBe(0);
   ledger.replicas.repairs.treeDamaged(copy.state, "in doubt");
-  expect(await readsOf(256)).toBe(1);
+  expect(await readsOf(256)).toBe(0);
   expect(await damageOf(ledger, "c")).toEqual([]);
 });
 

@@ -130,7 +130,7 @@ describe("evidence()", () => {
 });
 
 describe("the log of logs", () => {
-  test("has a leaf for each context that has grown, in the order of their ids", async () => {
+  test("has a leaf for each context that has grown, in the order of their logs", async () => {
     const { ledger, store } = ledgerWorld();
     for (const id of ["b", "a", "é", "Z"]) await append(ledger, id);
     await ledger.updateNodeLog();
@@ -147,7 +147,7 @@ describe("the log of logs", () => {
     });
     const roots = new Map<string, Uint8Array[]>();
     for (const id of ["Z", "a", "b", "é"]) roots.set(id, await leavesOf(ledger, id));
-    const expected = ["Z", "a", "b", "é"].map((contextId) => ({ contextId, size: 1 }));
+    const expected = ["b", "a", "é", "Z"].map((contextId) => ({ contextId, size: 1 }));
     expect(rows.map(({ wire }) => hex(wire))).toEqual(
       [...expected, { contextId: "a", size: 2 }].map(({ contextId, size }) =>
         hex(

@@ -63,6 +63,9 @@ export class LogPointers {
   /** As `spans`, without the tail. */
   *storedSpans(state: LogState, range: SpanRange, hash?: number): Generator<PointerSpan> {
     const { log, after, newestFirst } = range;
+    // Damage to the row of `head` does not keep earlier stretches from being read.
+    if (stretchNumber(range.through) < stretchNumber(state.stored))
+      return yield* this.#stretches(range, hash);
     const open = openSpan(state);
     const hasOpen = open.count > 0 && open.first <= range.through;
     if (hasOpen && newestFirst === true) yield open;
