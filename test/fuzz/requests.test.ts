@@ -133,6 +133,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
         resumeToken: bytes,
         newestFirst: fc.boolean(),
         beforeSequence: uint64,
+        minSequence: uint64,
       },
       { requiredKeys: [] },
     );

@@ -231,7 +231,6 @@ const cases: Record<string, Case> = {
     { before: some },
   ),
   "Get without context_id": getCase({ contextId: "" }),
-  "Get that waits for what is there": getCase({ minSequence: 2n }, { before: some, direct: false }),
   "Get of a kind of read": getCase({ read: Read.ANY }, { before: some, direct: false }),
   "Get from a damaged store": getCase(
     {},
@@ -486,6 +485,7 @@ for (const [name, protocol] of Object.entries(protocols)) {
 describe("headers that change the answer change it on both paths:", () => {
   const big = { before: large };
   const grpcOnly: Record<string, Case> = {
+    "gRPC, a Get that waits for what is there": getCase({ minSequence: 2n }, { before: some, direct: false }),
     "gRPC, a deadline that passes": getCase({}, { headers: { "grpc-timeout": "10S" }, before: some }),
     "gRPC, grpc-timeout without unit": appendCase({}, { headers: { "grpc-timeout": "10" }, direct: false }),
     "gRPC, grpc-timeout of nine digits": appendCase(
@@ -516,6 +516,11 @@ describe("headers that change the answer change it on both paths:", () => {
     ),
   };
   const connectOnly: Record<string, Case> = {
+    "Connect, a Get that waits for what is there": getCase({ minSequence: 2n }, { before: some }),
+    "Connect, a Get that waits beyond its deadline": getCase(
+      { minSequence: 9n },
+      { headers: { "connect-timeout-ms": "20" } },
+    ),
     "Connect, a long deadline": appendCase({}, { headers: { "connect-timeout-ms": "10000" } }),
     "Connect, the longest deadline": appendCase(
       {},

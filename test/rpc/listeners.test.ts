@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { Code, ConnectError, createClient } from "@connectrpc/connect";
-import { createGrpcTransport } from "@connectrpc/connect-node";
+import { createConnectTransport, createGrpcTransport } from "@connectrpc/connect-node";
 import { ContextService, WatchRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import {
@@ -251,9 +251,16 @@ describe("a client that goes away", () => {
     expect(await append(server.ledger, "c")).toMatchObject({ sequence: 2 });
   });
 
-  test("ends its wait for min_sequence", async () => {
+  test.each([
+    ["gRPC", transport],
+    [
+      "Connect",
+      ({ httpPort }: Listening) =>
+        createConnectTransport({ baseUrl: `http://127.0.0.1:${httpPort}`, httpVersion: "1.1" }),
+    ],
+  ])("ends its wait for min_sequence over %s", async (_, transportTo) => {
     await using server = await startListeners();
-    const client = createClient(ContextService, transport(server));
+    const client = createClient(ContextService, transportTo(server));
     const abort = new AbortController();
     const waiting = client.get({ contextId: "c", minSequence: 5n }, { signal: abort.signal });
     while (server.clock.pending === 0) await nextTurn();

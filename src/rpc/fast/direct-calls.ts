@@ -15,7 +15,7 @@ import { type Acknowledged, takesSalt, withProof, withProofs } from "../acknowle
 import { type ControlKind, controlFrame } from "../messages.ts";
 import { frameHeaderBytes, writeBatchAnswer } from "./plain-answers.ts";
 import { readAppend, readBatch, readGet, readWatch } from "./plain-requests.ts";
-import { callCode, deadlineExceeded, toConnectError } from "../connect-error.ts";
+import { abortError, callCode, deadlineExceeded, toConnectError } from "../connect-error.ts";
 import type { Pass } from "../../access/pass.ts";
 
 /** One call in the form of its protocol. */
@@ -33,6 +33,8 @@ export interface DirectCall {
   answerGet(result: GetResult): void;
   watch(request: WatchMessage): void;
   refuse(error: ConnectError): void;
+  /** Fire when the client has gone or the server's time is up. Calls without them take no Get that may wait. */
+  cutSignals?(): readonly AbortSignal[];
 }
 
 /** Takes over a call, or returns false and has done nothing. */
@@ -100,11 +102,30 @@ export function directMethods(parts: {
   function get(message: Uint8Array, call: DirectCall): boolean {
     const request = readGet(message);
     if (request === undefined) return false;
+    const wait = request.minSequence > 0n ? beginWait(call) : { open: begin("Get", call), signal: undefined };
+    if (wait === undefined) return false;
     const hold = (bytes: number): void => call.hold(bytes);
-    settle(begin("Get", call), call.pass.ledger.get({ ...request, hold }), (result) =>
+    settle(wait.open, call.pass.ledger.get({ ...request, hold }, wait.signal), (result) =>
       call.answerGet(result),
     );
     return true;
+  }
+
+  /** Begins a Get whose signal fires if the call ends without an answer. */
+  function beginWait(call: DirectCall): { open: OpenCall; signal: AbortSignal } | undefined {
+    const signals = call.cutSignals?.();
+    if (signals === undefined || signals.some(({ aborted }) => aborted)) return undefined;
+    const waiting = new AbortController();
+    const cut = ({ target }: Event): void => open.end(abortError(target as AbortSignal));
+    const tell = (error: ConnectError | undefined): void => {
+      for (const signal of signals) signal.removeEventListener("abort", cut);
+      if (error === undefined) return;
+      waiting.abort(error);
+      call.refuse(error);
+    };
+    const open = new OpenCall({ metrics, protocol, operation: "Get", timeoutMs: call.timeoutMs, tell });
+    for (const signal of signals) signal.addEventListener("abort", cut);
+    return { open, signal: waiting.signal };
   }
 
   function watch(message: Uint8Array, call: DirectCall): boolean {

@@ -158,13 +158,14 @@ function readEntryField(entry: EntryFields, tag: number, reader: WireReader): bo
 
 type GetFields = Writable<GetRequest>;
 
-/** Read the fields of a converge.context.v1.GetRequest that waits for nothing, by tag. */
+/** Read the fields of a converge.context.v1.GetRequest, by tag. */
 const getFields = new Map<number, (get: GetFields, reader: WireReader) => unknown>([
   [0x0a, (get, reader) => (get.contextId = reader.text())],
   [0x12, (get, reader) => (get.key = reader.text())],
   [0x18, (get, reader) => (get.afterSequence = reader.uint64())],
   [0x20, (get, reader) => (get.limit = uint32(reader))],
   [0x28, (get, reader) => (get.maxBytes = uint32(reader))],
+  [0x30, (get, reader) => (get.minSequence = reader.uint64())],
   [0x3a, (get, reader) => (get.resumeToken = reader.bytes())],
   [0x48, (get, reader) => (get.newestFirst = reader.uint() !== 0)],
   [0x50, (get, reader) => (get.beforeSequence = reader.uint64())],

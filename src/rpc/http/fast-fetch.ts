@@ -134,6 +134,10 @@ class ConnectCall implements DirectCall {
 
   repeats(): void {}
 
+  cutSignals(): readonly AbortSignal[] {
+    return [this.#request.signal, this.#parts.shutdown.over];
+  }
+
   hold(bytes: number): void {
     if (this.#isRefused) throw deadlineExceeded();
     this.#outgoing ??= new OutgoingAnswer(this.#parts.answers.of(this.pass.caller));
