@@ -25,8 +25,26 @@ function readAddress(text) {
         return full;
     throw new TypeError(`${JSON.stringify(text)} is no address of a ledger; give one such as http://127.0.0.1:8080`);
 }
-/** Statuses of proxies whose server is away. */
-const awayStatuses = new Set([502, 503, 504]);
+/** Tells if a status is that of a proxy whose server is away. */
+export function isAway(status) {
+    return status >= 502 && status <= 504;
+}
+/** The address that calls go to. */
+export class AddressRotation {
+    addresses;
+    #index = 0;
+    constructor(addresses) {
+        this.addresses = addresses;
+    }
+    get current() {
+        return this.addresses[this.#index] ?? this.addresses[0];
+    }
+    /** Moves on to the next address, unless another call has left this one already. */
+    leave(address) {
+        if (this.current === address)
+            this.#index = (this.#index + 1) % this.addresses.length;
+    }
+}
 /** Tells if a server does not know the call: the answer to a stream has status 200 whatever comes of it. */
 function isUnknownStream(status, init) {
     const type = new Headers(init?.headers).get("content-type") ?? "";
@@ -36,26 +54,20 @@ function isUnknownStream(status, init) {
  * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
  * says that its server is away, or an older server does not know a stream, the next call goes to the next address.
  */
-export function fetchFromAny(addresses, fetch) {
-    let current = 0;
-    const next = (used) => {
-        if (current === used)
-            current = (used + 1) % addresses.length;
-    };
+export function fetchFromAny(addresses, fetch, rotation = new AddressRotation(addresses)) {
     return async (input, init) => {
-        const used = current;
-        const address = addresses[used] ?? addresses[0];
+        const address = rotation.current;
         const moved = typeof input === "string" ? `${address}${input.slice(addresses[0].length)}` : input;
         try {
             const response = await (fetch ?? globalThis.fetch)(moved, init);
-            if (awayStatuses.has(response.status) || isUnknownStream(response.status, init))
-                next(used);
+            if (isAway(response.status) || isUnknownStream(response.status, init))
+                rotation.leave(address);
             return response;
         }
         catch (error) {
             if (init?.signal?.aborted === true || isProgramError(error))
                 throw error;
-            next(used);
+            rotation.leave(address);
             throw unreachable(address, error);
         }
     };

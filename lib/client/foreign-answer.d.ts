@@ -16,8 +16,13 @@ export interface ForeignAnswer {
 }
 /** Returns a fetch whose foreign answers are errors with their HTTP status, be they redirections or JSON of another kind. */
 export declare function withForeignAnswers(fetch: Fetch): Fetch;
+export declare function isJson(headers: Headers): boolean;
+/** Tells if a JSON value is an error of the Connect protocol. */
+export declare function isErrorJson(body: unknown): boolean;
 /** Lets the errors of calls say what to do about a foreign answer, to those who see nothing but the message. */
 export declare const explainForeignAnswers: Interceptor;
+/** Returns the error of a foreign answer with the remedy in its message, and any other error as it is. */
+export declare function explained(thrown: unknown): unknown;
 /** Returns what a failed call was answered, if that was no answer of a ledger. */
 export declare function foreignAnswerOf({ rawMessage, metadata, cause }: ConnectError): ForeignAnswer | undefined;
 /** Returns what to say of an answer that is none of a ledger. */

@@ -16,11 +16,14 @@ export function withForeignAnswers(fetch) {
         return new Response(null, { status, headers: rest });
     };
 }
-function isJson(headers) {
+export function isJson(headers) {
     return /^application\/json\b/i.test(headers.get("content-type") ?? "");
 }
 async function isConnectError(response) {
-    const body = await response.json().catch(() => undefined);
+    return isErrorJson(await response.json().catch(() => undefined));
+}
+/** Tells if a JSON value is an error of the Connect protocol. */
+export function isErrorJson(body) {
     return typeof body === "object" && body !== null && "code" in body && typeof body.code === "string";
 }
 /** Lets the errors of calls say what to do about a foreign answer, to those who see nothing but the message. */
@@ -29,13 +32,17 @@ export const explainForeignAnswers = (next) => async (request) => {
         return await next(request);
     }
     catch (thrown) {
-        const error = ConnectError.from(thrown);
-        const answer = foreignAnswerOf(error);
-        if (answer === undefined)
-            throw thrown;
-        throw new ConnectError(answer.message, error.code, error.metadata, undefined, error);
+        throw explained(thrown);
     }
 };
+/** Returns the error of a foreign answer with the remedy in its message, and any other error as it is. */
+export function explained(thrown) {
+    const error = ConnectError.from(thrown);
+    const answer = foreignAnswerOf(error);
+    if (answer === undefined)
+        return thrown;
+    return new ConnectError(answer.message, error.code, error.metadata, undefined, error);
+}
 /** Returns what a failed call was answered, if that was no answer of a ledger. */
 export function foreignAnswerOf({ rawMessage, metadata, cause }) {
     if (cause instanceof ConnectError)

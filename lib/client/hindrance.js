@@ -8,7 +8,7 @@ export function hindranceOf(error) {
     const { code, message } = causeOf(error);
     const text = `${code} ${message}`;
     // An answer in HTTP/2, as of the port for gRPC, or in anything else.
-    if (/HPE_|Malformed_HTTP_Response|Parse Error/.test(text))
+    if (/HPE_|Malformed_HTTP_Response|Parse Error|does not match the HTTP\/1\.1 protocol/.test(text))
         return "other-protocol";
     if (/CERT|self.signed certificate/i.test(text))
         return "certificate";

@@ -34,4 +34,6 @@ export declare const partsKeyPrefix = "parts:";
  * same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key adds nothing.
  */
 export declare function splitValue(value: NewValue): AsyncGenerator<SplitEntry, void>;
+/** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
+export declare function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<SplitEntry, void>;
 export declare function joinBytes(pieces: readonly Uint8Array[]): Uint8Array;

@@ -23,6 +23,14 @@ const idempotencyKeyBytesMax = limits.idempotencyKeyBytesMax - 8;
  * same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key adds nothing.
  */
 export async function* splitValue(value) {
+    const entries = entriesOfValue(value);
+    if (Symbol.asyncIterator in entries)
+        yield* entries;
+    else
+        yield entries;
+}
+/** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
+export function entriesOfValue(value) {
     const source = sourceOf(value.payload);
     const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" });
     for (const [name, text] of Object.entries(metadata))
@@ -36,13 +44,17 @@ export async function* splitValue(value) {
         idempotencyKey,
     };
     if (source === undefined && payload.length <= limits.payloadBytesMax)
-        return yield entry;
-    const hasKey = value.idempotencyKey === idempotencyKey;
+        return entry;
+    return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey);
+}
+/** `hasKey` is true if the caller has given the idempotency key. */
+async function* splitEntry(entry, source, hasKey) {
+    const { idempotencyKey } = entry;
     const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
     const listMetadata = { ...entry.metadata, [typeName]: partListType };
     const held = [];
     let [bytes, parts] = [0, 0];
-    for await (const piece of inParts(source ?? [payload])) {
+    for await (const piece of inParts(source)) {
         held.push(piece);
         bytes += piece.length;
         if (bytes <= limits.payloadBytesMax)

@@ -8,3 +8,5 @@ import { type Interceptor } from "@connectrpc/connect";
 export type Token = string | undefined | (() => string | undefined | Promise<string | undefined>);
 /** Returns what adds the token to calls. Throws TypeError for a text that cannot be a token. */
 export declare function sendToken(token: Token): Interceptor;
+/** Throws UNAUTHENTICATED if the function fails, or returns something that cannot be a token. */
+export declare function askForToken(token: () => unknown): Promise<string>;

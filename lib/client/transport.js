@@ -1,12 +1,14 @@
 import { createConnectTransport } from "@connectrpc/connect-web";
-import { fetchFromAny, readAddresses } from "./addresses.js";
+import { AddressRotation, fetchFromAny, readAddresses } from "./addresses.js";
 import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
+import { nodeTransport } from "./node-transport.js";
 import { guardInterceptors } from "./program-error.js";
 import { sendToken } from "./token.js";
 /** Returns what makes one attempt of a call. */
 export function ledgerTransport(options) {
     const addresses = readAddresses(options.url);
-    return createConnectTransport({
+    const rotation = new AddressRotation(addresses);
+    const general = createConnectTransport({
         baseUrl: addresses[0],
         useBinaryFormat: true,
         interceptors: [
@@ -14,6 +16,7 @@ export function ledgerTransport(options) {
             sendToken(options.token),
             ...guardInterceptors(options.interceptors ?? []),
         ],
-        fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)),
+        fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch, rotation)),
     });
+    return nodeTransport(general, options, rotation) ?? general;
 }

@@ -8,7 +8,7 @@ import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { typeName } from "../core/readable-payload.js";
 import { decodeUtf8, utf8Length } from "../core/utf8.js";
-import { joinBytes, partListType, partsKeyPrefix, splitValue, } from "./split-value.js";
+import { entriesOfValue, joinBytes, partListType, partsKeyPrefix, } from "./split-value.js";
 export function valueCalls(ledger) {
     return {
         async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
@@ -37,15 +37,25 @@ async function putBatch(ledger, contextId, values, options) {
         ends.clear();
         batchBytes = 0;
     };
+    /** Returns false if the batch is full. */
+    const add = (entry) => {
+        const bytes = bytesOf(entry);
+        const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+        if (isFull && batch.length > 0)
+            return false;
+        batch.push(entry);
+        batchBytes += bytes;
+        return true;
+    };
     for (const value of values) {
-        for await (const entry of splitValue(value)) {
-            const bytes = bytesOf(entry);
-            const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
-            if (isFull && batch.length > 0)
+        const entries = entriesOfValue(value);
+        if (Symbol.asyncIterator in entries)
+            for await (const entry of entries)
+                while (!add(entry))
+                    await send();
+        else
+            while (!add(entries))
                 await send();
-            batch.push(entry);
-            batchBytes += bytes;
-        }
         ends.add(batch.length - 1);
     }
     if (batch.length > 0)
@@ -53,7 +63,10 @@ async function putBatch(ledger, contextId, values, options) {
     return receipts;
 }
 function bytesOf({ key, payload, metadata }) {
-    return payload.length + utf8Length(key + Object.entries(metadata).flat().join(""));
+    let bytes = payload.length + utf8Length(key);
+    for (const [name, text] of Object.entries(metadata))
+        bytes += utf8Length(name) + utf8Length(text);
+    return bytes;
 }
 async function* piecesOf(ledger, contextId, given, options) {
     const entry = await entryOf(ledger, contextId, given, options);

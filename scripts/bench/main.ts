@@ -27,6 +27,7 @@ import { appendWithToken } from "./rows/append-with-token.ts";
 import { appendWithWitness } from "./rows/append-with-witness.ts";
 import { appendWithTrees } from "./rows/append-with-trees.ts";
 import { appendStream } from "./rows/append-stream.ts";
+import { client } from "./rows/client.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
 import { getNewest } from "./rows/get-newest.ts";
@@ -57,6 +58,7 @@ const rows: readonly Row[] = [
   appendStream,
   appendHttp,
   otel,
+  client,
   langgraph,
   sequential,
   getTail,

@@ -29,8 +29,29 @@ function readAddress(text: string): string {
   );
 }
 
-/** Statuses of proxies whose server is away. */
-const awayStatuses = new Set([502, 503, 504]);
+/** Tells if a status is that of a proxy whose server is away. */
+export function isAway(status: number): boolean {
+  return status >= 502 && status <= 504;
+}
+
+/** The address that calls go to. */
+export class AddressRotation {
+  readonly addresses: readonly [string, ...string[]];
+  #index = 0;
+
+  constructor(addresses: readonly [string, ...string[]]) {
+    this.addresses = addresses;
+  }
+
+  get current(): string {
+    return this.addresses[this.#index] ?? this.addresses[0];
+  }
+
+  /** Moves on to the next address, unless another call has left this one already. */
+  leave(address: string): void {
+    if (this.current === address) this.#index = (this.#index + 1) % this.addresses.length;
+  }
+}
 
 /** Tells if a server does not know the call: the answer to a stream has status 200 whatever comes of it. */
 function isUnknownStream(status: number, init: RequestInit | undefined): boolean {
@@ -42,22 +63,21 @@ function isUnknownStream(status: number, init: RequestInit | undefined): boolean
  * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
  * says that its server is away, or an older server does not know a stream, the next call goes to the next address.
  */
-export function fetchFromAny(addresses: readonly [string, ...string[]], fetch: Fetch | undefined): Fetch {
-  let current = 0;
-  const next = (used: number): void => {
-    if (current === used) current = (used + 1) % addresses.length;
-  };
+export function fetchFromAny(
+  addresses: readonly [string, ...string[]],
+  fetch: Fetch | undefined,
+  rotation = new AddressRotation(addresses),
+): Fetch {
   return async (input, init) => {
-    const used = current;
-    const address = addresses[used] ?? addresses[0];
+    const address = rotation.current;
     const moved = typeof input === "string" ? `${address}${input.slice(addresses[0].length)}` : input;
     try {
       const response = await (fetch ?? globalThis.fetch)(moved, init);
-      if (awayStatuses.has(response.status) || isUnknownStream(response.status, init)) next(used);
+      if (isAway(response.status) || isUnknownStream(response.status, init)) rotation.leave(address);
       return response;
     } catch (error) {
       if (init?.signal?.aborted === true || isProgramError(error)) throw error;
-      next(used);
+      rotation.leave(address);
       throw unreachable(address, error);
     }
   };

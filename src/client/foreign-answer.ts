@@ -30,12 +30,16 @@ export function withForeignAnswers(fetch: Fetch): Fetch {
   };
 }
 
-function isJson(headers: Headers): boolean {
+export function isJson(headers: Headers): boolean {
   return /^application\/json\b/i.test(headers.get("content-type") ?? "");
 }
 
 async function isConnectError(response: Pick<Response, "json">): Promise<boolean> {
-  const body: unknown = await response.json().catch(() => undefined);
+  return isErrorJson(await response.json().catch(() => undefined));
+}
+
+/** Tells if a JSON value is an error of the Connect protocol. */
+export function isErrorJson(body: unknown): boolean {
   return typeof body === "object" && body !== null && "code" in body && typeof body.code === "string";
 }
 
@@ -44,12 +48,17 @@ export const explainForeignAnswers: Interceptor = (next) => async (request) => {
   try {
     return await next(request);
   } catch (thrown) {
-    const error = ConnectError.from(thrown);
-    const answer = foreignAnswerOf(error);
-    if (answer === undefined) throw thrown;
-    throw new ConnectError(answer.message, error.code, error.metadata, undefined, error);
+    throw explained(thrown);
   }
 };
+
+/** Returns the error of a foreign answer with the remedy in its message, and any other error as it is. */
+export function explained(thrown: unknown): unknown {
+  const error = ConnectError.from(thrown);
+  const answer = foreignAnswerOf(error);
+  if (answer === undefined) return thrown;
+  return new ConnectError(answer.message, error.code, error.metadata, undefined, error);
+}
 
 /** Returns what a failed call was answered, if that was no answer of a ledger. */
 export function foreignAnswerOf({ rawMessage, metadata, cause }: ConnectError): ForeignAnswer | undefined {

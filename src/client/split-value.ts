@@ -49,6 +49,13 @@ const idempotencyKeyBytesMax = limits.idempotencyKeyBytesMax - 8;
  * same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key adds nothing.
  */
 export async function* splitValue(value: NewValue): AsyncGenerator<SplitEntry, void> {
+  const entries = entriesOfValue(value);
+  if (Symbol.asyncIterator in entries) yield* entries;
+  else yield entries;
+}
+
+/** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
+export function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<SplitEntry, void> {
   const source = sourceOf(value.payload);
   const {
     key = "",
@@ -67,14 +74,22 @@ export async function* splitValue(value: NewValue): AsyncGenerator<SplitEntry, v
     metadata: { ...typeOfBlob(value.payload), ...metadata },
     idempotencyKey,
   };
-  if (source === undefined && payload.length <= limits.payloadBytesMax) return yield entry;
+  if (source === undefined && payload.length <= limits.payloadBytesMax) return entry;
+  return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey);
+}
 
-  const hasKey = value.idempotencyKey === idempotencyKey;
+/** `hasKey` is true if the caller has given the idempotency key. */
+async function* splitEntry(
+  entry: SplitEntry,
+  source: AsyncIterable<unknown> | Iterable<unknown>,
+  hasKey: boolean,
+): AsyncGenerator<SplitEntry, void> {
+  const { idempotencyKey } = entry;
   const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
   const listMetadata = { ...entry.metadata, [typeName]: partListType };
   const held: Uint8Array[] = [];
   let [bytes, parts] = [0, 0];
-  for await (const piece of inParts(source ?? [payload])) {
+  for await (const piece of inParts(source)) {
     held.push(piece);
     bytes += piece.length;
     if (bytes <= limits.payloadBytesMax) continue;

@@ -30,14 +30,20 @@ async function ask(token: () => unknown, signal: AbortSignal): Promise<string> {
   });
   signal.addEventListener("abort", end);
   try {
-    const given = await Promise.race([token(), ended]);
+    const text = await Promise.race([askForToken(token), ended]);
     signal.throwIfAborted();
-    return bearerText(given);
-  } catch (error) {
-    signal.throwIfAborted();
-    const message = `the token function failed: ${asError(error).message}`;
-    throw new ConnectError(message, Code.Unauthenticated, undefined, undefined, error);
+    return text ?? "";
   } finally {
     signal.removeEventListener("abort", end);
+  }
+}
+
+/** Throws UNAUTHENTICATED if the function fails, or returns something that cannot be a token. */
+export async function askForToken(token: () => unknown): Promise<string> {
+  try {
+    return bearerText(await token());
+  } catch (error) {
+    const message = `the token function failed: ${asError(error).message}`;
+    throw new ConnectError(message, Code.Unauthenticated, undefined, undefined, error);
   }
 }

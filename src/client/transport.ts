@@ -1,8 +1,9 @@
 import type { Transport } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-web";
-import { fetchFromAny, readAddresses } from "./addresses.ts";
+import { AddressRotation, fetchFromAny, readAddresses } from "./addresses.ts";
 import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.ts";
 import type { LedgerClientOptions } from "./ledger-client.ts";
+import { nodeTransport } from "./node-transport.ts";
 import { guardInterceptors } from "./program-error.ts";
 import { sendToken } from "./token.ts";
 
@@ -11,7 +12,8 @@ export function ledgerTransport(
   options: Pick<LedgerClientOptions, "url" | "token" | "fetch" | "interceptors">,
 ): Transport {
   const addresses = readAddresses(options.url);
-  return createConnectTransport({
+  const rotation = new AddressRotation(addresses);
+  const general = createConnectTransport({
     baseUrl: addresses[0],
     useBinaryFormat: true,
     interceptors: [
@@ -19,6 +21,7 @@ export function ledgerTransport(
       sendToken(options.token),
       ...guardInterceptors(options.interceptors ?? []),
     ],
-    fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch)) as typeof globalThis.fetch,
+    fetch: withForeignAnswers(fetchFromAny(addresses, options.fetch, rotation)) as typeof globalThis.fetch,
   });
+  return nodeTransport(general, options, rotation) ?? general;
 }

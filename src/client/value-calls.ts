@@ -15,13 +15,13 @@ import type { LedgerEntry } from "./entry.ts";
 import type { EraseOptions } from "./erasure-calls.ts";
 import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
 import {
+  entriesOfValue,
   joinBytes,
   type NewValue,
   type PartList,
   partListType,
   partsKeyPrefix,
   type SplitEntry,
-  splitValue,
   type Value,
 } from "./split-value.ts";
 
@@ -94,14 +94,19 @@ async function putBatch(
     ends.clear();
     batchBytes = 0;
   };
+  /** Returns false if the batch is full. */
+  const add = (entry: SplitEntry): boolean => {
+    const bytes = bytesOf(entry);
+    const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+    if (isFull && batch.length > 0) return false;
+    batch.push(entry);
+    batchBytes += bytes;
+    return true;
+  };
   for (const value of values) {
-    for await (const entry of splitValue(value)) {
-      const bytes = bytesOf(entry);
-      const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
-      if (isFull && batch.length > 0) await send();
-      batch.push(entry);
-      batchBytes += bytes;
-    }
+    const entries = entriesOfValue(value);
+    if (Symbol.asyncIterator in entries) for await (const entry of entries) while (!add(entry)) await send();
+    else while (!add(entries)) await send();
     ends.add(batch.length - 1);
   }
   if (batch.length > 0) await send();
@@ -109,7 +114,9 @@ async function putBatch(
 }
 
 function bytesOf({ key, payload, metadata }: SplitEntry): number {
-  return payload.length + utf8Length(key + Object.entries(metadata).flat().join(""));
+  let bytes = payload.length + utf8Length(key);
+  for (const [name, text] of Object.entries(metadata)) bytes += utf8Length(name) + utf8Length(text);
+  return bytes;
 }
 
 async function* piecesOf(

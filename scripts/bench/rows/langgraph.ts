@@ -42,7 +42,7 @@ async function measure(bench: Bench, program: readonly string[], graph: string):
       what: `LangGraph, ${graph}: a turn`,
       ours: { value: median(ours), unit: "ms" },
       against: { name: "PostgresSaver", value: median(theirs), unit: "ms" },
-      bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 1 },
+      bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 1, aim: 0.7 },
     },
     {
       what: `LangGraph, ${graph}: on disk after 1,000 turns`,

@@ -1,0 +1,72 @@
+import { fromBinary } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { asError } from "../core/errors.js";
+import { isAway } from "./addresses.js";
+import { responseError } from "./response-error.js";
+import { joinBytes } from "./split-value.js";
+import { unreachable } from "./unreachable.js";
+export const streamType = "application/connect+proto";
+/** Sends requests of the Connect protocol to the address that answered last. */
+export class CallSender {
+    #post;
+    #addresses;
+    constructor(post, addresses) {
+        this.#post = post;
+        this.#addresses = addresses;
+    }
+    /** Sends a call in a request of its own. */
+    send(call) {
+        const chunks = [];
+        call.onAbandoned = this.request(call, {
+            chunk: (bytes) => void chunks.push(bytes),
+            end: (head) => settle(call, head, (chunks.length === 1 ? chunks[0] : undefined) ?? joinBytes(chunks)),
+            fail: (error) => call.fail(error),
+        });
+    }
+    /** Returns a function that cancels the request. Never throws. */
+    request({ method, body, token, timeoutMs }, receiver) {
+        const type = method.methodKind === "unary" ? "application/proto" : streamType;
+        const headers = ["content-type", type, "connect-protocol-version", "1"];
+        if (token !== "")
+            headers.push("authorization", `Bearer ${token}`);
+        if (timeoutMs !== undefined)
+            headers.push("connect-timeout-ms", String(timeoutMs));
+        const addresses = this.#addresses;
+        const address = addresses.current;
+        let head;
+        const fail = (error) => {
+            if (head !== undefined)
+                return receiver.fail(error);
+            addresses.leave(address);
+            receiver.fail(unreachable(address, error));
+        };
+        try {
+            return this.#post({ url: `${address}/${method.parent.typeName}/${method.name}`, headers, body }, {
+                head(received) {
+                    head = received;
+                    if (isAway(head.status))
+                        addresses.leave(address);
+                },
+                chunk: (bytes) => head && receiver.chunk(bytes, head),
+                end: () => head && receiver.end(head),
+                fail,
+            });
+        }
+        catch (error) {
+            fail(error);
+            return () => { };
+        }
+    }
+}
+function settle(call, head, body) {
+    try {
+        const error = responseError(head, body);
+        if (error === undefined)
+            call.answer(fromBinary(call.method.output, body), head);
+        else
+            call.fail(error);
+    }
+    catch (error) {
+        call.fail(new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal));
+    }
+}

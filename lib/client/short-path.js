@@ -1,0 +1,59 @@
+/**
+ * Unary calls without fetch and without the transport of Connect, which under Node cost several times as much as the request.
+ *
+ * @module
+ */
+import { create, toBinary, } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { bearerText } from "../core/bearer-text.js";
+import { asError } from "../core/errors.js";
+import { ContextService } from "../gen/converge/context/v1/context_pb.js";
+import { AppendQueue } from "./append-queue.js";
+import { askForToken } from "./token.js";
+import { UnaryCall } from "./unary-call.js";
+/** Returns a transport that leaves streams, and calls with headers of their own, to `general`. */
+export function withShortPath(general, { sender, token, isUsable, schedule }) {
+    const appends = new AppendQueue(sender, schedule);
+    const fixedToken = typeof token === "function" ? "" : bearerText(token);
+    const begin = (call, text, mayJoin) => {
+        if (call.isOver)
+            return;
+        call.token = text;
+        if (mayJoin)
+            return appends.add(call);
+        // Another write must not overtake the appends that wait.
+        if (!isRead(call.method))
+            appends.flush();
+        sender.send(call);
+    };
+    return {
+        stream: (...given) => general.stream(...given),
+        async unary(method, signal, timeoutMs, header, input, values) {
+            if (header !== undefined || !isUsable())
+                return await general.unary(method, signal, timeoutMs, header, input, values);
+            const limitMs = timeoutMs !== undefined && timeoutMs > 0 ? timeoutMs : undefined;
+            const call = new UnaryCall(method, serialize(method.input, input), signal, limitMs);
+            const mayJoin = isRepeatableAppend(method, input);
+            if (typeof token !== "function")
+                begin(call, fixedToken, mayJoin);
+            else if (!call.isOver)
+                askForToken(token).then((text) => begin(call, text, mayJoin), (error) => call.fail(error));
+            return (await call.response);
+        },
+    };
+}
+function serialize(schema, input) {
+    const message = create(schema, input);
+    try {
+        return toBinary(schema, message);
+    }
+    catch (error) {
+        throw new ConnectError(`serialize binary: ${asError(error).message}`, Code.Internal);
+    }
+}
+function isRepeatableAppend(method, input) {
+    return (method === ContextService.method.append && "idempotencyKey" in input && Boolean(input.idempotencyKey));
+}
+function isRead(method) {
+    return method === ContextService.method.get;
+}

@@ -1,0 +1,86 @@
+import { type DescMethod, fromBinary } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { asError } from "../core/errors.ts";
+import { type AddressRotation, isAway } from "./addresses.ts";
+import type { Post, ResponseHead } from "./node-http.ts";
+import { responseError } from "./response-error.ts";
+import { joinBytes } from "./split-value.ts";
+import type { UnaryCall } from "./unary-call.ts";
+import { unreachable } from "./unreachable.ts";
+
+export const streamType = "application/connect+proto";
+
+/** A request of the Connect protocol. */
+interface Outgoing extends Pick<UnaryCall, "body" | "token" | "timeoutMs"> {
+  readonly method: DescMethod;
+}
+
+interface AnswerReceiver {
+  chunk(bytes: Uint8Array, head: ResponseHead): void;
+  end(head: ResponseHead): void;
+  fail(error: unknown): void;
+}
+
+/** Sends requests of the Connect protocol to the address that answered last. */
+export class CallSender {
+  readonly #post: Post;
+  readonly #addresses: AddressRotation;
+
+  constructor(post: Post, addresses: AddressRotation) {
+    this.#post = post;
+    this.#addresses = addresses;
+  }
+
+  /** Sends a call in a request of its own. */
+  send(call: UnaryCall): void {
+    const chunks: Uint8Array[] = [];
+    call.onAbandoned = this.request(call, {
+      chunk: (bytes) => void chunks.push(bytes),
+      end: (head) => settle(call, head, (chunks.length === 1 ? chunks[0] : undefined) ?? joinBytes(chunks)),
+      fail: (error) => call.fail(error),
+    });
+  }
+
+  /** Returns a function that cancels the request. Never throws. */
+  request({ method, body, token, timeoutMs }: Outgoing, receiver: AnswerReceiver): () => void {
+    const type = method.methodKind === "unary" ? "application/proto" : streamType;
+    const headers = ["content-type", type, "connect-protocol-version", "1"];
+    if (token !== "") headers.push("authorization", `Bearer ${token}`);
+    if (timeoutMs !== undefined) headers.push("connect-timeout-ms", String(timeoutMs));
+    const addresses = this.#addresses;
+    const address = addresses.current;
+    let head: ResponseHead | undefined;
+    const fail = (error: unknown): void => {
+      if (head !== undefined) return receiver.fail(error);
+      addresses.leave(address);
+      receiver.fail(unreachable(address, error));
+    };
+    try {
+      return this.#post(
+        { url: `${address}/${method.parent.typeName}/${method.name}`, headers, body },
+        {
+          head(received) {
+            head = received;
+            if (isAway(head.status)) addresses.leave(address);
+          },
+          chunk: (bytes) => head && receiver.chunk(bytes, head),
+          end: () => head && receiver.end(head),
+          fail,
+        },
+      );
+    } catch (error) {
+      fail(error);
+      return () => {};
+    }
+  }
+}
+
+function settle(call: UnaryCall, head: ResponseHead, body: Uint8Array): void {
+  try {
+    const error = responseError(head, body);
+    if (error === undefined) call.answer(fromBinary(call.method.output, body), head);
+    else call.fail(error);
+  } catch (error) {
+    call.fail(new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal));
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Tells whether the global fetch is Node's own, as Node has set it up. Only then does a request with `node:http` take the same way.
+ * Proxies, certificates, mocks and tracing replace the function, replace its dispatcher, or listen to its channels.
+ * Anything that is not recognised counts as changed.
+ *
+ * @module
+ */
+
+import type { LoadModule } from "./node-modules.ts";
+
+/** Where undici keeps the dispatcher of fetch: from its version 8 on, and before. */
+const dispatcherKey = Symbol.for("undici.globalDispatcher.2");
+const olderDispatcherKey = Symbol.for("undici.globalDispatcher.1");
+
+/** Returns a check that is cheap enough for every call. */
+export function defaultFetchCheck(load: LoadModule): () => boolean {
+  const globals = globalThis as Readonly<Record<symbol | "fetch", unknown>>;
+  const isNodeFetch = forLastValue(isFetchOfNode);
+  const isDefault = forLastValue(isDefaultDispatcher);
+  const isOlderDefault = forLastValue((older) => isDefaultDispatcher(older) || isCompatibilityWrapper(older));
+  let requests: { readonly hasSubscribers: boolean } | undefined;
+  return () => {
+    if (!isNodeFetch(globals.fetch)) return false;
+    requests ??= load("node:diagnostics_channel").channel("undici:request:create");
+    // Node makes the dispatcher when a class of fetch is first used.
+    if (globals[olderDispatcherKey] === undefined && typeof Headers !== "function") return false;
+    const older = globals[olderDispatcherKey];
+    return !requests.hasSubscribers && isDefault(globals[dispatcherKey] ?? older) && isOlderDefault(older);
+  };
+}
+
+function forLastValue(check: (value: unknown) => boolean): (value: unknown) => boolean {
+  let last: unknown;
+  let result = false;
+  return (value) => {
+    if (value !== last) [last, result] = [value, check(value)];
+    return result;
+  };
+}
+
+function isFetchOfNode(fetch: unknown): boolean {
+  return (
+    typeof fetch === "function" &&
+    Function.prototype.toString.call(fetch).includes("internal/deps/undici/undici")
+  );
+}
+
+/** The default is an Agent without options, interceptors or a factory. NODE_USE_ENV_PROXY installs another class. */
+function isDefaultDispatcher(dispatcher: unknown): boolean {
+  if (!isInstanceOf(dispatcher, "Agent")) return false;
+  const { dispatch } = Object.getPrototypeOf(dispatcher) as { readonly dispatch: unknown };
+  if (Reflect.get(dispatcher, "dispatch") !== dispatch) return false;
+  const fields = new Map<string | undefined, unknown>(
+    Object.getOwnPropertySymbols(dispatcher).map((key) => [key.description, Reflect.get(dispatcher, key)]),
+  );
+  const [options, factory] = [fields.get("options"), fields.get("factory")];
+  if (typeof options !== "object" || options === null || typeof factory !== "function") return false;
+  const interceptors = fields.get("dispatch interceptors");
+  return (
+    factory.name === "defaultFactory" &&
+    Object.values(options).every((value) => value === undefined || value === Infinity) &&
+    (!Array.isArray(interceptors) || interceptors.length <= 1)
+  );
+}
+
+/** Version 8 of undici keeps its dispatcher under the older key too, in this wrapper. */
+function isCompatibilityWrapper(dispatcher: unknown): boolean {
+  return isInstanceOf(dispatcher, "Dispatcher1Wrapper");
+}
+
+function isInstanceOf(value: unknown, className: string): value is object {
+  return typeof value === "object" && value !== null && value.constructor?.name === className;
+}

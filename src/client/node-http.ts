@@ -1,0 +1,161 @@
+/**
+ * POST with `node:http` and `node:https`, with the time limits of Node's fetch. Idle connections do not keep the program running.
+ *
+ * @module
+ */
+
+import type { LoadModule, NodeReadable, NodeRequest } from "./node-modules.ts";
+
+export interface HttpRequest {
+  readonly url: string;
+  /** Names and values in turn. */
+  readonly headers: readonly string[];
+  readonly body: Uint8Array;
+}
+
+export interface ResponseHead {
+  readonly status: number;
+  readonly contentType: string | undefined;
+  /** Names and values in turn. */
+  readonly rawHeaders: readonly string[];
+}
+
+/** Gets the head, the decompressed chunks and the end of a response, or at any point one failure. */
+export interface Receiver {
+  head(head: ResponseHead): void;
+  chunk(bytes: Uint8Array): void;
+  end(): void;
+  fail(error: unknown): void;
+}
+
+/** Sends a request, and returns a function that cancels it. The receiver is not called after that. */
+export type Post = (request: HttpRequest, receiver: Receiver) => () => void;
+
+/** A connection is closed after this time without a request, before servers and proxies close theirs. */
+const idleMs = 4000;
+const connectMs = 10_000;
+const silenceMs = 300_000;
+
+interface Target {
+  readonly protocol: string;
+  readonly host: string;
+  readonly port: number;
+  readonly path: string;
+  readonly agent: object;
+  readonly headers: readonly string[];
+}
+
+/** By protocol. All clients share their connections, as they do with fetch. */
+const agents = new Map<string, object>();
+
+export function nodePost(load: LoadModule): Post {
+  const targets = new Map<string, Target>();
+  return ({ url, headers, body }, receiver) => {
+    let target = targets.get(url);
+    if (target === undefined) targets.set(url, (target = targetOf(load, new URL(url))));
+    const { protocol, host, port, path, agent } = target;
+    const allHeaders = [...target.headers, ...headers, "content-length", String(body.length)];
+    // Packages that patch `request`, to force a proxy for example, have no effect on fetch either.
+    const { ClientRequest } = load("node:http");
+    const request = new ClientRequest({
+      protocol,
+      host,
+      port,
+      path,
+      agent,
+      method: "POST",
+      headers: allHeaders,
+    });
+    const cancel = receive(load, request, receiver);
+    request.end(body);
+    return cancel;
+  };
+}
+
+function targetOf(load: LoadModule, { protocol, host, hostname, port, pathname, search }: URL): Target {
+  const isSecure = protocol === "https:";
+  const { Agent } = load(isSecure ? "node:https" : "node:http");
+  const agent =
+    agents.get(protocol) ?? new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: idleMs });
+  agents.set(protocol, agent);
+  return {
+    protocol,
+    host: hostname.replaceAll(/^\[|\]$/g, ""),
+    port: port === "" ? (isSecure ? 443 : 80) : Number(port),
+    path: pathname + search,
+    agent,
+    headers: ["host", host, "user-agent", "node", "accept", "*/*", "accept-encoding", "gzip"],
+  };
+}
+
+function receive(load: LoadModule, request: NodeRequest, receiver: Receiver): () => void {
+  let isOver = false;
+  let hasHead = false;
+  const cancel = (): void => {
+    if (!isOver) request.destroy();
+    isOver = true;
+  };
+  const fail = (error: Error): void => {
+    if (isOver) return;
+    cancel();
+    receiver.fail(error);
+  };
+  request.on("error", fail);
+  request.on("timeout", () => watchSilence(request));
+  request.on("close", () => {
+    if (!hasHead && !isOver) fail(new Error("the connection was closed without an answer"));
+  });
+  request.on("response", (response) => {
+    hasHead = true;
+    const { statusCode: status, rawHeaders } = response;
+    let body: NodeReadable = response.on("error", fail);
+    for (const encoding of headerOf(rawHeaders, "content-encoding")?.split(",").toReversed() ?? []) {
+      const decoder = decoderOf(load, encoding.trim().toLowerCase());
+      if (decoder !== undefined) body = body.pipe(decoder).on("error", fail);
+    }
+    receiver.head({ status, contentType: headerOf(rawHeaders, "content-type"), rawHeaders });
+    body.on("data", ({ buffer, byteOffset, length }) => {
+      // The bytes of messages are views of this array, and a Buffer has other methods than a Uint8Array.
+      if (!isOver) receiver.chunk(new Uint8Array(buffer, byteOffset, length));
+    });
+    body.on("end", () => {
+      if (isOver) return;
+      isOver = true;
+      receiver.end();
+    });
+  });
+  return cancel;
+}
+
+/** Begins when a request has been silent for `idleMs`, so that quick ones need no timer of their own. */
+function watchSilence(request: NodeRequest): void {
+  const { socket } = request;
+  const stepMs = connectMs - idleMs;
+  let { bytesRead } = socket;
+  let silentMs = idleMs;
+  const timer = setInterval(() => {
+    const isActive = socket.bytesRead !== bytesRead || socket.writableLength > 0;
+    silentMs = isActive ? 0 : silentMs + stepMs;
+    ({ bytesRead } = socket);
+    if (socket.connecting || socket.secureConnecting === true)
+      request.destroy(new Error(`no connection after ${connectMs / 1000} s`));
+    else if (silentMs >= silenceMs) request.destroy(new Error(`no answer for ${silenceMs / 1000} s`));
+  }, stepMs);
+  request.on("close", () => clearInterval(timer));
+}
+
+function decoderOf(load: LoadModule, encoding: string): NodeReadable | undefined {
+  const zlib = load("node:zlib");
+  if (encoding === "br") return zlib.createBrotliDecompress();
+  if (!["gzip", "x-gzip", "deflate"].includes(encoding)) return undefined;
+  // Proxies name an encoding for empty bodies too.
+  return zlib.createUnzip({ finishFlush: zlib.constants.Z_SYNC_FLUSH });
+}
+
+function headerOf(rawHeaders: readonly string[], name: string): string | undefined {
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const found = rawHeaders[at];
+    if (found?.length === name.length && found.toLowerCase() === name) return rawHeaders[at + 1];
+  }
+  return undefined;
+}

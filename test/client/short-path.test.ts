@@ -1,0 +1,116 @@
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import fc from "fast-check";
+import { EnvelopeReader } from "../../src/client/envelope-reader.ts";
+import { randomId, randomKey } from "../../src/client/random-id.ts";
+import { mayBeKnown } from "../../src/core/entry-id.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { frame, type Listening, startListeners } from "../support/ledger-listeners.ts";
+import { canSign, selfSigned } from "../support/self-signed.ts";
+import { scenarios } from "./node-scenarios.ts";
+
+/** Returns what a module prints as JSON. It must end by itself. */
+async function runInNode(code: string, env: Record<string, string> = {}): Promise<unknown> {
+  const node = Bun.spawn(["node", "--input-type=module", "--eval", code], {
+    env: { PATH: process.env["PATH"], ...env },
+    stderr: "pipe",
+  });
+  const [printed, problems] = await Promise.all([node.stdout.text(), node.stderr.text()]);
+  if ((await node.exited) !== 0) throw new Error(`Node failed: ${problems}`);
+  return JSON.parse(printed);
+}
+
+const nodeFlags =
+  Bun.which("node") === null ? undefined : Bun.spawnSync(["node", "--help"]).stdout.toString();
+
+describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
+  const directory = temporaryDirectory();
+  const imports = `import { createLedgerClient, readFailure, runScenarios } from "${directory.path}/all.mjs";`;
+  let server: Listening;
+  let url: string;
+  let outcomes: Record<string, string>;
+
+  beforeAll(async () => {
+    server = await startListeners();
+    url = `http://127.0.0.1:${server.httpPort}`;
+    const entry = `${directory.path}/entry.ts`;
+    const modules = ["node-scenarios.ts", "../../src/client/index.ts"];
+    await Bun.write(entry, modules.map((path) => `export * from "${import.meta.dir}/${path}";`).join("\n"));
+    const { outputs } = await Bun.build({ entrypoints: [entry], target: "node" });
+    await Bun.write(`${directory.path}/all.mjs`, outputs[0] ?? "");
+    const code = `${imports} console.log(JSON.stringify(await runScenarios("${url}")));`;
+    outcomes = (await runInNode(code)) as typeof outcomes;
+  }, 60_000);
+  afterAll(async () => {
+    directory[Symbol.dispose]();
+    await server[Symbol.asyncDispose]();
+  });
+
+  test.each(Object.keys(scenarios))("%s", (name) => expect(outcomes[name]).toBe("ok"));
+
+  /** Prints the outcomes of two appends of one turn. */
+  const appendTwice = (address: string): string => `${imports}
+    const client = createLedgerClient({ url: "${address}", attemptsMax: 1, timeoutMs: 600_000 });
+    const outcome = () => client.append("c", "k", "x").then(() => "ok", (error) => readFailure(error).message);
+    console.log(JSON.stringify(await Promise.all([outcome(), outcome()])));`;
+
+  test("idle connections and deadlines do not keep a program running", async () => {
+    const active = `const client = createLedgerClient({ url: "${url}", timeoutMs: 600_000 });
+      await Promise.all([client.append("c", "k", "x"), client.append("c", "k", "y"), client.last("c")]);
+      setImmediate(() => console.log(JSON.stringify(process.getActiveResourcesInfo())));`;
+    const resources = (await runInNode(imports + active)) as string[];
+    expect(resources.filter((name) => /TCP|Timeout/.test(name))).toEqual([]);
+  });
+
+  test.skipIf(!canSign)("NODE_EXTRA_CA_CERTS decides which server is trusted (needs openssl)", async () => {
+    using files = await selfSigned();
+    const tls = { cert: await Bun.file(files.cert).text(), key: await Bun.file(files.key).text() };
+    await using secure = await startListeners({ tls });
+    const code = appendTwice(`https://localhost:${secure.httpPort}`);
+    expect(await runInNode(code, { NODE_EXTRA_CA_CERTS: files.cert })).toEqual(["ok", "ok"]);
+    expect(secure.calls.map(([operation]) => operation)).toContain("AppendMany");
+    expect(String(await runInNode(code))).toContain("is not trusted");
+  });
+
+  test.skipIf(nodeFlags?.includes("--use-env-proxy") !== true)(
+    "NODE_USE_ENV_PROXY sends calls to the proxy (needs Node 22.21)",
+    async () => {
+      const firstLines: string[] = [];
+      using proxy = Bun.listen({
+        hostname: "127.0.0.1",
+        port: 0,
+        socket: {
+          data(socket, bytes) {
+            firstLines.push(bytes.toString().split("\r\n", 1).join());
+            socket.end("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
+          },
+        },
+      });
+      const env = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: `http://127.0.0.1:${proxy.port}` };
+      expect(await runInNode(appendTwice(url), env)).not.toContain("ok");
+      expect(firstLines[0]).toContain(`127.0.0.1:${server.httpPort}`);
+    },
+  );
+});
+
+test("envelopes are found wherever their bytes are cut", () => {
+  const envelopes = fc.array(
+    fc.record({ message: fc.uint8Array({ maxLength: 300 }), flags: fc.constantFrom(0, 0, 2) }),
+  );
+  fc.assert(
+    fc.property(envelopes, fc.integer({ min: 1, max: 400 }), (sent, chunkBytes) => {
+      const body = Buffer.concat(sent.map(({ message, flags }) => frame(message, flags)));
+      const reader = new EnvelopeReader();
+      const read: number[][] = [];
+      for (let at = 0; at < body.length; at += chunkBytes)
+        for (const message of reader.read(body.subarray(at, at + chunkBytes))) read.push([...message]);
+      expect(read).toEqual(sent.filter(({ flags }) => flags === 0).map(({ message }) => [...message]));
+    }),
+  );
+});
+
+test("random ids and keys are whole and differ, also across draws", () => {
+  const names = Array.from({ length: 3000 }, (_, at) => (at % 3 === 0 ? randomId() : randomKey()));
+  expect(names.filter((name) => !/^[\da-f]{32}$/.test(name))).toEqual([]);
+  expect(new Set(names.map((name) => name.slice(-16))).size).toBe(names.length);
+  expect(mayBeKnown(randomKey())).toBe(false);
+});
