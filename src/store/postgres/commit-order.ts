@@ -16,7 +16,7 @@ import type {
 } from "../../ledger/store-port.ts";
 import { singleFlight } from "../../tasks/serial.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
-import { headColumns, toContext } from "../sqlite-reader.ts";
+import { headColumns, toContext } from "../heads/head-columns.ts";
 import type { Query } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
