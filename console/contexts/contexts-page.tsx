@@ -16,12 +16,17 @@ interface Shown extends Listing {
 const activeMs = 10_000;
 
 export function ContextsPage(): JSX.Element {
-  const wanted = { prefix: parameter("prefix"), after: parameter("after"), filter: parameter("filter") };
-  const { prefix, after, filter } = wanted;
+  const wanted = {
+    prefix: parameter("prefix"),
+    after: parameter("after"),
+    filter: parameter("filter"),
+    order: parameter("order"),
+  };
+  const { prefix, after, filter, order } = wanted;
   const { value, problem } = useLoaded<Shown>(
     async (signal, before) => withGrowth(await readListing(wanted, signal), before),
-    [prefix, after, filter],
-    filter === "" ? 1500 : 5000,
+    [prefix, after, filter, order],
+    filter === "" && order !== "recent" ? 1500 : 5000,
   );
   const isLive = outage.value === "" && problem === undefined;
   const parent = prefix.replace(/[^/]*\/?$/, "");
@@ -31,8 +36,11 @@ export function ContextsPage(): JSX.Element {
         <span role="status">
           <Badge tone={isLive ? "good" : "warn"}>{isLive ? "live" : "not live"}</Badge>
         </span>
+        <a href={pageLink("", { prefix, filter, order: order === "recent" ? "" : "recent" })}>
+          {order === "recent" ? "Sort by id" : "Sort by last change"}
+        </a>
         {prefix !== "" && (
-          <a href={pageLink("", { prefix: parent })}>
+          <a href={pageLink("", { prefix: parent, order })}>
             Up to <Text of={parent || "all contexts"} />
           </a>
         )}
@@ -44,7 +52,7 @@ export function ContextsPage(): JSX.Element {
           placeholder="Part of an id"
           value={filter}
           onInput={({ currentTarget }) =>
-            go(pageLink("", { prefix, filter: currentTarget.value }), "replaceState")
+            go(pageLink("", { prefix, filter: currentTarget.value, order }), "replaceState")
           }
         />
       </label>
@@ -71,7 +79,7 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
         <Problem text={`Contexts may be missing: no answer from ${[...unanswered].join(", ")}.`} />
       )}
       {contexts.length === 0 ? (
-        <Nothing isAll={Object.values(wanted).join("") === ""} />
+        <Nothing isAll={wanted.prefix + wanted.after + wanted.filter === ""} />
       ) : (
         <Table
           name="Contexts"
@@ -82,7 +90,9 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
             ["Last change", "number wide"],
           ]}
         >
-          {rowsOf(shown)}
+          {wanted.order === "recent"
+            ? contexts.map((context) => contextRow(context, 0, hasJustGrown(shown, context)))
+            : rowsOf(shown)}
         </Table>
       )}
       {next !== undefined && (
@@ -97,7 +107,12 @@ function Contexts({ shown, wanted }: { readonly shown: Shown; readonly wanted: W
   );
 }
 
-function rowsOf({ contexts, cut, grewMs, prefix }: Shown): JSX.Element[] {
+function hasJustGrown({ grewMs }: Shown, { contextId }: ContextInfo): boolean {
+  return Date.now() - (grewMs.get(contextId) ?? 0) < activeMs;
+}
+
+function rowsOf(shown: Shown): JSX.Element[] {
+  const { contexts, cut, prefix } = shown;
   return contexts.flatMap((context, index) => {
     const id = context.contextId;
     const folders = foldersOf(id, prefix);
@@ -107,7 +122,7 @@ function rowsOf({ contexts, cut, grewMs, prefix }: Shown): JSX.Element[] {
         ? []
         : [folderRow(folder, depth, folder.slice((folders[depth - 1] ?? prefix).length))],
     );
-    rows.push(contextRow(context, folders.length, Date.now() - (grewMs.get(id) ?? 0) < activeMs));
+    rows.push(contextRow(context, folders.length, hasJustGrown(shown, context)));
     const [top = ""] = folders;
     if (cut.has(top) && contexts[index + 1]?.contextId.startsWith(top) !== true)
       rows.push(folderRow(top, 1, `All in ${top}`));

@@ -31,10 +31,12 @@ export interface Wanted {
   readonly after: string;
   /** Text that ids contain, in any case. */
   readonly filter: string;
+  /** `recent` for the order of the last change; `after` is a page token then. */
+  readonly order: string;
 }
 
 export async function readListing(
-  { prefix: given, after, filter }: Wanted,
+  { prefix: given, after, filter, order }: Wanted,
   signal: AbortSignal,
 ): Promise<Listing> {
   const prefix = await listedPrefix({ client: ledger, signal }, given);
@@ -49,6 +51,17 @@ export async function readListing(
   const { contexts, cut, unanswered } = listing;
   const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
   const limit = filter === "" ? shownMax + 1 : 1000;
+  if (order === "recent") {
+    const page = await ledger.listRecent({
+      prefix,
+      pageToken: after,
+      limit: filter === "" ? shownMax : limit,
+      signal,
+    });
+    onUnanswered(page.unanswered);
+    contexts.push(...page.contexts.filter(({ contextId }) => folded(contextId).includes(folded(filter))));
+    return { ...listing, searched: page.contexts.length, next: page.nextPageToken || undefined };
+  }
   for (let calls = 0; calls < callsMax && listing.next !== undefined; calls += 1) {
     const before = listing.searched;
     for await (const context of ledger.list({

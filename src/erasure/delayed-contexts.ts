@@ -1,5 +1,5 @@
 import type { Log, Notices } from "../core/log.ts";
-import type { OnDelayed } from "./local-erasures.ts";
+import type { OnDelayed } from "./retention.ts";
 
 /** The log names this many contexts of one rule at a time. */
 const namedMax = 1000;

@@ -12,8 +12,8 @@ import type { ContextState } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
-import { inLanes } from "../system/in-lanes.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
+import { inTurns } from "./in-turns.ts";
 import { applies, RecordChains } from "./record-checks.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
@@ -40,9 +40,12 @@ interface Pass {
 }
 
 /** Records that share a wipe. */
-const pendingPage = 1024;
-/** Records that are carried out at the same time, so that small ones share their commits. */
-const lanes = 8;
+const pendingPage = 8192;
+/** Records that are carried out at the same time, so that they share their commits. Each holds a page of its context in memory. */
+const smallLanes = 256;
+const largeLanes = 8;
+const smallBytesMax = 128 * 1024;
+const smallEntriesMax = 256;
 /** Earlier records that are looked at. */
 const earlierMax = 16;
 
@@ -67,7 +70,7 @@ export class Eraser {
    * rejects at once, and unfinished records stay pending.
    */
   async carryOut({ log: only, signal = new AbortController().signal }: CarryOutOptions = {}): Promise<void> {
-    const { store, contexts } = this.#parts;
+    const { store, contexts, clock } = this.#parts;
     const failures: unknown[] = [];
     for (let after = { log: only ?? 0, sequence: 0 }; ;) {
       const page = (await store.pendingErasures(after, pendingPage)).filter(
@@ -75,18 +78,22 @@ export class Eraser {
       );
       const passes: Pass[] = [];
       using pins = new DisposableStack();
-      await inLanes(page, lanes, async (pending) => {
+      const large: PendingErasure[] = [];
+      const carryOutOne = async (pending: PendingErasure, onlySmall: boolean): Promise<void> => {
         if (signal.aborted) return;
         try {
           const state = await contexts.load(pending.contextId);
           pins.use(state.pin());
+          if (onlySmall && !isSmall(state)) return void large.push(pending);
           // The run may be that of a client's call, which this signal does not end.
           const pass = await orAborted(this.#once(state, pending, signal), signal);
           if (pass !== undefined) passes.push(pass);
         } catch (error) {
           failures[0] ??= error;
         }
-      });
+      };
+      await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));
+      await inTurns(clock, large, largeLanes, (pending) => carryOutOne(pending, false));
       signal.throwIfAborted();
       // A wipe can take minutes; closing the store ends it.
       if (passes.length > 0 || failures.length > 0 || only !== undefined)
@@ -225,6 +232,10 @@ export class Eraser {
     this.#next.steps.push(step);
     return this.#next.written;
   }
+}
+
+function isSmall({ head }: ErasedContext): boolean {
+  return head === undefined || (head.bytes <= smallBytesMax && head.latest <= smallEntriesMax);
 }
 
 interface ErasedPage {

@@ -5,6 +5,7 @@ import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
+import { type Due, nextRound } from "./context-schedule.ts";
 import { applies, type RecordChains } from "./record-checks.ts";
 
 export interface ExpiryParts extends Pick<LedgerInside, "store" | "clock" | "hasher"> {
@@ -12,7 +13,13 @@ export interface ExpiryParts extends Pick<LedgerInside, "store" | "clock" | "has
 }
 
 /** Who erases by age. */
-const by = "retention";
+export const retentionAuthor = "retention";
+
+export interface Expiry {
+  readonly erasure: Omit<Erasure, "erasedAtNs"> | undefined;
+  /** When the next entry reaches the age. */
+  readonly due: Due;
+}
 
 /**
  * Returns the erasure of what a context has kept for too long, if there is any. Entries up to `oldThrough` are too old whatever their
@@ -23,18 +30,22 @@ export async function expired(
   { contextId, head: { log, latest } }: StoredContext,
   { age, ageMs }: RetentionRule,
   oldThrough: number,
-): Promise<Omit<Erasure, "erasedAtNs"> | undefined> {
-  const beforeNs = clock.nowNs() - BigInt(ageMs) * 1_000_000n;
+): Promise<Expiry> {
+  const ageNs = BigInt(ageMs) * 1_000_000n;
+  const beforeNs = clock.nowNs() - ageNs;
   let from = 1;
   for await (const earlier of erasuresOf(store, { log, after: 0, through: latest, newestFirst: true })) {
-    if (earlier.by !== by && !earlier.isWhole) continue;
+    if (earlier.by !== retentionAuthor && !earlier.isWhole) continue;
     if (!(await applies({ store, hasher }, contextId, log, earlier))) continue;
     if (await chains.reachesStart(contextId, log, earlier)) from = earlier.to + 1;
     break;
   }
   let [to, lastAtNs, isDue] = [0, 0n, false];
-  const found = (): Omit<Erasure, "erasedAtNs"> | undefined =>
-    isDue ? { from, to, lastAtNs, isWhole: to === latest, by, reason: `older than ${age}` } : undefined;
+  const found = (due: Due): Expiry => {
+    const reason = `older than ${age}`;
+    const erasure = { from, to, lastAtNs, isWhole: to === latest, by: retentionAuthor, reason };
+    return { erasure: isDue ? erasure : undefined, due };
+  };
   // Of most contexts the first entry is too young.
   for (
     let after = from - 1, entriesMax = 1;
@@ -54,12 +65,14 @@ export async function expired(
       // The time of a damaged entry is not to be trusted: it goes with the next one.
       if (content === undefined || problem !== undefined) continue;
       const isRecord = erasureIn(row) !== undefined;
-      if (!isRecord && row.sequence > oldThrough && content.appendedAtNs > beforeNs) return found();
+      if (!isRecord && row.sequence > oldThrough && content.appendedAtNs > beforeNs)
+        return found(content.appendedAtNs + ageNs);
       [to, lastAtNs] = [row.sequence, content.appendedAtNs];
       isDue ||= !isRecord;
     }
     after = rows.at(-1)?.sequence ?? latest;
     await clock.yield();
   }
-  return found();
+  // Damaged entries at the end may be repaired, which is no change of the context.
+  return found(Math.max(to, from - 1) < latest ? nextRound : "never");
 }

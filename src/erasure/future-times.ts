@@ -39,6 +39,11 @@ export class FutureTimes {
     return head.appendedAtNs > this.#parts.clock.nowNs() + toleranceNs;
   }
 
+  /** Tells if this round has kept sightings of a context. */
+  has(contextId: string): boolean {
+    return this.#thisRound.has(contextId);
+  }
+
   /** Returns the sequence up to which a context has had its entries for the whole age, or 0. Rejects with StoreError. */
   async oldThrough({ contextId, head }: StoredContext): Promise<number> {
     const { store, clock } = this.#parts;

@@ -4,30 +4,50 @@
  * @module
  */
 
-import { limits } from "../core/limits.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
 import { isDamage } from "../damage/verification-page.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
+import { type Due, nextRound, type ScheduleSpec } from "./context-schedule.ts";
 import type { ExpiryParts } from "./expired.ts";
+import { pendingRecords } from "./pending-records.ts";
+
+const checksPerTurn = 32;
+
+export const relistingMs = 3_600_000;
+
+/** Only where other processes write to the store can an older version hide further contexts. */
+export function relistingSpec(hasOtherWriters: boolean): ScheduleSpec {
+  return {
+    name: "relisting",
+    prefix: "",
+    bucketMs: relistingMs,
+    roundMs: relistingMs,
+    isOnce: !hasOtherWriters,
+  };
+}
 
 /** Removes the mark of a whole erasure from each context whose records do not confirm it. Rejects with StoreError. */
-export async function relistHidden(parts: ExpiryParts, signal: AbortSignal): Promise<void> {
+export async function relistHidden(
+  parts: ExpiryParts,
+  contexts: readonly StoredContext[],
+  signal: AbortSignal,
+): Promise<Due[]> {
   const { store, clock } = parts;
-  for (let startAfter = ""; !signal.aborted; await clock.yield()) {
-    const contexts = await store.list({ prefix: "", startAfter, limit: limits.listContextsMax });
-    const erased = await store.erased(contexts.map(({ head }) => head.log));
-    for (const context of contexts) {
-      const { log } = context.head;
-      const hiddenAt = erased.get(log)?.hiddenAt ?? 0;
-      if (hiddenAt === 0 || signal.aborted) continue;
-      if (await hasEntriesBefore(parts, context, hiddenAt))
-        await store.erase([{ log, tombstones: [], wronglyHiddenAt: hiddenAt }]);
-      await clock.yield();
-    }
-    const last = contexts.at(limits.listContextsMax - 1);
-    if (last === undefined) return;
-    startAfter = last.contextId;
+  // Before `erased`: an older server may be about to carry out a record.
+  const pending = await pendingRecords(store, contexts);
+  const erased = await store.erased(contexts.map(({ head }) => head.log));
+  const results: Due[] = [];
+  let checked = 0;
+  for (const context of contexts) {
+    const { log } = context.head;
+    const hiddenAt = erased.get(log)?.hiddenAt ?? 0;
+    const isWrong = hiddenAt > 0 && !signal.aborted && (await hasEntriesBefore(parts, context, hiddenAt));
+    if (isWrong) await store.erase([{ log, tombstones: [], wronglyHiddenAt: hiddenAt }]);
+    if (isWrong) results.push("handled");
+    else results.push(pending.has(log) || signal.aborted ? nextRound : "never");
+    if (hiddenAt > 0 && ++checked % checksPerTurn === 0) await clock.yield();
   }
+  return results;
 }
 
 /** A damaged context stays as it is. */

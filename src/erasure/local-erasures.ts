@@ -1,34 +1,23 @@
-import { LedgerError } from "../core/errors.ts";
-import { limits } from "../core/limits.ts";
-import { isOwnContext } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
-import { retentionOf, type RetentionRule } from "../core/retention.ts";
-import { listContexts } from "../ledger/context-lists.ts";
+import type { RetentionRule } from "../core/retention.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { SequenceWaits } from "../ledger/sequence-waits.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
-import type { OtherWriters, Store, StoredContext } from "../ledger/store-port.ts";
-import { inLanes } from "../system/in-lanes.ts";
+import type { OtherWriters, Store } from "../ledger/store-port.ts";
+import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
 import { Eraser } from "./eraser.ts";
 import { checkErase, type EraseInput, type EraseResult, type Erasures, type Recorded } from "./erasures.ts";
-import { expired, type ExpiryParts } from "./expired.ts";
-import { FutureTimes } from "./future-times.ts";
-import { relistHidden } from "./hidden-contexts.ts";
+import { relistHidden, relistingSpec } from "./hidden-contexts.ts";
 import { RecordChains } from "./record-checks.ts";
 import { Recorder } from "./recorder.ts";
+import { type OnDelayed, Retention, type RetentionParts, type RetentionPeers } from "./retention.ts";
 
 interface ErasureParts extends LedgerInside {
   readonly others: OtherWriters | undefined;
   readonly ledger: Pick<LedgerApi, "list" | "get">;
   readonly waits: SequenceWaits;
 }
-
-/** Is told of a context in which retention cannot follow its rule, and of the cause. */
-export type OnDelayed = (contextId: string, cause: string) => void;
-
-/** Contexts whose age is looked at together, so that their records share a commit. */
-const lanes = 16;
 
 /** Erasure in the store of this server. Methods reject with LedgerError. */
 export class LocalErasures implements Erasures {
@@ -37,15 +26,21 @@ export class LocalErasures implements Erasures {
   readonly #parts: ErasureParts;
   readonly #recorder: Recorder;
   readonly #eraser: Eraser;
-  readonly #expiry: ExpiryParts;
-  readonly #futureTimes = new WeakMap<RetentionRule, FutureTimes>();
+  readonly #expiry: RetentionParts;
+  readonly #retentions = new Map<RetentionRule, Retention>();
+  #relisting: ContextSchedule | undefined;
 
   constructor(parts: ErasureParts) {
     this.#parts = parts;
     this.#recorder = new Recorder(parts);
     const chains = new RecordChains(parts);
     this.#eraser = new Eraser(parts, chains);
-    this.#expiry = { store: parts.store, clock: parts.clock, hasher: parts.hasher, chains };
+    this.#expiry = {
+      ...parts,
+      chains,
+      recorder: this.#recorder,
+      requireAllErase: () => this.requireAllErase(),
+    };
     this.olderServers = async () => (await parts.others?.olderServers()) ?? [];
   }
 
@@ -101,48 +96,32 @@ export class LocalErasures implements Erasures {
   }
 
   /** Puts contexts back on the lists that are hidden although they have entries. */
-  relistHidden(signal: AbortSignal): Promise<void> {
-    return relistHidden(this.#expiry, signal).catch(told);
+  async relistHidden(signal: AbortSignal, saved?: SavedSchedules): Promise<void> {
+    this.#relisting ??= new ContextSchedule(
+      this.#parts,
+      relistingSpec(this.#parts.others !== undefined),
+      saved,
+    );
+    const examine: Examine = async (contexts) => {
+      const results = await relistHidden(this.#expiry, contexts, signal);
+      // Retention has passed over hidden contexts.
+      if (results.includes("handled")) for (const { schedule } of this.#retentions.values()) schedule.reset();
+      return results;
+    };
+    await this.#relisting.round(examine, signal).catch(told);
   }
 
-  /** Records the erasure of what is too old by one of the `rules`, in the contexts that this server leads. */
+  /** Records the erasure of what has expired by one of the `rules`, in the contexts that this server leads. */
   async expire(
     rule: RetentionRule,
     rules: readonly RetentionRule[],
-    leader: Pick<Erasures, "leads">,
+    peers: RetentionPeers,
     signal: AbortSignal,
     onDelayed: OnDelayed = () => {},
   ): Promise<void> {
-    const futureTimes = this.#futureTimes.get(rule) ?? new FutureTimes(this.#parts, rule.ageMs);
-    this.#futureTimes.set(rule, futureTimes);
-    const isPrefix = rule.pattern.endsWith("*");
-    const range = isPrefix
-      ? { prefix: rule.pattern.slice(0, -1), limit: limits.listContextsDefault }
-      : { prefix: rule.pattern, limit: 1 };
-    const failures: unknown[] = [];
-    let allErase: Promise<void> | undefined;
-    const expireOne = async (context: StoredContext): Promise<void> => {
-      const { contextId } = context;
-      if (isOwnContext(contextId) || retentionOf(rules, contextId) !== rule) return;
-      if (futureTimes.isFarAhead(context)) onDelayed(contextId, "entries are dated in the future");
-      const erasure = await expired(this.#expiry, context, rule, await futureTimes.oldThrough(context));
-      if (erasure === undefined || signal.aborted || !(await leader.leads(contextId))) return;
-      await (allErase ??= this.requireAllErase());
-      await this.#recorder.append(contextId, erasure).catch((error: unknown) => {
-        if (!(error instanceof LedgerError) || !error.facts.reason.endsWith("_EXHAUSTED")) throw error;
-        onDelayed(contextId, `it takes no erasure record (${error.facts.reason})`);
-      });
-    };
-    for (let startAfter = "", more = true; more && !signal.aborted; await this.#parts.clock.yield()) {
-      const page = await listContexts(this.#parts, this.#parts.contexts.sharing, { ...range, startAfter });
-      await inLanes(page.contexts, lanes, (context) =>
-        expireOne(context).catch((error: unknown) => (failures[0] ??= error)),
-      );
-      startAfter = page.contexts.at(-1)?.contextId ?? startAfter;
-      more = page.more && isPrefix;
-    }
-    futureTimes.endRound();
-    if (failures.length > 0) told(failures[0]);
+    const retention = this.#retentions.get(rule) ?? new Retention(this.#expiry, rule, rules, peers.saved);
+    this.#retentions.set(rule, retention);
+    await retention.round({ peers, signal, onDelayed }).catch(told);
   }
 
   /** Gives the space of erased entries back to the disk. */

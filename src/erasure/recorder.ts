@@ -1,15 +1,22 @@
+import { defined } from "../core/defined.ts";
 import { idempotentId } from "../core/entry-id.ts";
 import { entryBytes } from "../core/entry.ts";
 import { entryOf, type Erasure, erasureIn, erasureRecord, recordedErasure } from "../core/erasure.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
+import type { CheckedInput } from "../core/validate.ts";
 import { readRawPage } from "../damage/verification-page.ts";
+import type { Planned } from "../ledger/commit-unit.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
+import { planEntries } from "../ledger/plan-entries.ts";
 import type { Head, StoredEntry } from "../ledger/store-port.ts";
 import { type EraseInput, nothingToErase, type Recorded } from "./erasures.ts";
 import { applies, timeOfEntry } from "./record-checks.ts";
 
-type RecorderParts = Pick<LedgerInside, "store" | "contexts" | "appender" | "clock" | "hasher">;
+type RecorderParts = Pick<
+  LedgerInside,
+  "store" | "contexts" | "appender" | "committer" | "clock" | "hasher" | "origin"
+>;
 
 /** Appends the entries that record erasures. Methods reject with LedgerError or StoreError. */
 export class Recorder {
@@ -53,15 +60,49 @@ export class Recorder {
     erasure: Omit<Erasure, "erasedAtNs">,
     idempotencyKey = "",
   ): Promise<Recorded> {
+    return await this.#append(contextId, this.#dated(erasure), idempotencyKey);
+  }
+
+  /**
+   * Appends the record directly after the entry `latest`, and resolves with true once it is committed. Resolves with false if another
+   * entry has come first, at this server or at another.
+   */
+  async appendIfUnchanged(
+    contextId: string,
+    { log, latest }: Head,
+    erasure: Omit<Erasure, "erasedAtNs">,
+  ): Promise<boolean> {
+    const { contexts, committer, origin } = this.#parts;
+    const input = inputOf(this.#dated(erasure), "");
+    const state = await contexts.cached(contextId);
+    let hasChanged = false;
+    const plan = (): Planned => {
+      hasChanged = state.planned?.log !== log || state.planned.latest !== latest;
+      if (hasChanged) throw refused("ERASURE_UNFINISHED", "the context has changed meanwhile");
+      const rows = planEntries(state, [input], origin);
+      return { rows, ...defined({ to: state.planned }) };
+    };
+    using _ = state.pin();
+    if (state.head?.latest !== latest) await contexts.refresh(state);
+    state.catchUp();
+    try {
+      await committer.write({ state, entries: 1, bytes: input.bytes, answeredAt: latest + 1, plan });
+      return true;
+    } catch (error) {
+      if (hasChanged) return false;
+      throw error;
+    }
+  }
+
+  #dated(erasure: Omit<Erasure, "erasedAtNs">): Erasure {
     const nowNs = this.#parts.clock.nowNs();
     // The time tells one erasure from another.
     this.#lastNs = nowNs > this.#lastNs ? nowNs : this.#lastNs + 1n;
-    return await this.#append(contextId, { ...erasure, erasedAtNs: this.#lastNs }, idempotencyKey);
+    return { ...erasure, erasedAtNs: this.#lastNs };
   }
 
   async #append(contextId: string, erasure: Erasure, idempotencyKey: string): Promise<Recorded> {
-    const contents = erasureRecord(erasure);
-    const input = { ...contents, bytes: entryBytes(contents), receivedLamport: 0n, idempotencyKey };
+    const input = inputOf(erasure, idempotencyKey);
     const [appended] = await this.#parts.appender.append(contextId, [input]);
     const { sequence = 0, duplicate = false } = appended ?? {};
     return { from: erasure.from, to: erasure.to, recordSequence: sequence, duplicate };
@@ -121,6 +162,11 @@ export class Recorder {
       facts,
     );
   }
+}
+
+function inputOf(erasure: Erasure, idempotencyKey: string): CheckedInput {
+  const contents = erasureRecord(erasure);
+  return { ...contents, bytes: entryBytes(contents), receivedLamport: 0n, idempotencyKey };
 }
 
 function within({ latest }: Head, sequence: bigint, field: string): number {

@@ -7,15 +7,16 @@
 import { asError, LedgerError } from "../core/errors.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
-import type { RetentionRule } from "../core/retention.ts";
+import { type RetentionRule, roundMs } from "../core/retention.ts";
 import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../tasks/background-job.ts";
 import { DelayedContexts } from "./delayed-contexts.ts";
-import type { Erasures } from "./erasures.ts";
+import { relistingMs } from "./hidden-contexts.ts";
 import type { LocalErasures } from "./local-erasures.ts";
+import type { RetentionPeers } from "./retention.ts";
 
 export interface UpkeepParts {
   readonly local: LocalErasures;
-  readonly erasures: Erasures;
+  readonly peers: RetentionPeers;
   readonly rules: readonly RetentionRule[];
   readonly clock: Clock;
   readonly notices: Notices;
@@ -23,13 +24,12 @@ export interface UpkeepParts {
 }
 
 const restMsMin = 1000;
-const restMsMax = 3_600_000;
 const backoff = { firstMs: restMsMin, maxMs: 60_000 };
 /** Fewer failures in a row come from a restart of the storage or a change of leaders, and need no attention. */
 const failuresBeforeNotice = 3;
 
 /** A stop interrupts the work between two steps; the next start continues it. */
-export function startUpkeep({ local, erasures, rules, clock, notices, log }: UpkeepParts): BackgroundJob {
+export function startUpkeep({ local, peers, rules, clock, notices, log }: UpkeepParts): BackgroundJob {
   const start = (name: string, problem: string, run: JobSpec["run"]): BackgroundJob => {
     const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
     const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
@@ -44,17 +44,22 @@ export function startUpkeep({ local, erasures, rules, clock, notices, log }: Upk
     const delayed = new DelayedContexts(`retention-${index + 1}-delayed`, notices, log);
     return start(`retention-${index + 1}`, "old entries are not erased", async (signal) => {
       if (!(await local.leads())) return restMsMin;
-      await delayed.during((onDelayed) => local.expire(rule, rules, erasures, signal, onDelayed));
-      // Each round adds a record to a context that has something to erase.
-      return Math.min(restMsMax, Math.max(restMsMin, rule.ageMs / 10));
+      const beganMs = clock.monotonicMs();
+      await delayed.during((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));
+      return Math.max(restMsMin, roundMs(rule) - (clock.monotonicMs() - beganMs));
     });
   });
   return allJobs([erasing, ...expiring]);
 }
 
-/** Checks the hidden contexts at the start, and then every hour, because an older server on the same database may hide more. */
-export function startRelisting({ local, clock }: Pick<UpkeepParts, "local" | "clock">): BackgroundJob {
-  const run = (signal: AbortSignal): Promise<number> => local.relistHidden(signal).then(() => restMsMax);
+/** Checks the hidden contexts once, and every hour those that have changed, because an older server on the same database may hide more. */
+export function startRelisting({
+  local,
+  peers,
+  clock,
+}: Pick<UpkeepParts, "local" | "peers" | "clock">): BackgroundJob {
+  const run = (signal: AbortSignal): Promise<number> =>
+    local.relistHidden(signal, peers.saved).then(() => relistingMs);
   return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
 }
 

@@ -12,7 +12,7 @@ import { hex } from "../core/hex.ts";
 import type { Clock } from "../core/ports.ts";
 import { type Quota, type QuotaRule, tightest, tokenTarget, withOverhead } from "../core/quota.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
-import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { ChangeFeed, LedgerApi } from "../ledger/ledger-api.ts";
 import { Account } from "./account.ts";
 import { claimCost } from "./overhead.ts";
 import { PrefixTotal } from "./prefix-total.ts";
@@ -29,7 +29,7 @@ interface TokenAccount {
 }
 
 export class Accounts {
-  readonly #ledger: LedgerApi;
+  readonly #ledger: LedgerApi & ChangeFeed;
   readonly #clock: Clock;
   readonly #hasher: Hasher;
   #prefixes = new Map<string, Account<PrefixTotal>>();
@@ -41,7 +41,7 @@ export class Accounts {
   #isRefreshing = false;
   #cancelSweep: (() => void) | undefined;
 
-  constructor(ledger: LedgerApi, clock: Clock, hasher: Hasher) {
+  constructor(ledger: LedgerApi & ChangeFeed, clock: Clock, hasher: Hasher) {
     this.#hasher = hasher;
     this.#ledger = ledger;
     this.#clock = clock;

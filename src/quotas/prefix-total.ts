@@ -6,13 +6,13 @@
  */
 
 import { limits } from "../core/limits.ts";
-import { isOwnContext } from "../core/own-contexts.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Quota } from "../core/quota.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Total } from "./account.ts";
 import { type Amount, exceeded, minus, nothing, plus, units } from "./amount.ts";
 import { storedAmount } from "./overhead.ts";
+import { type Count, type CountedLedger, RangeSums } from "./range-sums.ts";
 
 /** The pause after a count is this many times as long as the count took. */
 const restFactor = 20;
@@ -22,7 +22,9 @@ const share = 1 / 8;
 
 export class PrefixTotal implements Total {
   readonly #target: string;
-  readonly #ledger: Pick<LedgerApi, "list" | "hasOthers">;
+  readonly #ledger: CountedLedger & Pick<LedgerApi, "hasOthers">;
+  /** Undefined if the target is one context. */
+  readonly #ranges: RangeSums | undefined;
   readonly #clock: Clock;
   #listed = nothing;
   /** Since the last count began, so a part of it may be in `#listed` too. */
@@ -32,10 +34,11 @@ export class PrefixTotal implements Total {
   #counting: Promise<void> | undefined;
 
   /** `target` is a prefix with `*`, or the id of one context. */
-  constructor(target: string, ledger: Pick<LedgerApi, "list" | "hasOthers">, clock: Clock) {
+  constructor(target: string, ledger: CountedLedger & Pick<LedgerApi, "hasOthers">, clock: Clock) {
     this.#target = target;
     this.#ledger = ledger;
     this.#clock = clock;
+    this.#ranges = target.endsWith("*") ? new RangeSums(target.slice(0, -1), ledger, clock) : undefined;
   }
 
   get used(): Amount {
@@ -89,28 +92,17 @@ export class PrefixTotal implements Total {
     return (this.#counting ??= this.#list().finally(() => (this.#counting = undefined)));
   }
 
+  async #countOne(): Promise<Count> {
+    const range = { prefix: this.#target, startAfter: "", limit: 1, withErased: true };
+    const [first] = (await this.#ledger.list(range)).contexts;
+    return { sum: first?.contextId === this.#target ? storedAmount(first) : nothing, listed: 1 };
+  }
+
   async #list(): Promise<void> {
     const beganMs = this.#clock.monotonicMs();
     const before = this.#added;
-    const isPrefix = this.#target.endsWith("*");
-    const prefix = isPrefix ? this.#target.slice(0, -1) : this.#target;
-    let sum = nothing;
-    let pages = 0;
-    for (let startAfter = ""; ; await this.#clock.yield()) {
-      const { contexts, more } = await this.#ledger.list({
-        prefix,
-        startAfter,
-        limit: isPrefix ? limits.listContextsMax : 1,
-        withErased: true,
-      });
-      pages += 1;
-      for (const context of contexts)
-        if (isPrefix ? !isOwnContext(context.contextId) : context.contextId === prefix)
-          sum = plus(sum, storedAmount(context));
-      const last = contexts.at(-1);
-      if (!isPrefix || !more || last === undefined) break;
-      startAfter = last.contextId;
-    }
+    const { sum, listed } = await (this.#ranges?.count() ?? this.#countOne());
+    const pages = Math.max(1, Math.ceil(listed / limits.listContextsMax));
     this.#listed = sum;
     this.#added = minus(this.#added, before);
     this.#countedAtMs = this.#clock.monotonicMs();

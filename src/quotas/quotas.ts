@@ -11,7 +11,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { AppendInput } from "../core/validate.ts";
 import type { Receipt } from "../ledger/append-unit.ts";
-import type { LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
+import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import { createLoadReader, type LoadReaderOptions } from "../snapshots/format/load-reader.ts";
 import type { LoadedEntry } from "../snapshots/format/snapshot-entry.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
@@ -21,7 +21,7 @@ import { type Amount, minus, nothing, plus } from "./amount.ts";
 import { claimCost, contextCost, entriesCost, recordCost } from "./overhead.ts";
 
 export interface QuotasParts extends Omit<LoadReaderOptions, "allowUnverified"> {
-  readonly ledger: LedgerApi & StoredKeys;
+  readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
   readonly clock: Clock;
 }
 

@@ -1,19 +1,29 @@
 import type { RecordCharges } from "../access/record-charges.ts";
-import { parseRetention } from "../core/retention.ts";
+import { parseIdleRetention, parseRetention } from "../core/retention.ts";
+import type { RetentionPeers } from "../erasure/retention.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
 import { erasureService } from "../rpc/erasure-service.ts";
 import { allJobs } from "../tasks/background-job.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
+import { savedSchedules } from "./saved-schedules.ts";
 
 const stopTimeoutMs = 10_000;
 
-/** Erasure on request, and in the background for pending records and for `--retain`. */
+/** Erasure on request, and in the background for pending records, `--retain` and `--retain-idle`. */
 export function erasureFeature(server: Foundation, charges: RecordCharges): Feature {
-  const { config, clock, notices, log, extension, postgres, local: ledger } = server;
-  const local = ledger.erasures;
+  const { config, clock, notices, log, extension, postgres, ledger } = server;
+  const local = server.local.erasures;
   const erasures = extension?.erasures ?? local;
-  const rules = config.retain.flatMap((text) => parseRetention(text) ?? []);
+  const rules = [
+    ...config.retain.flatMap((text) => parseRetention(text) ?? []),
+    ...config.retainIdle.flatMap((text) => parseIdleRetention(text) ?? []),
+  ];
+  const peers: RetentionPeers = {
+    leads: (contextId) => erasures.leads(contextId),
+    ledger,
+    saved: savedSchedules(ledger, server.ledgerParts.store),
+  };
   return {
     services: [erasureService(erasures, local, postgres?.remnants ?? [], charges)],
     early: [
@@ -22,11 +32,14 @@ export function erasureFeature(server: Foundation, charges: RecordCharges): Feat
         stopTimeoutMs,
         start: async () =>
           allJobs([
-            startUpkeep({ local, erasures, rules, clock, notices, log }),
-            startRelisting({ local, clock }),
+            startUpkeep({ local, peers, rules, clock, notices, log }),
+            startRelisting({ local, peers, clock }),
           ]),
       },
     ],
-    places: () => config.retain.map((rule) => ["retain", rule]),
+    places: () => [
+      ...config.retain.map((rule) => ["retain", rule] as const),
+      ...config.retainIdle.map((rule) => ["retain-idle", rule] as const),
+    ],
   };
 }

@@ -14,7 +14,7 @@ async function pendingErasure() {
   await ledger.erasures.record(request("c", 1));
   const notices = new NoticeBoard(silentLog, () => 0);
   const local = ledger.erasures;
-  const upkeep = startUpkeep({ local, erasures: local, rules: [], clock, notices, log: silentLog });
+  const upkeep = startUpkeep({ local, peers: local, rules: [], clock, notices, log: silentLog });
   const pending = async (): Promise<number> =>
     (await store.pendingErasures({ log: 0, sequence: 0 }, 9)).length;
   const runAfter = async (delayMs: number): Promise<void> => {

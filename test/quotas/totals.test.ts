@@ -4,6 +4,7 @@ import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { nothing } from "../../src/quotas/amount.ts";
 import { PrefixTotal } from "../../src/quotas/prefix-total.ts";
+import type { CountedLedger } from "../../src/quotas/range-sums.ts";
 import { callerWith } from "../access/token-world.ts";
 import { erase } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
@@ -12,6 +13,10 @@ import { quotaWorld } from "./quota-world.ts";
 
 const one = { ...nothing, entries: 1, bytes: 1 };
 const usage = "converge-ledger/usage/t";
+
+function countedParts(ledger: CountedLedger): CountedLedger {
+  return { list: (range) => ledger.list(range), changedContexts: (range) => ledger.changedContexts(range) };
+}
 
 function tokenOf(entries: number) {
   return callerWith([], { quota: { entries } });
@@ -41,7 +46,7 @@ test("entries that were erased with their whole context leave room", async () =>
 
 test("one of several servers counts again after an eighth of the room, or after a second", async () => {
   const { ledger, clock } = ledgerWorld();
-  const total = new PrefixTotal("a", { list: (range) => ledger.list(range), hasOthers: true }, clock);
+  const total = new PrefixTotal("a", { ...countedParts(ledger), hasOthers: true }, clock);
   const quota = { entries: 80 };
   await total.refresh();
   total.add(quota, { ...nothing, entries: 9, bytes: 9 });
@@ -73,7 +78,7 @@ test("a full prefix is counted again only after a pause, which a slow answer doe
     await clock.advance(5000);
     return await ledger.list(range);
   };
-  const total = new PrefixTotal("a", { list, hasOthers: false }, clock);
+  const total = new PrefixTotal("a", { ...countedParts(ledger), list, hasOthers: false }, clock);
   const countsAfter = async (ms: number): Promise<number> => {
     await clock.advance(ms);
     await total.provide({ entries: 1 }, () => one);
