@@ -46,6 +46,11 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     }
     expect(seen).toEqual(runs);
 
+    await client.append("runs/1300", "facts", "more");
+    await page.getByRole("link", { name: "Sort by last change" }).press("Enter");
+    await page.locator("tbody tr:first-child").getByText("runs/1300").waitFor();
+    await page.getByRole("link", { name: "Sort by id" }).press("Enter");
+
     await page.getByRole("link", { name: "Up to all contexts" }).press("Enter");
     await page.getByLabel("Filter").fill("PORT/43");
     await page.reload();

@@ -57,6 +57,10 @@ test("next and read_on need no other arguments", async () => {
     { contexts: [{ context: "few/1" }] },
     { contexts: [{ context: "few/2" }] },
   ]);
+  expect(await pages("contexts", { prefix: "few/", recent: true, limit: 1 })).toMatchObject([
+    { contexts: [{ context: "few/2" }] },
+    { contexts: [{ context: "few/1" }] },
+  ]);
 });
 
 test("a search reads a bounded part, and shows the place of its words", async () => {
