@@ -84,7 +84,10 @@ export class Eraser {
         try {
           const state = await contexts.load(pending.contextId);
           pins.use(state.pin());
-          if (onlySmall && !isSmall(state)) return void large.push(pending);
+          if (onlySmall && !isSmall(state)) {
+            large.push(pending);
+            return;
+          }
           // The run may be that of a client's call, which this signal does not end.
           const pass = await orAborted(this.#once(state, pending, signal), signal);
           if (pass !== undefined) passes.push(pass);

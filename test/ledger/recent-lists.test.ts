@@ -157,11 +157,7 @@ test("the client, plain HTTP and ls continue where a page has ended", async () =
 
   const read = async (path: string) => (await (await fetch(url + path)).json()) as { next: string };
   const page = await read("/v1/contexts?order=recent&prefix=t/*&limit=2");
-  expect<unknown>([
-    page,
-    await read(page.next),
-    await read("/v1/contexts?order=recent&after=t/a"),
-  ]).toMatchObject([
+  expect([page, await read(page.next), await read("/v1/contexts?order=recent&after=t/a")]).toMatchObject([
     { contexts: [{ context: "t/a" }, { context: "t/c" }] },
     { contexts: [{ context: "t/b" }] },
     { reason: "PAGE_TOKEN_INVALID", field: "after" },
