@@ -31,6 +31,8 @@ const contextsAtOnce = 32;
 const nudgeMs = 5000;
 /** Contexts to look at that are remembered; if more change, all are looked through. */
 const dueMax = 4096;
+/** While a node stays dead, a walk over all contexts is repeated after so long for each of them. */
+const restPerContextMs = 10;
 
 /**
  * Moves copies to where they belong: looks through what this node has after the cluster has changed, and lets one holder at a
@@ -49,6 +51,8 @@ export class Rebalancer {
   #isStale = true;
   /** When that was done last. */
   #walkedMs = 0;
+  /** How many contexts that walk saw, and how many nodes were given up at its start. */
+  #walked = { contexts: 0, givenUp: 0 };
   /** The last look changed less than it was to. */
   #hasFailed = false;
   /** Contexts to look at, if not all. */
@@ -112,7 +116,7 @@ export class Rebalancer {
       this.#noteDead();
       const { view, clock } = this.#parts;
       // Somebody who is dead now will have been for too long some time. Who leaves may have missed what was decided.
-      const isWaiting = this.#deadSinceMs.size > 0 || view.isLeaving(view.selfId);
+      const isWaiting = this.#isDueForDead || view.isLeaving(view.selfId);
       const isTime = !this.#isAnyLeaving || clock.monotonicMs() - this.#walkedMs >= this.#timing.retryMs;
       if (view.hasExchanged && (this.#isStale || (isWaiting && isTime))) await this.#walkAll();
       else if (view.hasExchanged) await this.#seeAll([...this.#due]);
@@ -131,8 +135,23 @@ export class Rebalancer {
     this.#walkedMs = this.#parts.clock.monotonicMs();
     this.#due.clear();
     const { replicas } = this.#parts;
-    for await (const page of pagesOf(this.#parts, (...range) => replicas.contexts(...range)))
+    this.#walked = { contexts: 0, givenUp: this.#givenUpCount };
+    for await (const page of pagesOf(this.#parts, (...range) => replicas.contexts(...range))) {
+      this.#walked.contexts += page.length;
       await this.#seeAll(page.map(({ contextId }) => contextId));
+    }
+  }
+
+  /** True if a dead node has been given up since the last walk, or if that walk's rest is over. */
+  get #isDueForDead(): boolean {
+    if (this.#deadSinceMs.size === 0) return false;
+    const { contexts, givenUp } = this.#walked;
+    const restedMs = this.#parts.clock.monotonicMs() - this.#walkedMs;
+    return this.#givenUpCount !== givenUp || restedMs >= contexts * restPerContextMs;
+  }
+
+  get #givenUpCount(): number {
+    return [...this.#deadSinceMs.keys()].filter((nodeId) => this.#isGivenUp(nodeId)).length;
   }
 
   /** Looks at contexts, a few at a time; those that need something more stay due. */

@@ -88,8 +88,8 @@ async function tryTakeover(copy: Follower, { holders: newHolders, isNew }: NewCo
       await copy.save({ ...now, holders, accepted: epoch, committed, leaving: false });
     leader.begin(epoch, holders, position, committed);
   });
-  // Nobody else changes who the holders are now.
-  if (!isCreation) copy.uses.holdersChanged();
+  // Nobody else changes who the holders are now. A new context may have been placed on a dead node.
+  if (!isCreation || holders.some((nodeId) => !parts.view.isAlive(nodeId))) copy.uses.holdersChanged();
 }
 
 /** Of copies of one writer that are equally long, and not equal, one is damaged. Rejects with UNAVAILABLE if it is this node's. */

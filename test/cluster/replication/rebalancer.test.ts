@@ -17,8 +17,8 @@ import { contextId, hasNothing, holders, OneNode, rowsOf, second } from "./one-n
 const timing = { settleMs: 1000, retryMs: 3000, leavingMs: 200, giveUpMs: 60_000, pauseMs: 5 };
 const ids = ["1", "2", "3", "4", "5"].map((digit) => digit.repeat(32));
 
-/** A rebalancer of the node that is placed best, which keeps one context. */
-function rebalancing(begun: (placed: readonly string[]) => readonly string[], failures = 0) {
+/** A rebalancer of the node that is placed best, which keeps one context. A walk meets it `listed` times. */
+function rebalancing(begun: (placed: readonly string[]) => readonly string[], failures = 0, listed = 1) {
   const fake = new FakeParts();
   const placed = placementOrder("x", ids, fake.parts.hasher);
   const [selfId = ""] = placed;
@@ -39,11 +39,19 @@ function rebalancing(begun: (placed: readonly string[]) => readonly string[], fa
       return true;
     },
   };
+  const walks = { count: 0 };
+  const contexts = async (startAfter: string, limit: number): Promise<unknown[]> => {
+    if (startAfter === "") walks.count += 1;
+    const first = Number(startAfter);
+    return Array.from({ length: Math.min(limit, listed - first) }, (_, i) => ({
+      contextId: `${first + i + 1}`,
+    }));
+  };
   const rebalancer = new Rebalancer(
     {
       ...fake.parts,
       view: { ...fake.parts.view, selfId },
-      replicas: { contexts: async () => [{ contextId: "x" }] } as unknown as Replicas,
+      replicas: { contexts } as unknown as Replicas,
       contexts: {
         open: unreachable,
         use: async (_, work) => await work(replica as unknown as ContextReplica),
@@ -53,7 +61,7 @@ function rebalancing(begun: (placed: readonly string[]) => readonly string[], fa
     },
     timing,
   );
-  return { fake, placed, changes, rebalancer, replica, others };
+  return { fake, placed, changes, rebalancer, replica, others, walks };
 }
 
 describe("Rebalancer", () => {
@@ -77,6 +85,24 @@ describe("Rebalancer", () => {
     expect(changes).toEqual([]);
     await fake.time.run(10_000);
     expect(changes.map((change) => change.split(" at")[0])).toEqual(["add 3", "remove 1"]);
+  });
+
+  test("rests between walks over many contexts while a node is dead, and still replaces it in time", async () => {
+    const { fake, placed, changes, rebalancer, walks } = rebalancing(
+      (nodeIds) => nodeIds.slice(0, 3),
+      0,
+      8000,
+    );
+    fake.dead.add(placed[1] ?? "");
+    rebalancer.changed();
+    await fake.time.run(59_000);
+    expect([walks.count, changes]).toEqual([1, []]);
+    await fake.time.run(10_000);
+    expect([walks.count, changes.at(-1)?.split(" at")[0]]).toEqual([2, "remove 1"]);
+    await fake.time.run(60_000);
+    expect(walks.count).toBe(2);
+    await fake.time.run(30_000);
+    expect(walks.count).toBe(3);
   });
 
   test("lets others take the place of one that is about to leave, without waiting", async () => {
