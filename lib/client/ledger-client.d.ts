@@ -121,8 +121,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     /** Like `watch`, but yields nothing else than entries. */
     entries(contextId: string, options?: WatchOptions): AsyncGenerator<LedgerEntry, never>;
     /**
-     * Follows every context below a prefix, also those that begin later, across broken connections: every entry once, in order
-     * within its context, until aborted. The `cursor` of an item is where a later call continues.
+     * Follows every context below a prefix, also those that begin later, across broken connections: every entry once unless a
+     * `replay` item says otherwise, in order within its context, until aborted. The `cursor` of an item is where a later call continues.
      */
     watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
     /** Lists contexts in the byte order of their ids. */

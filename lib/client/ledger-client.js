@@ -114,7 +114,7 @@ export function createLedgerClient(options) {
         },
         watch: (contextId, range = {}) => follow(contextId, range),
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
-        watchAll: (range = {}) => watchAll((request, signal) => ledger.watchContexts(request, { signal }), range, policy, addresses.length),
+        watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         describe: async (contextId, { signal } = {}) => {

@@ -192,9 +192,10 @@ export declare const limits: {
     /** Of a manifest, or any other file of a backup when it is unpacked. */
     readonly backupFileBytesMax: number;
     readonly watchersMax: 100000;
-    /** Contexts of one WatchContexts, and of all of them together. */
-    readonly watchedContextsMax: 65536;
+    /** Contexts of which streams keep a position each, all streams together. */
     readonly allWatchedContextsMax: 500000;
+    /** Positions of contexts in one request. */
+    readonly positionsMax: 131072;
     /** Unsent bytes after which a watcher waits for its client. */
     readonly watcherBufferBytes: number;
     /** AppendStream requests of one stream that wait for their answers. */

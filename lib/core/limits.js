@@ -194,9 +194,10 @@ export const limits = {
     /** Of a manifest, or any other file of a backup when it is unpacked. */
     backupFileBytesMax: 256 * MiB,
     watchersMax: 100_000,
-    /** Contexts of one WatchContexts, and of all of them together. */
-    watchedContextsMax: 65_536,
+    /** Contexts of which streams keep a position each, all streams together. */
     allWatchedContextsMax: 500_000,
+    /** Positions of contexts in one request. */
+    positionsMax: 131_072,
     /** Unsent bytes after which a watcher waits for its client. */
     watcherBufferBytes: 256 * KiB,
     /** AppendStream requests of one stream that wait for their answers. */

@@ -161,7 +161,6 @@ export declare const reasons: {
         readonly SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream";
         readonly TOKENS_TOO_MANY: "revoke those that are not used";
         readonly TOO_MANY_WATCHERS: readonly [null, 1000];
-        readonly WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix";
     };
     readonly UNAVAILABLE: {
         readonly ACCESS_UNKNOWN: readonly ["try again, at another node if there is one", 1000];

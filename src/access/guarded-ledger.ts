@@ -10,6 +10,7 @@ import type {
   Watching,
   WatchRequest,
 } from "../ledger/ledger-api.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../ledger/order/follow-port.ts";
 import type { GetResult } from "../ledger/reader.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";
@@ -18,7 +19,7 @@ import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { SnapshotPart } from "../snapshots/snapshots.ts";
 import type { Need } from "./decide.ts";
 import type { Pass } from "./pass.ts";
-import { listReadable, listRecentReadable } from "./readable-list.ts";
+import { listReadable, listRecentReadable, readableContexts } from "./readable-list.ts";
 import type { ReservedContexts } from "./reserved-contexts.ts";
 import { type ContextVerb, covers, onAll, onContext } from "./scopes.ts";
 
@@ -87,6 +88,15 @@ export class GuardedLedger implements LedgerApi {
     return await this.#ledger.watch(this.#held(request), sink);
   }
 
+  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
+    const readable = readableContexts(this.#pass, request.prefix);
+    return this.#ledger.follow(this.#held({ ...request, readable }), signal);
+  }
+
+  async lag(request: LagRequest): Promise<Lag> {
+    return await this.#ledger.lag({ ...request, readable: readableContexts(this.#pass, request.prefix) });
+  }
+
   list(range: ListRange): Promise<ContextPage> {
     return listReadable(this.#pass, range, (part) => this.#ledger.list(part));
   }
@@ -126,7 +136,7 @@ export class GuardedLedger implements LedgerApi {
     return caller.author === "" ? terms : { ...terms, author: caller.author, holder: caller };
   }
 
-  #held<Request extends GetRequest | WatchRequest>(request: Request): Request {
+  #held<Request extends GetRequest | WatchRequest | FollowRequest>(request: Request): Request {
     const { caller } = this.#pass;
     return caller.id === "" ? request : { ...request, holder: caller };
   }

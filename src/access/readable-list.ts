@@ -3,10 +3,11 @@ import { limits } from "../core/limits.ts";
 import { compareRecent } from "../core/recent-position.ts";
 import type { LedgerApi, RecentPage } from "../ledger/ledger-api.ts";
 import { checkRecentRange, mergeRecent, positionOf } from "../ledger/recent-lists.ts";
+import type { ReadableContexts } from "../ledger/order/follow-port.ts";
 import { checkListLimit } from "../ledger/request-checks.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { Pass } from "./pass.ts";
-import { covers, type Scope, type Scopes } from "./scopes.ts";
+import { covers, onContext, type Scope, type Scopes } from "./scopes.ts";
 
 interface Page<Item> {
   readonly contexts: readonly Item[];
@@ -68,6 +69,22 @@ export async function listRecentReadable(
   for (const { id, isPrefix } of partsOf(asked, scopes))
     pages.push(await (isPrefix ? ledger.listRecent({ ...range, prefix: id }) : pageOfOne(id)));
   return mergeRecent(pages, limit);
+}
+
+/** Returns the contexts below a prefix that a caller may read; undefined if those are all. Throws if it may read no context at all. */
+export function readableContexts(
+  pass: Pick<Pass, "caller" | "demand">,
+  prefix: string,
+): ReadableContexts | undefined {
+  const asked: Scope = { verb: "read", id: prefix, isPrefix: true };
+  const { scopes } = pass.caller;
+  pass.demand(scopes.some(({ verb }) => verb === "read") ? "caller" : asked);
+  if (covers(scopes, asked)) return undefined;
+  const parts = partsOf(asked, scopes);
+  return {
+    prefix: parts.length === 1 ? (parts[0]?.id ?? prefix) : prefix,
+    includes: (contextId) => covers(parts, onContext("read", contextId)),
+  };
 }
 
 /** Returns the scopes within `asked` in the order of their ids, without overlaps. */

@@ -65,6 +65,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListRecentContexts: onEach("read"),
     GetContext: on("read"),
     WatchContexts: onEach("read"),
+    FollowContexts: onEach("read"),
   },
   "converge.ledger.v1.IntegrityService": {
     GetCheckpoint: onLog("hashes"),
@@ -117,6 +118,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 };
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
+  [/^\/v1\/follow$/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],

@@ -97,6 +97,11 @@ export function formatContextsCursor({ positions, onlyNew }: ContextsCursor): st
   return base64(writer.copy()).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
+/** Tells if a text is a cursor that a server has made, of format 2: `ledger/order/order-cursor.ts`. */
+export function isOrderCursor(text: string): boolean {
+  return /^A[g-v][\w-]{53,}$/.test(text);
+}
+
 /** Returns what a cursor stands for. Throws TypeError for any other text. */
 export function parseContextsCursor(text: string): ContextsCursor {
   const plain = text.replaceAll("-", "+").replaceAll("_", "/");

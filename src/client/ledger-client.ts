@@ -163,8 +163,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   /** Like `watch`, but yields nothing else than entries. */
   entries(contextId: string, options?: WatchOptions): AsyncGenerator<LedgerEntry, never>;
   /**
-   * Follows every context below a prefix, also those that begin later, across broken connections: every entry once, in order
-   * within its context, until aborted. The `cursor` of an item is where a later call continues.
+   * Follows every context below a prefix, also those that begin later, across broken connections: every entry once unless a
+   * `replay` item says otherwise, in order within its context, until aborted. The `cursor` of an item is where a later call continues.
    */
   watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
   /** Lists contexts in the byte order of their ids. */
@@ -266,13 +266,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     },
     watch: (contextId, range = {}) => follow(contextId, range),
     entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
-    watchAll: (range = {}) =>
-      watchAll(
-        (request, signal) => ledger.watchContexts(request, { signal }),
-        range,
-        policy,
-        addresses.length,
-      ),
+    watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
     list: (range = {}) =>
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
     listRecent: (range = {}) =>

@@ -172,7 +172,6 @@ export const reasons = {
     SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream",
     TOKENS_TOO_MANY: "revoke those that are not used",
     TOO_MANY_WATCHERS: [null, 1000],
-    WATCHED_CONTEXTS_TOO_MANY: "watch fewer contexts with a longer prefix",
   },
   UNAVAILABLE: {
     ACCESS_UNKNOWN: ["try again, at another node if there is one", 1000],

@@ -10,6 +10,7 @@ import type { RecentPosition } from "../core/recent-position.ts";
 import type { AppendInput } from "../core/validate.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { Appended, Receipt } from "./append-unit.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "./order/follow-port.ts";
 import type { GetInput, GetResult } from "./reader.ts";
 import type { Head, LastChangedRange, ListRange, StoredEntry } from "./store-port.ts";
 import type { WatchSink } from "./watcher.ts";
@@ -111,6 +112,10 @@ export interface LedgerApi {
   get(request: GetRequest, signal?: AbortSignal): Promise<GetResult>;
   /** Begins a watch and returns it asleep; the caller wakes it when its sink is ready. */
   watch(request: WatchRequest, sink: WatchSink): Promise<Watching>;
+  /** Follows all contexts below a prefix in commit order, at the pace of the consumer, until `signal` fires. */
+  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void>;
+  /** Tells how far a cursor of `follow` is behind, with bounded work. */
+  lag(request: LagRequest): Promise<Lag>;
   /** Lists contexts in the byte order of their ids. */
   list(range: ListRange): Promise<ContextPage>;
   /** Lists contexts by their last change, the newest first. */

@@ -42,6 +42,10 @@ import type {
   WatchRequest,
 } from "./ledger-api.ts";
 import type { DamageObserver, DateObserver, LedgerObserver } from "./observer.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "./order/follow-port.ts";
+import { follow } from "./order/follow.ts";
+import { LocalOrder } from "./order/local-order.ts";
+import { storeLag, StoreWalk } from "./order/store-walk.ts";
 import { followOthers, historyInDoubt } from "./other-writers.ts";
 import { type GetResult, Reader } from "./reader.ts";
 import { listRecent } from "./recent-lists.ts";
@@ -105,6 +109,7 @@ export interface LedgerInside {
 export class Ledger implements LedgerApi {
   readonly hasOthers: boolean;
   readonly erasures: LocalErasures;
+  readonly order: LocalOrder;
   protected readonly inside: LedgerInside;
   readonly #ids: IdSource;
   readonly #store: Store;
@@ -188,6 +193,7 @@ export class Ledger implements LedgerApi {
       loader: this.#loader,
       advanced: (state, rows) => this.#advanced(state, rows),
     };
+    this.order = new LocalOrder({ ...shared, watches: this.#watches });
     this.erasures = new LocalErasures({ ...this.inside, others, ledger: this, waits: this.#waits });
     others?.tell(followOthers({ ...this.inside, waits: this.#waits, trees: this.#proofs.trees }));
     const scrubberParts = {
@@ -306,6 +312,14 @@ export class Ledger implements LedgerApi {
     } catch (error) {
       throw fromStoreError(error);
     }
+  }
+
+  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
+    return follow(this.inside, request, () => StoreWalk.begin(this.order, request), signal);
+  }
+
+  lag(request: LagRequest): Promise<Lag> {
+    return storeLag(this.order, request);
   }
 
   /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. */

@@ -36,6 +36,8 @@ export class WatchRegistry {
   readonly #groups = new Map<ContextState, Group>();
   readonly #dirty = new Set<Group>();
   readonly #listeners = new Set<(contextId: string) => void>();
+  /** Ends each follower of the commit order. */
+  readonly #followers = new Set<(error: LedgerError) => void>();
   #flushing = false;
   #failure = Promise.withResolvers<Error>();
   readonly #pool = new SharedPool(limits.watchersMax);
@@ -100,6 +102,21 @@ export class WatchRegistry {
     return watcher;
   }
 
+  /**
+   * Counts a follower of the commit order as one watcher, until the returned function is called. `end` is called when all watches
+   * end, or another holder needs the room. Throws RESOURCE_EXHAUSTED if there is no room for its holder.
+   */
+  admit(holder: Holder | undefined, end: (error: LedgerError) => void): () => void {
+    const share = this.#pool.take(holder, 1);
+    if (share === undefined) throw tooManyWatchers();
+    share.onCut(() => end(tooManyWatchers()));
+    this.#followers.add(end);
+    return () => {
+      this.#followers.delete(end);
+      share.close();
+    };
+  }
+
   /** Calls `listener` with the id of each context whose head changes, until the returned function is called. */
   onChange(listener: (contextId: string) => void): () => void {
     this.#listeners.add(listener);
@@ -145,6 +162,7 @@ export class WatchRegistry {
 
   /** Ends every watch with `error`. */
   endAll(error: LedgerError): void {
+    for (const end of [...this.#followers]) end(error);
     for (const { watchers } of [...this.#groups.values()])
       for (const watcher of [...watchers]) watcher.end(error);
   }

@@ -17,6 +17,7 @@ import {
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { ContextsWatched } from "./contexts/contexts-watched.ts";
+import { followContexts } from "./contexts/follow-contexts.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
 import { takesSalt, withProofs } from "./acknowledged.ts";
@@ -79,6 +80,13 @@ export function createLedgerService(
     async getContext({ contextId }, context) {
       return { context: contextInfoMessage(await ledgerOf(context).describe(contextId)) };
     },
+
+    followContexts: (request, context) =>
+      followContexts(
+        { ledger: ledgerOf(context), watched, holder: passOf(context).caller },
+        request,
+        AbortSignal.any([context.signal, draining]),
+      ),
 
     watchContexts: (request, context) =>
       watchContexts(

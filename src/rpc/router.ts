@@ -172,7 +172,7 @@ export function observeCalls(metrics: Metrics, names: ReadonlyMap<DescMethod, Op
         done();
         return response;
       }
-      const isWatch = request.method.name === "Watch" || request.method.name === "WatchContexts";
+      const isWatch = ["Watch", "WatchContexts", "FollowContexts"].includes(request.method.name);
       const change = (by: 1 | -1): void => (isWatch ? metrics.watcher(protocol, by) : undefined);
       const on = { begun: () => change(1), ended: () => change(-1), done };
       return { ...response, message: observed(response.message, request.signal, on) };

@@ -32,7 +32,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   caller: /^ServerReflection\/|\/WhoAmI$/,
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
-  "read:*": /\/(List(Recent)?Contexts|WatchContexts|ListContextStatus)$/,
+  "read:*": /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,

@@ -25,7 +25,7 @@ const names = ["a/1", "a/2", "a/3", "b"];
 function brokenClient(server: Listening, cuts: number[]): LedgerClient {
   const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> => {
     const response = await fetch(input, init);
-    const isWatch = (input instanceof Request ? input.url : String(input)).endsWith("/WatchContexts");
+    const isWatch = (input instanceof Request ? input.url : String(input)).endsWith("/FollowContexts");
     let left = isWatch ? (cuts.shift() ?? Infinity) : Infinity;
     if (left === Infinity) return response;
     const body = response.body?.pipeThrough(
@@ -44,7 +44,7 @@ function brokenClient(server: Listening, cuts: number[]): LedgerClient {
 
 const told = (item: WatchAllItem): string => {
   if (item.kind === "entry") return `${item.contextId}:${item.entry.sequence}`;
-  return item.kind === "caught-up" ? item.kind : `${item.kind} ${item.contextId}`;
+  return "contextId" in item ? `${item.kind} ${item.contextId}` : item.kind;
 };
 
 async function take(client: LedgerClient, count: number, options: WatchAllOptions): Promise<WatchAllItem[]> {

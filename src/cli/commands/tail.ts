@@ -183,6 +183,8 @@ async function followContexts(
         const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}`;
         return notify(session, "failure", message, { contextId });
       }
+      case "replay":
+        return notify(session, "replay", item.message, { reason: item.reason });
       case "caught-up":
     }
   };

@@ -55,6 +55,7 @@ import type {
   Watching,
   WatchRequest,
 } from "../../ledger/ledger-api.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../ledger/order/follow-port.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import { checkListLimit } from "../../ledger/request-checks.ts";
 import type { LastChangedRange, ListRange, StoredEntry } from "../../ledger/store-port.ts";
@@ -124,6 +125,16 @@ export class ClusterLedger implements LedgerApi {
     const { routing, local } = this.#parts;
     if (routing.isCurrent(request.contextId)) return local.watch(request, sink);
     return this.#watches.watch(request, sink);
+  }
+
+  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
+    if (this.hasOthers)
+      throw refused("FORWARD_UNKNOWN", "the nodes of a cluster are followed with WatchContexts");
+    return this.#parts.local.follow(request, signal);
+  }
+
+  lag(request: LagRequest): Promise<Lag> {
+    return this.#parts.local.lag(request);
   }
 
   list(range: ListRange): Promise<ContextPage> {

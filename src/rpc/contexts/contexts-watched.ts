@@ -5,7 +5,7 @@ import { type Holder, SharedPool } from "../../core/shared-pool.ts";
 
 /** The contexts of one stream, as the server counts them. */
 export interface WatchedByStream {
-  /** Counts one more. Throws RESOURCE_EXHAUSTED if the stream would have too many, or there is no room for its caller. */
+  /** Counts one more. Throws RESOURCE_EXHAUSTED if there is no room for its caller. */
   add(): void;
   /** The stream is over. Called once. */
   end(): void;
@@ -34,7 +34,6 @@ export class ContextsWatched {
     this.#streams += 1;
     return {
       add: () => {
-        if (share.amount >= limits.watchedContextsMax) throw tooManyForStream();
         if (share.amount === 0) share.onCut(() => cut(this.#full()));
         if (share.add(1)) return;
         share.add(-1);
@@ -52,15 +51,7 @@ export class ContextsWatched {
     return refused("TOO_MANY_WATCHERS", `all streams together watch ${limit} contexts`, {
       value: limit,
       limit,
-      remedy: "watch fewer contexts, or retry when others have ended",
+      remedy: "use FollowContexts, which has no such limit, or retry when other streams have ended",
     });
   }
-}
-
-function tooManyForStream(): LedgerError {
-  const { watchedContextsMax: limit } = limits;
-  return refused("WATCHED_CONTEXTS_TOO_MANY", `there are over ${limit} contexts to watch`, {
-    field: "prefix",
-    limit,
-  });
 }

@@ -4,6 +4,7 @@ import type { Cursor } from "../../core/cursor.ts";
 import { quote } from "../../core/errors.ts";
 import { checkContextId, checkKeyFilter, checkText } from "../../core/validate.ts";
 import {
+  type ContextPosition,
   type WatchContextsRequest,
   type WatchContextsResponse,
   WatchContextsResponseSchema,
@@ -23,6 +24,12 @@ export async function* watchContexts(
   checkText("prefix", prefix);
   checkKeyFilter(key);
   checkHeartbeat(heartbeatMs);
+  const request = { prefix, key, positions: readPositions(prefix, given), onlyNew };
+  for await (const item of contextsStream(parts, request, heartbeatMs, signal)) yield response(item);
+}
+
+/** Returns the positions of a request by context. Throws INVALID_ARGUMENT. */
+export function readPositions(prefix: string, given: readonly ContextPosition[]): Map<string, Cursor> {
   const positions = new Map<string, Cursor>();
   for (const { contextId, sequence, resumeToken } of given) {
     checkContextId(contextId);
@@ -34,8 +41,7 @@ export async function* watchContexts(
       );
     positions.set(contextId, watchCursor(sequence, resumeToken));
   }
-  const request = { prefix, key, positions, onlyNew };
-  for await (const item of contextsStream(parts, request, heartbeatMs, signal)) yield response(item);
+  return positions;
 }
 
 type EventInit = NonNullable<MessageInitShape<typeof WatchContextsResponseSchema>["event"]>;

@@ -115,7 +115,7 @@ function fieldsOf(desc: DescMessage): ReadonlyMap<number, DescField> {
 
 /** Returns how often a field may occur. */
 function repeatsMax(field: DescField | undefined): number {
-  return field?.name === "positions" ? limits.watchedContextsMax : limits.fieldRepeatsMax;
+  return field?.name === "positions" ? limits.positionsMax : limits.fieldRepeatsMax;
 }
 
 function nestedMessage(field: DescField | undefined): DescMessage | undefined {
@@ -139,6 +139,7 @@ const bounds = new Map<DescMethod, number>([
   [LedgerService.method.appendBatch, limits.requestBytesMax],
   [LedgerService.method.appendStream, limits.requestBytesMax],
   [LedgerService.method.watchContexts, limits.requestBytesMax],
+  [LedgerService.method.followContexts, limits.requestBytesMax],
   [DiscoveryService.method.broadcast, limits.broadcastRequestBytesMax],
   [LedgerService.method.loadStream, limits.appendRequestBytesMax],
 ]);

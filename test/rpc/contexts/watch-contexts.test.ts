@@ -71,15 +71,15 @@ describe("WatchContexts", () => {
     expect(await refused(fields)).toEqual([reason, field]);
   });
 
-  test("takes the positions of as many contexts as one call may watch, and says when there are more", async () => {
+  test("takes the positions of as many contexts as one request may have, and says when there are more", async () => {
     await using server = await startListeners();
     const positions = (count: number): { contextId: string }[] =>
       Array.from({ length: count }, (_, index) => ({ contextId: `context/${index}` }));
     const headers = { "content-type": "application/connect+proto" };
-    const many = frame(request({ positions: positions(limits.watchedContextsMax) }));
+    const many = frame(request({ positions: positions(limits.positionsMax) }));
     const first = await callHttp(server.httpPort, { path, headers, body: many, enough: isCaughtUp });
     expect(isCaughtUp(first.body)).toBe(true);
-    const tooMany = frame(request({ positions: positions(limits.watchedContextsMax + 1) }));
+    const tooMany = frame(request({ positions: positions(limits.positionsMax + 1) }));
     const { body } = await callHttp(server.httpPort, { path, headers, body: tooMany });
     expect(String(framesOf(body)[0]?.message)).toContain("MESSAGE_TOO_MANY_PARTS");
   }, 30_000);

@@ -790,6 +790,17 @@ export type ContextFailure = Message<"converge.ledger.v1.ContextFailure"> & {
      * @generated from field: google.rpc.Status error = 2;
      */
     error?: Status | undefined;
+    /**
+     * FollowContexts leaves out the entries after after_sequence, up to through_sequence. If both are equal it only delays
+     * the context.
+     *
+     * @generated from field: uint64 after_sequence = 3;
+     */
+    afterSequence: bigint;
+    /**
+     * @generated from field: uint64 through_sequence = 4;
+     */
+    throughSequence: bigint;
 };
 /**
  * Describes the message converge.ledger.v1.ContextFailure.
@@ -801,7 +812,7 @@ export declare const ContextFailureSchema: GenMessage<ContextFailure>;
  */
 export type AllCaughtUp = Message<"converge.ledger.v1.AllCaughtUp"> & {
     /**
-     * How many contexts there are.
+     * How many contexts there are. FollowContexts does not count them.
      *
      * @generated from field: uint32 contexts = 1;
      */
@@ -821,6 +832,157 @@ export type StreamAlive = Message<"converge.ledger.v1.StreamAlive"> & {};
  * Use `create(StreamAliveSchema)` to create a new message.
  */
 export declare const StreamAliveSchema: GenMessage<StreamAlive>;
+/**
+ * @generated from message converge.ledger.v1.FollowContextsRequest
+ */
+export type FollowContextsRequest = Message<"converge.ledger.v1.FollowContextsRequest"> & {
+    /**
+     * Only contexts whose ids begin with these bytes; empty means all.
+     *
+     * @generated from field: string prefix = 1;
+     */
+    prefix: string;
+    /**
+     * Only entries with this key; empty means all.
+     *
+     * @generated from field: string key = 2;
+     */
+    key: string;
+    /**
+     * The cursor of an event of an earlier call with the same prefix; empty means the beginning.
+     *
+     * @generated from field: string after = 3;
+     */
+    after: string;
+    /**
+     * Without after: leave out entries that exist now, except those after one of the positions.
+     *
+     * @generated from field: bool only_new = 4;
+     */
+    onlyNew: boolean;
+    /**
+     * Send a heartbeat when nothing was sent for this long: 100 to 3,600,000. 0 means none.
+     *
+     * @generated from field: uint32 heartbeat_ms = 5;
+     */
+    heartbeatMs: number;
+    /**
+     * Without after: the positions of a caller that comes from WatchContexts. It keeps them up to date until an event has a
+     * cursor.
+     *
+     * @generated from field: repeated converge.ledger.v1.ContextPosition positions = 6;
+     */
+    positions: ContextPosition[];
+};
+/**
+ * Describes the message converge.ledger.v1.FollowContextsRequest.
+ * Use `create(FollowContextsRequestSchema)` to create a new message.
+ */
+export declare const FollowContextsRequestSchema: GenMessage<FollowContextsRequest>;
+/**
+ * @generated from message converge.ledger.v1.FollowContextsResponse
+ */
+export type FollowContextsResponse = Message<"converge.ledger.v1.FollowContextsResponse"> & {
+    /**
+     * @generated from field: repeated converge.ledger.v1.FollowEvent events = 1;
+     */
+    events: FollowEvent[];
+};
+/**
+ * Describes the message converge.ledger.v1.FollowContextsResponse.
+ * Use `create(FollowContextsResponseSchema)` to create a new message.
+ */
+export declare const FollowContextsResponseSchema: GenMessage<FollowContextsResponse>;
+/**
+ * @generated from message converge.ledger.v1.FollowEvent
+ */
+export type FollowEvent = Message<"converge.ledger.v1.FollowEvent"> & {
+    /**
+     * @generated from oneof converge.ledger.v1.FollowEvent.event
+     */
+    event: {
+        /**
+         * @generated from field: converge.ledger.v1.ContextEntry entry = 1;
+         */
+        value: ContextEntry;
+        case: "entry";
+    } | {
+        /**
+         * The history of a context was replaced: what follows sequence is sent next.
+         *
+         * @generated from field: converge.ledger.v1.ContextPosition reset = 2;
+         */
+        value: ContextPosition;
+        case: "reset";
+    } | {
+        /**
+         * Entries of a context cannot be read. The stream continues.
+         *
+         * @generated from field: converge.ledger.v1.ContextFailure failure = 3;
+         */
+        value: ContextFailure;
+        case: "failure";
+    } | {
+        /**
+         * Entries that were sent may come again.
+         *
+         * @generated from field: converge.ledger.v1.Replay replay = 4;
+         */
+        value: Replay;
+        case: "replay";
+    } | {
+        /**
+         * Everything that existed when the call began has been sent. Sent once.
+         *
+         * @generated from field: converge.ledger.v1.AllCaughtUp caught_up = 5;
+         */
+        value: AllCaughtUp;
+        case: "caughtUp";
+    } | {
+        /**
+         * The stream has begun, or nothing was sent for a while. Its cursor has passed the entries that the call leaves out.
+         *
+         * @generated from field: converge.ledger.v1.StreamAlive heartbeat = 6;
+         */
+        value: StreamAlive;
+        case: "heartbeat";
+    } | {
+        case: undefined;
+        value?: undefined;
+    };
+    /**
+     * Where a later call continues. Letters, digits, - and _: 55 of them, and 48 for each further node of a cluster.
+     *
+     * @generated from field: string cursor = 7;
+     */
+    cursor: string;
+};
+/**
+ * Describes the message converge.ledger.v1.FollowEvent.
+ * Use `create(FollowEventSchema)` to create a new message.
+ */
+export declare const FollowEventSchema: GenMessage<FollowEvent>;
+/**
+ * @generated from message converge.ledger.v1.Replay
+ */
+export type Replay = Message<"converge.ledger.v1.Replay"> & {
+    /**
+     * order-replaced: the cursor is of another ledger, or the ledger was restored or has lost commits, so the stream begins
+     * again. failover: a node of a cluster has failed. context-moved: a context has moved between nodes.
+     *
+     * @generated from field: string reason = 1;
+     */
+    reason: string;
+    /**
+     * @generated from field: string message = 2;
+     */
+    message: string;
+};
+/**
+ * Describes the message converge.ledger.v1.Replay.
+ * Use `create(ReplaySchema)` to create a new message.
+ */
+export declare const ReplaySchema: GenMessage<Replay>;
 /**
  * Errors are as described for converge.context.v1.ContextService.
  *
@@ -918,8 +1080,8 @@ export declare const LedgerService: GenService<{
     /**
      * Follows every context whose id begins with a prefix, also those that begin later. Every entry comes once, and in order
      * within its context; those of different contexts come in any order. To continue on a new connection, send the position
-     * of each context: that of its last entry, or of a later position or reset. Servers of commit 093cc6e return
-     * UNIMPLEMENTED.
+     * of each context: that of its last entry, or of a later position or reset. Its cost grows with the number of contexts:
+     * prefer FollowContexts. Servers of commit 093cc6e return UNIMPLEMENTED.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.WatchContexts
      */
@@ -927,5 +1089,18 @@ export declare const LedgerService: GenService<{
         methodKind: "server_streaming";
         input: typeof WatchContextsRequestSchema;
         output: typeof WatchContextsResponseSchema;
+    };
+    /**
+     * Follows any number of contexts whose ids begin with a prefix, in the order of their commits. No entry is left out, and
+     * the entries of one context come in order. Each comes once, unless a replay event says otherwise. To continue on a new
+     * connection, send the cursor of the last event. Servers of commit 5327396 return UNIMPLEMENTED; so does a cluster that
+     * has such a node, to a call without a cursor.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.FollowContexts
+     */
+    followContexts: {
+        methodKind: "server_streaming";
+        input: typeof FollowContextsRequestSchema;
+        output: typeof FollowContextsResponseSchema;
     };
 }>;

@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/ledger.proto.
  */
 export const file_converge_ledger_v1_ledger: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IkgKEUFwcGVuZE1hbnlSZXF1ZXN0EjMKB2FwcGVuZHMYASADKAsyIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QiRwoSQXBwZW5kTWFueVJlc3BvbnNlEjEKB3Jlc3VsdHMYASADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kUmVzdWx0IoUBCgxBcHBlbmRSZXN1bHQSDQoFaW5kZXgYASABKA0SNwoIYXBwZW5kZWQYAiABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlSAASIwoFZXJyb3IYAyABKAsyEi5nb29nbGUucnBjLlN0YXR1c0gAQggKBnJlc3VsdCIrChVTbmFwc2hvdFN0cmVhbVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJpChZTbmFwc2hvdFN0cmVhbVJlc3BvbnNlEg8KBWNodW5rGAEgASgMSAASNgoHc3VtbWFyeRgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN1bW1hcnlIAEIGCgRwYXJ0InAKD1NuYXBzaG90U3VtbWFyeRIQCghzZXF1ZW5jZRgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhIlQKEUxvYWRTdHJlYW1SZXF1ZXN0EjAKB29wdGlvbnMYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTG9hZE9wdGlvbnMSDQoFY2h1bmsYAiABKAwiagoLTG9hZE9wdGlvbnMSEgoKY29udGV4dF9pZBgBIAEoCRIWCg5mYWlsX2lmX2V4aXN0cxgCIAEoCBIVCg1leHBlY3RlZF9yb290GAMgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBCABKAgiiAEKEkxvYWRTdHJlYW1SZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIl4KE0xpc3RDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNEhMKC3dpdGhfZXJhc2VkGAQgASgIImsKFExpc3RDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSEgoKdW5hbnN3ZXJlZBgDIAMoCSJOChlMaXN0UmVjZW50Q29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRISCgpwYWdlX3Rva2VuGAIgASgJEg0KBWxpbWl0GAMgASgNInwKGkxpc3RSZWNlbnRDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRISCgp1bmFuc3dlcmVkGAMgAygJIicKEUdldENvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiRgoSR2V0Q29udGV4dFJlc3BvbnNlEjAKB2NvbnRleHQYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8i4wEKC0NvbnRleHRJbmZvEhIKCmNvbnRleHRfaWQYASABKAkSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhMKC2VudHJ5X2NvdW50GAMgASgEEg0KBWJ5dGVzGAQgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBSABKAQSGwoTbGFzdF9hcHBlbmRlZF9hdF9ucxgGIAEoBBIPCgdsYW1wb3J0GAcgASgEEiMKFndob2xlX2VyYXN1cmVfc2VxdWVuY2UYCCABKARIAIgBAUIZChdfd2hvbGVfZXJhc3VyZV9zZXF1ZW5jZSJNCg9Db250ZXh0UG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIUCgxyZXN1bWVfdG9rZW4YAyABKAwikwEKFFdhdGNoQ29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRILCgNrZXkYAiABKAkSNgoJcG9zaXRpb25zGAMgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRQb3NpdGlvbhIQCghvbmx5X25ldxgEIAEoCBIUCgxoZWFydGJlYXRfbXMYBSABKA0i5QIKFVdhdGNoQ29udGV4dHNSZXNwb25zZRIxCgVlbnRyeRgBIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RW50cnlIABI3Cghwb3NpdGlvbhgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI0CgVyZXNldBgDIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI1CgdmYWlsdXJlGAQgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRGYWlsdXJlSAASNAoJY2F1Z2h0X3VwGAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkFsbENhdWdodFVwSAASNAoJaGVhcnRiZWF0GAYgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlN0cmVhbUFsaXZlSABCBwoFZXZlbnQiTQoMQ29udGV4dEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5IkcKDkNvbnRleHRGYWlsdXJlEhIKCmNvbnRleHRfaWQYASABKAkSIQoFZXJyb3IYAiABKAsyEi5nb29nbGUucnBjLlN0YXR1cyIfCgtBbGxDYXVnaHRVcBIQCghjb250ZXh0cxgBIAEoDSINCgtTdHJlYW1BbGl2ZTKrBwoNTGVkZ2VyU2VydmljZRJeCgtBcHBlbmRCYXRjaBImLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRCYXRjaFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kQmF0Y2hSZXNwb25zZRJlCgxBcHBlbmRTdHJlYW0SJy5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kU3RyZWFtUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRTdHJlYW1SZXNwb25zZSgBMAESXQoKQXBwZW5kTWFueRIlLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRNYW55UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRNYW55UmVzcG9uc2UwARJpCg5TbmFwc2hvdFN0cmVhbRIpLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN0cmVhbVJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuU25hcHNob3RTdHJlYW1SZXNwb25zZTABEl0KCkxvYWRTdHJlYW0SJS5jb252ZXJnZS5sZWRnZXIudjEuTG9hZFN0cmVhbVJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTG9hZFN0cmVhbVJlc3BvbnNlKAESZgoMTGlzdENvbnRleHRzEicuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb250ZXh0c1JlcXVlc3QaKC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnRleHRzUmVzcG9uc2UiA5ACARJ4ChJMaXN0UmVjZW50Q29udGV4dHMSLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFJlY2VudENvbnRleHRzUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0UmVjZW50Q29udGV4dHNSZXNwb25zZSIDkAIBEmAKCkdldENvbnRleHQSJS5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29udGV4dFJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29udGV4dFJlc3BvbnNlIgOQAgESZgoNV2F0Y2hDb250ZXh0cxIoLmNvbnZlcmdlLmxlZGdlci52MS5XYXRjaENvbnRleHRzUmVxdWVzdBopLmNvbnZlcmdlLmxlZGdlci52MS5XYXRjaENvbnRleHRzUmVzcG9uc2UwAWIGcHJvdG8z", [file_converge_context_v1_context, file_google_rpc_status]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvbGVkZ2VyLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiygEKCE5ld0VudHJ5EgsKA2tleRgBIAEoCRIPCgdwYXlsb2FkGAIgASgMEjwKCG1ldGFkYXRhGAMgAygLMiouY29udmVyZ2UubGVkZ2VyLnYxLk5ld0VudHJ5Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgEIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBSABKAkaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIq0BCgdSZWNlaXB0EgoKAmlkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhYKDmFwcGVuZGVkX2F0X25zGAMgASgEEg8KB2xhbXBvcnQYBCABKAQSFAoMY29udGVudF9oYXNoGAUgASgMEhEKCWR1cGxpY2F0ZRgGIAEoCBIyCgVwcm9vZhgHIAEoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiiAEKEkFwcGVuZEJhdGNoUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KB2VudHJpZXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuTmV3RW50cnkSEgoKbWluX2NvcGllcxgDIAEoDRINCgVwcm9vZhgEIAEoCBIMCgRzYWx0GAUgASgIInkKE0FwcGVuZEJhdGNoUmVzcG9uc2USLQoIcmVjZWlwdHMYASADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuUmVjZWlwdBIzCgpkdXJhYmlsaXR5GAIgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5IokBChNBcHBlbmRTdHJlYW1SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSLQoHZW50cmllcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5OZXdFbnRyeRISCgptaW5fY29waWVzGAMgASgNEg0KBXByb29mGAQgASgIEgwKBHNhbHQYBSABKAgiggEKFEFwcGVuZFN0cmVhbVJlc3BvbnNlEjsKCGFwcGVuZGVkGAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVzcG9uc2VIABIjCgVlcnJvchgCIAEoCzISLmdvb2dsZS5ycGMuU3RhdHVzSABCCAoGcmVzdWx0IkgKEUFwcGVuZE1hbnlSZXF1ZXN0EjMKB2FwcGVuZHMYASADKAsyIi5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlcXVlc3QiRwoSQXBwZW5kTWFueVJlc3BvbnNlEjEKB3Jlc3VsdHMYASADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQXBwZW5kUmVzdWx0IoUBCgxBcHBlbmRSZXN1bHQSDQoFaW5kZXgYASABKA0SNwoIYXBwZW5kZWQYAiABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkFwcGVuZFJlc3BvbnNlSAASIwoFZXJyb3IYAyABKAsyEi5nb29nbGUucnBjLlN0YXR1c0gAQggKBnJlc3VsdCIrChVTbmFwc2hvdFN0cmVhbVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJpChZTbmFwc2hvdFN0cmVhbVJlc3BvbnNlEg8KBWNodW5rGAEgASgMSAASNgoHc3VtbWFyeRgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN1bW1hcnlIAEIGCgRwYXJ0InAKD1NuYXBzaG90U3VtbWFyeRIQCghzZXF1ZW5jZRgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhIlQKEUxvYWRTdHJlYW1SZXF1ZXN0EjAKB29wdGlvbnMYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTG9hZE9wdGlvbnMSDQoFY2h1bmsYAiABKAwiagoLTG9hZE9wdGlvbnMSEgoKY29udGV4dF9pZBgBIAEoCRIWCg5mYWlsX2lmX2V4aXN0cxgCIAEoCBIVCg1leHBlY3RlZF9yb290GAMgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBCABKAgiiAEKEkxvYWRTdHJlYW1SZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIl4KE0xpc3RDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNEhMKC3dpdGhfZXJhc2VkGAQgASgIImsKFExpc3RDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSEgoKdW5hbnN3ZXJlZBgDIAMoCSJOChlMaXN0UmVjZW50Q29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRISCgpwYWdlX3Rva2VuGAIgASgJEg0KBWxpbWl0GAMgASgNInwKGkxpc3RSZWNlbnRDb250ZXh0c1Jlc3BvbnNlEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRISCgp1bmFuc3dlcmVkGAMgAygJIicKEUdldENvbnRleHRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiRgoSR2V0Q29udGV4dFJlc3BvbnNlEjAKB2NvbnRleHQYASABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8i4wEKC0NvbnRleHRJbmZvEhIKCmNvbnRleHRfaWQYASABKAkSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEhMKC2VudHJ5X2NvdW50GAMgASgEEg0KBWJ5dGVzGAQgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBSABKAQSGwoTbGFzdF9hcHBlbmRlZF9hdF9ucxgGIAEoBBIPCgdsYW1wb3J0GAcgASgEEiMKFndob2xlX2VyYXN1cmVfc2VxdWVuY2UYCCABKARIAIgBAUIZChdfd2hvbGVfZXJhc3VyZV9zZXF1ZW5jZSJNCg9Db250ZXh0UG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIUCgxyZXN1bWVfdG9rZW4YAyABKAwikwEKFFdhdGNoQ29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRILCgNrZXkYAiABKAkSNgoJcG9zaXRpb25zGAMgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRQb3NpdGlvbhIQCghvbmx5X25ldxgEIAEoCBIUCgxoZWFydGJlYXRfbXMYBSABKA0i5QIKFVdhdGNoQ29udGV4dHNSZXNwb25zZRIxCgVlbnRyeRgBIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RW50cnlIABI3Cghwb3NpdGlvbhgCIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI0CgVyZXNldBgDIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0UG9zaXRpb25IABI1CgdmYWlsdXJlGAQgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRGYWlsdXJlSAASNAoJY2F1Z2h0X3VwGAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkFsbENhdWdodFVwSAASNAoJaGVhcnRiZWF0GAYgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlN0cmVhbUFsaXZlSABCBwoFZXZlbnQiTQoMQ29udGV4dEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5InkKDkNvbnRleHRGYWlsdXJlEhIKCmNvbnRleHRfaWQYASABKAkSIQoFZXJyb3IYAiABKAsyEi5nb29nbGUucnBjLlN0YXR1cxIWCg5hZnRlcl9zZXF1ZW5jZRgDIAEoBBIYChB0aHJvdWdoX3NlcXVlbmNlGAQgASgEIh8KC0FsbENhdWdodFVwEhAKCGNvbnRleHRzGAEgASgNIg0KC1N0cmVhbUFsaXZlIqMBChVGb2xsb3dDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgsKA2tleRgCIAEoCRINCgVhZnRlchgDIAEoCRIQCghvbmx5X25ldxgEIAEoCBIUCgxoZWFydGJlYXRfbXMYBSABKA0SNgoJcG9zaXRpb25zGAYgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRQb3NpdGlvbiJJChZGb2xsb3dDb250ZXh0c1Jlc3BvbnNlEi8KBmV2ZW50cxgBIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Gb2xsb3dFdmVudCLgAgoLRm9sbG93RXZlbnQSMQoFZW50cnkYASABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVudHJ5SAASNAoFcmVzZXQYAiABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dFBvc2l0aW9uSAASNQoHZmFpbHVyZRgDIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RmFpbHVyZUgAEiwKBnJlcGxheRgEIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5SZXBsYXlIABI0CgljYXVnaHRfdXAYBSABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQWxsQ2F1Z2h0VXBIABI0CgloZWFydGJlYXQYBiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuU3RyZWFtQWxpdmVIABIOCgZjdXJzb3IYByABKAlCBwoFZXZlbnQiKQoGUmVwbGF5Eg4KBnJlYXNvbhgBIAEoCRIPCgdtZXNzYWdlGAIgASgJMpYICg1MZWRnZXJTZXJ2aWNlEl4KC0FwcGVuZEJhdGNoEiYuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZEJhdGNoUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRCYXRjaFJlc3BvbnNlEmUKDEFwcGVuZFN0cmVhbRInLmNvbnZlcmdlLmxlZGdlci52MS5BcHBlbmRTdHJlYW1SZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZFN0cmVhbVJlc3BvbnNlKAEwARJdCgpBcHBlbmRNYW55EiUuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZE1hbnlSZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkFwcGVuZE1hbnlSZXNwb25zZTABEmkKDlNuYXBzaG90U3RyZWFtEikuY29udmVyZ2UubGVkZ2VyLnYxLlNuYXBzaG90U3RyZWFtUmVxdWVzdBoqLmNvbnZlcmdlLmxlZGdlci52MS5TbmFwc2hvdFN0cmVhbVJlc3BvbnNlMAESXQoKTG9hZFN0cmVhbRIlLmNvbnZlcmdlLmxlZGdlci52MS5Mb2FkU3RyZWFtUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5Mb2FkU3RyZWFtUmVzcG9uc2UoARJmCgxMaXN0Q29udGV4dHMSJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnRleHRzUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udGV4dHNSZXNwb25zZSIDkAIBEngKEkxpc3RSZWNlbnRDb250ZXh0cxItLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0UmVjZW50Q29udGV4dHNSZXF1ZXN0Gi4uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RSZWNlbnRDb250ZXh0c1Jlc3BvbnNlIgOQAgESYAoKR2V0Q29udGV4dBIlLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb250ZXh0UmVzcG9uc2UiA5ACARJmCg1XYXRjaENvbnRleHRzEiguY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLldhdGNoQ29udGV4dHNSZXNwb25zZTABEmkKDkZvbGxvd0NvbnRleHRzEikuY29udmVyZ2UubGVkZ2VyLnYxLkZvbGxvd0NvbnRleHRzUmVxdWVzdBoqLmNvbnZlcmdlLmxlZGdlci52MS5Gb2xsb3dDb250ZXh0c1Jlc3BvbnNlMAFiBnByb3RvMw", [file_converge_context_v1_context, file_google_rpc_status]);
 
 /**
  * The fields of converge.context.v1.AppendRequest that belong to one entry.
@@ -920,6 +920,19 @@ export type ContextFailure = Message<"converge.ledger.v1.ContextFailure"> & {
    * @generated from field: google.rpc.Status error = 2;
    */
   error?: Status | undefined;
+
+  /**
+   * FollowContexts leaves out the entries after after_sequence, up to through_sequence. If both are equal it only delays
+   * the context.
+   *
+   * @generated from field: uint64 after_sequence = 3;
+   */
+  afterSequence: bigint;
+
+  /**
+   * @generated from field: uint64 through_sequence = 4;
+   */
+  throughSequence: bigint;
 };
 
 /**
@@ -934,7 +947,7 @@ export const ContextFailureSchema: GenMessage<ContextFailure> = /*@__PURE__*/
  */
 export type AllCaughtUp = Message<"converge.ledger.v1.AllCaughtUp"> & {
   /**
-   * How many contexts there are.
+   * How many contexts there are. FollowContexts does not count them.
    *
    * @generated from field: uint32 contexts = 1;
    */
@@ -960,6 +973,173 @@ export type StreamAlive = Message<"converge.ledger.v1.StreamAlive"> & {
  */
 export const StreamAliveSchema: GenMessage<StreamAlive> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_ledger, 28);
+
+/**
+ * @generated from message converge.ledger.v1.FollowContextsRequest
+ */
+export type FollowContextsRequest = Message<"converge.ledger.v1.FollowContextsRequest"> & {
+  /**
+   * Only contexts whose ids begin with these bytes; empty means all.
+   *
+   * @generated from field: string prefix = 1;
+   */
+  prefix: string;
+
+  /**
+   * Only entries with this key; empty means all.
+   *
+   * @generated from field: string key = 2;
+   */
+  key: string;
+
+  /**
+   * The cursor of an event of an earlier call with the same prefix; empty means the beginning.
+   *
+   * @generated from field: string after = 3;
+   */
+  after: string;
+
+  /**
+   * Without after: leave out entries that exist now, except those after one of the positions.
+   *
+   * @generated from field: bool only_new = 4;
+   */
+  onlyNew: boolean;
+
+  /**
+   * Send a heartbeat when nothing was sent for this long: 100 to 3,600,000. 0 means none.
+   *
+   * @generated from field: uint32 heartbeat_ms = 5;
+   */
+  heartbeatMs: number;
+
+  /**
+   * Without after: the positions of a caller that comes from WatchContexts. It keeps them up to date until an event has a
+   * cursor.
+   *
+   * @generated from field: repeated converge.ledger.v1.ContextPosition positions = 6;
+   */
+  positions: ContextPosition[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.FollowContextsRequest.
+ * Use `create(FollowContextsRequestSchema)` to create a new message.
+ */
+export const FollowContextsRequestSchema: GenMessage<FollowContextsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 29);
+
+/**
+ * @generated from message converge.ledger.v1.FollowContextsResponse
+ */
+export type FollowContextsResponse = Message<"converge.ledger.v1.FollowContextsResponse"> & {
+  /**
+   * @generated from field: repeated converge.ledger.v1.FollowEvent events = 1;
+   */
+  events: FollowEvent[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.FollowContextsResponse.
+ * Use `create(FollowContextsResponseSchema)` to create a new message.
+ */
+export const FollowContextsResponseSchema: GenMessage<FollowContextsResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 30);
+
+/**
+ * @generated from message converge.ledger.v1.FollowEvent
+ */
+export type FollowEvent = Message<"converge.ledger.v1.FollowEvent"> & {
+  /**
+   * @generated from oneof converge.ledger.v1.FollowEvent.event
+   */
+  event: {
+    /**
+     * @generated from field: converge.ledger.v1.ContextEntry entry = 1;
+     */
+    value: ContextEntry;
+    case: "entry";
+  } | {
+    /**
+     * The history of a context was replaced: what follows sequence is sent next.
+     *
+     * @generated from field: converge.ledger.v1.ContextPosition reset = 2;
+     */
+    value: ContextPosition;
+    case: "reset";
+  } | {
+    /**
+     * Entries of a context cannot be read. The stream continues.
+     *
+     * @generated from field: converge.ledger.v1.ContextFailure failure = 3;
+     */
+    value: ContextFailure;
+    case: "failure";
+  } | {
+    /**
+     * Entries that were sent may come again.
+     *
+     * @generated from field: converge.ledger.v1.Replay replay = 4;
+     */
+    value: Replay;
+    case: "replay";
+  } | {
+    /**
+     * Everything that existed when the call began has been sent. Sent once.
+     *
+     * @generated from field: converge.ledger.v1.AllCaughtUp caught_up = 5;
+     */
+    value: AllCaughtUp;
+    case: "caughtUp";
+  } | {
+    /**
+     * The stream has begun, or nothing was sent for a while. Its cursor has passed the entries that the call leaves out.
+     *
+     * @generated from field: converge.ledger.v1.StreamAlive heartbeat = 6;
+     */
+    value: StreamAlive;
+    case: "heartbeat";
+  } | { case: undefined; value?: undefined };
+
+  /**
+   * Where a later call continues. Letters, digits, - and _: 55 of them, and 48 for each further node of a cluster.
+   *
+   * @generated from field: string cursor = 7;
+   */
+  cursor: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.FollowEvent.
+ * Use `create(FollowEventSchema)` to create a new message.
+ */
+export const FollowEventSchema: GenMessage<FollowEvent> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 31);
+
+/**
+ * @generated from message converge.ledger.v1.Replay
+ */
+export type Replay = Message<"converge.ledger.v1.Replay"> & {
+  /**
+   * order-replaced: the cursor is of another ledger, or the ledger was restored or has lost commits, so the stream begins
+   * again. failover: a node of a cluster has failed. context-moved: a context has moved between nodes.
+   *
+   * @generated from field: string reason = 1;
+   */
+  reason: string;
+
+  /**
+   * @generated from field: string message = 2;
+   */
+  message: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Replay.
+ * Use `create(ReplaySchema)` to create a new message.
+ */
+export const ReplaySchema: GenMessage<Replay> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_ledger, 32);
 
 /**
  * Errors are as described for converge.context.v1.ContextService.
@@ -1058,8 +1238,8 @@ export const LedgerService: GenService<{
   /**
    * Follows every context whose id begins with a prefix, also those that begin later. Every entry comes once, and in order
    * within its context; those of different contexts come in any order. To continue on a new connection, send the position
-   * of each context: that of its last entry, or of a later position or reset. Servers of commit 093cc6e return
-   * UNIMPLEMENTED.
+   * of each context: that of its last entry, or of a later position or reset. Its cost grows with the number of contexts:
+   * prefer FollowContexts. Servers of commit 093cc6e return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.WatchContexts
    */
@@ -1067,6 +1247,19 @@ export const LedgerService: GenService<{
     methodKind: "server_streaming";
     input: typeof WatchContextsRequestSchema;
     output: typeof WatchContextsResponseSchema;
+  },
+  /**
+   * Follows any number of contexts whose ids begin with a prefix, in the order of their commits. No entry is left out, and
+   * the entries of one context come in order. Each comes once, unless a replay event says otherwise. To continue on a new
+   * connection, send the cursor of the last event. Servers of commit 5327396 return UNIMPLEMENTED; so does a cluster that
+   * has such a node, to a call without a cursor.
+   *
+   * @generated from rpc converge.ledger.v1.LedgerService.FollowContexts
+   */
+  followContexts: {
+    methodKind: "server_streaming";
+    input: typeof FollowContextsRequestSchema;
+    output: typeof FollowContextsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_converge_ledger_v1_ledger, 0);

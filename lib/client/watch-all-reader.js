@@ -1,0 +1,148 @@
+/**
+ * Makes the items of a watch of many contexts from the server's events, and knows where the next connection continues.
+ *
+ * @module
+ */
+import { Code, ConnectError } from "@connectrpc/connect";
+import { encodeResumeToken } from "../core/cursor.js";
+import { ContextPositions, formatContextsCursor, isOrderCursor, parseContextsCursor, } from "./context-positions.js";
+import { ledgerEntry } from "./entry.js";
+import { readFailure } from "./failure.js";
+/** In the place of a sequence: after the newest entry. */
+const newest = 2n ** 64n - 1n;
+/** Keeps a position for each context until the server sends its first cursor. */
+export class WatchAllReader {
+    #isFiltered;
+    #onProgress;
+    #orderCursor = "";
+    #positions = new ContextPositions();
+    #onlyNew = false;
+    #wasCaughtUp = false;
+    /** Throws TypeError for what is no cursor. */
+    constructor(options) {
+        const { after, key = "" } = options;
+        this.#isFiltered = key !== "";
+        this.#onProgress = options.onProgress;
+        if (after === undefined || after === "now") {
+            this.#onlyNew = after === "now";
+        }
+        else if (isOrderCursor(after)) {
+            this.#orderCursor = after;
+        }
+        else {
+            const { positions, onlyNew } = parseContextsCursor(after);
+            this.#positions = new ContextPositions(positions);
+            this.#onlyNew = onlyNew;
+        }
+    }
+    /** Asks for what follows. */
+    get request() {
+        const positions = Array.from(this.#positions.all, ([contextId, { sequence, token }]) => token === undefined ? { contextId, sequence } : { contextId, resumeToken: token });
+        return { after: this.#orderCursor, positions, onlyNew: this.#onlyNew };
+    }
+    /** Yields the items of a message. The reader's position moves as they are taken. */
+    *read(message) {
+        if (!("events" in message)) {
+            this.#checkOrder(message.event);
+            return yield* this.#readByPositions(message.event);
+        }
+        for (const { event, cursor } of message.events) {
+            if (cursor === "") {
+                yield* this.#readByPositions(event);
+                continue;
+            }
+            const hasMoved = cursor !== this.#orderCursor;
+            if (this.#orderCursor === "")
+                this.#positions = new ContextPositions();
+            this.#orderCursor = cursor;
+            this.#onlyNew = false;
+            const told = this.#told(event);
+            if (told !== undefined)
+                yield Object.defineProperty(told, "cursor", { value: cursor });
+            else if (hasMoved)
+                this.#onProgress?.(cursor);
+        }
+    }
+    *#readByPositions(event) {
+        this.#move(event);
+        const told = this.#told(event);
+        if (told === undefined)
+            return;
+        const onlyNew = this.#onlyNew;
+        const positions = this.#positions;
+        const { version } = positions;
+        yield Object.defineProperty(told, "cursor", {
+            get: () => formatContextsCursor({ positions: positions.at(version), onlyNew }),
+        });
+    }
+    #move(event) {
+        if (event.case === "entry" && event.value.entry !== undefined) {
+            const { sequence, contentHash } = event.value.entry;
+            const token = encodeResumeToken(Number(sequence), contentHash);
+            this.#positions.set(event.value.contextId, { sequence, token });
+        }
+        else if (event.case === "position") {
+            const { contextId, sequence, resumeToken } = event.value;
+            this.#positions.set(contextId, { sequence, token: resumeToken });
+        }
+        else if (event.case === "reset") {
+            this.#positions.set(event.value.contextId, { sequence: event.value.sequence, token: undefined });
+        }
+        else if (event.case === "failure") {
+            const { contextId } = event.value;
+            // Nobody could say where it begins. Without a position it would be taken for a new one later, and read from its first entry.
+            if (this.#onlyNew && !this.#positions.all.has(contextId))
+                this.#positions.set(contextId, { sequence: newest, token: undefined });
+        }
+        else if (event.case === "caughtUp") {
+            this.#onlyNew = false;
+        }
+    }
+    /** Returns what an event means to the caller, if anything. */
+    #told(event) {
+        switch (event.case) {
+            case "entry": {
+                const { contextId, entry } = event.value;
+                return entry && { kind: "entry", contextId, entry: ledgerEntry(entry) };
+            }
+            case "reset":
+                return { kind: "reset", contextId: event.value.contextId, sequence: event.value.sequence };
+            case "failure": {
+                const { contextId, error, afterSequence: after, throughSequence: through } = event.value;
+                const failure = { kind: "failure", contextId, failure: failureOf(error) };
+                return through > after ? { ...failure, skipped: { after, through } } : failure;
+            }
+            case "replay":
+                return { kind: "replay", reason: event.value.reason, message: event.value.message };
+            case "caughtUp":
+                if (this.#wasCaughtUp)
+                    return undefined;
+                this.#wasCaughtUp = true;
+                return { kind: "caught-up" };
+            case "position":
+            case "heartbeat":
+            case undefined:
+                return undefined;
+        }
+    }
+    /** Throws OUT_OF_RANGE if entries of WatchContexts were left out or repeated, whoever on the way did it. */
+    #checkOrder(event) {
+        if (event.case !== "entry" || event.value.entry === undefined)
+            return;
+        const { contextId } = event.value;
+        const { sequence } = event.value.entry;
+        const expected = (this.#positions.all.get(contextId)?.sequence ?? 0n) + 1n;
+        if (sequence === expected || (this.#isFiltered && sequence > expected))
+            return;
+        const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
+        throw new ConnectError(what, Code.OutOfRange);
+    }
+}
+const codes = Object.values(Code).filter((value) => typeof value === "number");
+function failureOf(status) {
+    const code = codes.find((known) => Number(known) === status?.code);
+    const error = new ConnectError(status?.message ?? "", code);
+    for (const { typeUrl, value } of status?.details ?? [])
+        error.details.push({ type: typeUrl.slice(typeUrl.lastIndexOf("/") + 1), value });
+    return readFailure(error);
+}

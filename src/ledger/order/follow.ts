@@ -1,0 +1,119 @@
+/**
+ * Makes a stream of a walk through commit orders: waits for news, sends heartbeats, and leaves out contexts that the caller may not read.
+ *
+ * @module
+ */
+
+import type { LedgerError } from "../../core/errors.ts";
+import type { Clock } from "../../core/ports.ts";
+import { checkKeyFilter, checkText } from "../../core/validate.ts";
+import { checkHeartbeat } from "../request-checks.ts";
+import { fromStoreError } from "../store-failure.ts";
+import type { WatchRegistry } from "../watch-registry.ts";
+import type { FollowEvent, FollowRequest, OrderWalk } from "./follow-port.ts";
+
+export interface FollowParts {
+  readonly clock: Clock;
+  readonly watches: Pick<WatchRegistry, "admit">;
+}
+
+/**
+ * Yields events at the pace of the consumer, a page at a time: a slow consumer holds one page and a cursor. Ends when `signal`
+ * fires. Throws LedgerError.
+ */
+export async function* follow(
+  { clock, watches }: FollowParts,
+  request: FollowRequest,
+  begin: () => Promise<OrderWalk>,
+  signal: AbortSignal,
+): AsyncGenerator<readonly FollowEvent[], void> {
+  checkText("prefix", request.prefix);
+  checkKeyFilter(request.key);
+  checkHeartbeat(request.heartbeatMs);
+  const rest = new Rest(clock);
+  // A consumer that is gone may never ask again, so nothing is released by the generator alone.
+  using held = new DisposableStack();
+  let failure: LedgerError | undefined;
+  const end = (): void => {
+    held.dispose();
+    rest.interrupt();
+  };
+  held.defer(
+    watches.admit(request.holder, (error) => {
+      failure = error;
+      end();
+    }),
+  );
+  signal.addEventListener("abort", end);
+  held.defer(() => signal.removeEventListener("abort", end));
+  try {
+    const walk = await begin();
+    if (!held.disposed && !signal.aborted) {
+      held.defer(walk.onNews(() => rest.interrupt()));
+      yield* walkEvents(walk, request, { clock, rest, isOver: () => held.disposed });
+    }
+  } catch (error) {
+    throw failure ?? fromStoreError(error);
+  }
+  if (failure !== undefined) throw failure;
+}
+
+async function* walkEvents(
+  walk: OrderWalk,
+  { readable, heartbeatMs }: FollowRequest,
+  { clock, rest, isOver }: { readonly clock: Clock; readonly rest: Rest; readonly isOver: () => boolean },
+): AsyncGenerator<readonly FollowEvent[], void> {
+  const silenceMs = heartbeatMs === 0 ? Number.POSITIVE_INFINITY : heartbeatMs;
+  const isReadable = ({ news }: FollowEvent): boolean =>
+    readable === undefined || !("contextId" in news) || readable.includes(news.contextId);
+  yield [{ news: { kind: "heartbeat" }, cursor: walk.cursor }];
+  let heartbeatAtMs = clock.monotonicMs() + silenceMs;
+  let wasCaughtUp = false;
+  while (!isOver()) {
+    rest.forgetInterrupts();
+    const step = await walk.step();
+    if (isOver()) return;
+    const events = step.events.filter(isReadable);
+    if (!wasCaughtUp && walk.hasCaughtUp) {
+      wasCaughtUp = true;
+      events.push({ news: { kind: "caughtUp" }, cursor: walk.cursor });
+    }
+    if (events.length === 0 && clock.monotonicMs() >= heartbeatAtMs)
+      events.push({ news: { kind: "heartbeat" }, cursor: walk.cursor });
+    if (events.length > 0) {
+      yield events;
+      heartbeatAtMs = clock.monotonicMs() + silenceMs;
+    }
+    if (step.restMs > 0) await rest.take(Math.min(step.restMs, heartbeatAtMs - clock.monotonicMs()));
+  }
+}
+
+/** A wait that news cuts short, also news that came before it began. */
+class Rest {
+  readonly #clock: Clock;
+  #isInterrupted = false;
+  #wake: (() => void) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  interrupt(): void {
+    this.#isInterrupted = true;
+    this.#wake?.();
+  }
+
+  forgetInterrupts(): void {
+    this.#isInterrupted = false;
+  }
+
+  async take(durationMs: number): Promise<void> {
+    if (this.#isInterrupted) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
+    const cancel = this.#clock.after(Math.max(1, Math.ceil(durationMs)), resolve);
+    await promise;
+    cancel();
+    this.#wake = undefined;
+  }
+}

@@ -1,0 +1,161 @@
+import type { Clock } from "../../core/ports.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import type { ContextTable } from "../context-state.ts";
+import { decodeStored } from "../data-loss.ts";
+import type { Store, StoredEntry } from "../store-port.ts";
+import type { WatchRegistry } from "../watch-registry.ts";
+import type { Lag } from "./follow-port.ts";
+import { hashPrefixBytes, noHashPrefix, type OrderMark, shortId } from "./order-cursor.ts";
+import { isBadPage, type ItemPage, type PageParts, type PageRequest, readItemPage } from "./order-pages.ts";
+
+export interface OrderPage extends ItemPage {
+  /** {@link OrderMark.hashPrefix} at `searched`; undefined if that is where the page began. */
+  readonly hashPrefix: Uint8Array | undefined;
+}
+
+/** Where a follower begins in an order. */
+export interface OrderStart {
+  readonly mark: OrderMark;
+  /** The newest position. */
+  readonly end: number;
+  /** True if the follower's mark is not of this order, so that it begins at position 0. */
+  readonly isReplaced: boolean;
+}
+
+export interface LocalOrderParts extends PageParts {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly contexts: ContextTable;
+  readonly watches: Pick<WatchRegistry, "onChange" | "admit">;
+}
+
+/** A lag is counted in so many pages of so many changes, at most. */
+const lagPagesMax = 16;
+const lagPageChanges = 4096;
+
+/** The commit order of this node's store, as followers read it. Methods reject with StoreError. */
+export class LocalOrder {
+  readonly parts: LocalOrderParts;
+  /** Pages that are being read, by their requests. */
+  readonly #reading = new Map<string, Promise<OrderPage>>();
+
+  constructor(parts: LocalOrderParts) {
+    this.parts = parts;
+  }
+
+  async nodeId(): Promise<string> {
+    return shortId(await this.parts.store.nodeId());
+  }
+
+  async start(from: OrderMark | "beginning" | "now"): Promise<OrderStart> {
+    const { id, end } = await this.parts.store.order();
+    const orderId = shortId(id);
+    const beginning = { orderId, position: 0, hashPrefix: noHashPrefix };
+    if (from === "beginning") return { mark: beginning, end, isReplaced: false };
+    if (from === "now") {
+      const mark = { orderId, position: end, hashPrefix: await this.#hashPrefixAt(end) };
+      return { mark, end, isReplaced: false };
+    }
+    const isOurs = from.orderId === orderId && from.position <= end && (await this.#hasEntryOf(from));
+    return { mark: isOurs ? from : beginning, end, isReplaced: !isOurs && from.position > 0 };
+  }
+
+  /** Followers that ask for the same page in one turn of the event loop share one read. */
+  page(request: PageRequest): Promise<OrderPage> {
+    if ((request.wantedFrom?.size ?? 0) > 0) return this.parts.clock.yield().then(() => this.#read(request));
+    const name = JSON.stringify([request.after, request.prefix, request.key]);
+    return this.#reading.getOrInsertComputed(name, async () => {
+      await this.parts.clock.yield();
+      // A later follower may have heard of a commit that this read does not see.
+      this.#reading.delete(name);
+      return await this.#read(request);
+    });
+  }
+
+  /** Counts the entries after a position in the contexts that `includes` accepts. */
+  async lag(after: number, prefix: string, includes: (contextId: string) => boolean): Promise<Lag> {
+    let entries = 0;
+    let oldestAtNs: bigint | undefined;
+    for (let position = after, pages = 1; ; pages += 1) {
+      const page = await this.parts.store.changes({ after: position, prefix, limit: lagPageChanges });
+      for (const change of page.changes) {
+        const count = Math.min(change.through - change.after, change.position - position);
+        if (count <= 0 || !includes(change.contextId)) continue;
+        if (entries === 0) oldestAtNs = await this.#timeOf(change.contextId, change.through - count + 1);
+        entries += count;
+      }
+      position = page.searched;
+      const isLowerBound = position < page.end;
+      if (!isLowerBound || pages === lagPagesMax) return { entries, isLowerBound, oldestAtNs };
+      await this.parts.clock.yield();
+    }
+  }
+
+  async #read(request: PageRequest): Promise<OrderPage> {
+    const { items, searched, end } = await readItemPage(this.parts, request);
+    const last = items.at(-1);
+    if (searched <= request.after) return { items, searched: request.after, end, hashPrefix: undefined };
+    const hashPrefix =
+      last?.kind === "entry" && last.position === searched
+        ? last.entry.contentHash.slice(0, hashPrefixBytes)
+        : await this.#hashPrefixAt(searched);
+    return { items, searched, end, hashPrefix };
+  }
+
+  /** Tells if the entry at a mark's position is the one that the mark was made for, as far as hashes are known. */
+  async #hasEntryOf({ position, hashPrefix }: OrderMark): Promise<boolean> {
+    if (sameBytes(hashPrefix, noHashPrefix)) return true;
+    const stored = await this.#hashPrefixAt(position);
+    if (sameBytes(stored, hashPrefix) || sameBytes(stored, noHashPrefix)) return true;
+    const { contexts } = this.parts;
+    const entry = await this.#entryAt(position);
+    if (entry === undefined || contexts.sharing === undefined) return false;
+    // A fork has put another entry there, and the order tells of that later.
+    const state = await contexts.cached(entry.contextId);
+    return (await contexts.sharing.commonWith(state, entry.sequence, hashPrefix)) !== undefined;
+  }
+
+  async #hashPrefixAt(position: number): Promise<Uint8Array> {
+    const { store, contexts } = this.parts;
+    const entry = await this.#entryAt(position);
+    if (entry === undefined) return noHashPrefix;
+    try {
+      const head = await store.head(entry.contextId);
+      const stored = head === undefined ? [] : [{ contextId: entry.contextId, head }];
+      // An entry that is not committed may be replaced without a record.
+      const [context] = (await contexts.sharing?.visible(stored)) ?? stored;
+      if (context === undefined || context.head.latest < entry.sequence) return noHashPrefix;
+      const hash = await store.contentHashes(context.head.log, entry.sequence, 1);
+      return hash.length < hashPrefixBytes ? noHashPrefix : hash.slice(0, hashPrefixBytes);
+    } catch (error) {
+      if (isBadPage(error)) return noHashPrefix;
+      throw error;
+    }
+  }
+
+  async #entryAt(position: number): Promise<{ contextId: string; sequence: number } | undefined> {
+    if (position === 0) return undefined;
+    const { changes } = await this.parts.store.changes({ after: position - 1, prefix: "", limit: 1 });
+    const [change] = changes;
+    if (change === undefined || change.through < change.after) return undefined;
+    return { contextId: change.contextId, sequence: change.through - (change.position - position) };
+  }
+
+  async #timeOf(contextId: string, sequence: number): Promise<bigint | undefined> {
+    const { store } = this.parts;
+    const head = await store.head(contextId);
+    if (head === undefined) return undefined;
+    const range = { log: head.log, after: sequence - 1, through: sequence, entriesMax: 1, bytesMax: 1 };
+    const [entry] = await store.read(range);
+    return (entry && timeOfStored(entry)) ?? head.appendedAtNs;
+  }
+}
+
+/** Returns `appended_at_ns` of an entry; undefined if its bytes are damaged. */
+export function timeOfStored(entry: StoredEntry): bigint | undefined {
+  try {
+    return decodeStored(entry).appendedAtNs;
+  } catch {
+    return undefined;
+  }
+}

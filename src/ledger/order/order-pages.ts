@@ -1,0 +1,162 @@
+/**
+ * Reads this node's commit order in pages, with the entries.
+ *
+ * @module
+ */
+
+import type { LedgerError } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import type { ContextState, ContextTable } from "../context-state.ts";
+import type { Reader } from "../reader.ts";
+import { fromStoreError, isHistoryReplaced } from "../store-failure.ts";
+import {
+  DatabaseError,
+  type OrderedChange,
+  type Store,
+  type StoredEntry,
+  StoreError,
+} from "../store-port.ts";
+import type { EntryRange } from "./follow-port.ts";
+
+export interface PageRequest {
+  /** A position, exclusive. */
+  readonly after: number;
+  readonly prefix: string;
+  /** Empty means all. */
+  readonly key: string;
+  readonly wantedFrom?: ReadonlyMap<string, number> | undefined;
+}
+
+/** `position` is that of the item's last entry. */
+export type OrderItem = { readonly position: number } & (
+  | { readonly kind: "entry"; readonly contextId: string; readonly entry: StoredEntry }
+  /** This node's copy was cut from `after` entries to `through`. */
+  | ({ readonly kind: "removal" } & EntryRange)
+  | ({ readonly kind: "unreadable"; readonly error: LedgerError } & EntryRange)
+  /**
+   * Stored here once, and not among the entries that readers of this node see. Ends its page. `isComing` is true if only the end of
+   * a local commit is missing.
+   */
+  | ({ readonly kind: "unseen"; readonly isComing: boolean } & EntryRange)
+);
+
+export interface ItemPage {
+  readonly items: readonly OrderItem[];
+  /** The next page begins after this position, unless the last item is unseen. */
+  readonly searched: number;
+  /** The newest position. */
+  readonly end: number;
+}
+
+export interface PageParts {
+  readonly store: Pick<Store, "changes">;
+  readonly contexts: Pick<ContextTable, "cached" | "refresh" | "hasOtherWriters">;
+  readonly reader: Pick<Reader, "page">;
+}
+
+const changesPerPage = 256;
+const itemsPerPage = 512;
+/** Changes that are read at once from a database elsewhere. Reads of the file gain nothing from that. */
+const remoteReadsMax = 16;
+
+/** Returns about `watcherBufferBytes` of the entries after a position. Rejects with StoreError. */
+export async function readItemPage(parts: PageParts, request: PageRequest): Promise<ItemPage> {
+  const { after, prefix, key } = request;
+  const { changes, searched, end } = await parts.store.changes({ after, prefix, limit: changesPerPage });
+  const wanted = changes.flatMap((change) => wantedPart(change, request) ?? []);
+  const width = parts.contexts.hasOtherWriters ? remoteReadsMax : 1;
+  const items: OrderItem[] = [];
+  let bytes = 0;
+  for (let first = 0; first < wanted.length; first += width) {
+    const reading = wanted.slice(first, first + width).map((change) => readChange(parts, change, key));
+    for (const read of await Promise.all(reading)) {
+      for (const item of read.items) {
+        items.push(item);
+        if (item.kind === "entry") bytes += item.entry.wire.length;
+      }
+      const isFull = bytes >= limits.watcherBufferBytes || items.length >= itemsPerPage;
+      if (isFull || !read.isWhole) return { items, searched: read.searched, end };
+    }
+  }
+  return { items, searched, end };
+}
+
+/** Returns the part of a change that follows the request's position. */
+function wantedPart(change: OrderedChange, request: PageRequest): OrderedChange | undefined {
+  const { position, contextId, through } = change;
+  if (through < change.after) return change;
+  const unwanted = (request.wantedFrom?.get(contextId) ?? 1) - 1;
+  const after = Math.max(change.after, through - (position - request.after), unwanted);
+  return after < through ? { position, contextId, after, through } : undefined;
+}
+
+interface ReadChange {
+  readonly items: readonly OrderItem[];
+  readonly searched: number;
+  /** False if the page cannot continue with the next change. */
+  readonly isWhole: boolean;
+}
+
+async function readChange(parts: PageParts, change: OrderedChange, key: string): Promise<ReadChange> {
+  const { position, contextId, after, through } = change;
+  if (through < after) return { items: [{ kind: "removal", ...change }], searched: position, isWhole: true };
+  const upTo = (sequence: number, items: readonly OrderItem[]): ReadChange => ({
+    items,
+    searched: position - (through - sequence),
+    isWhole: sequence === through,
+  });
+  let visible = through;
+  try {
+    const state = await parts.contexts.cached(contextId);
+    using _ = state.pin();
+    if (latestOf(state) < through) await parts.contexts.refresh(state);
+    visible = Math.min(through, latestOf(state));
+    if (visible <= after) {
+      const isComing = state.shared === undefined || state.queuedUnits > 0;
+      return upTo(after, [{ kind: "unseen", isComing, ...change }]);
+    }
+    const entries = await parts.reader.page(state, {
+      after,
+      through: visible,
+      key: key === "" ? undefined : key,
+      entriesMax: itemsPerPage,
+      bytesMax: limits.watcherBufferBytes,
+    });
+    const items = entries.map((entry): OrderItem => {
+      return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
+    });
+    return upTo(entries.at(-1)?.sequence ?? visible, items);
+  } catch (cause) {
+    if (isHistoryReplaced(cause)) return upTo(after, []);
+    const error = fromStoreError(cause);
+    const lost = lostRange(cause, error, { contextId, after, through: visible });
+    if (lost === undefined) throw cause;
+    const item = {
+      kind: "unreadable",
+      position: position - (through - lost.through),
+      error,
+      ...lost,
+    } as const;
+    return upTo(lost.through, [item]);
+  }
+}
+
+function latestOf(state: ContextState): number {
+  return state.head?.latest ?? 0;
+}
+
+/** Returns the entries that a failed read has lost; undefined if the store has failed as a whole. */
+function lostRange(cause: unknown, error: LedgerError, range: EntryRange): EntryRange | undefined {
+  if (error.code === "DATA_LOSS" && error.facts.sequence !== undefined) {
+    const through = Math.min(range.through, Math.max(range.after + 1, error.facts.sequence));
+    return { contextId: range.contextId, after: through - 1, through };
+  }
+  return isBadPage(cause)
+    ? { contextId: range.contextId, after: range.after, through: range.after + 1 }
+    : undefined;
+}
+
+/** Tells if a read has failed in the part of the file that it needed. */
+export function isBadPage(error: unknown): boolean {
+  return error instanceof StoreError && !(error instanceof DatabaseError) && error.failure === "io";
+}
