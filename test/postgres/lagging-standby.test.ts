@@ -6,11 +6,15 @@
 
 import { describe, expect, test } from "bun:test";
 import { commitArguments, commitSql } from "../../src/store/postgres/commit-statement.ts";
+import { sampleAppend } from "../store/sample-rows.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, failureOf, ledgerWorld } from "../support/ledger-world.ts";
 import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
 import { until } from "../support/until.ts";
 import { openAt, type Opened } from "./with-postgres.ts";
+
+/** As a commit whose wait for the standby was cut off. */
+const unawaited = `${commitSql}, set_config('synchronous_commit', 'local', true)`;
 
 async function withStandbyAway(
   use: (primary: PostgresServer, opened: Opened, failOver: () => Promise<void>) => Promise<void>,
@@ -34,8 +38,6 @@ describe.skipIf(lacksPostgres)("a standby that lags (needs postgresql)", () => {
     withStandbyAway(async (primary, { postgres, store }, failOver) => {
       const elsewhere = ledgerWorld();
       await append(elsewhere.ledger, "c", { idempotencyKey: "k" });
-      // As a commit whose wait for the standby was cut off.
-      const unawaited = `${commitSql}, set_config('synchronous_commit', 'local', true)`;
       for (const commit of elsewhere.store.commits)
         await postgres.execute(unawaited, "p", 1, ...commitArguments(commit));
       const { ledger } = ledgerWorld({
@@ -54,6 +56,18 @@ describe.skipIf(lacksPostgres)("a standby that lags (needs postgresql)", () => {
       expect((await failures).map(({ code }) => code)).toEqual(["UNAVAILABLE", "UNAVAILABLE", "UNAVAILABLE"]);
       await until("it is connected", () => postgres.reading.primary);
       expect([await store.signedHead("c"), await store.head("")]).toEqual([undefined, undefined]);
+    }));
+
+  test("positions that the primary alone has are not handed out, while contexts are still listed by last change", () =>
+    withStandbyAway(async (primary, { postgres, store }, failOver) => {
+      const values = commitArguments(sampleAppend("c", undefined, store.newLog(), 1));
+      await postgres.execute(unawaited, "p", 1, ...values);
+      const page = store.changes({ after: 0, prefix: "", limit: 9 });
+      const waiting = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+      await until("it waits", async () => (await primary.sql(waiting)).length > 0);
+      expect(await store.lastChanged({ prefix: "", before: undefined, limit: 9 })).toHaveLength(1);
+      await failOver();
+      expect(await page).toEqual({ changes: [], searched: 0, end: 0 });
     }));
 
   test("a new generation begins if the primary had stopped waiting for it", () =>

@@ -65,6 +65,15 @@ describePostgres("the store in PostgreSQL", (server) => {
     expect(await opened.store.totals()).toMatchObject({ contexts: 1, entries: 1 });
   });
 
+  test("returns unlogged contexts with the generation of their signed heads", async () => {
+    await using opened = await openAt(await server().newDatabase());
+    const { store } = opened;
+    for (const contextId of ["a", "b"]) await append(store, contextId, 1);
+    const signed = [{ contextId: "b", generation: 7, size: 1, root: new Uint8Array(32) }];
+    await store.commit({ rows: [], heads: [], signed });
+    expect((await store.unlogged(9)).map(({ generation }) => generation)).toEqual([0, 7]);
+  });
+
   test("lets only the process write whose turn it is, until it has written, passes or stands still", async () => {
     const url = await server().newDatabase();
     await using a = await openAt(url);

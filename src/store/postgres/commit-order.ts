@@ -20,7 +20,7 @@ import { headColumns, toContext } from "../heads/head-columns.ts";
 import type { Query } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
-export const headsPerPass = 2048;
+export const headsPerPass = 1024;
 /** Positions that one page looks at, and the rest of the row that has the last. */
 const positionsPerPage = 8192;
 const latestNs = 2n ** 63n - 1n;

@@ -348,9 +348,9 @@ export class Postgres implements OtherWriters {
     return Math.max(arrive === true ? pollMs.withHints : pollMs.without, restMs);
   }
 
-  /** Without this, heads would pile up until the next follower comes. */
+  /** Without this, heads would pile up until the next follower comes. Every server does it: the one with the upkeep may be older. */
   async #advance(order: PostgresOrder): Promise<number> {
-    if (this.doesUpkeep) await order.advance();
+    if (this.#presence.describe !== undefined) await order.advance();
     return beatMs;
   }
 
