@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Append, FailedCall, History, Signed, Stored, Watch } from "./history.ts";
+import type { Append, FailedCall, FollowedOrder, History, Signed, Stored, Watch } from "./history.ts";
 import { prefixRoots } from "./prefix-roots.ts";
 
 export type Kind =
@@ -19,6 +19,8 @@ export type Kind =
   | "error-at-client"
   | "watch-differs"
   | "watch-reset"
+  /** The order over all contexts lacks an entry, repeats one, or has one out of turn. */
+  | "order-differs"
   | "invalid-proof"
   | "inconsistent-checkpoint"
   | "new-generation"
@@ -37,6 +39,7 @@ const passing = new Set([
   "UNREACHABLE",
   "DEADLINE_EXCEEDED",
   "STORAGE_RESTARTING",
+  "SHUTTING_DOWN",
   "OUTCOME_UNKNOWN",
   "WATCH_RESTARTED",
 ]);
@@ -64,6 +67,7 @@ export function check(history: History): Finding[] {
     add(id, checkCheckpoints(signed, stored.get(id)));
   for (const watch of history.watches)
     add(watch.contextId, checkWatch(watch, stored.get(watch.contextId) ?? []));
+  if (history.order !== undefined) add("", checkFollowedOrder(history.order, stored));
   for (const failure of history.failures) add(failure.contextId, checkFailure(failure));
   for (const { contextId, wanted, hash } of history.reads)
     if (hash !== wanted.hash)
@@ -148,6 +152,18 @@ function* checkWatch({ entries, resets }: Watch, stored: readonly Stored[]): Fou
   if (wrong >= 0) yield ["watch-differs", `entry ${wrong + 1} of a watch is not the stored one`];
   else if (entries.length < stored.length)
     yield ["watch-differs", `a watch has ${entries.length} of ${stored.length} entries`];
+}
+
+function* checkFollowedOrder({ entries, resets }: FollowedOrder, stored: History["stored"]): Found {
+  if (resets > 0) yield ["watch-reset", `the order got another id ${resets} times`];
+  const followed = Map.groupBy(entries, ({ contextId }) => contextId);
+  for (const [contextId, { length }] of stored) {
+    const own = followed.get(contextId) ?? [];
+    const wrong = own.findIndex(({ sequence }, index) => sequence !== index + 1);
+    if (wrong >= 0) yield ["order-differs", `entry ${own[wrong]?.sequence} of ${contextId} follows ${wrong}`];
+    else if (own.length !== length)
+      yield ["order-differs", `the order has ${own.length} of ${length} entries of ${contextId}`];
+  }
 }
 
 function* checkFailure({ reason, message }: FailedCall): Found {

@@ -19,13 +19,15 @@ import type { Server } from "./server.ts";
 
 export interface Fault {
   readonly name: string;
-  readonly control: Control;
+  readonly control?: Control;
+  /** The path of the executable that the servers begin with, if it is not the built one. */
+  readonly firstExecutable?: string;
   /** Before the load of a round begins. */
   readonly prepare?: (round: Round) => Promise<void>;
   readonly strike: (round: Round) => Promise<void>;
 }
 
-export const faults: readonly Fault[] = [
+export const faults: readonly (Fault & { readonly control: Control })[] = [
   { name: "kill", control: withoutLookUp, strike: kill },
   { name: "pause", control: withoutFence, strike: pause },
   { name: "cut", control: withoutGate, strike: cut },

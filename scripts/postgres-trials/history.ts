@@ -39,6 +39,12 @@ export interface Watch {
   resets: number;
 }
 
+/** What a follower of the order over all contexts has seen since the order's id last changed. */
+export interface FollowedOrder {
+  readonly entries: { readonly contextId: string; readonly sequence: number }[];
+  resets: number;
+}
+
 /** A checkpoint with a valid signature. The log of logs has the empty id. */
 export interface Signed {
   readonly contextId: string;
@@ -69,6 +75,7 @@ export class History {
   readonly failures: FailedCall[] = [];
   /** The entries of each context at the end. */
   readonly stored = new Map<string, readonly Stored[]>();
+  order: FollowedOrder | undefined;
   /** What `verify --store` has said if it has failed. */
   damage: string | undefined;
 }

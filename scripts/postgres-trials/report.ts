@@ -7,12 +7,13 @@ export function report(
   { fault, servers, isControl }: TrialOptions,
   { rounds, history, findings, problems }: TrialResult,
 ): string {
-  const { appends, reads, watches, checkpoints, proofs, failures } = history;
-  const name = isControl ? `${fault.name} without ${fault.control.without}` : fault.name;
+  const { appends, reads, watches, checkpoints, proofs, failures, order } = history;
+  const name = isControl && fault.control ? `${fault.name} without ${fault.control.without}` : fault.name;
   const counts = [
     `${appends.flatMap(({ payloads, answers }) => (answers.length > 0 ? payloads : [])).length} entries acknowledged`,
     `${reads.length} read back`,
     `${watches.flatMap(({ entries }) => entries).length} watched`,
+    `${order?.entries.length ?? 0} followed in the order`,
     `${checkpoints.length} checkpoints`,
     `${proofs.length} proofs`,
   ];

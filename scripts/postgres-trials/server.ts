@@ -10,6 +10,7 @@ import { ContextService } from "../../src/gen/converge/context/v1/context_pb.ts"
 import { IntegrityService } from "../../src/gen/converge/ledger/v1/integrity_pb.ts";
 import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { type ServerProcess, startServerProcess } from "../../test/support/server-process.ts";
+import { within } from "../../test/support/until.ts";
 import type { Hosts } from "./hosts.ts";
 import { TcpProxy } from "./proxy.ts";
 
@@ -22,7 +23,9 @@ export interface Api {
 
 export class Server implements AsyncDisposable {
   readonly proxies: readonly [TcpProxy, TcpProxy];
-  #flags: string[] = [];
+  /** Through the proxies; set by `open`. */
+  storeUrl = "";
+  #keyFile = "";
   #running: { readonly process: ServerProcess; readonly api: Api } | undefined;
 
   constructor(hosts: Hosts) {
@@ -39,19 +42,17 @@ export class Server implements AsyncDisposable {
     return this.#running;
   }
 
-  async open(database: string, keyFile: string): Promise<void> {
+  async open(database: string, keyFile: string, executable?: string): Promise<void> {
     const addresses = await Promise.all(this.proxies.map((proxy) => proxy.listen()));
-    this.#flags = [
-      "--store",
-      `postgres://postgres@${addresses.join(",")}/${database}`,
-      "--key-file",
-      keyFile,
-    ];
-    await this.start();
+    this.storeUrl = `postgres://postgres@${addresses.join(",")}/${database}`;
+    this.#keyFile = keyFile;
+    await this.start(executable);
   }
 
-  async start(): Promise<void> {
-    const process = await startServerProcess({ flags: this.#flags });
+  /** Starts the built executable unless another is given. */
+  async start(executable?: string): Promise<void> {
+    const flags = ["--store", this.storeUrl, "--key-file", this.#keyFile];
+    const process = await startServerProcess({ flags, executable });
     const transport = createConnectTransport({ baseUrl: process.url, useBinaryFormat: true });
     const api = {
       contexts: createClient(ContextService, transport),
@@ -59,6 +60,14 @@ export class Server implements AsyncDisposable {
       integrity: createClient(IntegrityService, transport),
     };
     this.#running = { process, api };
+  }
+
+  /** With SIGTERM. */
+  async stop(): Promise<void> {
+    await using process = this.running.process;
+    this.#running = undefined;
+    process.signal("SIGTERM");
+    await within("the server stops", process.exited);
   }
 
   /** With SIGKILL. */

@@ -14,6 +14,7 @@ import type { Fault } from "./faults.ts";
 import { History } from "./history.ts";
 import type { Hosts } from "./hosts.ts";
 import { sharedContexts, startLoad } from "./load.ts";
+import { OrderFollower } from "./order-follower.ts";
 import { aimedContext, appendAt, progress } from "./round.ts";
 import { Watcher } from "./watcher.ts";
 import { startWorld, type World } from "./world.ts";
@@ -40,7 +41,7 @@ const controlRoundsMax = 20;
 
 /** Throws, with the end of the servers' logs, if the ledger does not work again after a fault. */
 export async function runTrial(hosts: Hosts, options: TrialOptions): Promise<TrialResult> {
-  await using world = await startWorld(hosts, options.servers);
+  await using world = await startWorld(hosts, options.servers, options.fault.firstExecutable);
   try {
     return await play(world, options);
   } catch (cause) {
@@ -64,6 +65,7 @@ async function play(world: World, { fault, rounds, isControl }: TrialOptions): P
   if (isWhole) {
     for (const contextId of watchedContexts) watchers.use(new Watcher(calls, contextId));
     for (const contextId of sharedContexts) watchers.use(new Watcher(calls, contextId, 25));
+    history.order = watchers.use(new OrderFollower(world));
   }
   if (control !== undefined) await takeAway(world, control);
 
@@ -93,8 +95,8 @@ async function play(world: World, { fault, rounds, isControl }: TrialOptions): P
   const problems = findings
     .filter(({ kind }) => isWhole && control?.allows?.includes(kind) !== true)
     .map(({ kind, contextId, detail }) => `${kind} in "${contextId}": ${detail}`);
-  if (lacksEffect(control, findings))
-    problems.push(`nothing is ${fault.control.shows} without ${fault.control.without}`);
+  if (control !== undefined && lacksEffect(control, findings))
+    problems.push(`nothing is ${control.shows} without ${control.without}`);
   return { rounds: number, history, findings, problems };
 }
 
@@ -130,8 +132,12 @@ async function readAll(calls: Calls): Promise<void> {
   }
 }
 
-async function letWatchersCatchUp({ watches, stored }: History): Promise<void> {
+async function letWatchersCatchUp({ watches, stored, order }: History): Promise<void> {
   const haveAll = (): boolean =>
+    [...stored].every(
+      ([id, { length }]) =>
+        length === (order?.entries.findLast(({ contextId }) => contextId === id)?.sequence ?? 0),
+    ) &&
     watches.every(({ contextId, entries }) => entries.at(-1)?.hash === stored.get(contextId)?.at(-1)?.hash);
   // The checker tells which one does not.
   await until("the watchers have everything", haveAll).catch(() => {});

@@ -19,7 +19,7 @@ export interface World extends AsyncDisposable {
   damage(): Promise<string | undefined>;
 }
 
-export async function startWorld(hosts: Hosts, serverCount: number): Promise<World> {
+export async function startWorld(hosts: Hosts, serverCount: number, executable?: string): Promise<World> {
   await using starting = new AsyncDisposableStack();
   const keyFile = join(starting.use(temporaryDirectory()).path, "ledger.key");
   const keygen = await runExecutable(["keygen", "--key-file", keyFile]);
@@ -27,7 +27,7 @@ export async function startWorld(hosts: Hosts, serverCount: number): Promise<Wor
   const database = basename(await hosts.primary.newDatabase());
   starting.defer(async () => void (await hosts.primary.sql(`DROP DATABASE ${database} (FORCE)`)));
   const servers = Array.from({ length: serverCount }, () => starting.use(new Server(hosts)));
-  const opening = servers.map((server) => server.open(database, keyFile));
+  const opening = servers.map((server) => server.open(database, keyFile, executable));
   // One that still starts could not be ended.
   await Promise.allSettled(opening);
   await Promise.all(opening);

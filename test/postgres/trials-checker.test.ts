@@ -29,6 +29,9 @@ const stored = (all: Stored[]): Partial<History> => ({ stored: new Map([[context
 const watched = (all: Stored[], resets = 0): Partial<History> => ({
   watches: [{ contextId, entries: all, resets }],
 });
+const followed = (sequences: number[], resets = 0): Partial<History> => ({
+  order: { entries: sequences.map((sequence) => ({ contextId, sequence })), resets },
+});
 const failed = (reason: string): Partial<History> => ({ failures: [{ contextId, reason, message: "" }] });
 const read = (hash?: string): Partial<History> => ({
   reads: [{ contextId, wanted: { sequence: 1, hash: "a" }, hash }],
@@ -44,6 +47,10 @@ const cases: [string, Partial<History>, Kind[]][] = [
   ["appends without an answer, stored or not", { appends: [sent("abc"), sent("de")] }, []],
   ["appends at one time in any order", { appends: [sent("c", [3]), sent("ab", [1], 5)] }, []],
   ["a server that is away", failed("UNREACHABLE"), []],
+  ["a whole order", followed([1, 2, 3]), []],
+  ["an order that ends early", followed([1, 2]), ["order-differs"]],
+  ["an order with an entry twice", followed([1, 2, 2]), ["order-differs"]],
+  ["an order with another id", followed([1, 2, 3], 1), ["watch-reset"]],
   ["a missing entry", { appends: [sent("abc", [1]), sent("d", [4])] }, ["lost"]],
   ["a missing context", { stored: new Map() }, ["lost"]],
   ["a place that was given twice", { appends: [sent("abc", [1]), sent("d", [3])] }, ["lost"]],

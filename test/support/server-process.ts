@@ -12,6 +12,8 @@ export interface ServerProcessOptions {
   readonly httpPort?: number;
   /** Further flags of `serve`. */
   readonly flags?: readonly string[];
+  /** The path of another executable than the built one. */
+  readonly executable?: string | undefined;
 }
 
 /** A running server: the built executable in a process of its own. */
@@ -38,9 +40,9 @@ export interface ServerProcess extends AsyncDisposable {
 export async function startServerProcess(options: ServerProcessOptions = {}): Promise<ServerProcess> {
   const directory = options.data === undefined ? temporaryDirectory() : undefined;
   const data = options.data ?? `${directory?.path}/data`;
-  const { grpcPort = 0, httpPort = 0, flags = [] } = options;
+  const { grpcPort = 0, httpPort = 0, flags = [], executable } = options;
   const listeners = ["--grpc", `127.0.0.1:${grpcPort}`, "--http", `127.0.0.1:${httpPort}`];
-  const child = await spawnExecutable(["serve", "--data", data, ...listeners, ...flags]);
+  const child = await spawnExecutable(["serve", "--data", data, ...listeners, ...flags], { executable });
   const kill = async (): Promise<void> => {
     child.process.kill("SIGKILL");
     await child.process.exited;
@@ -112,14 +114,18 @@ export interface ExecutableChild {
   stderr(): string;
 }
 
+interface SpawnOptions extends Pick<ServerProcessOptions, "executable"> {
+  readonly env?: Record<string, string>;
+  readonly cwd?: string;
+}
+
 /** Starts the executable; the caller ends it. Settings in this process's own environment are not handed on. */
 export async function spawnExecutable(
   args: readonly string[],
-  { env = {}, cwd }: { readonly env?: Record<string, string>; readonly cwd?: string } = {},
+  { env = {}, cwd, executable }: SpawnOptions = {},
 ): Promise<ExecutableChild> {
-  const executable = await builtExecutable();
   if (cwd !== undefined) mkdirSync(cwd, { recursive: true });
-  const child = Bun.spawn([executable, ...args], {
+  const child = Bun.spawn([executable ?? (await builtExecutable()), ...args], {
     stdio: ["pipe", "pipe", "pipe"],
     env: { PATH: process.env["PATH"] ?? "", HOME: process.env["HOME"] ?? "/", ...env },
     ...(cwd === undefined ? {} : { cwd }),
