@@ -9,6 +9,8 @@ export { type Failure, readFailure } from "./failure.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.js";
+export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.js";
+export type { SavedPosition } from "./consumer-calls.js";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";
 export type { NewValue, PartList, Value } from "./split-value.js";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.js";

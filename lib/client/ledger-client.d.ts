@@ -15,6 +15,8 @@ import type { Backoff } from "../core/backoff.js";
 import { type AppendResponse, type LoadResponse, type SnapshotResponse } from "../gen/converge/context/v1/context_pb.js";
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { type ClusterCalls } from "./cluster-calls.js";
+import { type ConsumeHandler, type ConsumeOptions } from "./consume.js";
+import { type ConsumerCalls } from "./consumer-calls.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
 import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
@@ -125,6 +127,11 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
      * `replay` item says otherwise, in order within its context, until aborted. The `cursor` of an item is where a later call continues.
      */
     watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
+    /**
+     * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry at
+     * a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
+     */
+    consume(name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
     /** Lists contexts in the byte order of their ids. */
     list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
     /** Returns a page of the contexts by their last change, the newest first. */
@@ -143,6 +150,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     readonly membership: MembershipCalls;
     /** Where copies are. */
     readonly cluster: ClusterCalls;
+    /** The positions that `consume` keeps, and their lags. */
+    readonly consumers: ConsumerCalls;
     /** Tokens and tickets. */
     readonly access: AccessCalls;
     /** Processes that belong to a context. */

@@ -17,6 +17,7 @@ import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { ContextService, EntrySchema, } from "../gen/converge/context/v1/context_pb.js";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.js";
+import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.js";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.js";
@@ -26,6 +27,8 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
 import { clusterCalls } from "./cluster-calls.js";
+import { consume } from "./consume.js";
+import { consumerCalls } from "./consumer-calls.js";
 import { ledgerEntry, payloadOf } from "./entry.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
@@ -115,6 +118,7 @@ export function createLedgerClient(options) {
         watch: (contextId, range = {}) => follow(contextId, range),
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
         watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
+        consume: (name, range, handler) => consume(calls, name, range, handler),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         describe: async (contextId, { signal } = {}) => {
@@ -138,6 +142,7 @@ export function createLedgerClient(options) {
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, policy),
         access: accessCalls(createClient(AccessService, transport), call),
+        consumers: consumerCalls(createClient(ConsumerService, transport), call),
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
     };

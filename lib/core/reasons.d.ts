@@ -10,6 +10,7 @@ export declare const reasons: {
         readonly BASE64_INVALID: null;
         readonly BATCH_EMPTY: "send at least one entry";
         readonly CHECKPOINT_MALFORMED: "fetch it again, and keep its bytes as they are";
+        readonly CONSUMER_INVALID: null;
         readonly CONTENT_ENCODING_WRONG: "send it without content-encoding; a file that is to stay packed has a content-type, such as application/gzip";
         readonly CONTENT_TYPE_WRONG: null;
         readonly CONTEXT_ID_RESERVED: "choose another name";
@@ -81,6 +82,7 @@ export declare const reasons: {
         readonly SCOPE_MISSING: "use a token that has it";
     };
     readonly NOT_FOUND: {
+        readonly CONSUMER_NOT_FOUND: "list the consumers";
         readonly CONTEXT_NOT_FOUND: "check the id, or append its first entry";
         readonly ENTRY_UNKNOWN: "read /entries to see which entries there are";
         readonly GENERATION_GONE: null;
@@ -103,6 +105,7 @@ export declare const reasons: {
         readonly BACKUP_NOT_TRUSTED: null;
         readonly BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from";
         readonly CHECKPOINTS_MISMATCH: null;
+        readonly CONSUMER_DIFFERS: "choose another name, or delete the consumer to begin anew";
         readonly COPIES_MISSING: null;
         readonly GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one";
         readonly GOSSIP_KEY_NOT_EVERYWHERE: "add it first";
@@ -143,6 +146,7 @@ export declare const reasons: {
         readonly ANSWER_TOO_LARGE: "set max_bytes and continue with resume_token, set limit, or stream with Watch or SnapshotStream";
         readonly BATCH_TOO_LARGE: "send several batches";
         readonly CONNECTION_STREAMS_FULL: "open another connection for further watches and other streams";
+        readonly CONSUMERS_TOO_MANY: "delete consumers that are not used";
         readonly DISK_FULL: readonly ["retry when the operator has made space", 5000];
         readonly GOSSIP_KEYS_TOO_MANY: "remove a key that is no longer used";
         readonly GOSSIP_KEY_REQUESTS_TOO_MANY: readonly ["wait for them to end", 5000];

@@ -97,6 +97,13 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     UseGossipKey: operate,
     RemoveGossipKey: operate,
   },
+  // `consumers/consumers.ts` asks for the scopes of each name and prefix.
+  "converge.ledger.v1.ConsumerService": {
+    GetConsumer: anyCaller,
+    SaveConsumer: anyCaller,
+    ListConsumers: anyCaller,
+    DeleteConsumer: anyCaller,
+  },
   "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
   "converge.ledger.v1.BackupService": {
     BeginBackup: operate,
@@ -121,6 +128,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/follow$/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
+  // As the methods of ConsumerService.
+  [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^\/v1\/(?:traces|logs)$/, onEach("append")],
   // It only says that metrics are not stored.

@@ -1,3 +1,4 @@
+import type { ConsumeNotice } from "../client/consume.ts";
 import type { Failure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import { patternHint } from "../core/context-pattern.ts";
@@ -92,4 +93,26 @@ export async function tellReset(
   const what = sequence === 0n ? whose : `${whose} after ${sequence}`;
   const message = `${what} was replaced, as by a restore from an older copy; all of the new one follows`;
   await notify(listener, "reset", message, { contextId });
+}
+
+/** Says on standard error what a watch of many contexts has delivered beside entries. */
+export async function tellOfWatch(
+  listener: Listener,
+  printer: EntryPrinter,
+  item: ConsumeNotice,
+): Promise<void> {
+  switch (item.kind) {
+    case "reset":
+      return await tellReset(listener, printer, item.sequence, item.contextId);
+    case "failure": {
+      const { contextId, failure, skipped } = item;
+      const gap =
+        skipped === undefined ? "" : `; entries ${skipped.after + 1n} to ${skipped.through} are left out`;
+      const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}${gap}`;
+      return await notify(listener, "failure", message, { contextId });
+    }
+    case "replay":
+      return await notify(listener, "replay", item.message, { reason: item.reason });
+    case "caught-up":
+  }
 }

@@ -9,6 +9,7 @@ import { assert } from "../core/assert.ts";
 import { file_converge_context_v1_context } from "../gen/converge/context/v1/context_pb.ts";
 import { file_converge_ledger_v1_access } from "../gen/converge/ledger/v1/access_pb.ts";
 import { file_converge_ledger_v1_cluster } from "../gen/converge/ledger/v1/cluster_pb.ts";
+import { file_converge_ledger_v1_consumer } from "../gen/converge/ledger/v1/consumer_pb.ts";
 import { file_converge_ledger_v1_discovery } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { file_converge_ledger_v1_erasure } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { file_converge_ledger_v1_integrity } from "../gen/converge/ledger/v1/integrity_pb.ts";
@@ -34,6 +35,7 @@ const registry = createRegistry(
   file_converge_context_v1_context,
   file_converge_ledger_v1_access,
   file_converge_ledger_v1_cluster,
+  file_converge_ledger_v1_consumer,
   file_converge_ledger_v1_discovery,
   file_converge_ledger_v1_erasure,
   file_converge_ledger_v1_integrity,

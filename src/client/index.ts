@@ -22,6 +22,8 @@ export { type Failure, readFailure } from "./failure.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
+export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.ts";
+export type { SavedPosition } from "./consumer-calls.ts";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";
 export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";

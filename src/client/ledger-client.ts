@@ -25,6 +25,7 @@ import {
   type SnapshotResponse,
 } from "../gen/converge/context/v1/context_pb.ts";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.ts";
+import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
@@ -40,6 +41,8 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
+import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
+import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
 import { ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { type Failure, readFailure } from "./failure.ts";
@@ -167,6 +170,11 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
    * `replay` item says otherwise, in order within its context, until aborted. The `cursor` of an item is where a later call continues.
    */
   watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
+  /**
+   * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry at
+   * a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
+   */
+  consume(name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
   /** Lists contexts in the byte order of their ids. */
   list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
   /** Returns a page of the contexts by their last change, the newest first. */
@@ -185,6 +193,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   readonly membership: MembershipCalls;
   /** Where copies are. */
   readonly cluster: ClusterCalls;
+  /** The positions that `consume` keeps, and their lags. */
+  readonly consumers: ConsumerCalls;
   /** Tokens and tickets. */
   readonly access: AccessCalls;
   /** Processes that belong to a context. */
@@ -267,6 +277,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     watch: (contextId, range = {}) => follow(contextId, range),
     entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
     watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
+    consume: (name, range, handler) => consume(calls, name, range, handler),
     list: (range = {}) =>
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
     listRecent: (range = {}) =>
@@ -291,6 +302,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, policy),
     access: accessCalls(createClient(AccessService, transport), call),
+    consumers: consumerCalls(createClient(ConsumerService, transport), call),
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
   };

@@ -1,4 +1,5 @@
 import type { ReplicationReading } from "./cluster-metrics.ts";
+import { ClusterConsumers } from "./forwarding/cluster-consumers.ts";
 import { ClusterErasures } from "./forwarding/cluster-erasures.ts";
 import { ClusterLedger } from "./forwarding/cluster-ledger.ts";
 import { type ClusterParts, clusterTiming, type ContextRouting } from "./forwarding/cluster-parts.ts";
@@ -22,6 +23,7 @@ import type { Groups } from "../groups/groups-port.ts";
 import { listStored } from "../ledger/census.ts";
 import type { ServerInside } from "../server/extension.ts";
 import { repeatedly } from "../server/repeatedly.ts";
+import { sqliteConsumers } from "../store/sqlite-consumers.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
 import type { Socket } from "node:net";
 
@@ -48,6 +50,7 @@ export class ClusterNode {
   /** What clients are answered by. */
   readonly ledger: ClusterLedger;
   readonly erasures: ClusterErasures;
+  readonly consumers: ClusterConsumers;
   readonly groups: Groups = {
     join: async (request, sink, signal) => await this.#current.groups.join(request, sink, signal),
     view: async (contextId, signal) => await this.#current.groups.view(contextId, signal),
@@ -93,7 +96,9 @@ export class ClusterNode {
       },
     };
     this.erasures = new ClusterErasures(parts, local);
-    this.ledger = new ClusterLedger(parts, this.erasures.answers);
+    const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
+    this.consumers = new ClusterConsumers(parts, ownRows, server.config.writeCopies);
+    this.ledger = new ClusterLedger(parts, [...this.erasures.answers, ...this.consumers.answers]);
     cluster.onChange(({ member }) => {
       this.#running?.view.changed();
       const { nodeId } = member.tags;
@@ -197,12 +202,15 @@ export class ClusterNode {
     const stopWiping = repeatedly(clock, wipeMs, () => {
       ledger.replicas.wipeRemains().catch(reportError);
     });
+    const catchingUp = this.consumers.startCatchingUp();
     return {
-      crashed: new Promise<Error>(() => {}),
+      crashed: catchingUp.crashed,
       stop: async () => {
         stopWiping();
+        const caughtUp = catchingUp.stop();
         await admission?.end();
         this.#halt(restarting());
+        await caughtUp;
       },
     };
   }

@@ -69,6 +69,7 @@ export function joinCluster(server: ServerInside): Extension {
       },
     },
     groups: node?.groups,
+    consumers: node?.consumers,
     peerKeys: node && peerKeysOf(cluster, node, ledgerParts.clock),
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.

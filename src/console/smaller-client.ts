@@ -11,14 +11,14 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|consumer-calls|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
-    build.onLoad({ filter: /(?:discovery|erasure)_pb\.ts$/ }, ({ path }) =>
+    build.onLoad({ filter: /(?:consumer|discovery|erasure)_pb\.ts$/ }, ({ path }) =>
       exporting(path, "{ methods: [] }"),
     );
     build.onLoad({ filter: /src[\\/]core[\\/]reasons\.ts$/ }, ({ path }) => ownReasons(path));

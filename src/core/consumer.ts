@@ -10,7 +10,7 @@ export interface ConsumerRow {
   readonly prefix: string;
   /** Of the entries that the consumer takes; empty for all. */
   readonly key: string;
-  /** A cursor of WatchContexts; empty for the beginning. */
+  /** A cursor of FollowContexts; empty for the beginning. */
   readonly cursor: string;
   /** Also the row's version: it grows with every save. */
   readonly savedAtNs: bigint;
@@ -22,21 +22,4 @@ export interface ConsumerRow {
 export interface ConsumerChange {
   readonly kind: "put" | "drop";
   readonly row: ConsumerRow;
-}
-
-export interface ConsumerRange {
-  /** Exclusive; empty for the first page. */
-  readonly startAfter: string;
-  readonly limit: number;
-}
-
-/** Methods reject with StoreError or LedgerError. Markers of deletions are rows like others. */
-export interface ConsumerTable {
-  find(name: string): Promise<ConsumerRow | undefined>;
-  /** Returns rows in the byte order of their names; fewer than `limit` only at the end. */
-  list(range: ConsumerRange): Promise<ConsumerRow[]>;
-  /** Returns the number of rows whose names begin with `namePrefix`. */
-  count(namePrefix: string): Promise<number>;
-  /** Resolves when the change is durable. */
-  change(change: ConsumerChange): Promise<void>;
 }

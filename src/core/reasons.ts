@@ -15,6 +15,7 @@ export const reasons = {
     BASE64_INVALID: null,
     BATCH_EMPTY: "send at least one entry",
     CHECKPOINT_MALFORMED: "fetch it again, and keep its bytes as they are",
+    CONSUMER_INVALID: null,
     CONTENT_ENCODING_WRONG:
       "send it without content-encoding; a file that is to stay packed has a content-type, such as application/gzip",
     CONTENT_TYPE_WRONG: null,
@@ -90,6 +91,7 @@ export const reasons = {
     SCOPE_MISSING: "use a token that has it",
   },
   NOT_FOUND: {
+    CONSUMER_NOT_FOUND: "list the consumers",
     CONTEXT_NOT_FOUND: "check the id, or append its first entry",
     ENTRY_UNKNOWN: "read /entries to see which entries there are",
     GENERATION_GONE: null,
@@ -112,6 +114,7 @@ export const reasons = {
     BACKUP_NOT_TRUSTED: null,
     BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from",
     CHECKPOINTS_MISMATCH: null,
+    CONSUMER_DIFFERS: "choose another name, or delete the consumer to begin anew",
     COPIES_MISSING: null,
     GOSSIP_ADVERTISE_MISSING: "say with --gossip-advertise where the other nodes reach this one",
     GOSSIP_KEY_NOT_EVERYWHERE: "add it first",
@@ -153,6 +156,7 @@ export const reasons = {
       "set max_bytes and continue with resume_token, set limit, or stream with Watch or SnapshotStream",
     BATCH_TOO_LARGE: "send several batches",
     CONNECTION_STREAMS_FULL: "open another connection for further watches and other streams",
+    CONSUMERS_TOO_MANY: "delete consumers that are not used",
     DISK_FULL: ["retry when the operator has made space", 5000],
     GOSSIP_KEYS_TOO_MANY: "remove a key that is no longer used",
     GOSSIP_KEY_REQUESTS_TOO_MANY: ["wait for them to end", 5000],

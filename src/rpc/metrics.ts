@@ -25,7 +25,7 @@ export interface MetricSources {
   scrub(): ScrubReading;
   erased(): number;
   /** Families of other parts, as lines. */
-  further(): string;
+  further(): string | Promise<string>;
   process(): ProcessReading;
   /** What `/readyz` says. */
   checks(): readonly Check[];
@@ -109,6 +109,7 @@ export class PrometheusMetrics implements Metrics {
   async render(): Promise<string> {
     const sources = this.#sources;
     const totals = await this.#totals();
+    const further = await sources.further();
     const queued = sources.queued();
     const watches = sources.watches();
     const scrub = sources.scrub();
@@ -154,7 +155,7 @@ export class PrometheusMetrics implements Metrics {
           scrub.lastPassAgeSeconds,
         ],
       }),
-      sources.further(),
+      further,
       metricLines({
         check_status: [
           "Lines of /readyz: 0 works, 1 needs attention, 2 is not ready.",

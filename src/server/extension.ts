@@ -5,6 +5,7 @@
  */
 
 import type { ConfigError, ServerConfig } from "../config.ts";
+import type { ConsumerTable } from "../consumers/consumer-table.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
 import type { Erasures } from "../erasure/erasures.ts";
@@ -49,6 +50,8 @@ export interface Extension extends Feature {
   readonly peerKeys: ((origin: string) => Promise<readonly string[]>) | undefined;
   /** Takes the place of the groups of a server alone. */
   readonly groups: Groups | undefined;
+  /** Takes the place of the table of a server alone. */
+  readonly consumers: ConsumerTable | undefined;
   /** A stop may take this long, whatever the grace of open calls is. */
   readonly goodByeMs: number;
   /** Resolves if the server cannot go on with its settings, and why. */

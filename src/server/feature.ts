@@ -30,6 +30,8 @@ export interface Feature {
   opened?(): Promise<void>;
   /** Called once, when all parts run. The start of the server waits for it. Must not reject. */
   started?(): Promise<void> | void;
+  /** Reads values for `metrics`, before each call of that. Must not reject. */
+  measure?(): Promise<void>;
   /** Returns lines of `/metrics`. */
   metrics?(): string;
   /** Returns lines of `/readyz`. */

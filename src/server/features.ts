@@ -7,6 +7,7 @@
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
 import { callerSources } from "./caller-sources.ts";
+import { consumersFeature, type ConsumersFeature } from "./consumers.ts";
 import { erasureFeature } from "./erasure.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
@@ -18,6 +19,7 @@ export interface Features {
   /** In the order in which they start. */
   readonly features: readonly Feature[];
   readonly gates: Access["gates"];
+  readonly consumers: ConsumersFeature["consumers"];
 }
 
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -28,15 +30,21 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     { sources: await callerSources(server), writesOf: quotas.writesOf },
     quotas.charges,
   );
+  const workers = consumersFeature(server);
   const features = [
     postgresFeature(server),
     erasureFeature(server, quotas.charges),
     server.extension,
     groupsFeature(server),
+    workers,
     backupsFeature(server),
     server.witnessing,
     quotas,
     access,
   ];
-  return { features: features.filter((feature) => feature !== undefined), gates: access.gates };
+  return {
+    features: features.filter((feature) => feature !== undefined),
+    gates: access.gates,
+    consumers: workers.consumers,
+  };
 }

@@ -3,6 +3,7 @@ import { formatHostPort, type HostPort, type ServerConfig } from "../config.ts";
 import { asError, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import type { Log, Notices } from "../core/log.ts";
+import type { Consumers } from "../consumers/consumers.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { type ByteBudget, requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
@@ -36,6 +37,7 @@ export function listenerParts(parts: {
   readonly log: Log;
   readonly ledger: LedgerApi;
   readonly gates: Access["gates"];
+  readonly consumers: Consumers;
   readonly services: RouterParts["services"];
   readonly metrics: PrometheusMetrics;
   readonly readiness: TreeReadiness;
@@ -89,6 +91,7 @@ export function listenerParts(parts: {
           otlpRequestMib: config.otlpRequestMib,
           renderMetrics: () => metrics.render(),
           metricsContentType,
+          consumers: parts.consumers,
           witnessDoors: parts.witnessDoors,
           version: parts.version,
         }),

@@ -70,7 +70,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     onCommit: (commit) => metrics.commit(commit),
   });
   const { local, renewals } = foundation;
-  const { features, gates } = await createFeatures(foundation);
+  const { features, gates, consumers } = await createFeatures(foundation);
 
   const answers = answerBudget();
   const readiness = new TreeReadiness({ ledger: local, features, notices, tree: () => tree.state() });
@@ -85,7 +85,10 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     process: readProcess,
     scrub: () => local.scrubbed,
     erased: () => local.erasures.erased,
-    further: () => features.map((feature) => feature.metrics?.() ?? "").join(""),
+    async further() {
+      for (const feature of features) await feature.measure?.();
+      return features.map((feature) => feature.metrics?.() ?? "").join("");
+    },
     checks: () => readiness.checks(),
   });
   const listening = listenerParts({
@@ -96,6 +99,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     ledger: foundation.ledger,
     services: features.flatMap(({ services = [] }) => services),
     gates,
+    consumers,
     metrics,
     readiness,
     answers,

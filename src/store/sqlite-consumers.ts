@@ -5,7 +5,8 @@
  */
 
 import type { Database, SQLQueryBindings, Statement } from "bun:sqlite";
-import type { ConsumerChange, ConsumerRow, ConsumerTable } from "../core/consumer.ts";
+import type { ConsumerTable } from "../consumers/consumer-table.ts";
+import type { ConsumerChange, ConsumerRow } from "../core/consumer.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { consumerColumns, consumerOfValues, consumerValues } from "./consumer-columns.ts";
 import { endOfPrefix } from "./end-of-prefix.ts";

@@ -29,11 +29,11 @@ import {
 
 const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
-  caller: /^ServerReflection\/|\/WhoAmI$/,
+  caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
   "read:*": /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus)$/,
-  "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast)$/,
+  "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
   operate: /^(Membership|Backup)Service\/|\/Compact$/,
@@ -64,6 +64,10 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "GET /tlog/node/tile/0/000.p/1": "caller",
     "GET /tlog/node/tile/entries/000.p/1": "read:*",
   },
+  "GET /v1/consumers": { "GET /v1/consumers": "caller" },
+  "PUT /v1/consumers/{consumer}": { "PUT /v1/consumers/c?prefix=followed/&cursor=": "append:c" },
+  "GET /v1/consumers/{consumer}": { "GET /v1/consumers/c": "append:c" },
+  "DELETE /v1/consumers/{consumer}": { "DELETE /v1/consumers/c": "append:c" },
   "GET /v1/contexts": { "GET /v1/contexts": "read:*" },
   "GET /v1/contexts/{context}": { "GET /v1/contexts/c": "read:c" },
   "GET /v1/contexts/{context}/entries": {
@@ -113,7 +117,9 @@ beforeAll(async () => {
   for (const need of Object.keys(methodNeeds).filter((name) => !cases.has(name))) {
     const others = all.filter((scope) => scope.split(":")[0] !== need.split(":")[0]);
     const narrow = await server.issue(...others, ...(need.endsWith(":c") ? [`${need}/*`, `${need}c`] : []));
-    cases.set(need, [...invalid, [narrow, "SCOPE_MISSING"], [await server.issue(need), "allowed"]]);
+    // A consumer must read its prefix besides.
+    const enough = await server.issue(need, ...(need === "append:c" ? ["read:followed/*"] : []));
+    cases.set(need, [...invalid, [narrow, "SCOPE_MISSING"], [enough, "allowed"]]);
   }
   const health = createClient(Health, createConnectTransport({ baseUrl: server.url, httpVersion: "1.1" }));
   served = Object.keys((await health.list({})).statuses).filter((name) => name !== "");
@@ -156,7 +162,7 @@ for (const method of services.flatMap(({ methods }) => methods))
 
 /** The one request that all methods get makes no sense to some. */
 const pastTheGuard =
-  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
+  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|CONSUMER_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
 
 async function firstAnswer(transport: Transport, method: DescMethod, token: string): Promise<string> {
   const isAppend = method.name.startsWith("Append");
@@ -165,6 +171,7 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     sequence: 1n,
     firstSize: 1n,
     options: { contextId: "c" },
+    ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
     ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };
   const stream = answers(transport, method, token, [request]);

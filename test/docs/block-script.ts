@@ -11,7 +11,7 @@ import type { CodeBlock } from "./code-blocks.ts";
 const endless =
   /^[^#]*(?:\bconverge-ledger serve\b|\bconverge-ledger tail [^#|]*-\w*f\b|\bconverge-ledger [^#|]*--watch\b|\bgroups join\b|\bcurl -N\b|\bendlessly\b)/;
 /** Loops of programs that do. */
-const endlessLoop = /for await [^\n]*\.(?:entries|watch|watchAll|join)\(/;
+const endlessLoop = /for await [^\n]*\.(?:entries|watch|watchAll|join)\(|\.consume\(/;
 const programs = /^(?:ts|js|python)$/;
 
 /** Tells if a test can run blocks of a language, which then has to. */

@@ -42,6 +42,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "core",
       "ledger/store-port.ts",
       "groups/journal-port.ts",
+      "consumers/consumer-table.ts",
       "hash/merkle-core.ts",
       "proofs/merkle/frontier.ts",
       "proofs/merkle/grow-trees.ts",
@@ -73,6 +74,7 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: [...connect, "aws4fetch", "node:"],
   },
+  consumers: { mayUse: ["core", "access", "ledger"], packages: none },
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
   quotas: { mayUse: ["core", "access", "ledger", "own-contexts", "snapshots"], packages: none },
   groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
@@ -99,6 +101,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: [
       "otel/receive.ts",
       "mcp/http.ts",
+      "consumers",
       "http2",
       "console",
       "core",
@@ -119,6 +122,8 @@ const rules: Readonly<Record<string, Rule>> = {
       ...["core", "config.ts", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "gen", "server/extension.ts", "server/repeatedly.ts"],
       "server/feature.ts",
+      "consumers/consumer-table.ts",
+      "tasks",
     ],
     packages: [...connect, "bun:sqlite", "node:"],
   },
@@ -149,7 +154,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
-      ...["identity", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
+      ...["identity", "consumers", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster"],
     ],

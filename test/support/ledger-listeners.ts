@@ -1,5 +1,8 @@
 import http2 from "node:http2";
 import type { Log } from "../../src/core/log.ts";
+import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
+import { Consumers } from "../../src/consumers/consumers.ts";
+import { memoryTable } from "../consumers/table-contract.ts";
 import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { discoveryOf } from "../../src/groups/discovery-service.ts";
@@ -140,6 +143,11 @@ export async function startListeners(
     heartbeatMs: 1000,
     corsOrigins,
     otlpRequestMib: 64,
+    consumers: new Consumers({
+      store: new ConsumerStore(memoryTable(), world.clock),
+      ledger: world.ledger,
+      clock: world.clock,
+    }),
     renderMetrics: async () => "metrics\n",
     metricsContentType: "text/plain",
   });

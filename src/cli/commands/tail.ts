@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { LedgerEntry } from "../../client/entry.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { WatchAllItem } from "../../client/watch-all.ts";
@@ -6,16 +6,17 @@ import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
-import { latestSequence, noContextsText, notify, sayWhyEmpty, tellReset } from "../notices.ts";
+import { latestSequence, noContextsText, notify, sayWhyEmpty, tellOfWatch, tellReset } from "../notices.ts";
 import { count } from "../options.ts";
 import { exactOption, type ExactOptions } from "../patterns.ts";
 import { addEntryOptions, chosenFormat, type EntryOptions, EntryPrinter, printRange } from "../print.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
-import { escapeText } from "../text.ts";
+import { tailConsumer } from "../tail-consumer.ts";
 
 interface TailOptions extends SessionOptions, EntryOptions, ExactOptions {
   readonly limit: number;
   readonly follow?: boolean;
+  readonly consumer?: string;
 }
 
 const examples = `
@@ -24,12 +25,16 @@ Examples:
   converge-ledger tail demo -f
   converge-ledger tail demo -n 0 -f --key facts --json
   converge-ledger tail 'agents/*' -f
+  converge-ledger tail 'agents/*' -f --consumer audit/log
 
 'PREFIX*', in quotes, means every context whose id begins with PREFIX, and with -f also those that are created later. Each line then
 begins with its context. If there is a context whose own id is 'PREFIX*', it means that one; before it has entries, add --exact.
 
 With -f it continues until Ctrl-C, across restarts of the server, without gaps or duplicates. If the server restarts with another
-history, as after a restore from an older copy, it says so on standard error and prints everything after the last common entry.`;
+history, as after a restore from an older copy, it says so on standard error and prints everything after the last common entry.
+
+With --consumer it prints the entries after the position that the ledger keeps under that name, at first all, and moves the position.
+After a crash the last entries may be printed again.`;
 
 /** `tail CTX`: prints the last entries of one context, or of all that begin alike, and follows. */
 export function tailCommand(io: CliIo): Command {
@@ -38,11 +43,18 @@ export function tailCommand(io: CliIo): Command {
     .argument("<CTX>", "the context, or 'PREFIX*' for all whose ids begin with PREFIX")
     .option("-n, --limit <N>", "how many of the last entries", count, 10)
     .option("-f, --follow", "wait for new entries and print them")
+    .addOption(
+      new Option(
+        "--consumer <NAME>",
+        "continue after the entries that were printed under this name",
+      ).conflicts(["limit", "exact"]),
+    )
     .addOption(exactOption());
   return serverCommand(io, addEntryOptions(command), examples, tail);
 }
 
 async function tail(session: Session, context: string, options: TailOptions): Promise<void> {
+  if (options.consumer !== undefined) return await tailConsumer(session, options.consumer, context, options);
   const mayBePrefix = context.endsWith("*") && options.exact !== true;
   // Ids may end with a star: scripts that name such a context get it.
   const isPrefix = mayBePrefix && (await latestSequence(session.client, context, session.signal)) === 0n;
@@ -170,23 +182,11 @@ async function followContexts(
 ): Promise<void> {
   const through = new Map(printed.map(({ contextId, entry }) => [contextId, entry.sequence]));
   const print = async (item: WatchAllItem): Promise<void> => {
-    switch (item.kind) {
-      case "entry":
-        if (item.entry.sequence <= (through.get(item.contextId) ?? 0n)) return;
-        await printer.print(item.entry, item.contextId);
-        return printer.flush();
-      case "reset":
-        through.delete(item.contextId);
-        return tellReset(session, printer, item.sequence, item.contextId);
-      case "failure": {
-        const { contextId, failure } = item;
-        const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}`;
-        return notify(session, "failure", message, { contextId });
-      }
-      case "replay":
-        return notify(session, "replay", item.message, { reason: item.reason });
-      case "caught-up":
-    }
+    if (item.kind === "reset") through.delete(item.contextId);
+    if (item.kind !== "entry") return await tellOfWatch(session, printer, item);
+    if (item.entry.sequence <= (through.get(item.contextId) ?? 0n)) return;
+    await printer.print(item.entry, item.contextId);
+    await printer.flush();
   };
   for (const item of early) await print(item);
   for await (const item of items) await print(item);

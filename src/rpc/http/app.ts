@@ -245,7 +245,7 @@ function checkLine({ name, ok, degraded = false, detail }: Check): string {
 function corsFor(origins: readonly string[]): ReturnType<typeof cors> {
   return cors({
     origin: origins.includes("*") ? "*" : [...origins],
-    allowMethods: [...connectCors.allowedMethods],
+    allowMethods: [...connectCors.allowedMethods, "PUT", "DELETE"],
     // Those that a page asks for: logins, traces and proxies have headers of their own, and the origin is trusted.
     allowHeaders: [],
     exposeHeaders: [

@@ -6,6 +6,7 @@
  */
 
 import { limits } from "../../core/limits.ts";
+import type { Consumers } from "../../consumers/consumers.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import type { MethodHandler } from "../router.ts";
@@ -38,6 +39,7 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   /** Returns false for a request that came under a name it must not come under. */
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly otlpRequestMib: number;
+  readonly consumers: Consumers;
   readonly log: Log;
   readonly notices: Notices;
 }

@@ -5,6 +5,7 @@
  */
 
 import { randomBytes } from "node:crypto";
+import type { ConsumerTable } from "../../consumers/consumer-table.ts";
 import type { Notices } from "../../core/log.ts";
 import {
   type Commit,
@@ -22,6 +23,7 @@ import { batched } from "./batched.ts";
 import { PostgresOrder } from "./commit-order.ts";
 import { commitArguments, commitSql } from "./commit-statement.ts";
 import type { Query } from "./connection.ts";
+import { postgresConsumers } from "./consumers.ts";
 import { Database, type Deadlines } from "./database.ts";
 import type { PostgresAddress } from "./endpoints.ts";
 import { compact, erase, erasureNews, olderServers, remnants, wipe } from "./erasure.ts";
@@ -73,6 +75,7 @@ export class Postgres implements OtherWriters {
   /** The places where erased bytes can stay. */
   readonly remnants: typeof remnants = remnants;
   readonly journal: PostgresJournal;
+  readonly consumers: ConsumerTable = postgresConsumers(this.#lane("read"), this.#lane("commit"));
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;

@@ -12,8 +12,9 @@ import processes from "./migrations/0004-processes.sql" with { type: "text" };
 import groups from "./migrations/0005-groups.sql" with { type: "text" };
 import erasure from "./migrations/0006-erasure.sql" with { type: "text" };
 import order from "./migrations/0007-order.sql" with { type: "text" };
+import consumers from "./migrations/0008-consumers.sql" with { type: "text" };
 
-export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure, order];
+export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure, order, consumers];
 
 /** "CLgr". */
 const lockNumber = 0x434c6772;

@@ -127,6 +127,25 @@ export const schemas = {
     required: ["context", "latest", "bytes", "created", "changed"],
     properties: { context: text, latest: whole, bytes: whole, created: time, changed: time },
   },
+  Consumer: {
+    type: "object",
+    required: ["name", "prefix", "key", "cursor", "saved"],
+    properties: { name: text, prefix: text, key: text, cursor: text, saved: time, lag: ref("Lag") },
+  },
+  Lag: {
+    type: "object",
+    required: ["entries", "lowerBound", "seconds"],
+    properties: {
+      entries: { ...whole, description: "Entries below the prefix that follow the saved position." },
+      lowerBound: { type: "boolean", description: "True if there may be more." },
+      seconds: { type: "number", description: "The age of the first of them." },
+    },
+  },
+  Consumers: {
+    type: "object",
+    required: ["consumers"],
+    properties: { consumers: { type: "array", items: ref("Consumer") }, next },
+  },
   Contexts: {
     type: "object",
     required: ["contexts"],

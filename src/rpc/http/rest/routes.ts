@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Consumers } from "../../../consumers/consumers.ts";
 import { refused } from "../../../core/reasons.ts";
 import { quote } from "../../../core/errors.ts";
 import { checkContextId } from "../../../core/validate.ts";
@@ -26,6 +27,7 @@ import {
   type QueryValues,
   readParameters,
 } from "./parameters.ts";
+import { consumerRoutes } from "./consumer-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
 import { otlpPath, otlpRefusal } from "./otlp.ts";
@@ -43,6 +45,7 @@ import { onContext } from "../../../access/scopes.ts";
 
 interface RestParts {
   readonly metrics: Metrics;
+  readonly consumers: Consumers;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
@@ -56,8 +59,9 @@ interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins"> {
+export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins" | "consumers"> {
   readonly ledger: LedgerApi;
+  readonly pass: Pass;
   readonly holder: Holder;
   readonly bodies: BodyReader;
   readonly request: Request;
@@ -65,6 +69,7 @@ export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigi
   readonly path: string;
   readonly contextId: string;
   readonly sequence: number;
+  readonly consumerName: string;
   readonly query: QueryValues;
 }
 
@@ -72,7 +77,7 @@ export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigi
 export type Content = Readonly<Record<string, SchemaName | undefined>>;
 
 export interface Route {
-  readonly method: "GET" | "POST";
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
   /** As OpenAPI writes it. */
   readonly template: string;
   /** Of the route in programs that are made from the description. */
@@ -166,6 +171,7 @@ export const routes: readonly Route[] = [
     answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
     answer: describeContext,
   },
+  ...consumerRoutes,
 ];
 
 async function append(asked: Asked): Promise<Response> {
@@ -191,7 +197,7 @@ export type Rest = (request: Request, path: string, pass: Pass) => Promise<Respo
 
 export function createRest(parts: RestParts): Rest {
   const { budget, answers, corsOrigins } = parts;
-  const shared = { corsOrigins, bodies: new BodyReader(budget) };
+  const shared = { corsOrigins, consumers: parts.consumers, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {
@@ -220,12 +226,14 @@ export function createRest(parts: RestParts): Rest {
       let code: CallCode = "OK";
       try {
         const query = readParameters(request.url, route.parameters, route.method === "POST");
-        const contextId = unescaped("context_id", id);
+        const isOfConsumer = route.template.includes("{consumer}");
+        const contextId = isOfConsumer ? "" : unescaped("context_id", id);
         if (contextId !== "") checkContextId(contextId);
         // Before the body is read.
         if (route.method === "POST") pass.demand(onContext("append", contextId));
         return await route.answer({
           ...shared,
+          pass,
           holder: pass.caller,
           budget: budget.of(pass.caller),
           answers: answers.of(pass.caller),
@@ -234,6 +242,7 @@ export function createRest(parts: RestParts): Rest {
           path,
           contextId,
           sequence: Number(sequence),
+          consumerName: isOfConsumer ? unescaped("name", id) : "",
           query,
         });
       } catch (error) {
@@ -266,7 +275,9 @@ async function answerExport(
 
 /** Ids may have slashes, encoded or as they are. */
 function patternOf({ template }: Route): RegExp {
-  return new RegExp(`^${template.replace("{context}", "(.+)").replace("{sequence}", "([1-9][0-9]{0,15})")}$`);
+  return new RegExp(
+    `^${template.replace(/\{(?:context|consumer)\}/, "(.+)").replace("{sequence}", "([1-9][0-9]{0,15})")}$`,
+  );
 }
 
 async function refusePath(path: string): Promise<Response> {
@@ -285,7 +296,7 @@ async function refuseMethod(
 ): Promise<Response> {
   const allowed = [...new Set(known.map(({ route }) => route.method))].join(", ");
   const remedy =
-    method === "POST"
+    method === "POST" && path.startsWith("/v1/contexts")
       ? `to append an entry, send it to ${entriesPath(path)}?key=facts`
       : `send ${allowed.replace(", ", " or ")}`;
   const response = problem(methodWrong(method, remedy));

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAliBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkiQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAhiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -669,4 +669,94 @@ export type ChangedContextsAnswer = Message<"converge.peer.v1.ChangedContextsAns
  */
 export const ChangedContextsAnswerSchema: GenMessage<ChangedContextsAnswer> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 20);
+
+/**
+ * Asks for a node's own rows of consumers: that of one name, or without a name a page.
+ *
+ * @generated from message converge.peer.v1.ConsumerRange
+ */
+export type ConsumerRange = Message<"converge.peer.v1.ConsumerRange"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string start_after = 2;
+   */
+  startAfter: string;
+
+  /**
+   * @generated from field: uint32 limit = 3;
+   */
+  limit: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.ConsumerRange.
+ * Use `create(ConsumerRangeSchema)` to create a new message.
+ */
+export const ConsumerRangeSchema: GenMessage<ConsumerRange> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 21);
+
+/**
+ * The answer to ConsumerRange, or rows to store unless the node has newer ones.
+ *
+ * @generated from message converge.peer.v1.ConsumerRows
+ */
+export type ConsumerRows = Message<"converge.peer.v1.ConsumerRows"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.StoredConsumer rows = 1;
+   */
+  rows: StoredConsumer[];
+};
+
+/**
+ * Describes the message converge.peer.v1.ConsumerRows.
+ * Use `create(ConsumerRowsSchema)` to create a new message.
+ */
+export const ConsumerRowsSchema: GenMessage<ConsumerRows> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 22);
+
+/**
+ * @generated from message converge.peer.v1.StoredConsumer
+ */
+export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string prefix = 2;
+   */
+  prefix: string;
+
+  /**
+   * @generated from field: string key = 3;
+   */
+  key: string;
+
+  /**
+   * @generated from field: string cursor = 4;
+   */
+  cursor: string;
+
+  /**
+   * @generated from field: uint64 saved_at_ns = 5;
+   */
+  savedAtNs: bigint;
+
+  /**
+   * @generated from field: bool is_deleted = 6;
+   */
+  isDeleted: boolean;
+};
+
+/**
+ * Describes the message converge.peer.v1.StoredConsumer.
+ * Use `create(StoredConsumerSchema)` to create a new message.
+ */
+export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 23);
 

@@ -1,0 +1,35 @@
+import { Code, ConnectError } from "@connectrpc/connect";
+import { quote } from "../core/errors.js";
+export function consumerCalls(service, callWithRetries) {
+    const call = (signal, send) => callWithRetries(signal, send).catch(explain);
+    return {
+        async *list({ signal } = {}) {
+            for (let startAfter = ""; startAfter !== undefined;) {
+                const request = { startAfter };
+                const { consumers, more } = await call(signal, (how) => service.listConsumers(request, how));
+                yield* consumers;
+                startAfter = more ? consumers.at(-1)?.name : undefined;
+            }
+        },
+        async get(name, { signal } = {}) {
+            const { consumer } = await call(signal, (how) => service.getConsumer({ name }, how));
+            if (consumer === undefined)
+                throw new Error(`the answer does not describe consumer ${quote(name)}`);
+            return consumer;
+        },
+        async save(name, { prefix = "", key = "", cursor }, { signal } = {}) {
+            if (typeof cursor !== "string")
+                throw new TypeError('cursor is missing: give that of an item, "now", or ""');
+            await call(signal, (how) => service.saveConsumer({ name, prefix, key, cursor }, how));
+        },
+        async delete(name, { signal } = {}) {
+            return (await call(signal, (how) => service.deleteConsumer({ name }, how))).deleted;
+        },
+    };
+}
+function explain(error) {
+    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
+        throw error;
+    const text = "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address";
+    throw new ConnectError(text, Code.Unimplemented);
+}

@@ -1,0 +1,93 @@
+import { Argument, Command } from "commander";
+import type { Consumer } from "../../gen/converge/ledger/v1/consumer_pb.ts";
+import type { CliIo } from "../cli-io.ts";
+import { UsageError } from "../errors.ts";
+import { notify } from "../notices.ts";
+import { printAnswer } from "../print.ts";
+import { addServerOptions, type Session, type SessionOptions, withSession } from "../session.ts";
+import { escapeText, row, textOrDash, timeText } from "../text.ts";
+
+interface ConsumersOptions extends SessionOptions {
+  readonly to?: string;
+}
+
+const actions = ["ls", "reset", "rm"] as const;
+type Action = (typeof actions)[number];
+
+const examples = `
+Examples:
+  converge-ledger consumers
+  converge-ledger consumers reset billing/worker --to start
+  converge-ledger consumers rm billing/worker
+
+A consumer is the saved position of a worker, such as "tail 'orders/*' --consumer NAME". Stop its workers before reset or rm: their
+next save would undo it.
+
+Text columns, separated by tabs: name, contexts, key, entries that wait (with + if there may be more), age of the first of them, time
+of the last save.`;
+
+/** `consumers [ls|reset|rm]`. */
+export function consumersCommand(io: CliIo): Command {
+  const command = new Command("consumers")
+    .description("list the saved positions of workers with their lags, or reset or delete one")
+    .addArgument(new Argument("[ACTION]", "what to do").choices(actions).default("ls"))
+    .argument("[NAME]", "reset, rm: the consumer")
+    .option("--to <POSITION>", "reset: start, now, or a cursor");
+  addServerOptions(command).addHelpText("after", examples);
+  return command.action(async (action: Action, name: string | undefined, options: ConsumersOptions) => {
+    await withSession(io, options, workOf(action, name, options));
+  });
+}
+
+function workOf(
+  action: Action,
+  name: string | undefined,
+  { to }: ConsumersOptions,
+): (session: Session) => Promise<void> {
+  if (to !== undefined && action !== "reset") throw new UsageError("--to goes with reset only");
+  if (action === "ls") {
+    if (name !== undefined) throw new UsageError("ls takes no name");
+    return list;
+  }
+  if (name === undefined) throw new UsageError(`${action} needs the name of a consumer`);
+  if (action === "rm") return (session) => remove(session, name);
+  if (to === undefined || to === "")
+    throw new UsageError("reset needs --to start, --to now, or --to with a cursor");
+  return (session) => reset(session, name, to === "start" ? "" : to);
+}
+
+async function list(session: Session): Promise<void> {
+  const { client, signal } = session;
+  let isEmpty = true;
+  for await (const consumer of client.consumers.list({ signal })) {
+    isEmpty = false;
+    await printAnswer(session, consumer, consumerLine);
+  }
+  if (isEmpty) await notify(session, "empty", "there are no consumers");
+}
+
+async function reset(session: Session, name: string, cursor: string): Promise<void> {
+  const {
+    client: { consumers },
+    signal,
+  } = session;
+  const { prefix, key } = await consumers.get(name, { signal });
+  await consumers.save(name, { prefix, key, cursor }, { signal });
+  await printAnswer(session, await consumers.get(name, { signal }), consumerLine);
+}
+
+async function remove(session: Session, name: string): Promise<void> {
+  const { client, signal } = session;
+  // A misspelt name fails here.
+  const consumer = await client.consumers.get(name, { signal });
+  await client.consumers.delete(name, { signal });
+  await printAnswer(session, consumer, consumerLine);
+}
+
+function consumerLine({ name, prefix, key, lag, savedAtNs }: Consumer): string {
+  const waiting =
+    lag === undefined
+      ? ["-", "-"]
+      : [`${lag.entries}${lag.lowerBound ? "+" : ""}`, `${Math.round(lag.seconds)}s`];
+  return row([escapeText(name), `${escapeText(prefix)}*`, textOrDash(key), ...waiting, timeText(savedAtNs)]);
+}

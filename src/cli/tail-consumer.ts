@@ -1,0 +1,42 @@
+/**
+ * `tail 'PREFIX*' --consumer NAME`: prints the entries after a saved position, and moves it.
+ *
+ * @module
+ */
+
+import { UsageError } from "./errors.ts";
+import { tellOfWatch } from "./notices.ts";
+import { chosenFormat, type EntryOptions, EntryPrinter } from "./print.ts";
+import type { Session } from "./session.ts";
+
+interface ConsumerOptions extends EntryOptions {
+  readonly follow?: boolean;
+}
+
+/** An entry counts as handled once it is written to standard output. */
+export async function tailConsumer(
+  session: Session,
+  name: string,
+  pattern: string,
+  options: ConsumerOptions,
+): Promise<void> {
+  if (!pattern.endsWith("*"))
+    throw new UsageError("--consumer follows all contexts below a prefix: write 'PREFIX*', in quotes");
+  const { client, signal } = session;
+  const printer = new EntryPrinter(session, chosenFormat(options));
+  await client.consume(
+    name,
+    {
+      prefix: pattern.slice(0, -1),
+      key: options.key ?? "",
+      signal,
+      untilCaughtUp: options.follow !== true,
+      onNotice: (notice) => tellOfWatch(session, printer, notice),
+    },
+    async ({ contextId, entry }) => {
+      await printer.print(entry, contextId);
+      await printer.flush();
+    },
+  );
+  signal.throwIfAborted();
+}

@@ -1,0 +1,139 @@
+/**
+ * Consumers over plain HTTP.
+ *
+ * @module
+ */
+
+import type { ConsumerInfo } from "../../../consumers/consumers.ts";
+import { limits } from "../../../core/limits.ts";
+import { jsonAnswer, timeText } from "./answers.ts";
+import { refuseForeignPage } from "./append.ts";
+import { wrongParameter } from "./parameters.ts";
+import type { Asked, Route } from "./routes.ts";
+
+const consumer = {
+  200: { description: "The consumer.", content: { "application/json": "Consumer" } },
+} as const;
+
+export const consumerRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/consumers",
+    operation: "ListConsumers",
+    name: "listConsumers",
+    summary: "List consumers and their lags in the byte order of their names",
+    parameters: [
+      { name: "after", schema: { type: "string" }, description: "only consumers after this name" },
+      {
+        name: "limit",
+        schema: {
+          type: "integer",
+          minimum: 1,
+          maximum: limits.listConsumersMax,
+          default: limits.listConsumersMax,
+        },
+        description: "at most this many consumers on a page",
+      },
+    ],
+    answers: { 200: { description: "A page of consumers.", content: { "application/json": "Consumers" } } },
+    answer: listConsumers,
+  },
+  {
+    method: "GET",
+    template: "/v1/consumers/{consumer}",
+    operation: "GetConsumer",
+    name: "getConsumer",
+    summary: "Read the position and the lag of a consumer",
+    parameters: [],
+    answers: consumer,
+    answer: async ({ consumers, pass, consumerName }) =>
+      jsonAnswer(describe(await consumers.get(pass, consumerName))),
+  },
+  {
+    method: "PUT",
+    template: "/v1/consumers/{consumer}",
+    operation: "SaveConsumer",
+    name: "saveConsumer",
+    summary: "Save the position of a consumer, and create the consumer if necessary",
+    parameters: [
+      {
+        name: "prefix",
+        schema: { type: "string" },
+        description: "of the contexts that the consumer follows",
+      },
+      { name: "key", schema: { type: "string" }, description: "of the entries that the consumer takes" },
+      {
+        name: "cursor",
+        schema: { type: "string" },
+        guesses: ["after", "position"],
+        description:
+          "a cursor of a watch of the prefix, now for the end of the ledger, or empty for its beginning",
+      },
+    ],
+    answers: { 204: { description: "The position is on disk." } },
+    answer: saveConsumer,
+  },
+  {
+    method: "DELETE",
+    template: "/v1/consumers/{consumer}",
+    operation: "DeleteConsumer",
+    name: "deleteConsumer",
+    summary: "Delete a consumer",
+    parameters: [],
+    answers: { 204: { description: "There is no such consumer any more." } },
+    answer: deleteConsumer,
+  },
+];
+
+async function listConsumers({ consumers, pass, query, request }: Asked): Promise<Response> {
+  const limit = query.number("limit") ?? limits.listConsumersMax;
+  const page = await consumers.list(pass, { startAfter: query.text("after") ?? "", limit }, request.signal);
+  const last = page.more ? page.consumers.at(-1) : undefined;
+  const next = last && `/v1/consumers?limit=${limit}&after=${encodeURIComponent(last.name)}`;
+  return jsonAnswer({ consumers: page.consumers.map(describe), next });
+}
+
+async function saveConsumer({
+  consumers,
+  pass,
+  consumerName,
+  query,
+  request,
+  corsOrigins,
+}: Asked): Promise<Response> {
+  refuseForeignPage(request, corsOrigins);
+  const cursor = query.text("cursor");
+  // A cursor that was sent in the body must not send the consumer back to the beginning.
+  if (cursor === undefined) throw wrongParameter("cursor", "", "is missing", "add ?cursor= to the address");
+  const input = {
+    name: consumerName,
+    prefix: query.text("prefix") ?? "",
+    key: query.text("key") ?? "",
+    cursor,
+  };
+  await consumers.save(pass, input, request.signal);
+  return new Response(null, { status: 204 });
+}
+
+async function deleteConsumer({
+  consumers,
+  pass,
+  consumerName,
+  request,
+  corsOrigins,
+}: Asked): Promise<Response> {
+  refuseForeignPage(request, corsOrigins);
+  await consumers.delete(pass, consumerName);
+  return new Response(null, { status: 204 });
+}
+
+function describe({ name, prefix, key, cursor, savedAtNs, lag }: ConsumerInfo): object {
+  return {
+    name,
+    prefix,
+    key,
+    cursor,
+    saved: timeText(savedAtNs),
+    lag: lag && { entries: lag.entries, lowerBound: lag.isLowerBound, seconds: lag.seconds },
+  };
+}

@@ -1,0 +1,72 @@
+import { LagSurvey, type LagReading } from "../consumers/consumer-lag.ts";
+import { ConsumerStore } from "../consumers/consumer-store.ts";
+import { Consumers } from "../consumers/consumers.ts";
+import { LedgerError } from "../core/errors.ts";
+import { consumerService } from "../rpc/consumer-service.ts";
+import { by, metricLines } from "../rpc/exposition.ts";
+import { sqliteConsumers } from "../store/sqlite-consumers.ts";
+import { singleFlight } from "../tasks/serial.ts";
+import type { Feature } from "./feature.ts";
+import type { Foundation } from "./foundation.ts";
+
+export interface ConsumersFeature extends Feature {
+  readonly consumers: Consumers;
+}
+
+/** A page of metrics waits so long for fresh lags, and otherwise has the last ones. */
+const measureMs = 1000;
+
+/** Positions of workers: in the shared database, on all nodes of the cluster, or in the file of a server alone. */
+export function consumersFeature({
+  postgres,
+  extension,
+  storage,
+  local,
+  ledger,
+  clock,
+}: Foundation): ConsumersFeature {
+  const table =
+    postgres?.consumers ??
+    extension?.consumers ??
+    sqliteConsumers(storage.store, (change) => local.commitConsumer(change));
+  const parts = { store: new ConsumerStore(table, clock), ledger, clock };
+  const consumers = new Consumers(parts);
+  const survey = new LagSurvey(parts);
+  let reading: LagReading | undefined;
+  const refresh = singleFlight(async () => {
+    reading = await survey.read().catch((error: unknown) => {
+      if (error instanceof LedgerError) return undefined;
+      throw error;
+    });
+  });
+  return {
+    consumers,
+    services: [consumerService(consumers)],
+    async measure() {
+      const late = Promise.withResolvers<void>();
+      const cancel = clock.after(measureMs, late.resolve);
+      await Promise.race([refresh().catch(reportError), late.promise]).finally(cancel);
+    },
+    metrics: () => (reading === undefined ? "" : metricsOf(reading)),
+  };
+}
+
+function metricsOf({ consumers, lags }: LagReading): string {
+  return metricLines({
+    consumers: ["Consumers with a saved position.", consumers],
+    consumer_lag_entries: [
+      "Entries after the saved position, of the consumers that lag most.",
+      by(
+        "consumer",
+        lags.map(([name, { entries }]) => [name, entries]),
+      ),
+    ],
+    consumer_lag_seconds: [
+      "Age of the first entry after the saved position, of the same consumers.",
+      by(
+        "consumer",
+        lags.map(([name, { seconds }]) => [name, seconds]),
+      ),
+    ],
+  });
+}
