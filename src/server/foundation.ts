@@ -17,6 +17,7 @@ import type { PrometheusMetrics } from "../rpc/metrics.ts";
 import type { Postgres } from "../store/postgres/postgres-store.ts";
 import { ReplaceableStore } from "../store/replaceable-store.ts";
 import { createZstd, inflate } from "../system/decoders.ts";
+import { Nursery } from "../system/nursery.ts";
 import { Renewals } from "../system/renewals.ts";
 import { systemRandom } from "../system/system-clock.ts";
 import type { Extension, ServerInside } from "./extension.ts";
@@ -85,6 +86,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     trouble: () => local.appendTrouble,
     damaged: () => local.scrubbed.damaged,
   });
+  const nursery = new Nursery();
   const refusals = new RefusalLog({ log, notices, nowMs: () => clock.monotonicMs() });
   const ledgerParts: ServerInside["ledgerParts"] = {
     store: storage.store,
@@ -98,6 +100,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
       commit(commit) {
         ability.committed();
         refusals.committed();
+        nursery.committed(commit.entries);
         links.onCommit(commit);
       },
       refused: (error) => refusals.refused(error),

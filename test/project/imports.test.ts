@@ -31,7 +31,7 @@ const rules: Readonly<Record<string, Rule>> = {
   supervisor: { mayUse: ["core"], packages: none },
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
-  system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "node:"] },
+  system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "bun:jsc", "node:"] },
   ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure"], packages: none },
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
