@@ -2,7 +2,7 @@ import { createLedgerClient } from "../../../../src/client/ledger-client.ts";
 import type { Ledger } from "../../peers/ledger.ts";
 import type { Bench } from "../../run/bench.ts";
 import { agentLoad } from "./load.ts";
-import { batchTemplates, contextPrefix } from "./templates.ts";
+import { fillTemplates, contextPrefix } from "./templates.ts";
 
 /** Creates the contexts of the load with small entries; the contexts take the `lengths` in turn. Returns the number of entries. */
 export async function fillLedger(
@@ -11,7 +11,7 @@ export async function fillLedger(
   contexts: number,
   lengths: readonly number[] = [1],
 ): Promise<number> {
-  const templates = await batchTemplates(bench, lengths);
+  const templates = await fillTemplates(bench, lengths);
   const port = ledger.ports.grpc;
   const { entries, seconds } = await agentLoad(bench, { port, templates, contexts, seconds: "each-context" });
   bench.log(`filled ${contexts} contexts with ${entries} entries in ${seconds.toFixed(1)} s`);

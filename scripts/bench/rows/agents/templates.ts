@@ -49,8 +49,11 @@ export function xaddTemplates(bench: Bench, messages: readonly AgentMessage[]): 
   );
 }
 
-/** Returns one AppendBatch for each length, of small entries with idempotency keys: the quick way to fill a ledger. */
-export function batchTemplates(bench: Bench, lengths: readonly number[]): Promise<Templates> {
+/** Returns one call for each length, of that many small entries with idempotency keys: the quick way to fill a ledger. */
+export function fillTemplates(bench: Bench, lengths: readonly number[]): Promise<Templates> {
+  // Append costs the server less than an AppendBatch of one entry.
+  if (lengths.every((length) => length === 1))
+    return appendTemplates(bench, [{ key: "user", payload: smallPayload }]);
   const templates = lengths.map((length): Template => {
     const entries = Array.from({ length }, () => ({ key: "user", payload: smallPayload, idempotencyKey }));
     const batch = create(AppendBatchRequestSchema, { contextId, entries });
