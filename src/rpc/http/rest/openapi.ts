@@ -141,6 +141,7 @@ const narrowed: Readonly<Record<string, Json>> = {
   "readEntries after": { schema: cursor },
   "readEntries since": { schema: pastTime },
   "readEntries key": { schema: { ...text, maxLength: limits.keyBytesMax } },
+  "saveConsumer cursor": { required: true, allowEmptyValue: true },
   // OpenAPI cannot say that lines with keys of their own do without it.
   "append key": { required: true, schema: { ...printable, minLength: 1, maxLength: limits.keyBytesMax } },
 };
