@@ -37,6 +37,10 @@ export class SharedLedger extends Ledger {
         if (replica !== undefined) this.replicas.share(state, replica);
       },
       visible: (stored) => this.#visible(stored),
+      hasForkAfter: async (contextId, sequence) => {
+        const forks = await this.#kept.forks(contextId, limits.forksPerContextMax);
+        return forks.some(({ after }) => after === sequence);
+      },
       commonWith: async ({ id, head }, sequence, hashPrefix) => {
         const forks = await this.#kept.forks(id, limits.forksPerContextMax);
         const common = commonAfterForks(forks, { sequence, hashPrefix });

@@ -19,6 +19,8 @@ export interface Sharing {
    * `hashPrefix`; undefined if the context is not known to have had such an entry. Rejects with StoreError.
    */
   commonWith(state: ContextState, sequence: number, hashPrefix: Uint8Array): Promise<number | undefined>;
+  /** Tells if committed entries after `sequence` were ever superseded by another history. Rejects with StoreError. */
+  hasForkAfter(contextId: string, sequence: number): Promise<boolean>;
 }
 
 /** What becomes of one context that other nodes keep too; it moves `state.head`. */

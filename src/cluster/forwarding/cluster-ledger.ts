@@ -34,6 +34,14 @@ import {
   type StreamRequest,
   watchMessages,
 } from "./streams.ts";
+import { ClusterFollowing } from "../following/cluster-following.ts";
+import {
+  forwardedOrderLag,
+  forwardedOrderNews,
+  forwardedOrderPage,
+  forwardedOrderSizes,
+  forwardedOrderStart,
+} from "../following/order-calls.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { ForwardRequest } from "../rules/peer-messages.ts";
 import type { CopyRules } from "../rules/view.ts";
@@ -76,6 +84,7 @@ export class ClusterLedger implements LedgerApi {
   readonly #appends: ClusterAppends;
   readonly #reads: ClusterReads;
   readonly #watches: ClusterWatches;
+  readonly #following: ClusterFollowing;
   readonly #copies: ClusterCopies;
   readonly #loads: ClusterLoads;
   /** Answers to calls that other nodes pass on. */
@@ -88,6 +97,7 @@ export class ClusterLedger implements LedgerApi {
     this.#appends = new ClusterAppends(parts, forwarder);
     this.#reads = new ClusterReads(parts, forwarder);
     this.#watches = new ClusterWatches(parts);
+    this.#following = new ClusterFollowing(parts, this);
     this.#copies = new ClusterCopies(parts);
     this.#loads = new ClusterLoads(parts, forwarder);
     this.integrity = this.#proofs({ hops: 0 });
@@ -128,13 +138,11 @@ export class ClusterLedger implements LedgerApi {
   }
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
-    if (this.hasOthers)
-      throw refused("FORWARD_UNKNOWN", "the nodes of a cluster are followed with WatchContexts");
-    return this.#parts.local.follow(request, signal);
+    return this.#following.follow(request, signal);
   }
 
   lag(request: LagRequest): Promise<Lag> {
-    return this.#parts.local.lag(request);
+    return this.#following.lag(request);
   }
 
   list(range: ListRange): Promise<ContextPage> {
@@ -254,6 +262,11 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedRecentList, (range) => this.#parts.local.listRecent(range)),
       on(forwardedChangedContexts, (range) => this.#parts.local.changedContexts(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
+      on(forwardedOrderStart, (from) => this.#following.own.start(from)),
+      on(forwardedOrderPage, (place) => this.#following.own.page(place, place.key)),
+      on(forwardedOrderSizes, (place) => this.#following.own.sizes(place, place.contextIds)),
+      on(forwardedOrderLag, (place) => this.#following.own.lag(place)),
+      on(forwardedOrderNews, (known) => this.#following.news(known)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),
       on(forwardedProve, (call, terms) => this.#reads.prove(call, terms)),
       on(forwardedTile, ({ contextId, level, ...tile }, terms) => {

@@ -2,7 +2,7 @@ import type { Clock } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import type { ContextTable } from "../context-state.ts";
 import { decodeStored } from "../data-loss.ts";
-import type { Store, StoredEntry } from "../store-port.ts";
+import { nodeLogId, type Store, type StoredEntry } from "../store-port.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
 import type { Lag } from "./follow-port.ts";
 import { hashPrefixBytes, noHashPrefix, type OrderMark, shortId } from "./order-cursor.ts";
@@ -45,6 +45,13 @@ export class LocalOrder {
 
   async nodeId(): Promise<string> {
     return shortId(await this.parts.store.nodeId());
+  }
+
+  /** Calls `listener` when a context below `prefix` has changed, until the returned function is called. */
+  onNews(listener: () => void, prefix: string): () => void {
+    return this.parts.watches.onChange((contextId) => {
+      if (contextId !== nodeLogId && contextId.startsWith(prefix)) listener();
+    });
   }
 
   async start(from: OrderMark | "beginning" | "now"): Promise<OrderStart> {

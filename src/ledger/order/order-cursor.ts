@@ -42,9 +42,9 @@ const markBytes = 36;
 const nodesMax = 1024;
 export const markNumberMax: number = 2 ** (8 * numberBytes) - 1;
 
-/** Returns the first 8 bytes of a random id as hexadecimal digits. */
+/** Returns the last 8 bytes of a random id as hexadecimal digits. */
 export function shortId(id: Uint8Array | string): string {
-  return (typeof id === "string" ? id : hex(id)).slice(0, 2 * idBytes).padEnd(2 * idBytes, "0");
+  return (typeof id === "string" ? id : hex(id)).slice(-2 * idBytes).padStart(2 * idBytes, "0");
 }
 
 /** Writes and reads the cursors of one prefix: a byte for the format, a hash of the prefix, and 36 bytes for each node. */

@@ -30,19 +30,19 @@ export interface PageRequest {
 /** `position` is that of the item's last entry. */
 export type OrderItem = { readonly position: number } & (
   | { readonly kind: "entry"; readonly contextId: string; readonly entry: StoredEntry }
-  /** This node's copy was cut from `after` entries to `through`. */
-  | ({ readonly kind: "removal" } & EntryRange)
+  /** This node's copy was cut from `after` entries to `through`: in a fork, or because they were not committed or have moved. */
+  | ({ readonly kind: "removal"; readonly isFork: boolean } & EntryRange)
   | ({ readonly kind: "unreadable"; readonly error: LedgerError } & EntryRange)
   /**
-   * Stored here once, and not among the entries that readers of this node see. Ends its page. `isComing` is true if only the end of
-   * a local commit is missing.
+   * Entries that readers of this node do not see. `coming`: only the end of a local commit is missing; such an item ends its page.
+   * `uncommitted`: they are not known to have enough copies. `gone`: a later removal has taken them.
    */
-  | ({ readonly kind: "unseen"; readonly isComing: boolean } & EntryRange)
+  | ({ readonly kind: "unseen"; readonly state: "coming" | "uncommitted" | "gone" } & EntryRange)
 );
 
 export interface ItemPage {
   readonly items: readonly OrderItem[];
-  /** The next page begins after this position, unless the last item is unseen. */
+  /** The next page begins after this position. */
   readonly searched: number;
   /** The newest position. */
   readonly end: number;
@@ -50,7 +50,7 @@ export interface ItemPage {
 
 export interface PageParts {
   readonly store: Pick<Store, "changes">;
-  readonly contexts: Pick<ContextTable, "cached" | "refresh" | "hasOtherWriters">;
+  readonly contexts: Pick<ContextTable, "cached" | "refresh" | "hasOtherWriters" | "sharing">;
   readonly reader: Pick<Reader, "page">;
 }
 
@@ -99,7 +99,10 @@ interface ReadChange {
 
 async function readChange(parts: PageParts, change: OrderedChange, key: string): Promise<ReadChange> {
   const { position, contextId, after, through } = change;
-  if (through < after) return { items: [{ kind: "removal", ...change }], searched: position, isWhole: true };
+  if (through < after) {
+    const isFork = (await parts.contexts.sharing?.hasForkAfter(contextId, through)) ?? false;
+    return { items: [{ kind: "removal", isFork, ...change }], searched: position, isWhole: true };
+  }
   const upTo = (sequence: number, items: readonly OrderItem[]): ReadChange => ({
     items,
     searched: position - (through - sequence),
@@ -110,11 +113,13 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
     const state = await parts.contexts.cached(contextId);
     using _ = state.pin();
     if (latestOf(state) < through) await parts.contexts.refresh(state);
-    visible = Math.min(through, latestOf(state));
-    if (visible <= after) {
-      const isComing = state.shared === undefined || state.queuedUnits > 0;
-      return upTo(after, [{ kind: "unseen", isComing, ...change }]);
-    }
+    visible = Math.max(after, Math.min(through, latestOf(state)));
+    const unseen = { ...change, kind: "unseen", after: visible, state: unseenState(state, through) } as const;
+    const allVisible = (items: readonly OrderItem[]): ReadChange => {
+      if (visible === through) return upTo(through, items);
+      return upTo(unseen.state === "coming" ? visible : through, [...items, unseen]);
+    };
+    if (visible === after) return allVisible([]);
     const entries = await parts.reader.page(state, {
       after,
       through: visible,
@@ -125,7 +130,8 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
     const items = entries.map((entry): OrderItem => {
       return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
     });
-    return upTo(entries.at(-1)?.sequence ?? visible, items);
+    const last = entries.at(-1)?.sequence ?? visible;
+    return last === visible ? allVisible(items) : upTo(last, items);
   } catch (cause) {
     if (isHistoryReplaced(cause)) return upTo(after, []);
     const error = fromStoreError(cause);
@@ -139,6 +145,11 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
     } as const;
     return upTo(lost.through, [item]);
   }
+}
+
+function unseenState(state: ContextState, through: number): "coming" | "uncommitted" | "gone" {
+  if (state.shared !== undefined && through <= (state.local?.latest ?? 0)) return "uncommitted";
+  return state.shared === undefined || state.queuedUnits > 0 ? "coming" : "gone";
 }
 
 function latestOf(state: ContextState): number {

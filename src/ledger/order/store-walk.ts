@@ -70,9 +70,7 @@ export class StoreWalk implements OrderWalk {
   }
 
   onNews(listener: () => void): () => void {
-    return this.#order.parts.watches.onChange((contextId) => {
-      if (contextId !== "" && contextId.startsWith(this.#prefix)) listener();
-    });
+    return this.#order.onNews(listener, this.#prefix);
   }
 
   async step(): Promise<WalkStep> {
@@ -89,7 +87,7 @@ export class StoreWalk implements OrderWalk {
     });
     const events: FollowEvent[] = [];
     for (const item of page.items) {
-      if (item.kind === "unseen" && item.isComing) break;
+      if (item.kind === "unseen" && item.state === "coming") break;
       this.#moveTo(item.position, hashPrefixOf(item));
       events.push({ news: newsOf(item), cursor: this.cursor });
     }

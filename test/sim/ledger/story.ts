@@ -5,6 +5,7 @@ import { checkCopies } from "./check-copies.ts";
 import { CheckpointKeeper } from "./checkpoint-keeper.ts";
 import { Clients } from "./clients.ts";
 import { Faults } from "./faults.ts";
+import { type FollowedCounts, Followers } from "./followers.ts";
 import { checkForkRecords } from "./fork-check.ts";
 import { snapshotEntries, theSnapshot } from "./prepared-snapshot.ts";
 import { Readers } from "./readers.ts";
@@ -22,6 +23,8 @@ export interface StoryOptions {
   /** By the real protocol unless it says otherwise. */
   readonly membership?: MembershipKind;
   readonly weather?: Weather;
+  /** Clients follow all contexts too. Their calls make it another story than the same seed tells without them. */
+  readonly hasFollowers?: boolean;
   /** Whether a violation is all that is to be told: the story ends with it. */
   readonly isEnough?: (violation: string) => boolean;
 }
@@ -38,6 +41,7 @@ export interface StoryResult {
   readonly resets: number;
   /** The highest generation of a context that anything was signed of. */
   readonly generations: number;
+  readonly followed: FollowedCounts | undefined;
 }
 
 const writers: Readonly<Record<Weather, number>> = { usual: 3, storm: 9 };
@@ -71,6 +75,7 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
   const contexts = Array.from({ length: options.contexts }, (_, context) => `c${context}`);
   const readers = new Readers(world, violated);
   const watchers = new Watchers(world, contexts, violated);
+  const followers = options.hasFollowers === true ? new Followers(world, seed, violated) : undefined;
   const auditor = new CheckpointKeeper(world, contexts, violated);
   const thinkMs = weather === "storm" ? 10 : stepMs[membership];
   const clients = new Clients(
@@ -90,19 +95,22 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
 
   if (!isTold) await comesRight();
   watchers.stop();
+  followers?.stop();
   for (const node of world.running()) node.crash();
   const { acks, unknown } = clients;
   const trace = world.trace.digest();
   const { calls } = world.network;
   const { resets } = watchers;
   const { generations } = auditor;
-  return { violations, acknowledged: acks.length, unknown, calls, trace, resets, generations };
+  const followed = followers?.counts;
+  return { violations, acknowledged: acks.length, unknown, calls, trace, resets, generations, followed };
 
   /** Heals the cluster, and tells what does not come right. */
   async function comesRight(): Promise<void> {
     await faults.finish();
     await world.heal();
     clients.stop();
+    followers?.settle();
     await time.run(drainMs);
     // Nobody writes any more: what differs must be found and mended all the same.
     await time.run(restMs);
@@ -114,6 +122,10 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
       const batches = clients.batches.filter((batch) => batch.contextId === contextId);
       checkAcks(world, { contextId, history, acks, batches }, violated);
       await watchers.check(
+        contextId,
+        history.map(({ hash }) => hash),
+      );
+      followers?.check(
         contextId,
         history.map(({ hash }) => hash),
       );

@@ -5,8 +5,8 @@
 // @generated from file converge/peer/v1/forward.proto (package converge.peer.v1, syntax proto3)
 /* eslint-disable */
 
-import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Durability, InclusionProof, LoadRequest, LoadResponse } from "../../context/v1/context_pb.ts";
 import { file_converge_context_v1_context } from "../../context/v1/context_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkiQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAhiBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkiQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAgijAEKDU9yZGVyUXVlc3Rpb24SEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSEAoIb25seV9uZXcYBCABKAgSDgoGcHJlZml4GAUgASgJEgsKA2tleRgGIAEoCRITCgtjb250ZXh0X2lkcxgHIAMoCSJkCgpPcmRlclN0YXJ0EhAKCG9yZGVyX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgEEhMKC2hhc2hfcHJlZml4GAMgASgMEgsKA2VuZBgEIAEoBBIQCghyZXBsYWNlZBgFIAEoCCJrCglPcmRlclBhZ2USKgoFaXRlbXMYASADKAsyGy5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbRIQCghzZWFyY2hlZBgCIAEoBBILCgNlbmQYAyABKAQSEwoLaGFzaF9wcmVmaXgYBCABKAwirwIKCU9yZGVySXRlbRIuCgRraW5kGAEgASgOMiAuY29udmVyZ2UucGVlci52MS5PcmRlckl0ZW0uS2luZBIQCghwb3NpdGlvbhgCIAEoBBISCgpjb250ZXh0X2lkGAMgASgJEg0KBWFmdGVyGAQgASgEEg8KB3Rocm91Z2gYBSABKAQSFAoMY29udGVudF9oYXNoGAYgASgMEgwKBHdpcmUYByABKAwihwEKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEg4KCktJTkRfRU5UUlkQARIQCgxLSU5EX1JFTU9WQUwQAhINCglLSU5EX0ZPUksQAxITCg9LSU5EX1VOUkVBREFCTEUQBBIUChBLSU5EX1VOQ09NTUlUVEVEEAUSDQoJS0lORF9HT05FEAYiZwoKT3JkZXJTaXplcxIyCgVzaXplcxgBIAMoCzIjLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJTaXplcy5Cb3VuZHMaJQoGQm91bmRzEg0KBWxlYXN0GAEgASgBEgwKBG1vc3QYAiABKAEiRgoIT3JkZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIUCgxvbGRlc3RfYXRfbnMYAyABKAQiHAoJT3JkZXJOZXdzEg8KB2NoYW5nZXMYASABKARiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -759,4 +759,314 @@ export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
  */
 export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 23);
+
+/**
+ * A question about the commit order of a node, at a follower's position in it. Each operation uses some of the fields.
+ *
+ * @generated from message converge.peer.v1.OrderQuestion
+ */
+export type OrderQuestion = Message<"converge.peer.v1.OrderQuestion"> & {
+  /**
+   * Empty asks orderStart for the beginning, or with only_new for the end.
+   *
+   * @generated from field: string order_id = 1;
+   */
+  orderId: string;
+
+  /**
+   * @generated from field: uint64 position = 2;
+   */
+  position: bigint;
+
+  /**
+   * @generated from field: bytes hash_prefix = 3;
+   */
+  hashPrefix: Uint8Array;
+
+  /**
+   * @generated from field: bool only_new = 4;
+   */
+  onlyNew: boolean;
+
+  /**
+   * @generated from field: string prefix = 5;
+   */
+  prefix: string;
+
+  /**
+   * @generated from field: string key = 6;
+   */
+  key: string;
+
+  /**
+   * @generated from field: repeated string context_ids = 7;
+   */
+  contextIds: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderQuestion.
+ * Use `create(OrderQuestionSchema)` to create a new message.
+ */
+export const OrderQuestionSchema: GenMessage<OrderQuestion> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 24);
+
+/**
+ * Where a follower begins in the order.
+ *
+ * @generated from message converge.peer.v1.OrderStart
+ */
+export type OrderStart = Message<"converge.peer.v1.OrderStart"> & {
+  /**
+   * @generated from field: string order_id = 1;
+   */
+  orderId: string;
+
+  /**
+   * @generated from field: uint64 position = 2;
+   */
+  position: bigint;
+
+  /**
+   * @generated from field: bytes hash_prefix = 3;
+   */
+  hashPrefix: Uint8Array;
+
+  /**
+   * @generated from field: uint64 end = 4;
+   */
+  end: bigint;
+
+  /**
+   * The follower's position is of another order.
+   *
+   * @generated from field: bool replaced = 5;
+   */
+  replaced: boolean;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderStart.
+ * Use `create(OrderStartSchema)` to create a new message.
+ */
+export const OrderStartSchema: GenMessage<OrderStart> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 25);
+
+/**
+ * @generated from message converge.peer.v1.OrderPage
+ */
+export type OrderPage = Message<"converge.peer.v1.OrderPage"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.OrderItem items = 1;
+   */
+  items: OrderItem[];
+
+  /**
+   * @generated from field: uint64 searched = 2;
+   */
+  searched: bigint;
+
+  /**
+   * @generated from field: uint64 end = 3;
+   */
+  end: bigint;
+
+  /**
+   * At searched; empty if the page has not moved.
+   *
+   * @generated from field: bytes hash_prefix = 4;
+   */
+  hashPrefix: Uint8Array;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderPage.
+ * Use `create(OrderPageSchema)` to create a new message.
+ */
+export const OrderPageSchema: GenMessage<OrderPage> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 26);
+
+/**
+ * One entry, whose sequence is `through`, or the entries after `after` up to `through`, or a cut from `after` entries to `through`.
+ *
+ * @generated from message converge.peer.v1.OrderItem
+ */
+export type OrderItem = Message<"converge.peer.v1.OrderItem"> & {
+  /**
+   * @generated from field: converge.peer.v1.OrderItem.Kind kind = 1;
+   */
+  kind: OrderItem_Kind;
+
+  /**
+   * @generated from field: uint64 position = 2;
+   */
+  position: bigint;
+
+  /**
+   * @generated from field: string context_id = 3;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 after = 4;
+   */
+  after: bigint;
+
+  /**
+   * @generated from field: uint64 through = 5;
+   */
+  through: bigint;
+
+  /**
+   * @generated from field: bytes content_hash = 6;
+   */
+  contentHash: Uint8Array;
+
+  /**
+   * @generated from field: bytes wire = 7;
+   */
+  wire: Uint8Array;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderItem.
+ * Use `create(OrderItemSchema)` to create a new message.
+ */
+export const OrderItemSchema: GenMessage<OrderItem> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 27);
+
+/**
+ * @generated from enum converge.peer.v1.OrderItem.Kind
+ */
+export enum OrderItem_Kind {
+  /**
+   * @generated from enum value: KIND_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * @generated from enum value: KIND_ENTRY = 1;
+   */
+  ENTRY = 1,
+
+  /**
+   * @generated from enum value: KIND_REMOVAL = 2;
+   */
+  REMOVAL = 2,
+
+  /**
+   * @generated from enum value: KIND_FORK = 3;
+   */
+  FORK = 3,
+
+  /**
+   * @generated from enum value: KIND_UNREADABLE = 4;
+   */
+  UNREADABLE = 4,
+
+  /**
+   * @generated from enum value: KIND_UNCOMMITTED = 5;
+   */
+  UNCOMMITTED = 5,
+
+  /**
+   * @generated from enum value: KIND_GONE = 6;
+   */
+  GONE = 6,
+}
+
+/**
+ * Describes the enum converge.peer.v1.OrderItem.Kind.
+ */
+export const OrderItem_KindSchema: GenEnum<OrderItem_Kind> = /*@__PURE__*/
+  enumDesc(file_converge_peer_v1_forward, 27, 0);
+
+/**
+ * For each context that was asked for, how many entries it had at the position.
+ *
+ * @generated from message converge.peer.v1.OrderSizes
+ */
+export type OrderSizes = Message<"converge.peer.v1.OrderSizes"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.OrderSizes.Bounds sizes = 1;
+   */
+  sizes: OrderSizes_Bounds[];
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderSizes.
+ * Use `create(OrderSizesSchema)` to create a new message.
+ */
+export const OrderSizesSchema: GenMessage<OrderSizes> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 28);
+
+/**
+ * @generated from message converge.peer.v1.OrderSizes.Bounds
+ */
+export type OrderSizes_Bounds = Message<"converge.peer.v1.OrderSizes.Bounds"> & {
+  /**
+   * @generated from field: double least = 1;
+   */
+  least: number;
+
+  /**
+   * Infinity if it is unknown.
+   *
+   * @generated from field: double most = 2;
+   */
+  most: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderSizes.Bounds.
+ * Use `create(OrderSizes_BoundsSchema)` to create a new message.
+ */
+export const OrderSizes_BoundsSchema: GenMessage<OrderSizes_Bounds> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 28, 0);
+
+/**
+ * @generated from message converge.peer.v1.OrderLag
+ */
+export type OrderLag = Message<"converge.peer.v1.OrderLag"> & {
+  /**
+   * @generated from field: uint64 entries = 1;
+   */
+  entries: bigint;
+
+  /**
+   * @generated from field: bool lower_bound = 2;
+   */
+  lowerBound: boolean;
+
+  /**
+   * @generated from field: uint64 oldest_at_ns = 3;
+   */
+  oldestAtNs: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderLag.
+ * Use `create(OrderLagSchema)` to create a new message.
+ */
+export const OrderLagSchema: GenMessage<OrderLag> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 29);
+
+/**
+ * A node's count of changes. The answer comes when it differs from that of the question, or after a few seconds.
+ *
+ * @generated from message converge.peer.v1.OrderNews
+ */
+export type OrderNews = Message<"converge.peer.v1.OrderNews"> & {
+  /**
+   * @generated from field: uint64 changes = 1;
+   */
+  changes: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.OrderNews.
+ * Use `create(OrderNewsSchema)` to create a new message.
+ */
+export const OrderNewsSchema: GenMessage<OrderNews> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 30);
 

@@ -1,0 +1,66 @@
+/**
+ * The commit order of one node, as followers on any node read it.
+ *
+ * @module
+ */
+
+import { refused } from "../../core/reasons.ts";
+import type { Lag } from "../../ledger/order/follow-port.ts";
+import type { LocalOrder, OrderPage, OrderStart } from "../../ledger/order/local-order.ts";
+import { type OrderMark, shortId } from "../../ledger/order/order-cursor.ts";
+import { fromStoreError } from "../../ledger/store-failure.ts";
+import { type PassedSize, passedSizes } from "./passed-sizes.ts";
+
+/** A position that `start` has accepted, and the contexts that are followed. */
+export interface OrderPlace {
+  readonly orderId: string;
+  readonly position: number;
+  readonly prefix: string;
+}
+
+export type StartPoint = OrderMark | "beginning" | "now";
+
+/** Methods reject with LedgerError: UNAVAILABLE if the node is not reached, or has another order than the place says. */
+export interface NodeOrder {
+  start(from: StartPoint): Promise<OrderStart>;
+  page(place: OrderPlace, key: string): Promise<OrderPage>;
+  /** Returns for each context how many entries it had on the node at the place. */
+  sizes(place: OrderPlace, contextIds: readonly string[]): Promise<readonly PassedSize[]>;
+  lag(place: OrderPlace, includes?: (contextId: string) => boolean): Promise<Lag>;
+}
+
+/** The order of this node. */
+export class OwnOrder implements NodeOrder {
+  readonly #order: LocalOrder;
+
+  constructor(order: LocalOrder) {
+    this.#order = order;
+  }
+
+  start(from: StartPoint): Promise<OrderStart> {
+    return this.#order.start(from).catch((error: unknown) => Promise.reject(fromStoreError(error)));
+  }
+
+  page(place: OrderPlace, key: string): Promise<OrderPage> {
+    return this.#at(place, () => this.#order.page({ after: place.position, prefix: place.prefix, key }));
+  }
+
+  sizes(place: OrderPlace, contextIds: readonly string[]): Promise<readonly PassedSize[]> {
+    return this.#at(place, () => passedSizes(this.#order.parts, place, contextIds));
+  }
+
+  lag(place: OrderPlace, includes: (contextId: string) => boolean = () => true): Promise<Lag> {
+    return this.#at(place, () => this.#order.lag(place.position, place.prefix, includes));
+  }
+
+  async #at<Result>({ orderId, position }: OrderPlace, read: () => Promise<Result>): Promise<Result> {
+    try {
+      const { id, end } = await this.#order.parts.store.order();
+      if (shortId(id) !== orderId || position > end)
+        throw refused("WATCH_RESTARTED", "the node's data was replaced");
+      return await read();
+    } catch (error) {
+      throw fromStoreError(error);
+    }
+  }
+}
