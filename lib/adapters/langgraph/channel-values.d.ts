@@ -6,7 +6,7 @@
  */
 import type { NewValue } from "../../client/index.js";
 import { type Namespace, type Thread } from "./layout.js";
-import type { ChannelSnapshot } from "./serialize.js";
+import type { SerializedSnapshot } from "./serialize.js";
 /** Where a value is that is too large for the entry of its checkpoint. */
 export interface ValuePlan {
     readonly keys: readonly string[];
@@ -16,7 +16,7 @@ export interface ValuePlan {
 export declare class ChannelValues {
     #private;
     /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
-    plan(namespace: Namespace, { channel, value, serialized }: ChannelSnapshot, earlier: readonly string[], hasSameVersion: boolean): Promise<ValuePlan>;
+    plan(namespace: Namespace, { channel, value, serialized }: SerializedSnapshot, earlier: readonly string[], hasSameVersion: boolean): Promise<ValuePlan>;
     read(thread: Thread, keys: readonly string[]): Promise<unknown>;
     forget({ contextId }: Thread): void;
 }

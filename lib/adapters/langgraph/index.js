@@ -11,13 +11,16 @@ import { ChannelValues } from "./channel-values.js";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.js";
 import { checkHistory } from "./erased-history.js";
 import { matchesFilter } from "./filter.js";
+import { checkpointKey } from "./layout.js";
 import { Outbox } from "./outbox.js";
+import { OwnEntries } from "./own-entries.js";
 import { snapshotChannels } from "./serialize.js";
 import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, writeEntries } from "./writes.js";
 export class LedgerSaver extends BaseCheckpointSaver {
     #ledger;
     #prefix;
+    #own = new OwnEntries();
     #outbox;
     #values = new ChannelValues();
     #writer;
@@ -25,7 +28,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
         const ledger = connect(options);
         super(options.serde);
         this.#ledger = ledger;
-        this.#outbox = new Outbox(ledger);
+        this.#outbox = new Outbox(ledger, this.#own);
         this.#writer = new CheckpointWriter(this.#outbox, this.#values);
         this.#prefix = options.prefix ?? "langgraph/";
     }
@@ -39,6 +42,9 @@ export class LedgerSaver extends BaseCheckpointSaver {
             return undefined;
         const namespace = await this.#namespaceOf(config);
         const id = getCheckpointId(config);
+        const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
+        if (own !== undefined)
+            return await this.#tupleOf(namespace, own, await readStored(namespace, own), []);
         const likelyId = id || this.#writer.newestId(namespace);
         const [entry, writes] = await Promise.all([
             id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
@@ -94,13 +100,25 @@ export class LedgerSaver extends BaseCheckpointSaver {
         if (checkpointId === "")
             throw new TypeError("configurable.checkpoint_id is missing: give the config that put returned");
         const entries = await writeEntries(namespace, { checkpointId, task, path, writes });
-        await this.#outbox.send(namespace.contextId, entries, "soon");
+        await this.#outbox.send(namespace.contextId, entries, { checkpointId });
     }
     /** Erases the thread. Throws if a node has not confirmed that. */
     async deleteThread(threadId) {
         const thread = this.#thread(await this.contextOf(threadId));
         this.#writer.forget(thread);
         await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+    }
+    /** One read is enough if nobody has appended since this saver's newest checkpoint. */
+    async #readOwnNewest(namespace) {
+        const { contextId } = namespace;
+        const expected = this.#own.newestCheckpoint(contextId, checkpointKey(namespace));
+        if (expected === undefined)
+            return undefined;
+        const [last] = await this.#ledger.last(contextId, { limit: 1 });
+        if (last?.sequence === expected.sequence && idOfEntry(last) === expected.id)
+            return last;
+        this.#own.forget(contextId);
+        return undefined;
     }
     #thread(contextId) {
         return { ledger: this.#ledger, serde: this.serde, contextId };

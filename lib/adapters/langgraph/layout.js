@@ -25,5 +25,7 @@ export async function valueOf({ ledger, serde, contextId }, entry) {
     return await serde.loadsTyped(typeOf(entry), await ledger.read(contextId, entry).bytes());
 }
 export function randomName() {
-    return (crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n).toString(36);
+    // Runtimes draw the bytes of many UUIDs at once. These 64 bits of one are all random.
+    const uuid = crypto.randomUUID();
+    return BigInt(`0x${uuid.slice(0, 4)}${uuid.slice(-12)}`).toString(36);
 }

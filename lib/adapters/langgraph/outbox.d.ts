@@ -5,14 +5,10 @@
  * @module
  */
 import type { LedgerClient, NewValue } from "../../client/index.js";
-/** Sequences, inclusive, among which no other writer has an entry. */
-export interface OwnRange {
-    readonly from: bigint;
-    readonly to: bigint;
-}
+import type { OwnEntries, OwnRange, Subject } from "./own-entries.js";
 export declare class Outbox {
     #private;
-    constructor(ledger: LedgerClient);
-    /** Stores entries; the range ends with their call. `soon` waits for the calls under way, and a millisecond more, for entries sent `now`. */
-    send(contextId: string, entries: readonly NewValue[], when: "now" | "soon"): Promise<OwnRange>;
+    constructor(ledger: LedgerClient, own: OwnEntries);
+    /** Stores entries; the range ends with their call. Writes wait for the calls under way, and a millisecond more, for a checkpoint. */
+    send(contextId: string, entries: readonly NewValue[], subject: Subject): Promise<OwnRange>;
 }

@@ -4,21 +4,21 @@
  *
  * @module
  */
-import { Recent } from "./recent.js";
 export class Outbox {
     #ledger;
     /** Of the contexts that have entries waiting or under way. */
     #boxes = new Map();
-    #ranges = new Recent(10_000);
-    constructor(ledger) {
+    #own;
+    constructor(ledger, own) {
+        this.#own = own;
         this.#ledger = ledger;
     }
-    /** Stores entries; the range ends with their call. `soon` waits for the calls under way, and a millisecond more, for entries sent `now`. */
-    async send(contextId, entries, when) {
+    /** Stores entries; the range ends with their call. Writes wait for the calls under way, and a millisecond more, for a checkpoint. */
+    async send(contextId, entries, subject) {
         const box = this.#boxes.get(contextId) ?? { waiting: [], calls: 0 };
         this.#boxes.set(contextId, box);
-        const stored = new Promise((settle) => box.waiting.push({ entries, settle }));
-        if (when === "now")
+        const stored = new Promise((settle) => box.waiting.push({ entries, subject, settle }));
+        if (subject.checkpointKey !== undefined)
             this.#call(contextId, box);
         else if (box.waiting.length === 1)
             this.#whenIdle(contextId, box);
@@ -28,23 +28,17 @@ export class Outbox {
         clearTimeout(box.timer);
         const taken = box.waiting.splice(0);
         const entries = taken.flatMap((each) => each.entries);
+        const subjects = taken.map((each) => each.subject);
         box.calls += 1;
         const sent = this.#ledger
             .putBatch(contextId, entries)
-            .then((receipts) => this.#extend(contextId, receipts))
+            .then((receipts) => this.#own.add(contextId, subjects, receipts))
             .finally(() => {
             box.calls -= 1;
             this.#whenIdle(contextId, box);
         });
         for (const { settle } of taken)
             settle(sent);
-    }
-    #extend(contextId, receipts) {
-        let range = this.#ranges.get(contextId) ?? { from: 1n, to: 0n };
-        for (const { sequence } of receipts)
-            range = { from: sequence === range.to + 1n ? range.from : sequence, to: sequence };
-        this.#ranges.set(contextId, range);
-        return range;
     }
     #whenIdle(contextId, box) {
         if (box.calls > 0)

@@ -7,17 +7,20 @@
 import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
 export type Serialized = readonly [type: string, bytes: Uint8Array];
 /** The value of a channel at one moment. Later changes in place reach only `value`. */
-export interface ChannelSnapshot {
+export type ChannelSnapshot = InlineSnapshot | SerializedSnapshot;
+/** Of a value that is small enough for the entry of its checkpoint. */
+interface InlineSnapshot {
+    readonly channel: string;
+    readonly copy: unknown;
+}
+export interface SerializedSnapshot {
     readonly channel: string;
     readonly value: unknown;
     readonly serialized: Serialized;
-    /** Defined if the value is small enough for the entry of its checkpoint. */
-    readonly inline: {
-        readonly copy: unknown;
-    } | undefined;
 }
 /** Throws a TypeError that begins with `subject` if the value cannot be serialized. */
 export declare function serialize(serde: SerializerProtocol, subject: string, value: unknown): Promise<Serialized>;
 export declare function serializeChannel(serde: SerializerProtocol, channel: string, value: unknown): Promise<Serialized>;
 /** Hands all values to the serializer before it returns. */
 export declare function snapshotChannels(serde: SerializerProtocol, values: Readonly<Record<string, unknown>>): Promise<ChannelSnapshot[]>;
+export {};

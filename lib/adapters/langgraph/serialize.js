@@ -5,6 +5,7 @@
  * @module
  */
 const inlineBytesMax = 256;
+const unescapedAscii = /^[ !#-[\]-~]*$/;
 const placeholder = "[unable to serialize, circular reference is too complex to analyze]";
 const placeholderBytes = new TextEncoder().encode(JSON.stringify(placeholder));
 /** Throws a TypeError that begins with `subject` if the value cannot be serialized. */
@@ -29,20 +30,25 @@ export function serializeChannel(serde, channel, value) {
 }
 /** Hands all values to the serializer before it returns. */
 export function snapshotChannels(serde, values) {
-    return Promise.all(Object.entries(values).map(async ([channel, value]) => {
-        const serialized = await serializeChannel(serde, channel, value);
-        return { channel, value, serialized, inline: await inlineCopyOf(serde, serialized) };
-    }));
+    return Promise.all(Object.entries(values).map(async ([channel, value]) => isSmallPrimitive(value) ? { channel, copy: value } : await snapshotOf(serde, channel, value)));
 }
-async function inlineCopyOf(serde, [type, bytes]) {
+/** Such a value cannot change in place, and is serialized with its checkpoint. */
+function isSmallPrimitive(value) {
+    if (typeof value === "string")
+        return value.length <= inlineBytesMax - 2 && unescapedAscii.test(value);
+    return value === null || typeof value === "boolean" || Number.isFinite(value);
+}
+async function snapshotOf(serde, channel, value) {
+    const serialized = await serializeChannel(serde, channel, value);
+    const [type, bytes] = serialized;
     if (type !== "json" || bytes.length > inlineBytesMax)
-        return undefined;
+        return { channel, value, serialized };
     try {
-        return { copy: await serde.loadsTyped(type, bytes) };
+        return { channel, copy: await serde.loadsTyped(type, bytes) };
     }
     catch {
         // This process cannot load the value. Like a large one, it gets an entry of its own.
-        return undefined;
+        return { channel, value, serialized };
     }
 }
 function isPlaceholder(bytes) {

@@ -82,7 +82,7 @@ export class CheckpointWriter {
         };
         const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
         const entry = entryOf(checkpointKey(namespace), serialized, facts);
-        const own = await this.#outbox.send(namespace.contextId, [...entries, await idEntry(namespace, id), entry], "now");
+        const own = await this.#outbox.send(namespace.contextId, [...entries, await idEntry(namespace, id), entry], { checkpointId: id, checkpointKey: checkpointKey(namespace) });
         if (id > newest)
             this.#newestIds.set(placeOf(namespace), id);
         this.remember(namespace, own.to, stored);
@@ -94,12 +94,12 @@ export class CheckpointWriter {
         const small = [];
         const large = [];
         for (const snapshot of added.channels) {
-            const { channel, inline } = snapshot;
+            const { channel } = snapshot;
             const isNew = Object.hasOwn(newVersions, channel);
             if (!isNew && hasOnlyNewValues(added))
                 continue;
-            if (inline !== undefined) {
-                small.push([channel, inline.copy]);
+            if ("copy" in snapshot) {
+                small.push([channel, snapshot.copy]);
                 continue;
             }
             const earlier = parent?.valueKeys.get(channel) ?? [];

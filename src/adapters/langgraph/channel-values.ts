@@ -9,7 +9,7 @@ import type { NewValue } from "../../client/index.ts";
 import { entryOf, keyOf, type Namespace, randomName, type Thread, typeOf } from "./layout.ts";
 import { growthOf, joinPieces } from "./pieces.ts";
 import { Recent } from "./recent.ts";
-import type { ChannelSnapshot, Serialized } from "./serialize.ts";
+import type { Serialized, SerializedSnapshot } from "./serialize.ts";
 
 const cachedCharactersMax = 32 * 1024 * 1024;
 const digestsMax = 50_000;
@@ -32,7 +32,7 @@ export class ChannelValues {
   /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
   async plan(
     namespace: Namespace,
-    { channel, value, serialized }: ChannelSnapshot,
+    { channel, value, serialized }: SerializedSnapshot,
     earlier: readonly string[],
     hasSameVersion: boolean,
   ): Promise<ValuePlan> {

@@ -28,8 +28,9 @@ import { ChannelValues } from "./channel-values.ts";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.ts";
 import { checkHistory } from "./erased-history.ts";
 import { matchesFilter } from "./filter.ts";
-import type { Namespace, Thread } from "./layout.ts";
+import { checkpointKey, type Namespace, type Thread } from "./layout.ts";
 import { Outbox } from "./outbox.ts";
+import { OwnEntries } from "./own-entries.ts";
 import { snapshotChannels } from "./serialize.ts";
 import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
 import { readWrites, writeEntries } from "./writes.ts";
@@ -42,6 +43,7 @@ export type LedgerSaverOptions = AdapterOptions & {
 export class LedgerSaver extends BaseCheckpointSaver {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
+  readonly #own = new OwnEntries();
   readonly #outbox: Outbox;
   readonly #values = new ChannelValues();
   readonly #writer: CheckpointWriter;
@@ -50,7 +52,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     const ledger = connect(options);
     super(options.serde);
     this.#ledger = ledger;
-    this.#outbox = new Outbox(ledger);
+    this.#outbox = new Outbox(ledger, this.#own);
     this.#writer = new CheckpointWriter(this.#outbox, this.#values);
     this.#prefix = options.prefix ?? "langgraph/";
   }
@@ -65,6 +67,8 @@ export class LedgerSaver extends BaseCheckpointSaver {
     if (config.configurable?.["thread_id"] === undefined) return undefined;
     const namespace = await this.#namespaceOf(config);
     const id = getCheckpointId(config);
+    const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
+    if (own !== undefined) return await this.#tupleOf(namespace, own, await readStored(namespace, own), []);
     const likelyId = id || this.#writer.newestId(namespace);
     const [entry, writes] = await Promise.all([
       id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
@@ -127,7 +131,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     if (checkpointId === "")
       throw new TypeError("configurable.checkpoint_id is missing: give the config that put returned");
     const entries = await writeEntries(namespace, { checkpointId, task, path, writes });
-    await this.#outbox.send(namespace.contextId, entries, "soon");
+    await this.#outbox.send(namespace.contextId, entries, { checkpointId });
   }
 
   /** Erases the thread. Throws if a node has not confirmed that. */
@@ -135,6 +139,17 @@ export class LedgerSaver extends BaseCheckpointSaver {
     const thread = this.#thread(await this.contextOf(threadId));
     this.#writer.forget(thread);
     await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+  }
+
+  /** One read is enough if nobody has appended since this saver's newest checkpoint. */
+  async #readOwnNewest(namespace: Namespace): Promise<LedgerEntry | undefined> {
+    const { contextId } = namespace;
+    const expected = this.#own.newestCheckpoint(contextId, checkpointKey(namespace));
+    if (expected === undefined) return undefined;
+    const [last] = await this.#ledger.last(contextId, { limit: 1 });
+    if (last?.sequence === expected.sequence && idOfEntry(last) === expected.id) return last;
+    this.#own.forget(contextId);
+    return undefined;
   }
 
   #thread(contextId: string): Thread {

@@ -5,17 +5,12 @@
  * @module
  */
 
-import type { LedgerClient, NewValue, Receipt } from "../../client/index.ts";
-import { Recent } from "./recent.ts";
-
-/** Sequences, inclusive, among which no other writer has an entry. */
-export interface OwnRange {
-  readonly from: bigint;
-  readonly to: bigint;
-}
+import type { LedgerClient, NewValue } from "../../client/index.ts";
+import type { OwnEntries, OwnRange, Subject } from "./own-entries.ts";
 
 interface Waiting {
   readonly entries: readonly NewValue[];
+  readonly subject: Subject;
   readonly settle: (sent: Promise<OwnRange>) => void;
 }
 
@@ -29,18 +24,19 @@ export class Outbox {
   readonly #ledger: LedgerClient;
   /** Of the contexts that have entries waiting or under way. */
   readonly #boxes = new Map<string, Box>();
-  readonly #ranges = new Recent<OwnRange>(10_000);
+  readonly #own: OwnEntries;
 
-  constructor(ledger: LedgerClient) {
+  constructor(ledger: LedgerClient, own: OwnEntries) {
+    this.#own = own;
     this.#ledger = ledger;
   }
 
-  /** Stores entries; the range ends with their call. `soon` waits for the calls under way, and a millisecond more, for entries sent `now`. */
-  async send(contextId: string, entries: readonly NewValue[], when: "now" | "soon"): Promise<OwnRange> {
+  /** Stores entries; the range ends with their call. Writes wait for the calls under way, and a millisecond more, for a checkpoint. */
+  async send(contextId: string, entries: readonly NewValue[], subject: Subject): Promise<OwnRange> {
     const box = this.#boxes.get(contextId) ?? { waiting: [], calls: 0 };
     this.#boxes.set(contextId, box);
-    const stored = new Promise<OwnRange>((settle) => box.waiting.push({ entries, settle }));
-    if (when === "now") this.#call(contextId, box);
+    const stored = new Promise<OwnRange>((settle) => box.waiting.push({ entries, subject, settle }));
+    if (subject.checkpointKey !== undefined) this.#call(contextId, box);
     else if (box.waiting.length === 1) this.#whenIdle(contextId, box);
     return await stored;
   }
@@ -49,23 +45,16 @@ export class Outbox {
     clearTimeout(box.timer);
     const taken = box.waiting.splice(0);
     const entries = taken.flatMap((each) => each.entries);
+    const subjects = taken.map((each) => each.subject);
     box.calls += 1;
     const sent = this.#ledger
       .putBatch(contextId, entries)
-      .then((receipts) => this.#extend(contextId, receipts))
+      .then((receipts) => this.#own.add(contextId, subjects, receipts))
       .finally(() => {
         box.calls -= 1;
         this.#whenIdle(contextId, box);
       });
     for (const { settle } of taken) settle(sent);
-  }
-
-  #extend(contextId: string, receipts: readonly Receipt[]): OwnRange {
-    let range = this.#ranges.get(contextId) ?? { from: 1n, to: 0n };
-    for (const { sequence } of receipts)
-      range = { from: sequence === range.to + 1n ? range.from : sequence, to: sequence };
-    this.#ranges.set(contextId, range);
-    return range;
   }
 
   #whenIdle(contextId: string, box: Box): void {

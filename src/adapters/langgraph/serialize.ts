@@ -10,15 +10,22 @@ import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
 export type Serialized = readonly [type: string, bytes: Uint8Array];
 
 /** The value of a channel at one moment. Later changes in place reach only `value`. */
-export interface ChannelSnapshot {
+export type ChannelSnapshot = InlineSnapshot | SerializedSnapshot;
+
+/** Of a value that is small enough for the entry of its checkpoint. */
+interface InlineSnapshot {
+  readonly channel: string;
+  readonly copy: unknown;
+}
+
+export interface SerializedSnapshot {
   readonly channel: string;
   readonly value: unknown;
   readonly serialized: Serialized;
-  /** Defined if the value is small enough for the entry of its checkpoint. */
-  readonly inline: { readonly copy: unknown } | undefined;
 }
 
 const inlineBytesMax = 256;
+const unescapedAscii = /^[ !#-[\]-~]*$/;
 const placeholder = "[unable to serialize, circular reference is too complex to analyze]";
 const placeholderBytes = new TextEncoder().encode(JSON.stringify(placeholder));
 
@@ -59,23 +66,31 @@ export function snapshotChannels(
   values: Readonly<Record<string, unknown>>,
 ): Promise<ChannelSnapshot[]> {
   return Promise.all(
-    Object.entries(values).map(async ([channel, value]) => {
-      const serialized = await serializeChannel(serde, channel, value);
-      return { channel, value, serialized, inline: await inlineCopyOf(serde, serialized) };
-    }),
+    Object.entries(values).map(async ([channel, value]) =>
+      isSmallPrimitive(value) ? { channel, copy: value } : await snapshotOf(serde, channel, value),
+    ),
   );
 }
 
-async function inlineCopyOf(
+/** Such a value cannot change in place, and is serialized with its checkpoint. */
+function isSmallPrimitive(value: unknown): boolean {
+  if (typeof value === "string") return value.length <= inlineBytesMax - 2 && unescapedAscii.test(value);
+  return value === null || typeof value === "boolean" || Number.isFinite(value);
+}
+
+async function snapshotOf(
   serde: SerializerProtocol,
-  [type, bytes]: Serialized,
-): Promise<ChannelSnapshot["inline"]> {
-  if (type !== "json" || bytes.length > inlineBytesMax) return undefined;
+  channel: string,
+  value: unknown,
+): Promise<ChannelSnapshot> {
+  const serialized = await serializeChannel(serde, channel, value);
+  const [type, bytes] = serialized;
+  if (type !== "json" || bytes.length > inlineBytesMax) return { channel, value, serialized };
   try {
-    return { copy: await serde.loadsTyped(type, bytes) };
+    return { channel, copy: await serde.loadsTyped(type, bytes) };
   } catch {
     // This process cannot load the value. Like a large one, it gets an entry of its own.
-    return undefined;
+    return { channel, value, serialized };
   }
 }
 

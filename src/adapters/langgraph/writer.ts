@@ -124,7 +124,7 @@ export class CheckpointWriter {
     const own = await this.#outbox.send(
       namespace.contextId,
       [...entries, await idEntry(namespace, id), entry],
-      "now",
+      { checkpointId: id, checkpointKey: checkpointKey(namespace) },
     );
     if (id > newest) this.#newestIds.set(placeOf(namespace), id);
     this.remember(namespace, own.to, stored);
@@ -141,11 +141,11 @@ export class CheckpointWriter {
     const small: [string, unknown][] = [];
     const large: [string, readonly string[]][] = [];
     for (const snapshot of added.channels) {
-      const { channel, inline } = snapshot;
+      const { channel } = snapshot;
       const isNew = Object.hasOwn(newVersions, channel);
       if (!isNew && hasOnlyNewValues(added)) continue;
-      if (inline !== undefined) {
-        small.push([channel, inline.copy]);
+      if ("copy" in snapshot) {
+        small.push([channel, snapshot.copy]);
         continue;
       }
       const earlier = parent?.valueKeys.get(channel) ?? [];

@@ -75,6 +75,53 @@ test("a turn reads a bounded number of entries after 10, 1,000 and 10,000 turns"
   }
 }, 300_000);
 
+test("a turn on a thread that one saver has written is one read and three appends", async () => {
+  const calls: string[] = [];
+  const client = createLedgerClient({
+    url: server.url,
+    interceptors: [(next) => (request) => (calls.push(request.method.name), next(request))],
+  });
+  const graph = countingGraph(newSaver({ client }));
+  await graph.invoke({}, onThread("alone"));
+  calls.length = 0;
+  expect(await graph.invoke({}, onThread("alone"))).toMatchObject({ turns: 2 });
+  expect(calls).toEqual(["Get", "AppendBatch", "AppendBatch", "AppendBatch"]);
+});
+
+test("savers read what a new one reads, after any checkpoints and writes of theirs", async () => {
+  const step = fc.record({
+    writer: fc.constantFrom(0, 0, 0, 1),
+    isWrite: fc.boolean(),
+    id: fc.constantFrom("1", "2", "3", "4"),
+    checkpoint_ns: fc.constantFrom("", "", "sub"),
+  });
+  const put = { writer: 0, isWrite: false, id: "2", checkpoint_ns: "" };
+  const write = { ...put, isWrite: true };
+  const other = { writer: 1 };
+  const examples = [
+    [write, put],
+    [put, write],
+    [{ ...write, ...other }, put],
+    [put, { ...write, ...other }],
+    [put, { ...put, id: "1" }],
+  ];
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 6 }), async (steps) => {
+      const thread_id = crypto.randomUUID();
+      const [first, second] = [newSaver(), newSaver()];
+      for (const { writer, isWrite, id, checkpoint_ns } of steps) {
+        const saver = writer === 0 ? first : second;
+        const configurable = { thread_id, checkpoint_ns };
+        if (isWrite)
+          await saver.putWrites({ configurable: { ...configurable, checkpoint_id: id } }, [["a", 1]], "task");
+        else await saver.put({ configurable }, { ...emptyCheckpoint(), id }, loop, {});
+        expect(await first.getTuple(inRoot(thread_id))).toEqual(await newSaver().getTuple(inRoot(thread_id)));
+      }
+    }),
+    { numRuns: 25, examples: examples.map((steps): [(typeof put)[]] => [steps]) as never },
+  );
+});
+
 test("two writers on one thread lose nothing, and neither sees values of the other's branch", async () => {
   const thread = onThread("two");
   await chatGraph(newSaver()).invoke(say(long("first")), thread);

@@ -86,8 +86,8 @@ test("with a serializer whose output is random, an unchanged channel is not stor
     loadsTyped: async (_, bytes) => ((await plain.loadsTyped("json", bytes)) as unknown[])[1],
   };
   const saver = newSaver({ serde });
-  const first = await saver.put(onThread("salted"), checkpointWith({ said: "one" }), loop, { said: 1 });
-  await saver.put(first, checkpointWith({ said: "one" }), loop, {});
+  const first = await saver.put(onThread("salted"), checkpointWith({ said: ["one"] }), loop, { said: 1 });
+  await saver.put(first, checkpointWith({ said: ["one"] }), loop, {});
   expect((await entriesOf("salted")).filter(({ key }) => key.startsWith("value:"))).toHaveLength(1);
 });
 
