@@ -125,7 +125,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 };
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
-  [/^\/v1\/follow$/, onEach("read")],
+  [/^\/v1\/watch$/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // As the methods of ConsumerService.

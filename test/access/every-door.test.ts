@@ -53,7 +53,11 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "ALL /tlog/node/cosigned": { "GET /tlog/node/cosigned": "caller" },
   "ALL /mcp": { "POST /mcp": "caller" },
   "ALL /v1/session": { "POST /v1/session": "caller", "DELETE /v1/session": "caller" },
-  "ALL /v1/*": { "GET /v1/openapi.json": "caller", "GET /v1/contexts/c/watch": "read:c" },
+  "ALL /v1/*": {
+    "GET /v1/openapi.json": "caller",
+    "GET /v1/contexts/c/watch": "read:c",
+    "GET /v1/watch": "read:*",
+  },
   "GET /tlog/*": {
     "GET /tlog/contexts/c/checkpoint": "read:c",
     "GET /tlog/contexts/c/vkey": "read:c",

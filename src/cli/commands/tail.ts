@@ -1,11 +1,10 @@
 import { Command, Option } from "commander";
-import type { LedgerEntry } from "../../client/entry.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { WatchAllItem } from "../../client/watch-all.ts";
 import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { CliIo } from "../cli-io.ts";
+import type { ContextEntry } from "../last-of-contexts.ts";
 import { latestSequence, noContextsText, notify, sayWhyEmpty, tellOfWatch, tellReset } from "../notices.ts";
 import { count } from "../options.ts";
 import { exactOption, type ExactOptions } from "../patterns.ts";
@@ -155,9 +154,9 @@ async function tailContexts(session: Session, prefix: string, options: TailOptio
   // It begins before the last entries are read, so that nothing is missed in between.
   const items = options.follow ? client.watchAll({ prefix, key, after: "now", signal }) : undefined;
   const early = items === undefined ? [] : await untilCaughtUp(items);
-  const contexts = await Array.fromAsync(client.list({ prefix, signal }));
-  if (contexts.length === 0) await notify(session, "empty", noContextsText(prefix));
-  const last = limit === 0 ? [] : await findLastOfContexts(client, contexts, { key, limit, signal });
+  const { findLastOfContexts } = await import("../last-of-contexts.ts");
+  const { last, hasContexts } = await findLastOfContexts(client, { prefix, key, limit, signal });
+  if (!hasContexts) await notify(session, "empty", noContextsText(prefix));
   for (const { contextId, entry } of last) await printer.print(entry, contextId);
   await printer.flush();
   if (items !== undefined) await followContexts(session, { early, items }, printer, last);
@@ -190,35 +189,4 @@ async function followContexts(
   };
   for (const item of early) await print(item);
   for await (const item of items) await print(item);
-}
-
-interface ContextEntry {
-  readonly contextId: string;
-  readonly entry: LedgerEntry;
-}
-
-/** Returns the last entries by time of several contexts together, the newest last. Reads only contexts that may have one of them. */
-async function findLastOfContexts(
-  client: LedgerClient,
-  contexts: readonly ContextInfo[],
-  { key, limit, signal }: { readonly key: string; readonly limit: number; readonly signal: AbortSignal },
-): Promise<ContextEntry[]> {
-  let newest: ContextEntry[] = [];
-  const isTooOld = (appendedAtNs: bigint): boolean => {
-    const oldest = newest[limit - 1];
-    return oldest !== undefined && appendedAtNs <= oldest.entry.appendedAtNs;
-  };
-  const latestFirst = contexts.toSorted((a, b) => Number(b.lastAppendedAtNs - a.lastAppendedAtNs));
-  for (const { contextId, lastAppendedAtNs } of latestFirst) {
-    if (isTooOld(lastAppendedAtNs)) break;
-    const found: ContextEntry[] = [];
-    for await (const entry of client.get(contextId, { key, limit, signal, newestFirst: true })) {
-      if (isTooOld(entry.appendedAtNs)) break;
-      found.push({ contextId, entry });
-    }
-    newest = [...newest, ...found]
-      .sort((a, b) => Number(b.entry.appendedAtNs - a.entry.appendedAtNs))
-      .slice(0, limit);
-  }
-  return newest.toReversed();
 }

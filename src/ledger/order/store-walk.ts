@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
+import { historyInDoubt } from "../other-writers.ts";
 import { fromStoreError } from "../store-failure.ts";
 import type {
   EntryRange,
@@ -85,6 +86,7 @@ export class StoreWalk implements OrderWalk {
       key,
       wantedFrom,
     });
+    if (page.end < this.#mark.position) throw historyInDoubt();
     const events: FollowEvent[] = [];
     for (const item of page.items) {
       if (item.kind === "unseen" && item.state === "coming") break;

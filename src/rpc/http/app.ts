@@ -16,6 +16,7 @@ import { rawPath, inWords, methodWrong, refuseGrpc, refusePath } from "./refusal
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
 import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
+import { followOverSse } from "./sse-contexts.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
 import type { MethodHandler } from "../router.ts";
 import type { Shutdown } from "../shutdown.ts";
@@ -49,8 +50,8 @@ export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   readonly version?: string;
 }
 
-/** Ids may have slashes, encoded or as they are. */
-export const watchPath = /^\/v1\/contexts\/(.+)\/watch$/;
+/** Of one context, or of many. Ids may have slashes, encoded or as they are. */
+export const watchPath = /^\/v1\/(?:contexts\/(.+)\/)?watch$/;
 const readyzParameters: readonly Parameter[] = [{ name: "verbose" }];
 const tlogParameters: readonly Parameter[] = [
   {
@@ -106,13 +107,14 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
   app.all("/v1/*", (context) => {
     const request = context.req.raw;
     const path = rawPath(request.url);
-    const id = watchPath.exec(path)?.[1];
-    if (id === undefined) return parts.rest(request, path, context.env.pass) ?? context.notFound();
+    const [watched, id] = watchPath.exec(path) ?? [];
+    if (watched === undefined) return parts.rest(request, path, context.env.pass) ?? context.notFound();
     if (request.method !== "GET" && request.method !== "HEAD") return context.notFound();
     // Nobody reads the body of an answer to HEAD, so nothing would end its watch.
     if (request.method === "HEAD") return new Response(null, { headers: eventStreamHeaders });
     parts.keepOpen(request);
-    return watchOverSse({ ...parts, slips, pass: context.env.pass }, request, id);
+    const sse = { ...parts, slips, pass: context.env.pass };
+    return id === undefined ? followOverSse(sse, request) : watchOverSse(sse, request, id);
   });
   const bodies = new BodyReader(parts.budget);
   for (const path of witnessPaths)

@@ -29,11 +29,16 @@ export class EventStream {
     this.#ended = tellEndOf(this.body);
   }
 
+  /** True if the client has enough for now. */
+  get isFull(): boolean {
+    return (this.#controller?.desiredSize ?? 0) <= 0;
+  }
+
   /** Sends bytes; returns false if the client has enough for now, or has gone. */
   write(bytes: Uint8Array): boolean {
     if (this.#closed || this.#controller === undefined) return false;
     this.#controller.enqueue(bytes);
-    return (this.#controller.desiredSize ?? 0) > 0;
+    return !this.isFull;
   }
 
   /** Ends the body after what was written. */

@@ -12,7 +12,7 @@ import { errorTrailers } from "../grpc/grpc-answer.ts";
 import { endFrame } from "./fast-fetch.ts";
 
 const text = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
-const pagePath = /^\/(?:healthz|readyz|metrics|console\/.*|v1\/contexts\/.+\/watch|tlog\/.*)$/;
+const pagePath = /^\/(?:healthz|readyz|metrics|console\/.*|v1\/(?:contexts\/.+\/)?watch|tlog\/.*)$/;
 export const rpcPath = /^\/[\w.]+\/\w+$/;
 
 /** Answers with an HTTP status and the words of an error: in headers for gRPC and gRPC-Web, as JSON for Connect, else as text. */

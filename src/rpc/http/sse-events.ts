@@ -64,7 +64,7 @@ function unnumberedEvent(name: string, data: JsonValue): string {
   return eventText(name, JSON.stringify(data));
 }
 
-function eventText(name: string, json: string): string {
+export function eventText(name: string, json: string): string {
   return `event: ${name}\ndata: ${json}\n\n`;
 }
 

@@ -31,7 +31,7 @@ export const eventStreamHeaders = {
   "x-accel-buffering": "no",
 };
 /** How long a client waits before it connects again. */
-const retryField = "retry: 1000\n\n";
+export const retryField = "retry: 1000\n\n";
 
 export interface SseParts {
   readonly pass: Pass;
@@ -106,12 +106,12 @@ export async function watchOverSse(parts: SseParts, request: Request, escapedId:
   return new Response(stream.body, { headers });
 }
 
-function isForEventSource({ headers }: Request): boolean {
+export function isForEventSource({ headers }: Request): boolean {
   return headers.get("accept")?.includes("text/event-stream") ?? false;
 }
 
 /** Tells whether the same request may be answered later. */
-function mayPass(error: ConnectError): boolean {
+export function mayPass(error: ConnectError): boolean {
   return error.code === Code.Unavailable || error.findDetails(RetryInfoSchema).length > 0;
 }
 
@@ -119,7 +119,7 @@ function mayPass(error: ConnectError): boolean {
  * Returns a stream that has ended and tells why in a comment. An EventSource connects again after it, with the cursor that it
  * has; after an answer with another status it never does.
  */
-function emptyStream(why: string): Response {
+export function emptyStream(why: string): Response {
   const comment = `: ${why.replace(/[\r\n]+/g, " ")}\n\n`;
   return new Response(retryField + comment, { headers: eventStreamHeaders });
 }
@@ -189,7 +189,7 @@ function cursorOf(lastEventId: string, value: (name: string) => string): Cursor 
 }
 
 /** Returns what a parameter that is `true` or `false` says; without a value it is not set. Throws INVALID_ARGUMENT. */
-function isSet(field: string, value: string): boolean {
+export function isSet(field: string, value: string): boolean {
   if (value === "true") return true;
   if (value === "false" || value === "") return false;
   throw refused("FLAG_INVALID", `${field} is neither true nor false`, {

@@ -284,7 +284,7 @@ async function refusePath(path: string): Promise<Response> {
   const paths = [...new Set(routes.map(({ template }) => template))].join(", ");
   return problem(
     refused("PATH_UNKNOWN", `nothing is at ${quote(path)}`, {
-      remedy: `there are ${paths}, /v1/contexts/{context}/watch and /v1/openapi.json`,
+      remedy: `there are ${paths}, /v1/contexts/{context}/watch, /v1/watch and /v1/openapi.json`,
     }),
   );
 }
