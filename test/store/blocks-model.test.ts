@@ -54,6 +54,7 @@ class Trial {
       () => [1, 2, 3].map(() => this.#append([log])),
       () => this.#stageAndRestart(log),
       () => this.#writer.discardOrphans(),
+      () => this.#writer.heap.step(),
       () => this.#truncate(log),
       () => this.#erase(this.#pick([...this.#logs.keys()])),
       () => this.#repair(log),
@@ -76,7 +77,8 @@ class Trial {
     const rows = blocks.flatMap((block) =>
       rowsOf(toBlock(block.log, block)).map((row) => ({ ...row, stretch: block.last >> 6 })),
     );
-    expect(rows.length + column("SELECT 1 FROM entry").length).toBe([...this.#logs.values()].flat().length);
+    const elsewhere = column("SELECT (SELECT count(*) FROM entry) + total(count) FROM heap");
+    expect(rows.length + Number(elsewhere[0])).toBe([...this.#logs.values()].flat().length);
     expect(column("SELECT log || ' ' || stretch || ' ' || key FROM block_key").map(String).sort()).toEqual(
       [...new Set(rows.map(({ log, stretch, key }) => `${log} ${stretch} ${key}`))].sort(),
     );

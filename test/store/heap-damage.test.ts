@@ -1,0 +1,136 @@
+/** Damage to digests, pointers and compressed blocks loses no entry that `heap` still has, and does not spread. */
+
+import { expect, test } from "bun:test";
+import { closeSync, openSync, writeSync } from "node:fs";
+import { damagedPointerOf } from "../../src/store/heap/pointers.ts";
+import { HeapModel, summaryOf } from "./heap-model.ts";
+import { wholeLog } from "./sample-rows.ts";
+
+/** Two contexts with 150 merged entries each, and three commits in the tail. */
+function damagedBy(sql: string): HeapModel {
+  const model = new HeapModel(Infinity);
+  for (let commit = 0; commit < 8; commit += 1) {
+    if (commit === 5) model.mergeAll();
+    model.append(["a", "b"], 30, 3, 200);
+  }
+  model.db.run(sql);
+  model.restart();
+  return model;
+}
+
+function expectWhole(model: HeapModel): void {
+  for (const context of model.contexts.values()) model.expectContext(context);
+  model.expectLists();
+}
+
+function failureOf(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch (error) {
+    return error;
+  }
+}
+
+const zeroedMiddle = (column: string): string =>
+  `${column} = CAST(substr(${column}, 1, 20) || zeroblob(9) || substr(${column}, 30) AS BLOB)`;
+
+test.each([
+  `UPDATE digest SET ${zeroedMiddle("records")} WHERE position = (SELECT min(position) FROM digest)`,
+  `UPDATE digest SET ${zeroedMiddle("records")} WHERE position = (SELECT max(position) FROM digest)`,
+  "UPDATE digest SET records = x''",
+  "DELETE FROM digest WHERE position = (SELECT min(position) FROM digest)",
+  "DELETE FROM digest",
+  "UPDATE totals SET merged = 1000",
+  `UPDATE head SET ${zeroedMiddle("frontier")}`,
+])("nothing is lost by %s", (sql) => {
+  using model = damagedBy(sql);
+  expectWhole(model);
+  model.append(["a", "b"], 30);
+  model.restart();
+  expectWhole(model);
+  model.mergeAll();
+  expectWhole(model);
+  model.expectSound();
+  expect(model.reader.fact("subtreeRoots", model.context("a").log, 1, 0, 9)).toHaveLength(32);
+});
+
+test.each([
+  `UPDATE stretch SET ${zeroedMiddle("pointers")} WHERE log = 1 AND number = 1`,
+  `UPDATE head SET ${zeroedMiddle("pointers")} WHERE log = 1`,
+])("pointers are made again from the heap after %s", (sql) => {
+  using model = damagedBy(sql);
+  expect(model.faults().join()).toContain("checksum");
+  model.expectContext(model.context("b"));
+  const pointer = damagedPointerOf(failureOf(() => model.reader.read({ ...wholeLog, log: 1 })));
+  if (pointer === undefined) throw new Error("the read has not named the damaged pointer");
+  model.writer.heap.planRepair(pointer);
+  model.mergeAll();
+  expectWhole(model);
+  model.expectSound();
+});
+
+test("a merge that meets damaged pointers has them repaired, and merges their log afterwards", () => {
+  using model = damagedBy(`UPDATE head SET ${zeroedMiddle("pointers")} WHERE log = 1`);
+  model.mergeAll();
+  expect(model.number("SELECT min(latest) FROM head")).toBe(240);
+  expectWhole(model);
+});
+
+test.each([
+  ["DELETE FROM finder WHERE log = 1", "finder lacks"],
+  ["DELETE FROM stretch WHERE log = 1 AND number = 0", "do not fit their block"],
+  ["UPDATE heap SET frame = x'00' WHERE position = 1", "is malformed"],
+  ["UPDATE context SET log = 9 WHERE log = 1", "make only 1 contexts"],
+])("verification notices %s", (sql, fault) => {
+  using model = damagedBy(sql);
+  expect(model.faults().join()).toContain(fault);
+});
+
+test.each(["wires = substr(wires, 1, 40)", "plain_bytes = plain_bytes + 1", "frame = x'00'"])(
+  "a block with %s keeps its hashes, fails retries, and is repaired entry by entry",
+  (change) => {
+    using model = damagedBy(`UPDATE heap SET ${change} WHERE position = 1`);
+    const { log, rows } = model.context("a");
+    const count = model.number("SELECT count FROM heap WHERE position = 1 AND plain_bytes IS NOT NULL");
+    expect(count).toBeGreaterThan(1);
+    expect(summaryOf(model.reader.read({ ...wholeLog, log, after: count }))).toBe(
+      summaryOf(rows.slice(count)),
+    );
+    for (const row of rows.slice(0, count).reverse()) {
+      expect(model.reader.contentHashes(log, 1, count)).toHaveLength(32 * count);
+      expect(() => model.erase(model.context("a"), [row])).toThrow("damaged");
+      if (row.findableId !== undefined)
+        expect(() => model.reader.findByIds(log, [row.id])).toThrow("damaged");
+      model.commit({ also: [{ kind: "repair", row }] });
+    }
+    expectWhole(model);
+  },
+);
+
+test("a damaged page that the merge of one log needs keeps neither the others nor its own new entries", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["a"], 3000);
+  model.append(["b"], 3000);
+  model.mergeAll();
+  model.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
+  const firstLeaf = model.number(
+    "SELECT pageno FROM dbstat WHERE name = 'finder' AND pagetype = 'leaf' LIMIT 1",
+  );
+  const file = openSync(model.path, "r+");
+  writeSync(file, new Uint8Array(4096).fill(0x5a), 0, 4096, 4096 * (firstLeaf - 1));
+  closeSync(file);
+  model.restart();
+  model.append(["a", "b"], 200);
+  const { log, rows } = model.context("a");
+  for (let pass = 1; pass <= 3; pass += 1) {
+    model.mergeAll();
+    expect(model.number("SELECT latest FROM head WHERE log = 1")).toBe(3000);
+    expect(model.number("SELECT latest FROM head WHERE log = 2")).toBe(3199 + pass);
+    expect(model.writer.heap.view.tail.entries).toBe(200);
+    expect(() => model.append(["a"], 1)).toThrow("damaged");
+    if (pass === 2) model.restart();
+    model.append(["b"], 1);
+    expect(summaryOf(model.reader.read({ ...wholeLog, log, after: 2900 }))).toBe(summaryOf(rows.slice(2900)));
+    model.expectContext(model.context("b"), 50);
+  }
+});
