@@ -109,16 +109,31 @@ describePostgres("copy", (database) => {
   test("what clients wrote to the access context of a released file grants nothing in its copies", async () => {
     const at = (name: string): string => `${folder.path}/${name}`;
     {
-      const store = await openSqliteStore({ directory: at("planted"), workerUrl });
-      const world = ledgerWorld({ store: new FaultyStore(store) });
+      const world = ledgerWorld();
       await append(world.ledger, accessContextId);
-      await store.close();
       mkdirSync(at("released"));
       using db = new Database(at("released/ledger.db"));
       migrate(db, "released", migrations.slice(0, 5));
-      db.run("ATTACH ? AS planted", [at("planted/ledger.db")]);
-      db.run("INSERT INTO context SELECT * FROM planted.context");
-      db.run("INSERT INTO entry SELECT log, last, NULL, key, hashes, wires FROM planted.block");
+      for (const { rows, heads } of world.store.commits) {
+        for (const { log, sequence, key, contentHash, wire } of rows)
+          db.run("INSERT INTO entry VALUES (?, ?, NULL, CAST(? AS BLOB), ?, ?)", [
+            log,
+            sequence,
+            key,
+            contentHash,
+            wire,
+          ]);
+        for (const { contextId, to } of heads)
+          db.run("INSERT INTO context VALUES (CAST(? AS BLOB), ?, ?, ?, ?, ?, ?, 0)", [
+            contextId,
+            to.log,
+            to.latest,
+            to.lamport,
+            to.appendedAtNs,
+            to.bytes,
+            to.createdAtNs,
+          ]);
+      }
     }
     let from = "released";
     for (const to of ["upgraded", await database().newDatabase(), "last"]) {
