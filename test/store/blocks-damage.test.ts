@@ -7,7 +7,7 @@ import { dataPaths } from "../../src/store/data-directory.ts";
 import { openOfflineStore } from "../../src/store/offline-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { openWriter } from "./open-writer.ts";
-import { sampleHead, sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
+import { sampleLoad, sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const log = 77;
@@ -20,7 +20,7 @@ const rows = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((n): NewRow => ({
 function damagedBy(sql: string) {
   const directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");
-  open.commit({ rows, heads: [{ contextId: "c", from: undefined, to: sampleHead(log, rows.length) }] });
+  for (const commit of sampleLoad("c", rows)) open.commit(commit);
   open.db.run(sql);
   open.wal.checkpoint();
   return directory;

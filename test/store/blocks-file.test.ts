@@ -10,6 +10,7 @@ import type { NewRow } from "../../src/ledger/store-port.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
 import { blockFaults } from "../../src/store/entries/block-faults.ts";
 import { idHash } from "../../src/store/entries/frame.ts";
+import { heapFaults } from "../../src/store/heap/heap-faults.ts";
 import { openLoneReader } from "../../src/store/lone-reader.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
@@ -19,7 +20,15 @@ import { erase } from "../erasure/erasing.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { type OpenWriter, openWriter } from "./open-writer.ts";
-import { sampleHead, sampleRow, sampleRows, sampleTombstone, wholeLog, workerUrl } from "./sample-rows.ts";
+import {
+  sampleHead,
+  sampleLoad,
+  sampleRow,
+  sampleRows,
+  sampleTombstone,
+  wholeLog,
+  workerUrl,
+} from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Written by the server of commit 093cc6e: context "c" with `entry(1)` to `entry(40)`. */
@@ -33,7 +42,7 @@ const numbers = (first: number, last: number) =>
   Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
 /** Opens the released file, repeats its appends and makes 80 more. Returns its path. */
-async function upgraded(directory: string, work?: (ledger: Ledger) => Promise<void>): Promise<string> {
+async function upgraded(directory: string, work?: (ledger: Ledger) => Promise<unknown>): Promise<string> {
   writeFileSync(dataPaths(directory).ledger, released);
   const store = await openSqliteStore({ directory, workerUrl });
   const { ledger } = ledgerWorld({ store: new FaultyStore(store) });
@@ -51,8 +60,9 @@ async function damageIn(directory: string): Promise<number[]> {
   return [...new Set(steps.flatMap((step) => (step.kind === "damage" ? [step.sequence] : [])))];
 }
 
-function publish(open: OpenWriter, rows: readonly NewRow[]): SqliteReader & Disposable {
-  open.commit({ rows, heads: [{ contextId: "c", from: undefined, to: sampleHead(1, rows.length) }] });
+function publish(open: OpenWriter, rows: readonly NewRow[], table = "block"): SqliteReader & Disposable {
+  const heads = [{ contextId: "c", from: undefined, to: sampleHead(1, rows.length) }];
+  for (const commit of table === "block" ? sampleLoad("c", rows) : [{ rows, heads }]) open.commit(commit);
   const reader = new SqliteReader(open.paths.ledger);
   return Object.assign(reader, { [Symbol.dispose]: () => reader.close() });
 }
@@ -86,7 +96,8 @@ test("a file of step 6 is read where it cannot be migrated", () => {
 
 test("verification names a flipped bit for its entry, and a broken frame for its block", async () => {
   using directory = temporaryDirectory();
-  const path = await upgraded(directory.path);
+  // The erasure moves one block to the table `block`, where it is not compressed.
+  const path = await upgraded(directory.path, (ledger) => erase(ledger, "c", 60, 60));
   const db = new Database(path);
   const [row] = queryOnce(db, "SELECT last, count, frame, hashes FROM block ORDER BY count DESC");
   db.close();
@@ -134,7 +145,7 @@ test("a damaged id fails a retry, and is unlisted by an erasure", () => {
   expect(open.number("SELECT count(*) FROM block_id")).toBe(0);
 });
 
-test("ids with the same hash are told apart", () => {
+test.each(["heap", "block"])("ids with the same hash are told apart in %s", (table) => {
   using directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");
   const seed = open.number("SELECT id_seed FROM totals");
@@ -150,47 +161,57 @@ test("ids with the same hash are told apart", () => {
   using reader = publish(
     open,
     pair.map((id, index) => sampleRow(1, index + 1, { id })),
+    table,
   );
   expect([...reader.findByIds(1, pair).values()].map(({ sequence }) => sequence)).toEqual([1, 2]);
   expect(reader.repeatedId(1, "")).toEqual({ kind: "none" });
 });
 
-test.each([1, 2 ** 32 - 200, 2 ** 50])("entries that come one by one after %d are merged", (base) => {
-  using directory = temporaryDirectory();
-  using open = openWriter(directory.path, "OFF");
-  using reader = publish(open, sampleRows(1, 1, 1));
-  const log = base + 1;
-  open.db.run("UPDATE context SET log = ?, latest = ?", [log, base]);
-  const rows = numbers(base + 1, base + 400).map((n) => sampleRow(log, n, { id: `i${n}`, wireBytes: 318 }));
-  for (const row of rows) {
-    const heads = [
-      { contextId: "c", from: sampleHead(log, row.sequence - 1), to: sampleHead(log, row.sequence) },
-    ];
-    // This commit is rolled back after its merge.
-    if (row === rows[127])
-      expect(() => open.commit({ rows: [row], heads, also: [{ kind: "repair" }] })).toThrow();
-    open.commit({ rows: [row], heads });
-  }
-  expect(open.number("SELECT count(*) FROM block")).toBeLessThan(170);
-  const stored = rows.map(({ sequence, contentHash, wire }) => ({ sequence, contentHash, wire }));
-  for (const key of [undefined, "facts"])
-    expect(reader.read({ ...wholeLog, log, after: base, through: base + 400, key })).toEqual(stored);
-  expect([
-    ...reader
-      .findByIds(
-        log,
-        rows.map(({ sequence }) => `i${sequence}`),
-      )
-      .values(),
-  ]).toEqual(stored);
-  expect(reader.contentHashes(log, base + 1, 400)).toHaveLength(400 * 32);
-  expect(blockFaults(open.db, 1)).toEqual([]);
-});
+test.each([1, 2 ** 32 - 200, 2 ** 50])(
+  "entries that come one by one after %d are found before and after the merge",
+  (base) => {
+    using directory = temporaryDirectory();
+    using open = openWriter(directory.path, "OFF");
+    using reader = publish(open, sampleRows(1, 1, 1));
+    const log = base + 1;
+    open.db.run("UPDATE context SET log = ?", [log]);
+    open.db.run("UPDATE head SET log = ?, latest = ?", [log, base]);
+    const rows = numbers(base + 1, base + 400).map((n) => sampleRow(log, n, { id: `i${n}`, wireBytes: 318 }));
+    for (const row of rows) {
+      const heads = [
+        { contextId: "c", from: sampleHead(log, row.sequence - 1), to: sampleHead(log, row.sequence) },
+      ];
+      // This commit is rolled back after its digest.
+      if (row === rows[127])
+        expect(() => open.commit({ rows: [row], heads, also: [{ kind: "repair" }] })).toThrow();
+      open.commit({ rows: [row], heads });
+    }
+    const stored = rows.map(({ sequence, contentHash, wire }) => ({ sequence, contentHash, wire }));
+    for (const isMerged of [false, true]) {
+      if (isMerged) while (open.writer.heap.step());
+      expect(open.number("SELECT count(*) FROM digest")).toBe(isMerged ? 0 : 400);
+      for (const key of [undefined, "facts"])
+        expect(reader.read({ ...wholeLog, log, after: base, through: base + 400, key })).toEqual(stored);
+      expect([
+        ...reader
+          .findByIds(
+            log,
+            rows.map(({ sequence }) => `i${sequence}`),
+          )
+          .values(),
+      ]).toEqual(stored);
+      expect(reader.contentHashes(log, base + 1, 400)).toHaveLength(400 * 32);
+      expect([...blockFaults(open.db, 1), ...heapFaults(open.db, open.writer.heap.view, 1)]).toEqual([]);
+    }
+  },
+);
 
-test.each([100, 318, 1500, 2200, 5000])("entries of %d bytes fill the pages of the file", (wireBytes) => {
+test.each(
+  [100, 318, 1500, 2200, 5000].flatMap((bytes) => [[bytes, "heap"] as const, [bytes, "block"] as const]),
+)("entries of %d bytes fill the pages of %s", (wireBytes, table) => {
   using directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");
-  const before = open.number("PRAGMA page_count");
-  using _ = publish(open, sampleRows(1, 1, 1000, { wireBytes }));
-  expect(4096 * (open.number("PRAGMA page_count") - before)).toBeLessThan(1.12 * 1000 * (32 + wireBytes));
+  using _ = publish(open, sampleRows(1, 1, 1000, { wireBytes }), table);
+  const pages = open.number(`SELECT count(*) - 1 FROM dbstat WHERE name = '${table}'`);
+  expect(4096 * pages).toBeLessThan(1.12 * 1000 * (32 + wireBytes));
 });

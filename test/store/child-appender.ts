@@ -9,7 +9,7 @@ import type { NewSubtree } from "../../src/ledger/store-port.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { type ClusterCommit, clusterCommit, kept, type Truncation } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica, sampleTruncation } from "../cluster/store/sample-replicas.ts";
-import { sampleHead, sampleRows, workerUrl } from "./sample-rows.ts";
+import { sampleHead, sampleRows, sampleSubtree, workerUrl } from "./sample-rows.ts";
 
 const store = await openSqliteStore({ directory: process.argv[2] ?? "", workerUrl });
 const contextIds = ["a", "b", "c"];
@@ -66,10 +66,10 @@ for (let round = 1; ; round += 1) {
   process.stdout.write(`${latest}\n`);
 }
 
-/** Returns the newest full subtree of each log that has one, its root told by its index. */
+/** Returns the newest full subtree of each log that has one. */
 function subtreesOf(all: readonly number[], lengthOf: (log: number) => number): NewSubtree[] {
   return all.flatMap((log) => {
     const index = Math.floor(lengthOf(log) / 256) - 1;
-    return index < 0 ? [] : [{ log, level: 1, index, root: new Uint8Array(32).fill(index) }];
+    return index < 0 ? [] : [sampleSubtree(log, index)];
   });
 }

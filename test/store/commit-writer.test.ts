@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { blocksTable } from "./entry-table.ts";
 import { sampleAppend, sampleHead, sampleRows } from "./sample-rows.ts";
 import { openWriter } from "./open-writer.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -20,7 +21,7 @@ describe("CommitWriter", () => {
     expect(staged()).toBe(1);
     open.writer.discard(second, 0);
     expect(staged()).toBe(0);
-    expect(open.number("SELECT total(count) FROM block")).toBe(3);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(3);
   });
 
   test("remembers the log that a context left, until it is discarded", () => {
@@ -35,7 +36,7 @@ describe("CommitWriter", () => {
     expect(open.number("SELECT log FROM staging")).toBe(old);
     open.writer.discard(old, 0);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
-    expect(open.number("SELECT total(count) FROM block")).toBe(5);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(5);
   });
 
   test("discards what an earlier instance left, and nothing else", () => {
@@ -54,7 +55,7 @@ describe("CommitWriter", () => {
     let steps = 1;
     while (open.writer.discardOrphans()) steps += 1;
     expect(steps).toBe(6);
-    expect(open.number("SELECT total(count) FROM block")).toBe(25);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(25);
     expect(open.number("SELECT count(*) FROM staging")).toBe(1);
     expect(open.number("SELECT log FROM staging")).toBe(live);
     open.commit({ rows: [], heads: [{ contextId: "live", from: undefined, to: sampleHead(live, 5) }] });
@@ -72,8 +73,8 @@ describe("CommitWriter", () => {
     const from = sampleHead(log, 2);
     open.commit({ rows: sampleRows(log, 3, 4), heads: [{ contextId: "c", from, to: sampleHead(log, 4) }] });
     while (open.writer.discardOrphans());
-    expect(open.number("SELECT total(count) FROM block")).toBe(4);
-    expect(open.number("SELECT total(count) FROM block WHERE key = CAST('stale' AS BLOB)")).toBe(0);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(4);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable} WHERE key = CAST('stale' AS BLOB)`)).toBe(0);
     expect(open.number("SELECT count(*) FROM staging")).toBe(0);
   });
 
@@ -100,7 +101,7 @@ describe("CommitWriter", () => {
     const log = open.newLog();
     open.commit({ rows: sampleRows(log, 1, 5, { wireBytes: 1024 * 1024 }), heads: [] });
     expect(open.writer.discard(log, 0)).toBe(true);
-    expect(open.number("SELECT total(count) FROM block")).toBe(3);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(3);
     expect(open.writer.discard(log, 0)).toBe(true);
     expect(open.writer.discard(log, 0)).toBe(false);
   });

@@ -1,9 +1,17 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type NewSubtree, StoreError } from "../../src/ledger/store-port.ts";
+import { StoreError } from "../../src/ledger/store-port.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
-import { append, sampleHead, sampleRows, sequencesOf, workerUrl } from "./sample-rows.ts";
+import {
+  append,
+  sampleHead,
+  sampleRow,
+  sampleRows,
+  sampleSubtree,
+  sequencesOf,
+  workerUrl,
+} from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const pageBytes = 4096;
@@ -26,7 +34,7 @@ function damagePages(path: string, pattern: Uint8Array, type?: number): number {
   return damaged;
 }
 
-const mark = new TextEncoder().encode("to be lost ".repeat(27));
+const mark = new TextEncoder().encode("to be lost");
 
 describe("a damaged page", () => {
   test("fails the reads that need it, and no others", async () => {
@@ -36,7 +44,8 @@ describe("a damaged page", () => {
     const healthy = await append(store, "healthy", 200, { wireBytes: 300 });
     await append(store, "on the pages between", 20, { wireBytes: 300 });
     const log = store.newLog();
-    const marked = sampleRows(log, 1, 200).map((row) => ({ ...row, wire: mark }));
+    const marked = sampleRows(log, 1, 200, { wireBytes: 300 });
+    for (const { wire } of marked) wire.set(mark);
     await store.commit({
       rows: marked,
       heads: [{ contextId: "c", from: undefined, to: sampleHead(log, 200) }],
@@ -85,21 +94,14 @@ describe("a damaged page", () => {
     const open = (): ReturnType<typeof openSqliteStore> => openSqliteStore({ directory: path, workerUrl });
     const store = await open();
     const entries = 25_600;
-    const root = new Uint8Array(32).fill(0x5a);
-    const nodes = (log: number): NewSubtree[] =>
-      Array.from({ length: entries / 256 }, (_, index) => ({ log, level: 1, index, root }));
     const first = await append(store, "a", entries, { wireBytes: 16 });
-    await store.commit({ rows: [], heads: [], subtrees: nodes(first.log) });
     // The pages of others lie between these and what takes their place.
-    for (const other of ["b", "c"]) {
-      const { log } = await append(store, other, entries, { wireBytes: 16 });
-      const between = nodes(log).map((node) => ({ ...node, root: new Uint8Array(32) }));
-      await store.commit({ rows: [], heads: [], subtrees: between });
-    }
+    for (const other of ["b", "c"]) await append(store, other, entries, { wireBytes: 16 });
     await store.close();
-    const [row] = sampleRows(first.log, 1, 1, { wireBytes: 16 });
+    const { root } = sampleSubtree(first.log, 1);
+    const { wire } = sampleRow(first.log, 1, { wireBytes: 16 });
     expect(damagePages(join(path, "ledger.db"), root, indexLeaf)).toBeGreaterThan(0);
-    expect(damagePages(join(path, "ledger.db"), row?.wire ?? root, tableLeaf)).toBeGreaterThan(0);
+    expect(damagePages(join(path, "ledger.db"), wire, tableLeaf)).toBeGreaterThan(0);
 
     const damaged = await open();
     const log = damaged.newLog();

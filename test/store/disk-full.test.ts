@@ -12,6 +12,7 @@ import {
 import { join } from "node:path";
 import type { Notice, Notices } from "../../src/core/log.ts";
 import { StoreError } from "../../src/ledger/store-port.ts";
+import { migrations } from "../../src/store/migrations.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { preciseCode } from "../../src/store/write-hindrance.ts";
 import { append, sequencesOf, workerUrl } from "./sample-rows.ts";
@@ -147,7 +148,7 @@ describe("a full disk", () => {
       // Somebody who reads keeps the log from beginning anew.
       const reader = new Database(join(directory, "ledger.db"), { readonly: true });
       reader.run("BEGIN");
-      reader.query("SELECT total(count) FROM block").get();
+      reader.query("SELECT total(count) FROM heap").get();
       const logBytes = () => statSync(join(directory, "ledger.db-wal")).size;
       while (logBytes() < indexedBytes - 200_000) await append(store, "c", 10, { wireBytes: 10_000 });
       const before = (await store.head("c"))?.latest ?? 0;
@@ -201,7 +202,12 @@ describe("a full disk", () => {
 
   test.skipIf(!canMount).each([
     ["newer than this program", "INSERT INTO migration VALUES (99, 'later', 'x', 0)", "newer-schema", /99/],
-    ["older", "DELETE FROM migration WHERE version >= 5", "no-space", /version 4 and must be brought to 7/],
+    [
+      "older",
+      "DELETE FROM migration WHERE version >= 5",
+      "no-space",
+      new RegExp(`version 4 and must be brought to ${migrations.length} `),
+    ],
   ])("opens no ledger whose schema is %s (needs the right to mount)", async (_, change, kind, message) => {
     using tmpfs = mountTmpfs(4 * 1024);
     const { directory, ballast } = await closedLedger(tmpfs);

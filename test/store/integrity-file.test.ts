@@ -5,14 +5,24 @@ import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { clusterCommit, kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember } from "../cluster/store/sample-replicas.ts";
 import { openWriter } from "./open-writer.ts";
-import { append, sampleAppend, sampleHead, sampleRows, wholeLog, workerUrl } from "./sample-rows.ts";
+import {
+  append,
+  sampleAppend,
+  sampleHead,
+  sampleLoad,
+  sampleRows,
+  sampleSubtree,
+  wholeLog,
+  workerUrl,
+} from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { withEntryTable } from "./entry-table.ts";
+import { blocksTable, withEntryTable } from "./entry-table.ts";
 
+const payloadMark = Buffer.from("the middle of a payload");
 const root = (seed: number) => new Uint8Array(32).fill(seed);
 
 describe("a ledger file", () => {
@@ -26,7 +36,7 @@ describe("a ledger file", () => {
       clusterCommit({
         rows: [],
         heads: [],
-        subtrees: [{ log, level: 1, index: 0, root: root(1) }],
+        subtrees: [sampleSubtree(log, 0)],
         signed: [signed],
         logged: [{ contextId: "c", size: 300 }],
         damage: [{ log, sequence: 9, damaged: true }],
@@ -36,7 +46,7 @@ describe("a ledger file", () => {
     await store.close();
 
     const again = await openSqliteStore({ directory: directory.path, workerUrl });
-    expect(await again.subtreeRoots(log, 1, 0, 9)).toEqual(root(1));
+    expect(await again.subtreeRoots(log, 1, 0, 9)).toEqual(sampleSubtree(log, 0).root);
     expect(await again.signedHead("")).toEqual(signed);
     expect((await again.unlogged(9)).map(({ contextId }) => contextId)).toEqual(["d"]);
     expect(await again.damaged(9)).toEqual([{ log, sequence: 9 }]);
@@ -138,7 +148,7 @@ describe("a ledger file", () => {
     expect(await store.read({ ...wholeLog, log: 1 })).toEqual(wanted);
     expect((await store.contentHashes(1, 1, 999)).length).toBe(300 * 32);
     expect((await store.subtreeRoots(1, 1, 0, 9)).length).toBe(0);
-    expect(await store.unlogged(9)).toEqual([{ contextId: "c", head: sampleHead(1, 300) }]);
+    expect(await store.unlogged(9)).toEqual([{ contextId: "c", head: sampleHead(1, 300), generation: 0 }]);
     expect((await store.nodeId()).length).toBe(16);
     expect(await kept(store).roster()).toEqual([]);
     expect((await append(store, "c", 1)).latest).toBe(301);
@@ -162,26 +172,28 @@ describe("contentHashes()", () => {
     reader.close();
   });
 
-  test("reads nothing of large payloads: damage there does not stop it", async () => {
-    using directory = temporaryDirectory();
-    const store = await openSqliteStore({ directory: directory.path, workerUrl });
-    const log = store.newLog();
-    const wire = new Uint8Array(64 * 1024);
-    wire.fill(0xab, 8192);
-    const rows = sampleRows(log, 1, 20).map((row) => ({ ...row, wire }));
-    await store.commit(
-      clusterCommit({ rows, heads: [{ contextId: "c", from: undefined, to: sampleHead(log, 20) }] }),
-    );
-    await store.close();
-    expect(damageOverflowPages(join(directory.path, "ledger.db"), 0xab)).toBeGreaterThan(20);
+  test.each(["heap", "block"])(
+    "reads nothing of large payloads in %s: damage there does not stop it",
+    async (table) => {
+      using directory = temporaryDirectory();
+      const store = await openSqliteStore({ directory: directory.path, workerUrl });
+      const log = store.newLog();
+      const rows = sampleRows(log, 1, 20, { wireBytes: 64 * 1024 });
+      for (const { wire } of rows) wire.set(payloadMark, 32 * 1024);
+      const heads = [{ contextId: "c", from: undefined, to: sampleHead(log, 20) }];
+      for (const commit of table === "block" ? sampleLoad("c", rows) : [{ rows, heads }])
+        await store.commit(commit);
+      await store.close();
+      expect(damageOverflowPages(join(directory.path, "ledger.db"))).toBeGreaterThan(15);
 
-    const again = await openSqliteStore({ directory: directory.path, workerUrl });
-    const hashes = await again.contentHashes(log, 1, 20);
-    expect(hashes).toEqual(Buffer.concat(rows.map(({ contentHash }) => contentHash)).subarray());
-    const failure = await again.read({ ...wholeLog, log }).catch((error: unknown) => error);
-    expect(failure).toMatchObject({ name: "StoreError", failure: "io" });
-    await again.close();
-  });
+      const again = await openSqliteStore({ directory: directory.path, workerUrl });
+      const hashes = await again.contentHashes(log, 1, 20);
+      expect(hashes).toEqual(Buffer.concat(rows.map(({ contentHash }) => contentHash)).subarray());
+      const failure = await again.read({ ...wholeLog, log }).catch((error: unknown) => error);
+      expect(failure).toMatchObject({ name: "StoreError", failure: "io" });
+      await again.close();
+    },
+  );
 });
 
 describe("what a crash left", () => {
@@ -218,7 +230,7 @@ describe("what a crash left", () => {
       }),
     );
     while (open.writer.discardOrphans());
-    expect(open.number("SELECT total(count) FROM block")).toBe(512);
+    expect(open.number(`SELECT total(count) FROM ${blocksTable}`)).toBe(512);
     expect(open.number("SELECT count(*) FROM subtree")).toBe(1);
   });
 });
@@ -227,8 +239,8 @@ describe("the schema", () => {
   test.each([
     [
       "contexts that wait for the log of logs",
-      "SELECT id, log FROM context WHERE logged = 0 AND id > x'' ORDER BY id LIMIT 9",
-      "SEARCH context USING INDEX context_unlogged (id>?)",
+      "SELECT log FROM head WHERE logged = 0 AND log > ? ORDER BY log LIMIT 9",
+      "SEARCH head USING COVERING INDEX head_unlogged (log>?)",
     ],
     [
       "subtrees of one level",
@@ -253,7 +265,7 @@ describe("the schema", () => {
     statement.finalize();
   });
 
-  test("leaves the index of waiting contexts alone while a waiting context grows", () => {
+  test("leaves all indexes alone while a context grows, and lets it wait for its leaf after the merge", () => {
     using directory = temporaryDirectory();
     using open = openWriter(directory.path);
     open.commit(clusterCommit({ ...sampleAppend("c", undefined, open.newLog(), 1) }));
@@ -265,21 +277,21 @@ describe("the schema", () => {
     };
     const waiting = moves(2);
     open.commit(clusterCommit({ rows: [], heads: [], logged: [{ contextId: "c", size: 2 }] }));
-    expect(moves(3)).toBe(waiting + 1);
-    // Block, index and head: the totals wait while one context grows.
-    expect([waiting, moves(4)]).toEqual([4, 3]);
-    expect(open.number("SELECT count(*) FROM context WHERE logged = 0")).toBe(1);
+    // Heap, digest and change: the totals wait while one context grows.
+    expect([waiting, moves(3), moves(4)]).toEqual([4, 4, 3]);
+    while (open.writer.heap.step());
+    expect(open.number("SELECT count(*) FROM head WHERE logged = 0")).toBe(1);
   });
 });
 
-/** Overwrites the pages that hold nothing but `filler` after the number of the next page; returns how many. */
-function damageOverflowPages(path: string, filler: number): number {
+/** Overwrites the pages that hold the middle of a payload; returns how many. */
+function damageOverflowPages(path: string): number {
   const pageBytes = 4096;
   const file = readFileSync(path);
   let damaged = 0;
   for (let at = pageBytes; at < file.length; at += pageBytes) {
     const page = file.subarray(at, at + pageBytes);
-    if (page.subarray(4).some((byte) => byte !== filler)) continue;
+    if (!page.includes(payloadMark)) continue;
     page.fill(0xff);
     damaged += 1;
   }

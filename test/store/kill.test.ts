@@ -2,7 +2,8 @@ import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
-import { sampleHead, sampleRow, sequencesOf, workerUrl } from "./sample-rows.ts";
+import { blocksTable } from "./entry-table.ts";
+import { sampleHead, sampleRow, sampleSubtree, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { onDisk, temporaryDirectory } from "./temporary-directory.ts";
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
@@ -54,7 +55,7 @@ async function checkLedger(directory: string): Promise<number> {
     });
     expect(last?.wire).toEqual(sampleRow(head.log, latest, { wireBytes: 200 }).wire);
     const newest = Math.floor(latest / 256) - 1;
-    const subtree = newest < 0 ? [] : Array.from({ length: 32 }, () => newest);
+    const subtree = newest < 0 ? [] : [...sampleSubtree(head.log, newest).root];
     expect([...(await store.subtreeRoots(head.log, 1, Math.max(0, newest), 9))]).toEqual(subtree);
   }
   for (const { contextId } of contexts) expect((await store.signedHead(contextId))?.size).toBe(latest);
@@ -87,6 +88,11 @@ function subtreesOfNobody(path: string): number {
 async function waitUntilTidy(path: string, entries: number): Promise<void> {
   using db = new Database(path, { readonly: true });
   const left = () =>
-    Number(queryOnce(db, "SELECT (SELECT total(count) FROM block) + (SELECT count(*) FROM staging)")[0]?.[0]);
+    Number(
+      queryOnce(
+        db,
+        `SELECT (SELECT total(count) FROM ${blocksTable}) + (SELECT count(*) FROM staging)`,
+      )[0]?.[0],
+    );
   while (left() !== entries) await Bun.sleep(50);
 }

@@ -4,6 +4,7 @@ import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
+import { blocksTable } from "./entry-table.ts";
 import { archivesAfter, commitsPerSession, contextIds, latestAfter, sessions } from "./power-loss-program.ts";
 import { sampleHead, sampleRow } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -158,7 +159,9 @@ async function problemWithArchives(reader: SqliteReader, db: Database): Promise<
     if (!Bun.deepEquals(rows, wanted)) return `archive ${log} has other rows`;
   }
   const known = "SELECT log FROM context UNION SELECT log FROM archive UNION SELECT log FROM staging";
-  const strays = Number(queryOnce(db, `SELECT total(count) FROM block WHERE log NOT IN (${known})`)[0]?.[0]);
+  const strays = Number(
+    queryOnce(db, `SELECT total(count) FROM ${blocksTable} WHERE log NOT IN (${known})`)[0]?.[0],
+  );
   return strays === 0 ? undefined : `${strays} rows that nobody will discard`;
 }
 

@@ -7,6 +7,7 @@ import { clusterCommit } from "../cluster/store/cluster-commit.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
+import { recordColumns } from "../../src/store/heap/tail-loader.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { openOfflineStore } from "../../src/store/offline-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
@@ -15,10 +16,10 @@ import { openWriter } from "./open-writer.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
-import { readEveryWay } from "./read-every-way.ts";
+import { readEveryWay, readOrderAndConsumers } from "./read-every-way.ts";
 
 /** Statements that may read everything of a table or a log, by how they begin. */
-const mayScan = new Map([
+const mayScan = new Map<string, string>([
   ["SELECT log FROM archive ORDER BY log", "once at the start; an archive is what a fork has left"],
   ["SELECT log FROM staging ORDER BY log", "once at the start; only what a crash has left is in there"],
   [
@@ -30,18 +31,31 @@ const mayScan = new Map([
   ["SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL", "verifies a file that no server has open"],
   ["SELECT count(*) FROM roster", "once for a copy; a row for each node"],
   ["SELECT sequence, content_hash, wire FROM entry INDEXED BY entry_by_id", "only the rows with one id"],
-  ["SELECT id, p.log, sequence FROM pending_erasure", "passes over the records of loads under way"],
   ["SELECT pageno, pagetype, unused FROM dbstat", "once for a file of an older version, in steps"],
   ["SELECT count(*) FROM block_", "verifies a file that no server has open"],
   ["SELECT log, last, count, key, frame FROM block", "verifies a file that no server has open"],
   ["DELETE FROM block_key WHERE log = ? AND stretch", "only after damage"],
   ["DELETE FROM block_id WHERE log = ? AND sequence", "only after damage"],
+  ["SELECT position FROM heap WHERE position > ? AND position <= ?", "only after damage, in steps"],
+  ["SELECT position, context, after, through FROM change\n", "a page looks at a bounded range of positions"],
+  ["SELECT log, appended_at_ns, id FROM head INDEXED BY head_by_time", "sorts the heads of about a minute"],
+  ...[
+    "SELECT position, NULL, records FROM digest",
+    "SELECT log, latest, pointers FROM head",
+    "SELECT log, latest, frontier FROM head",
+    "SELECT log, 64 * (number + 1), pointers FROM stretch",
+    "SELECT (SELECT count(*) FROM context)",
+    "SELECT log, number FROM stretch",
+    `SELECT ${recordColumns} FROM heap ORDER BY`,
+  ].map((begin) => [begin, "verifies a file that no server has open"] as const),
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
 
 const statements = new Set<string>();
 const schema = new Database(":memory:");
+/** For the statements that read a file from before step 8. */
+const olderSchema = new Database(":memory:");
 
 beforeAll(async () => {
   const { prepare, run } = Database.prototype;
@@ -63,7 +77,10 @@ beforeAll(async () => {
   migrate(schema, "the newest schema");
 });
 
-afterAll(() => schema.close());
+afterAll(() => {
+  schema.close();
+  olderSchema.close();
+});
 
 /** Most statements are prepared when a file is opened, the others when they are needed. */
 async function useEverything(): Promise<void> {
@@ -76,6 +93,8 @@ async function useEverything(): Promise<void> {
     );
     open.db.run("UPDATE erasure_state SET has_remnants = 1");
     Array.from(open.wipe());
+    open.writer.heap.planRepair({ log: 1, sequence: 1 });
+    while (open.writer.heap.step());
     const reader = new SqliteReader(open.paths.ledger);
     readEveryWay(open.db);
     const cluster = kept(reader);
@@ -89,14 +108,15 @@ async function useEverything(): Promise<void> {
       cluster.replica("c"),
       cluster.replicas("", 9),
     ]);
+    await readOrderAndConsumers(reader);
     reader.inheritedAccess();
     reader.totals();
     reader.erased([1]);
     reader.pendingErasures({ log: 0, sequence: 0 }, 1);
     reader.close();
   }
-  using older = new Database(":memory:");
-  migrate(older, "before blocks", migrations.slice(0, 6));
+  migrate(olderSchema, "before blocks", migrations.slice(0, 6));
+  using older = Database.deserialize(olderSchema.serialize());
   const reader = new SqliteReader(older);
   reader.totals();
   reader.close();
@@ -133,7 +153,7 @@ describe("the statements of the store", () => {
       "SELECT wire FROM entry WHERE log = ? AND key = ? AND sequence > ? AND sequence <= ? ORDER BY sequence",
       "key",
     ],
-    ["SELECT id FROM context ORDER BY latest LIMIT 1", "SCAN context"],
+    ["SELECT id FROM head ORDER BY latest LIMIT 1", "SCAN head"],
     ["SELECT id FROM entry WHERE log = ? AND length(wire) > 9", "length or part"],
   ])("would be told apart: %s", (sql, excess) => {
     expect(excessOf(sql)).toContain(excess);
@@ -142,35 +162,54 @@ describe("the statements of the store", () => {
 
 /** Returns what each statement that is written in a source looks like once its parts are filled in. */
 function statementsIn(text: string): RegExp[] {
-  const literals = text.matchAll(/(["`])((?:SELECT|INSERT|UPDATE|DELETE)\s(?:(?!\1)[^])*)\1/g);
+  const literals = text.matchAll(
+    /(["`])((?:SELECT|INSERT|UPDATE|DELETE)\s(?:\$\{(?:\$\{[^}]*\}|[^}])*\}|(?!\1)[^])*)\1/g,
+  );
   return [...literals].map(([, , sql = ""]) => {
-    const parts = sql.split(/\$\{[^}]*\}/).map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
-    return new RegExp(`^${parts.join("[^]*")}`);
+    const parts = sql
+      .split(/\$\{(?:\$\{[^}]*\}|[^}])*\}/)
+      .map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
+    return new RegExp(`(^|\\()${parts.join("[^]*")}`);
   });
 }
 
-/** Tables of one row, and what SQLite calls a statement without a table or with 64 rows of values. */
-const single = new Set(["totals", "erasure_state", "inherited_access", "node", "CONSTANT", "64"]);
+/** Tables of one row, and what SQLite calls a statement without a table or with 32 or 64 rows of values. */
+const single = new Set(["totals", "erasure_state", "inherited_access", "node", "CONSTANT", "32", "64"]);
 
 /** Returns what a statement reads beyond the rows that it returns or changes, undefined if that is nothing. */
 function excessOf(sql: string): string | undefined {
-  const plan = schema.prepare(`EXPLAIN QUERY PLAN ${sql}`);
-  const steps = plan.values().map((row) => String(row[3]));
-  plan.finalize();
+  const steps = planOf(sql);
   const isBounded = /\bLIMIT\b/.test(sql) && !/\bWHERE\b/.test(sql) && !steps.some(sorts);
-  const compared = [...(/\bWHERE\b([^]*)/.exec(sql)?.[1] ?? "").matchAll(/(\w+|\))\s*(?:=|<(?!<)|>|IS\b)/g)];
+  // An index compares a row value as a whole.
+  const where = (/\bWHERE\b([^]*)/.exec(sql)?.[1] ?? "").replace("(log, sequence) >", "");
+  const compared = [...where.matchAll(/(\w+|\))\s*(?:=|<(?!<)|>|IS\b)/g)];
   const columns = compared.map(([, column = ""]) => (column === ")" ? "length or part" : column));
   for (const step of steps) {
     if (sorts(step)) return step;
     const [, how, table = ""] = /^(SCAN|SEARCH) (\w+)/.exec(step) ?? [];
     if (how === "SCAN" && !single.has(table) && !isBounded) return step;
-    if (how !== "SEARCH" || findsOne(table, step)) continue;
+    // A search without a condition is for the smallest or largest key.
+    if (how !== "SEARCH" || step === `SEARCH ${table}` || findsOne(table, step)) continue;
     // In a join, each table is searched by its own columns.
     const searches = /\bJOIN\b/.test(sql) ? steps : [step];
     const column = columns.find((name) => !searches.some((any) => isSought(name, any)));
     if (column !== undefined) return `${step} looks at every row for its ${column}`;
   }
   return undefined;
+}
+
+function planOf(sql: string, db = schema): string[] {
+  try {
+    using plan = db.prepare(`EXPLAIN QUERY PLAN ${sql}`);
+    return plan
+      .values()
+      .map((row) =>
+        String(row[3]).replace(/(?<=^SEARCH (?:heap|digest|change) .*)rowid(?=[<>])/g, "position"),
+      );
+  } catch (error) {
+    if (db === olderSchema) throw error;
+    return planOf(sql, olderSchema);
+  }
 }
 
 function sorts(step: string): boolean {

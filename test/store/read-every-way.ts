@@ -1,6 +1,8 @@
 import type { Database } from "bun:sqlite";
 import { BlockReader } from "../../src/store/entries/block-reader.ts";
 import { RowReader } from "../../src/store/entries/row-reader.ts";
+import { sqliteConsumers } from "../../src/store/sqlite-consumers.ts";
+import type { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { wholeLog } from "./sample-rows.ts";
 
 /** Prepares the statements that only some reads, or only older files, need. */
@@ -13,4 +15,17 @@ export function readEveryWay(db: Database): void {
         reader.read({ ...wholeLog, log: 1, key, newestFirst, lengthsOnly });
   }
   reader.finalize();
+}
+
+/** Prepares the statements of the commit order, of the other lists of contexts, and of consumers. */
+export async function readOrderAndConsumers(reader: SqliteReader): Promise<void> {
+  reader.order();
+  reader.lastChanged({ prefix: "", limit: 1 });
+  reader.unlogged(1);
+  const consumers = sqliteConsumers({ query: async (...query) => reader.query(...query) }, () =>
+    Promise.resolve(),
+  );
+  await consumers.find("a");
+  await consumers.list({ startAfter: "", limit: 1 });
+  await consumers.count("a");
 }

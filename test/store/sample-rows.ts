@@ -1,4 +1,5 @@
-import type { Commit, Head, NewRow, Store, Tombstone } from "../../src/ledger/store-port.ts";
+import { createHash } from "node:crypto";
+import type { Commit, Head, NewRow, NewSubtree, Store, Tombstone } from "../../src/ledger/store-port.ts";
 import { tombstoneId } from "../../src/store/erasure-tables.ts";
 
 /** Where the Worker's entry file is when tests run from source. */
@@ -10,6 +11,7 @@ export const wholeLog = { after: 0, through: 2 ** 50, entriesMax: 512, bytesMax:
 export interface RowOptions {
   readonly key?: string;
   readonly id?: string;
+  /** A wire of this size does not compress. */
   readonly wireBytes?: number;
 }
 
@@ -22,13 +24,39 @@ export function sampleRow(log: number, sequence: number, options: RowOptions = {
     key: options.key ?? "facts",
     findableId: options.id,
     contentHash: new Uint8Array(32).fill(seed),
-    wire: new Uint8Array(options.wireBytes ?? 16).fill(seed),
+    wire:
+      options.wireBytes === undefined
+        ? new Uint8Array(16).fill(seed)
+        : noise(log * 7919 + (sequence % noiseBytes) * options.wireBytes, options.wireBytes).fill(seed, 0, 1),
   };
+}
+
+/** More than the window of zstd at level 1. */
+const noiseBytes = 2 ** 20;
+let noiseCycle: Uint8Array | undefined;
+
+function noise(offset: number, length: number): Uint8Array {
+  noiseCycle ??= createHash("shake128", { outputLength: noiseBytes }).digest();
+  const bytes = new Uint8Array(length);
+  for (let at = 0, start = offset % noiseBytes; at < length; at += noiseBytes - start, start = 0)
+    bytes.set(noiseCycle.subarray(start, start + length - at), at);
+  return bytes;
 }
 
 /** Returns rows `first` to `last` of a log. */
 export function sampleRows(log: number, first: number, last: number, options: RowOptions = {}): NewRow[] {
   return Array.from({ length: last - first + 1 }, (_, index) => sampleRow(log, first + index, options));
+}
+
+/** Returns the true root of 256 rows of `sampleRow`, which a merge computes too. */
+export function sampleSubtree(log: number, index: number): NewSubtree {
+  const sha256 = (...parts: Uint8Array[]): Uint8Array =>
+    new Uint8Array(createHash("sha256").update(Buffer.concat(parts)).digest());
+  const rootOf = (first: number, count: number): Uint8Array =>
+    count === 1
+      ? sampleRow(log, first).contentHash
+      : sha256(Uint8Array.of(1), rootOf(first, count / 2), rootOf(first + count / 2, count / 2));
+  return { log, level: 1, index, root: rootOf(256 * index + 1, 256) };
 }
 
 /** Returns the tombstone of a row of `sampleRow`. */
@@ -61,6 +89,15 @@ export function sampleAppend(contextId: string, from: Head | undefined, log: num
     rows: sampleRows(log, (from?.latest ?? 0) + 1, latest),
     heads: [{ contextId, from, to: sampleHead(log, latest) }],
   };
+}
+
+/** Returns the commits that put the first rows of a context into the table `block`, as a load does. */
+export function sampleLoad(contextId: string, rows: readonly NewRow[]): Commit[] {
+  const to = sampleHead(rows[0]?.log ?? 0, rows.length);
+  return [
+    { rows, heads: [] },
+    { rows: [], heads: [{ contextId, from: undefined, to }] },
+  ];
 }
 
 /** Appends `count` entries to a context and returns its new head. Throws unless it was committed. */

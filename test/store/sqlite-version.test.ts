@@ -11,7 +11,7 @@ import { requireSqlite } from "../../src/store/open-ledger.ts";
 import { openWriter } from "./open-writer.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
-import { readEveryWay } from "./read-every-way.ts";
+import { readEveryWay, readOrderAndConsumers } from "./read-every-way.ts";
 
 const statements = await recordStatements();
 
@@ -61,6 +61,7 @@ async function useLedger(): Promise<void> {
     readEveryWay(open.db);
     reader.totals();
     await readAll(reader);
+    await readOrderAndConsumers(reader);
     reader.close();
   }
   using offline = openOfflineStore(directory.path);

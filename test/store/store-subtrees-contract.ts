@@ -6,7 +6,7 @@
 
 import { describe, expect, test } from "bun:test";
 import type { NewSubtree, Store } from "../../src/ledger/store-port.ts";
-import { append, sampleHead, sampleRows } from "./sample-rows.ts";
+import { append, sampleHead, sampleLoad, sampleRows } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
 
 const rootOf = (index: number, salt = 0) => new Uint8Array(32).fill(1 + index + salt);
@@ -45,7 +45,10 @@ export function testSubtreeContract(withStore: WithStore, hasOtherWriters: boole
     test("keeps logs and levels apart", () =>
       withStore(async (store) => {
         const { log } = await append(store, "c", 256);
-        const { log: other } = await append(store, "d", 65_536, { wireBytes: 1 });
+        // Staged, because an engine may write the subtrees of appended entries by itself.
+        const other = store.newLog();
+        for (const commit of sampleLoad("d", sampleRows(other, 1, 65_536, { wireBytes: 1 })))
+          await store.commit(commit);
         const written = [
           ...subtrees(log, [0]),
           ...subtrees(other, [0, 1], { level: 1, salt: 50 }),

@@ -35,7 +35,7 @@ describe("the write-ahead log", () => {
     const store = await openSqliteStore({ directory: directory.path, workerUrl });
     const ledgerBytes = () => statSync(join(directory.path, "ledger.db")).size;
     const before = ledgerBytes();
-    await append(store, "c", 20, { wireBytes: limits.walBytesMax / 80 });
+    await append(store, "c", 20, { wireBytes: Math.floor(limits.walBytesMax / 80) });
     while (ledgerBytes() === before) await Bun.sleep(2);
     await store.close();
   });
@@ -46,8 +46,9 @@ describe("the write-ahead log", () => {
     await append(store, "c", 1);
     const reader = new Database(join(directory.path, "ledger.db"), { readonly: true });
     reader.run("BEGIN");
-    expect(queryOnce(reader, "SELECT total(count) FROM block")).toEqual([[1]]);
-    for (let i = 0; i < 20; i += 1) await append(store, "c", 10, { wireBytes: limits.walBytesMax / 80 });
+    expect(queryOnce(reader, "SELECT total(count) FROM heap")).toEqual([[1]]);
+    for (let i = 0; i < 20; i += 1)
+      await append(store, "c", 10, { wireBytes: Math.floor(limits.walBytesMax / 80) });
     expect((await store.totals()).walBytes).toBeGreaterThan(2 * limits.walBytesMax);
     reader.close();
     while (((await store.totals()).walBytes ?? 0) > limits.walBytesMax / 8) await Bun.sleep(10);
@@ -87,7 +88,7 @@ describe("the write-ahead log", () => {
     }
     expect(statSync(walOf(crashed)).size).toBeGreaterThan(0);
     using open = openWriter(crashed);
-    expect(open.number("SELECT latest FROM context")).toBe(5);
+    expect(open.writer.heap.view.pointers.stateOf(1)?.latest).toBe(5);
     // Only the reservation of log numbers has been written since; the rest is in the ledger file.
     expect(statSync(walOf(crashed)).size).toBeLessThan(2 * 4200);
   });
