@@ -90,7 +90,13 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     ]);
     await page.reload();
     await page.getByText("team/a").waitFor();
-    expect(await page.getByRole("link").allTextContents()).toEqual(["Contexts", "Verify", "team/", "team/a"]);
+    expect(await page.getByRole("link").allTextContents()).toEqual([
+      "Contexts",
+      "Verify",
+      "Sort by last change",
+      "team/",
+      "team/a",
+    ]);
 
     await Promise.all([
       page.waitForEvent("load"),
