@@ -7,7 +7,6 @@ import { accessContextId } from "../../src/core/own-contexts.ts";
 import { removeMarks } from "../../src/store/copy-marks.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
