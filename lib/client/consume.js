@@ -8,6 +8,8 @@ import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { ConsumerPosition } from "./consumer-position.js";
 import { readFailure } from "./failure.js";
+/** Heartbeats move the position past entries that the watch leaves out. Until then these count as lag. */
+const heartbeatMs = 5000;
 /** See `LedgerClient.consume`. */
 export async function consume(ledger, name, options, handler) {
     checkArguments(options, handler);
@@ -32,6 +34,7 @@ export async function consume(ledger, name, options, handler) {
         for await (const item of ledger.watchAll({
             prefix,
             key,
+            heartbeatMs,
             onProgress: position.moved,
             signal: ending.signal,
             ...defined({ after }),

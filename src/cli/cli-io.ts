@@ -30,8 +30,8 @@ export interface CliIo {
   readonly stdout: Sink;
   /** Errors, notices and progress. */
   readonly stderr: Sink;
-  /** Calls back when the user interrupts (Ctrl-C) instead of ending the process, until the returned function is called. */
-  onInterrupt(callback: () => void): () => void;
+  /** Calls back on a signal, Ctrl-C unless given, instead of ending the process, until the returned function is called. */
+  onInterrupt(callback: () => void, signal?: "SIGINT" | "SIGTERM"): () => void;
 }
 
 /** The reader of standard output went away, as `head` does: no reason to complain. */
@@ -54,9 +54,9 @@ export function processIo(host: ProcessLike): CliIo {
     stdin: stdinOf(host),
     stdout: streamSink(host.stdout),
     stderr: streamSink(host.stderr),
-    onInterrupt: (callback) => {
-      host.once("SIGINT", callback);
-      return () => host.removeListener("SIGINT", callback);
+    onInterrupt: (callback, signal = "SIGINT") => {
+      host.once(signal, callback);
+      return () => host.removeListener(signal, callback);
     },
   };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { UsageError } from "./errors.ts";
+import { Ended, UsageError } from "./errors.ts";
 import { tellOfWatch } from "./notices.ts";
 import { chosenFormat, type EntryOptions, EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
@@ -12,6 +12,8 @@ import type { Session } from "./session.ts";
 interface ConsumerOptions extends EntryOptions {
   readonly follow?: boolean;
 }
+
+const terminatedExitCode = 143;
 
 /** An entry counts as handled once it is written to standard output. */
 export async function tailConsumer(
@@ -22,7 +24,12 @@ export async function tailConsumer(
 ): Promise<void> {
   if (!pattern.endsWith("*"))
     throw new UsageError("--consumer follows all contexts below a prefix: write 'PREFIX*', in quotes");
-  const { client, signal } = session;
+  const { client, io } = session;
+  // Service managers stop a worker with SIGTERM, and its position is to be saved then too.
+  const terminated = new AbortController();
+  using held = new DisposableStack();
+  held.defer(io.onInterrupt(() => terminated.abort(new Ended(terminatedExitCode)), "SIGTERM"));
+  const signal = AbortSignal.any([session.signal, terminated.signal]);
   const printer = new EntryPrinter(session, chosenFormat(options));
   await client.consume(
     name,

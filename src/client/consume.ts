@@ -48,6 +48,9 @@ export interface ConsumeCalls {
   watchAll(options: WatchAllOptions): AsyncIterable<WatchAllItem>;
 }
 
+/** Heartbeats move the position past entries that the watch leaves out. Until then these count as lag. */
+const heartbeatMs = 5000;
+
 /** See `LedgerClient.consume`. */
 export async function consume(
   ledger: ConsumeCalls,
@@ -77,6 +80,7 @@ export async function consume(
     for await (const item of ledger.watchAll({
       prefix,
       key,
+      heartbeatMs,
       onProgress: position.moved,
       signal: ending.signal,
       ...defined({ after }),

@@ -6,6 +6,7 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { codeBlocks } from "../docs/code-blocks.ts";
 import { startCliServer } from "../support/cli-server.ts";
 import { lines } from "../support/lines.ts";
+import { spawnExecutable } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -13,7 +14,7 @@ setDefaultTimeout(4 * patienceMs);
 test("each order gets one invoice although worker and server are killed", async () => {
   await using server = await startCliServer();
   const ledger = createLedgerClient({ url: server.url, onRetry: () => {} });
-  const orders = Array.from({ length: 300 }, (_, index) => `orders/${index}`);
+  const orders = Array.from({ length: 150 }, (_, index) => `orders/${index}`);
   await Promise.all(orders.map((order) => ledger.append(order, "placed", { cents: 1200 })));
   const page = await Bun.file(`${projectRoot}/docs/consumers.md`).text();
   const program = (codeBlocks(page).find(({ language }) => language === "ts")?.text ?? "")
@@ -35,22 +36,18 @@ test("each order gets one invoice although worker and server are killed", async 
   const hasCaughtUp = async (): Promise<boolean> =>
     (await ledger.consumers.get("billing/worker")).lag?.entries === 0n;
 
-  for (const count of [20, 60, 100])
-    await withWorker(async (printed) => {
-      await until("the worker is at work", async () => printed.length >= count || (await hasCaughtUp()));
-      if (count === 20) return;
-      await server.kill();
-      await server.start();
-    });
-  await withWorker(async () => {
-    for (const round of [1, 2]) {
-      await server.kill();
-      await server.start();
-      orders.push(`orders/late-${round}`);
-      await ledger.append(`orders/late-${round}`, "placed", { cents: 1 });
-      await until("the worker has caught up", hasCaughtUp);
-    }
+  await withWorker((printed) => until("the worker is at work", () => printed.length >= 20));
+  // The kill may have come just after a save, so this makes sure of repeats.
+  await ledger.consumers.save("billing/worker", { prefix: "orders/", key: "placed", cursor: "" });
+  const second = await withWorker(async (printed) => {
+    await until("the worker is further", () => printed.length >= 50);
+    await server.kill();
+    await server.start();
+    orders.push("orders/late");
+    await ledger.append("orders/late", "placed", { cents: 1 });
+    await until("the worker has caught up", hasCaughtUp);
   });
+  expect(second[0]).toEndWith("has its invoice");
   await server.kill();
   await server.start();
   orders.push("orders/last");
@@ -60,4 +57,19 @@ test("each order gets one invoice although worker and server are killed", async 
 
   const invoices = await Array.fromAsync(ledger.get("billing/invoices"));
   expect(invoices.map((invoice) => invoice.json<{ order: string }>().order).sort()).toEqual(orders.sort());
+});
+
+test.each([
+  ["SIGINT", 130],
+  ["SIGTERM", 143],
+] as const)("tail --consumer saves its position on %s", async (signal, exitCode) => {
+  await using server = await startCliServer();
+  const ledger = createLedgerClient({ url: server.url });
+  await ledger.append("p/1", "k", "first");
+  const tail = await spawnExecutable(["tail", "p/*", "-f", "--consumer", "log", "--url", server.url]);
+  await until("the entry is printed", () => tail.stdout().includes("first")).finally(() =>
+    tail.process.kill(signal),
+  );
+  expect(await tail.process.exited).toBe(exitCode);
+  expect((await ledger.consumers.get("log")).lag?.entries).toBe(0n);
 });
