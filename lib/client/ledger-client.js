@@ -65,7 +65,7 @@ export function createLedgerClient(options) {
         renewsToken: typeof options.token === "function",
     };
     const timeout = defined({ timeoutMs: options.timeoutMs });
-    const call = async (signal, send) => await withRetries(policy, signal, (limit) => send({ ...limit, ...defined({ signal }) }));
+    const call = (signal, send) => withRetries(policy, signal, signal === undefined ? send : (limit) => send({ ...limit, signal }));
     const acknowledged = new AcknowledgedSequences();
     const acknowledgedIn = (contextId) => options.readYourWrites === false ? 0n : acknowledged.of(contextId);
     const get = (contextId, { minSequence = acknowledgedIn(contextId), newestFirst = false, ...range }) => (newestFirst ? readNewest : readPages)({ ...range, minSequence }, async (page) => {

@@ -102,7 +102,7 @@ function watchSilence(request) {
         silentMs = isActive ? 0 : silentMs + stepMs;
         ({ bytesRead } = socket);
         if (socket.connecting || socket.secureConnecting === true)
-            request.destroy(new Error(`no connection after ${connectMs / 1000} s`));
+            request.destroy(new Error("the connection timed out"));
         else if (silentMs >= silenceMs)
             request.destroy(new Error(`no answer for ${silenceMs / 1000} s`));
     }, stepMs);

@@ -219,10 +219,8 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     renewsToken: typeof options.token === "function",
   };
   const timeout = defined({ timeoutMs: options.timeoutMs });
-  const call = async <T>(
-    signal: AbortSignal | undefined,
-    send: (how: ConnectOptions) => Promise<T>,
-  ): Promise<T> => await withRetries(policy, signal, (limit) => send({ ...limit, ...defined({ signal }) }));
+  const call = <T>(signal: AbortSignal | undefined, send: (how: ConnectOptions) => Promise<T>): Promise<T> =>
+    withRetries(policy, signal, signal === undefined ? send : (limit) => send({ ...limit, signal }));
   const acknowledged = new AcknowledgedSequences();
   const acknowledgedIn = (contextId: string): bigint =>
     options.readYourWrites === false ? 0n : acknowledged.of(contextId);

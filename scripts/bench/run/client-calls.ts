@@ -9,9 +9,10 @@ import { Agent, request } from "node:http";
 import { createLedgerClient } from "../../../src/client/index.ts";
 
 const [url = "", kind, inFlight] = process.argv.slice(2);
-const callsPerRound = 2000;
+/** Appends that come one by one each wait for the disk. */
+const callsPerRound = kind === "append" && inFlight === "1" ? 700 : 2000;
 const warmRounds = 2;
-const rounds = 7;
+const rounds = 5;
 const contexts = 500;
 const message = { role: "assistant", content: "word ".repeat(140) };
 const ledger = createLedgerClient({ url });
