@@ -7,7 +7,7 @@
 import { until } from "../../test/support/until.ts";
 import { aimedContext, appendAt, loseAnswer, progress, type Round } from "./round.ts";
 
-export async function addStandby({ world, isControl }: Round): Promise<void> {
+export async function addStandby({ world, follower, isControl }: Round): Promise<void> {
   await world.hosts.addStandby();
   if (isControl) return;
   await world.hosts.makeSynchronous();
@@ -16,6 +16,7 @@ export async function addStandby({ world, isControl }: Round): Promise<void> {
     await until("a server knows of the standby", async () =>
       /postgres_copies 2$/m.test(await (await fetch(`${running.process.url}/metrics`)).text()),
     );
+  await until("the follower knows of the standby", () => follower?.knowsOfStandby !== false);
   await until("the ledger knows of the standby", () =>
     world.sql("SELECT was_synchronous FROM ledger.ledger"),
   );

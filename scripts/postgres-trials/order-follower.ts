@@ -17,12 +17,17 @@ export class OrderFollower implements FollowedOrder, AsyncDisposable {
   resets = 0;
   readonly #running: Promise<void>;
   #orderId: Uint8Array | undefined;
+  #postgres: Postgres | undefined;
   #hasEnded = false;
 
   constructor(world: World) {
     this.#running = this.#run(world);
     // It is awaited at the end.
     this.#running.catch(() => {});
+  }
+
+  get knowsOfStandby(): boolean {
+    return this.#postgres?.durability.copies === 2;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -44,7 +49,8 @@ export class OrderFollower implements FollowedOrder, AsyncDisposable {
     const isMigrated = await world.sql("SELECT to_regclass('ledger.change') IS NOT NULL").catch(() => false);
     if (isMigrated !== true) return;
     const address = { url: world.servers[0]?.storeUrl ?? "", env: {}, passwordFile: undefined };
-    await using store = await new Postgres({ address, mayCreate: false }).open();
+    this.#postgres = new Postgres({ address, mayCreate: false });
+    await using store = await this.#postgres.open();
     for (; !this.#hasEnded; await sleepUpTo(60)) await this.#readPage(store);
   }
 

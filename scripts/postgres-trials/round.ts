@@ -8,6 +8,7 @@ import { until, within } from "../../test/support/until.ts";
 import { oneOf } from "./chance.ts";
 import type { Append, History } from "./history.ts";
 import { sharedContexts } from "./load.ts";
+import type { OrderFollower } from "./order-follower.ts";
 import type { Direction, Link, TcpProxy } from "./proxy.ts";
 import type { Server } from "./server.ts";
 import type { World } from "./world.ts";
@@ -23,6 +24,7 @@ export interface Round {
   readonly world: World;
   readonly history: History;
   readonly writer: Writer;
+  readonly follower: OrderFollower | undefined;
   readonly victim: Server;
 }
 

@@ -65,13 +65,14 @@ async function play(world: World, { fault, rounds, isControl }: TrialOptions): P
   if (isWhole) {
     for (const contextId of watchedContexts) watchers.use(new Watcher(calls, contextId));
     for (const contextId of sharedContexts) watchers.use(new Watcher(calls, contextId, 25));
-    history.order = watchers.use(new OrderFollower(world));
   }
+  const follower = isWhole ? watchers.use(new OrderFollower(world)) : undefined;
+  history.order = follower;
   if (control !== undefined) await takeAway(world, control);
 
   let number = 0;
   const playRound = async (): Promise<void> => {
-    const round = { number: ++number, isControl, world, history, writer, victim: calls.pick() };
+    const round = { number: ++number, isControl, world, history, writer, follower, victim: calls.pick() };
     await fault.prepare?.(round);
     await using _ = isWhole ? startLoad(writer, auditor, number) : undefined;
     await progress(round);
