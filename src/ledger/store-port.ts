@@ -128,7 +128,7 @@ export interface CommitExtras {
   readonly damage?: readonly DamageMark[];
   /** For the file alone: PostgreSQL changes consumers with statements of their own. */
   readonly consumers?: readonly ConsumerChange[];
-  /** What other parts of the server write of their own in the same transaction, one after the other. */
+  /** What other parts of the server write of their own in the same transaction, one after the other. One that repairs an entry has it as `row`. */
   readonly also?: readonly object[];
 }
 

@@ -11,6 +11,7 @@ import { singleFlight } from "../tasks/serial.ts";
 import { requireServable } from "./copy-marks.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
+import { IdFilters } from "./id-filters.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
 import { StoreAccess } from "./store-access.ts";
 
@@ -56,6 +57,7 @@ export async function openSqliteStore(options: SqliteStoreOptions): Promise<Sqli
 }
 
 function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
+  const filters = new IdFilters();
   let ended: Promise<void> | undefined;
   return {
     crashed: access.crashed,
@@ -67,10 +69,24 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
       }),
     ...readsOf((work) => access.read(work)),
     totals: () => access.read((reader) => new FileTotals(reader.totals(), wal)),
-    newLog: () => access.newLog(),
-    commit: (commit) => access.write((writer, nextLog) => writer.commit(commit, nextLog)),
+    findByIds: (log, ids) =>
+      ids.some((id) => filters.mayHave(log, id))
+        ? access.read((reader) => reader.findByIds(log, ids))
+        : Promise.resolve(new Map()),
+    newLog() {
+      const log = access.newLog();
+      filters.begin(log);
+      return log;
+    },
+    commit(commit) {
+      filters.note(commit);
+      return access.write((writer, nextLog) => writer.commit(commit, nextLog));
+    },
     discard: (log, after) => access.write((writer) => writer.discard(log, after)),
-    erase: (steps) => access.write((writer) => writer.erase(steps)),
+    erase(steps) {
+      for (const { log } of steps) filters.forget(log);
+      return access.write((writer) => writer.erase(steps));
+    },
     wipe: singleFlight(() => access.wipe()),
     compact: singleFlight(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),

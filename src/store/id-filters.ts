@@ -1,0 +1,77 @@
+/**
+ * A small Bloom filter for each log that this process began, of all ids that were ever sent to it. Nearly every idempotency key is new,
+ * and the filter says so without a read. Logs without a filter, and full filters, leave the answer to the file.
+ *
+ * @module
+ */
+
+import { tombstoneKey } from "../core/erasure.ts";
+import type { Commit, NewRow } from "../ledger/store-port.ts";
+
+/** Log numbers are consecutive, so the newest this many logs have a filter: 9 MiB when all are in use. */
+const slots = 2 ** 17;
+/** With two bits for an id, 0.6% of new ids pass a filter of 20, and 10% one of 100. */
+const wordsPerFilter = 16;
+
+export class IdFilters {
+  /** The log of each slot, plus 1. */
+  readonly #owners = new Float64Array(slots);
+  readonly #words = new Int32Array(slots * wordsPerFilter);
+
+  /** Takes a log that has no rows yet. */
+  begin(log: number): void {
+    const slot = log % slots;
+    this.#owners[slot] = log + 1;
+    this.#words.fill(0, wordsPerFilter * slot, wordsPerFilter * (slot + 1));
+  }
+
+  /** Takes each commit before it is written. Ids of one that fails do no harm. */
+  note({ rows, also = [] }: Commit): void {
+    for (const { log, key, findableId } of rows) {
+      // A tombstone is found by an id that it does not have.
+      if (key === tombstoneKey) this.forget(log);
+      else if (findableId !== undefined && this.#has(log)) this.#add(log, findableId);
+    }
+    for (const write of also) if ("row" in write) this.forget((write.row as NewRow).log);
+  }
+
+  forget(log: number): void {
+    if (this.#has(log)) this.#owners[log % slots] = 0;
+  }
+
+  /** False only if the log has no entry with this id. */
+  mayHave(log: number, id: string): boolean {
+    if (!this.#has(log)) return true;
+    const hash = hashOf(id);
+    return this.#isSet(log, hash) && this.#isSet(log, hash >>> 16);
+  }
+
+  #has(log: number): boolean {
+    return this.#owners[log % slots] === log + 1;
+  }
+
+  #add(log: number, id: string): void {
+    const hash = hashOf(id);
+    for (const bit of [hash, hash >>> 16]) {
+      const word = wordOf(log, bit);
+      this.#words[word] = (this.#words[word] as number) | (1 << (bit & 31));
+    }
+  }
+
+  #isSet(log: number, bit: number): boolean {
+    return ((this.#words[wordOf(log, bit)] as number) & (1 << (bit & 31))) !== 0;
+  }
+}
+
+function wordOf(log: number, bit: number): number {
+  return wordsPerFilter * (log % slots) + ((bit >>> 5) % wordsPerFilter);
+}
+
+function hashOf(id: string): number {
+  let hash = 0;
+  for (let at = 0; at < id.length; at += 1) {
+    hash = Math.imul(hash ^ id.charCodeAt(at), 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}

@@ -1,0 +1,30 @@
+import { expect, test } from "bun:test";
+import { IdFilters } from "../../src/store/id-filters.ts";
+import { sampleRow } from "./sample-rows.ts";
+
+const ids = Array.from({ length: 20 }, (_, index) => `id ${index}`);
+const others = Array.from({ length: 1000 }, (_, index) => `other ${index}`);
+
+function filled(): IdFilters {
+  const filters = new IdFilters();
+  filters.begin(7);
+  filters.note({ rows: ids.map((id, index) => sampleRow(7, index + 1, { id })), heads: [] });
+  return filters;
+}
+
+test("a filter passes every id of its log, and few others", () => {
+  const filters = filled();
+  expect(ids.filter((id) => filters.mayHave(7, id))).toEqual(ids);
+  expect(others.filter((id) => filters.mayHave(7, id)).length).toBeLessThan(20);
+  expect(filters.mayHave(8, "other 0")).toBe(true);
+});
+
+test.each<[string, (filters: IdFilters) => void]>([
+  ["a tombstone", (filters) => filters.note({ rows: [sampleRow(7, 21, { key: "" })], heads: [] })],
+  ["a repair", (filters) => filters.note({ rows: [], heads: [], also: [{ row: sampleRow(7, 1) }] })],
+  ["a later log in its slot", (filters) => filters.begin(7 + 2 ** 17)],
+])("after %s the file decides", (_, change) => {
+  const filters = filled();
+  change(filters);
+  expect(others.filter((id) => filters.mayHave(7, id))).toEqual(others);
+});
