@@ -14,6 +14,8 @@ import { type PassedSize, unknownSize } from "./passed-sizes.ts";
 export interface Delivered {
   /** It has the entries up to this sequence. */
   through: number;
+  /** The largest `through` that it had before a reset. */
+  beforeResets: number;
   /** The time of the entry at `through`, if the follower has met it. */
   throughNs: bigint | undefined;
   /** Nodes that could not say if it has more, with their `newestMs`. */
@@ -34,15 +36,19 @@ export class DeliveredEntries {
   readonly #prefix: string;
   #recent = new Map<string, Delivered>();
   #older = new Map<string, Delivered>();
+  /** Answers for the current page. They hold for other orders only once the follower has reached the context's item in the page. */
+  readonly #learned = new Map<string, Delivered>();
 
   constructor(nodes: () => readonly FollowedNode[], prefix: string) {
     this.#nodes = nodes;
     this.#prefix = prefix;
   }
 
-  /** Returns what is known of a context without a question. */
-  known(contextId: string): Delivered | undefined {
-    return this.#recent.get(contextId) ?? this.#older.get(contextId);
+  /** Returns what the follower has of a context at its item in the current page; undefined if the context was not learned. */
+  reached(contextId: string): Delivered | undefined {
+    const learned = this.#learned.get(contextId);
+    if (learned !== undefined) this.#recent.set(contextId, learned);
+    return learned ?? this.#known(contextId);
   }
 
   /** Forgets everything: a node has another order. */
@@ -52,17 +58,18 @@ export class DeliveredEntries {
   }
 
   /**
-   * Makes contexts of a page of `source` known until the next call. `oldestMs` has the time of the oldest entry of each, 0 if that is
+   * Learns the contexts of a page of `source`. `oldestMs` has the time of the oldest entry of each, 0 if that is
    * unknown.
    */
   async learn(source: FollowedNode, oldestMs: ReadonlyMap<string, number>): Promise<void> {
+    this.#learned.clear();
     if (this.#recent.size >= rememberedMax) {
       this.#older = this.#recent;
       this.#recent = new Map();
     }
     const unknown = new Map<string, number>();
     for (const [contextId, timeMs] of oldestMs) {
-      const known = this.known(contextId);
+      const known = this.#known(contextId);
       if (known === undefined) unknown.set(contextId, timeMs);
       else this.#recent.set(contextId, known);
     }
@@ -73,7 +80,7 @@ export class DeliveredEntries {
       const doubts = told
         .filter(({ size }) => size.most > through)
         .map(({ node }) => ({ node, newestMs: node.mark.newestMs }));
-      this.#recent.set(contextId, { through, throughNs: undefined, doubts });
+      this.#learned.set(contextId, { through, beforeResets: 0, throughNs: undefined, doubts });
     }
   }
 
@@ -86,6 +93,10 @@ export class DeliveredEntries {
     const enough = (contextId: string, wanted: number): FollowedNode[] =>
       (answers.get(contextId) ?? []).filter(({ size }) => size.least >= wanted).map(({ node }) => node);
     return new Map([...sizes].map(([contextId, wanted]) => [contextId, enough(contextId, wanted)]));
+  }
+
+  #known(contextId: string): Delivered | undefined {
+    return this.#recent.get(contextId) ?? this.#older.get(contextId);
   }
 
   async #ask(source: FollowedNode, oldestMs: ReadonlyMap<string, number>): Promise<Map<string, Answer[]>> {

@@ -114,6 +114,7 @@ export class PagePasser {
       // Times never fall within one history, so this entry is of the other side of a fork.
       const isRival = timeNs !== undefined && timeNs > (delivered.throughNs ?? timeNs);
       if (!isRival) return false;
+      delivered.beforeResets = Math.max(delivered.beforeResets, delivered.through);
       this.#parts.emit({ kind: "reset", contextId, sequence: sequence - 1 });
     }
     const doubted = delivered.doubts.find(({ newestMs }) => msOf(timeNs) <= newestMs)?.node;
@@ -128,7 +129,9 @@ export class PagePasser {
   /** Takes entries that the node cannot give from the leader of their context. */
   async #passMissing(node: FollowedNode, item: Missing): Promise<Passage> {
     const { contextId, through } = item;
-    const after = Math.max(item.after, this.#parts.delivered.known(contextId)?.through ?? 0);
+    const delivered = this.#parts.delivered.reached(contextId);
+    const after = Math.max(item.after, delivered?.through ?? 0);
+    if (delivered !== undefined) raise(delivered, after);
     const moveTo = (sequence: number, timeMs?: number): void =>
       node.moveTo(item.position - (through - sequence), noHashPrefix, timeMs);
     if (after >= through) {
@@ -136,8 +139,7 @@ export class PagePasser {
       return "passed";
     }
     const stall = this.#stallAt(node, item);
-    if (this.#parts.delivered.known(contextId) === undefined || this.#isBeingCommitted(node, item))
-      return "waits";
+    if (delivered === undefined || this.#isBeingCommitted(node, item)) return "waits";
     if (this.#isSpent) return "unfinished";
     const fetched = await this.#fetch(contextId, after, through);
     if (fetched instanceof LedgerError) return this.#delay(node, item, { stall, after, error: fetched });
@@ -172,7 +174,7 @@ export class PagePasser {
     if (isDamaged || isLost) {
       const through = isLost ? item.through : after + 1;
       node.moveTo(item.position - (item.through - through), noHashPrefix);
-      if (isDamaged) this.#delivered(contextId).through = through;
+      if (isDamaged) raise(this.#delivered(contextId), through);
       this.#parts.emit({ kind: "failure", contextId, after, through, error });
       return "unfinished";
     }
@@ -192,6 +194,7 @@ export class PagePasser {
     item: ItemOf<"removal">,
     keepers: readonly FollowedNode[],
   ): Promise<Passage> {
+    if (this.#forks.get(node)?.position !== item.position) raise(this.#delivered(item.contextId), item.after);
     if (item.isFork) return await this.#passFork(node, item);
     for (const keeper of keepers)
       keeper.moveTo(keeper.mark.position, keeper.mark.hashPrefix, node.mark.newestMs);
@@ -215,11 +218,12 @@ export class PagePasser {
     const fork = begun?.position === position ? begun : { position, resent: through };
     if (this.#isSpent) return "unfinished";
     const fetched = await this.#fetch(contextId, fork.resent, undefined);
-    if (fetched instanceof LedgerError) {
-      this.#stallAt(node, item);
-      return "stalled";
-    }
+    const waitedMs = this.#parts.clock.monotonicMs() - this.#stallAt(node, item).sinceMs;
+    if (fetched instanceof LedgerError) return "stalled";
     const delivered = this.#delivered(contextId);
+    delivered.beforeResets = Math.max(delivered.beforeResets, delivered.through);
+    // Where the leader is not reached, a copy answers that may lack entries which other orders have passed.
+    if (fetched.latestSequence < delivered.beforeResets && waitedMs < patience.goneMs) return "stalled";
     if (fork !== begun) this.#replay("failover", `node ${node.name} has lost a fork`);
     if (fork !== begun || delivered.through > fork.resent)
       this.#parts.emit({ kind: "reset", contextId, sequence: fork.resent });
@@ -282,7 +286,7 @@ export class PagePasser {
   }
 
   #delivered(contextId: string): Delivered {
-    const delivered = this.#parts.delivered.known(contextId);
+    const delivered = this.#parts.delivered.reached(contextId);
     assert(delivered !== undefined, "the contexts of a page are learned before it is passed");
     return delivered;
   }
@@ -296,6 +300,13 @@ export class PagePasser {
     this.#replays.set(cause, this.#parts.clock.monotonicMs());
     this.#parts.emit({ kind: "replay", reason, message: `${cause}: some entries may come again` });
   }
+}
+
+/** Notes that the follower has the entries up to a sequence, without having met the last one. */
+function raise(delivered: Delivered, through: number): void {
+  if (through <= delivered.through) return;
+  delivered.through = through;
+  delivered.throughNs = undefined;
 }
 
 /** Rounds up; an unknown time is older than any. */

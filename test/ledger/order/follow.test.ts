@@ -1,0 +1,158 @@
+import { describe, expect, spyOn, test } from "bun:test";
+import fc from "fast-check";
+import { limits } from "../../../src/core/limits.ts";
+import { refused } from "../../../src/core/reasons.ts";
+import { append, appendBatch, appendMany, factsOf, ledgerWorld } from "../../support/ledger-world.ts";
+import { caughtUp, eventText, OrderReader } from "../../support/order-reader.ts";
+
+describe("following a store", () => {
+  test("brings the entries of a prefix and a key in commit order, from the cursor of any event", async () => {
+    const batch = fc.tuple(
+      fc.constantFrom("a/1", "a/2", "b"),
+      fc.array(fc.constantFrom("x", "y"), { minLength: 1, maxLength: 4 }),
+    );
+    const check = fc.asyncProperty(
+      fc.array(batch, { maxLength: 8 }),
+      fc.constantFrom("", "x"),
+      async (batches, key) => {
+        const { ledger } = ledgerWorld();
+        const expected: string[] = [];
+        for (const [contextId, keys] of batches) {
+          const appended = await appendBatch(
+            ledger,
+            contextId,
+            keys.map((one) => ({ key: one })),
+          );
+          for (const [index, { sequence }] of appended.entries())
+            if (contextId !== "b" && [keys[index], ""].includes(key))
+              expected.push(`${contextId}:${sequence}`);
+        }
+        const { texts, events } = await caughtUp(ledger, { prefix: "a/", key });
+        expect(texts).toEqual(expected);
+        // The first event is a heartbeat.
+        for (const [index, { cursor }] of events.entries())
+          expect((await caughtUp(ledger, { prefix: "a/", key, after: cursor })).texts).toEqual(
+            expected.slice(index),
+          );
+      },
+    );
+    await fc.assert(check, { seed: 32, numRuns: 25 });
+  });
+
+  test("reads only what is new after a cursor, however many contexts there are", async () => {
+    const { ledger, store } = ledgerWorld();
+    await Promise.all(Array.from({ length: 700 }, (_, index) => append(ledger, `c${index}`)));
+    await appendBatch(
+      ledger,
+      "long",
+      Array.from({ length: 600 }, () => ({})),
+    );
+    const { texts, cursor } = await caughtUp(ledger);
+    expect([new Set(texts).size, texts.length, cursor.length]).toEqual([1300, 1300, 55]);
+    await append(ledger, "c5");
+    const before = store.reads.length;
+    expect((await caughtUp(ledger, { after: cursor })).texts).toEqual(["c5:2"]);
+    expect(store.reads.length - before).toBe(1);
+  });
+
+  test("begins now with a cursor, and wakes for new entries with one read for all followers", async () => {
+    const { ledger, store } = ledgerWorld();
+    await append(ledger, "a");
+    using stack = new DisposableStack();
+    const readers = Array.from({ length: 20 }, () => stack.use(new OrderReader(ledger, { after: "now" })));
+    expect((await Promise.all(readers.map((reader) => reader.until()))).flat()).toEqual([]);
+    const coming = Promise.all(readers.map((reader) => reader.until("a:2")));
+    const changes = spyOn(store, "changes");
+    await append(ledger, "a");
+    await coming;
+    expect(changes).toHaveBeenCalledTimes(1);
+    expect((await caughtUp(ledger, { after: readers[0]?.events[0]?.cursor ?? "" })).texts).toEqual(["a:2"]);
+  });
+
+  test("moves the cursor of a heartbeat past other prefixes", async () => {
+    const { ledger, clock } = ledgerWorld();
+    using reader = new OrderReader(ledger, { prefix: "a", heartbeatMs: 100 });
+    await reader.until();
+    const before = reader.cursor;
+    const beat = reader.next();
+    await appendMany(ledger, "b", 3);
+    await clock.advance(100);
+    expect(eventText(await beat)).toBe("heartbeat");
+    expect(reader.cursor).not.toBe(before);
+  });
+
+  test("reads one page for a follower that takes nothing more", async () => {
+    const { ledger, store } = ledgerWorld();
+    const payload = new Uint8Array(limits.watcherBufferBytes);
+    for (let index = 0; index < 5; index += 1) await append(ledger, `c${index}`, { payload });
+    using reader = new OrderReader(ledger);
+    const before = store.reads.length;
+    await reader.until("c0:1");
+    await append(ledger, "c0");
+    expect(store.reads.length - before).toBe(1);
+  });
+
+  test.each(["another ledger", "a shorter copy", "a copy that has grown again"])(
+    "says that it begins again after a cursor of %s",
+    async (kind) => {
+      const first = ledgerWorld();
+      await appendMany(first.ledger, "a", 2);
+      const { cursor } = await caughtUp(first.ledger);
+      const { ledger, store } = ledgerWorld();
+      const count = kind === "a shorter copy" ? 1 : 3;
+      await appendMany(ledger, "a", count);
+      if (kind !== "another ledger") {
+        spyOn(store, "nodeId").mockResolvedValue(await first.store.nodeId());
+        spyOn(store, "order").mockResolvedValue({ id: (await first.store.order()).id, end: count });
+      }
+      const { texts, events } = await caughtUp(ledger, { after: cursor });
+      expect(texts).toEqual(["order-replaced", ...["a:1", "a:2", "a:3"].slice(0, count)]);
+      // A follower that stops after the first heartbeat is told the next time.
+      expect(events[0]?.cursor).toBe(cursor);
+    },
+  );
+
+  test("names an entry that cannot be read, and continues behind it", async () => {
+    const { ledger, store } = ledgerWorld();
+    await appendMany(ledger, "a", 3);
+    await append(ledger, "b");
+    store.editPage = (page) => page.filter(({ sequence }) => sequence !== 2);
+    expect((await caughtUp(ledger)).texts).toEqual(["a:1", "ENTRY_MISSING a:1-2", "a:3", "b:1"]);
+  });
+
+  test("counts as a watcher until it ends, also if nobody reads on", async () => {
+    const { ledger } = ledgerWorld();
+    {
+      using reader = new OrderReader(ledger);
+      await reader.next();
+      expect(ledger.watchCounts().watchers).toBe(1);
+    }
+    expect(ledger.watchCounts().watchers).toBe(0);
+    using reader = new OrderReader(ledger);
+    await reader.until();
+    const ended = factsOf(reader.next());
+    ledger.endWatches(refused("WATCH_RESTARTED", "restart"));
+    expect(await ended).toMatchObject({ reason: "WATCH_RESTARTED" });
+    expect(ledger.watchCounts().watchers).toBe(0);
+  });
+});
+
+test("the lag of a cursor counts the entries of its prefix that follow, and has the time of the first", async () => {
+  const { ledger, clock } = ledgerWorld();
+  await append(ledger, "a");
+  const { cursor } = await caughtUp(ledger, { prefix: "a" });
+  expect(await ledger.lag({ prefix: "a", cursor })).toEqual({
+    entries: 0,
+    isLowerBound: false,
+    oldestAtNs: undefined,
+  });
+  await clock.advance(5);
+  const { appendedAtNs } = await append(ledger, "a");
+  await clock.advance(5);
+  for (const contextId of ["b", "a2", "a"]) await append(ledger, contextId);
+  expect(await ledger.lag({ prefix: "a", cursor })).toEqual({
+    entries: 3,
+    isLowerBound: false,
+    oldestAtNs: appendedAtNs,
+  });
+});
