@@ -1,7 +1,7 @@
 import type { Clock } from "../core/ports.ts";
 import { inLanes } from "../system/in-lanes.ts";
 
-const itemsPerTurn = 32;
+const itemsPerTurn = 16;
 
 /** Like `inLanes`, but begins only a few items in each turn of the event loop: reads of a file do not let calls of clients in. */
 export function inTurns<Item, Result>(

@@ -2,7 +2,8 @@ import { erasureIn } from "../core/erasure.ts";
 import { readRawPage } from "../damage/verification-page.ts";
 import type { Head, Store, StoredContext } from "../ledger/store-port.ts";
 
-const pageRecords = 1024;
+const pageRecordsMin = 2;
+const pageRecordsMax = 1024;
 
 /** Returns, by log, the sequence of the newest pending erasure record of each context that has one. Rejects with StoreError. */
 export async function pendingRecords(
@@ -13,11 +14,15 @@ export async function pendingRecords(
   const newest = new Map<number, number>();
   // The records of all logs up to this one are known.
   let searched = -1;
+  let size = pageRecordsMin;
   for (const log of [...logs].sort((a, b) => a - b)) {
     for (let sequence = newest.get(log) ?? 0; searched < log;) {
-      const page = await store.pendingErasures({ log, sequence }, pageRecords);
-      for (const pending of page) if (logs.has(pending.log)) newest.set(pending.log, pending.sequence);
-      const last = page.at(pageRecords - 1);
+      const page = await store.pendingErasures({ log, sequence }, size);
+      const wanted = page.filter((pending) => logs.has(pending.log));
+      for (const pending of wanted) newest.set(pending.log, pending.sequence);
+      const last = page.at(size - 1);
+      // Pages stay short among records of other contexts, so a large backlog is not read as a whole.
+      size = 2 * wanted.length > size ? Math.min(pageRecordsMax, 2 * size) : pageRecordsMin;
       searched = last === undefined ? Infinity : last.log - 1;
       sequence = last?.sequence ?? 0;
     }

@@ -99,7 +99,7 @@ export class Retention {
       ({ contextId }) => !isOwnContext(contextId) && retentionOf(this.#rules, contextId) === this.#rule,
     );
     // Before `erased`: a record stops being pending only after it has hidden its context.
-    const pending = await pendingRecords(store, own);
+    const pending = await pendingRecords(store, this.#rule.isIdle === true ? own : []);
     const erased = await store.erased(own.map(({ head }) => head.log));
     const listed = own.filter(({ head }) => (erased.get(head.log)?.hiddenAt ?? 0) < head.latest);
     const visible = (await table.sharing?.visible(listed)) ?? listed;

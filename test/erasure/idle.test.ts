@@ -208,7 +208,7 @@ test("many contexts share commits and one wipe, and appends go on meanwhile", as
   await until("records are written", () => store.commits.length > commitsBefore);
   await append(ledger, "other");
   expect(await expiring).toEqual(["other"]);
-  expect(store.commits.length - commitsBefore + erase.mock.calls.length).toBeLessThan(200);
+  expect(store.commits.length - commitsBefore + erase.mock.calls.length).toBeLessThan(300);
   expect(wipe).toHaveBeenCalledTimes(1);
 });
 

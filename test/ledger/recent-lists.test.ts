@@ -94,6 +94,17 @@ test("pending records are found beyond the first page of them", async () => {
   ]);
 });
 
+test("the search for pending records does not read a backlog of other contexts", async () => {
+  let read = 0;
+  const pendingErasures: Store["pendingErasures"] = async (after, limit) => {
+    read += limit;
+    const first = after.log + after.sequence;
+    return Array.from({ length: limit }, (_, index) => ({ contextId: "", log: first + index, sequence: 1 }));
+  };
+  const found = await pendingRecords({ pendingErasures }, [100, 5000, 90_000].map(storedAt));
+  expect([found.size, read]).toEqual([3, 6]);
+});
+
 test("a caller gets exactly the contexts of its scopes, in order", async () => {
   const world = ledgerWorld();
   const ids = ["ab", "b", "aaa", "ba", "a", "bba", "aa", "abb", "bb"];
