@@ -5,7 +5,7 @@ import { memoryCheckpoints } from "../../src/client/checkpoint-follower.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { createVerifiedClient } from "../../src/client/verified-client.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { filesWith } from "../erasure/erasing.ts";
+import { filesWith } from "../support/file-contents.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
@@ -112,6 +112,7 @@ test("a restore repeats the erasures and revocations of a newer source, or says 
   await server.kill();
   const restore = (name: string): string[] => ["restore", at("older"), "--data", at(`from-${name}`)];
   expect((await runExecutable(restore("none"))).stderr).toContain("are unknown: such entries can be read");
+  expect(filesWith(at("from-none"), "to-erase")).not.toEqual([]);
   expect(await fails([...restore("foreign"), "--removals-from", at("foreign")])).toContain("another ledger");
   for (const name of ["list", "newer"]) {
     const { removals } = await succeeds([...restore(name), "--removals-from", at(name)]);

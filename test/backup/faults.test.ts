@@ -17,6 +17,7 @@ import { ledgerTransport } from "../../src/client/transport.ts";
 import { BackupService } from "../../src/gen/converge/ledger/v1/backup_pb.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { filesWith } from "../support/file-contents.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs } from "../support/until.ts";
 import { contentsOf, unpacked } from "./backup-world.ts";
@@ -175,7 +176,7 @@ test("a restore that continues from a newer backup erases what was erased since"
   const request = { data: at("resumed"), store: undefined, keyFile: undefined, trusted: [] };
   const restore = (progress: Progress) =>
     backupAt(at("many"), access, hasher).restore({ ...request, progress });
-  const isKept = () => readFileSync(at("resumed/ledger.db")).includes("erased-meanwhile");
+  const isKept = () => filesWith(at("resumed"), "erased-meanwhile").length > 0;
   await failure(
     restore(async (phase) => {
       if (phase === "verifying") throw new Error("cut off");

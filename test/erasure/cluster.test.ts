@@ -6,7 +6,7 @@ import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-c
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
-import { filesWith } from "./erasing.ts";
+import { filesWith } from "../support/file-contents.ts";
 
 setDefaultTimeout(4 * patienceMs);
 

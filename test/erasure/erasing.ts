@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { EraseInput, EraseResult } from "../../src/erasure/erasures.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import type { FaultyStore } from "../support/ledger-store.ts";
@@ -55,17 +53,4 @@ export async function shape(ledger: Ledger, contextId: string): Promise<string> 
 export async function damageOf(ledger: Ledger, contextId: string): Promise<string[]> {
   const steps = await Array.fromAsync(ledger.integrity.verify({ kind: "context", contextId }, undefined));
   return steps.flatMap((step) => (step.kind === "damage" ? step.detail : []));
-}
-
-/** Returns the files of a data directory that have one of these texts. */
-export function filesWith(directory: string, ...texts: readonly string[]): string[] {
-  return readdirSync(directory).filter((name) => {
-    try {
-      const bytes = readFileSync(join(directory, name));
-      return texts.some((text) => bytes.includes(text));
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
-      throw error;
-    }
-  });
 }

@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { hasher } from "../support/ledger-world.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
-import { filesWith } from "./erasing.ts";
+import { filesWith } from "../support/file-contents.ts";
 
 const folder = temporaryDirectory();
 let server: ServerProcess;
@@ -167,6 +167,8 @@ test("what is unclear erases nothing", async () => {
 
 test("erasing a split value erases its parts, and nothing between", async () => {
   const { sequence } = await client.put("split", "k", "split-secret ".repeat(400_000));
+  // The parts are compressed.
+  expect(filesWith(server.data, "split-secret ".repeat(1000))).not.toEqual([]);
   expect(await run("erase", `split@${sequence}`)).toBe("erased entries 1 to 6 of split; entry 7 records it");
   expect(filesWith(server.data, "split-secret")).toEqual([]);
 

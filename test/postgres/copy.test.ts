@@ -1,6 +1,6 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
-import { cpSync, mkdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync } from "node:fs";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { copyLedger } from "../../src/copy/copy-ledger.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
@@ -9,6 +9,7 @@ import { dataPaths } from "../../src/store/data-directory.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "../store/temporary-directory.ts";
+import { filesWith } from "../support/file-contents.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import {
@@ -156,7 +157,7 @@ describePostgres("copy", (database) => {
       await stop(server);
       for (const target of [to, url])
         expect(await copy(from, target, "--keep-source")).toMatchObject({ code: 0 });
-      expect(readFileSync(`${to}/ledger.db`).includes("doomed")).toBe(isKept);
+      expect(filesWith(to, "doomed").length > 0).toBe(isKept);
       expect(await database().sql("SELECT 1 FROM ledger.entry WHERE wire LIKE '%doomed%'", url)).toHaveLength(
         Number(isKept),
       );

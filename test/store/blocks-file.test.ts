@@ -17,6 +17,7 @@ import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { erase } from "../erasure/erasing.ts";
+import { fileContents } from "../support/file-contents.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { type OpenWriter, openWriter } from "./open-writer.ts";
@@ -69,14 +70,14 @@ function publish(open: OpenWriter, rows: readonly NewRow[], table = "block"): Sq
 
 test("a released ledger grows, and is erased across rows and blocks", async () => {
   using directory = temporaryDirectory();
-  const path = await upgraded(directory.path, async (ledger) => {
+  await upgraded(directory.path, async (ledger) => {
     await erase(ledger, "c", 30, 60);
     for (const n of [29, 30, 60, 61]) expect((await append(ledger, "c", entry(n))).sequence).toBe(n);
   });
-  const bytes = readFileSync(path);
+  const bytes = Buffer.concat([...fileContents(directory.path).values()]);
   const isInFile = (n: number): boolean => bytes.includes(entry(n).payload);
   expect(numbers(30, 60).filter(isInFile)).toEqual([]);
-  expect(numbers(61, 120).some(isInFile)).toBe(true);
+  expect(numbers(61, 120).filter(isInFile).length).toBeGreaterThan(55);
   expect(await damageIn(directory.path)).toEqual([]);
 });
 

@@ -5,12 +5,12 @@
  */
 
 import { Database } from "bun:sqlite";
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Commit, ErasureStep, NewRow } from "../../src/ledger/store-port.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { queryOnce } from "../../src/store/sqlite-failure.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
+import { fileContents } from "../support/file-contents.ts";
 import { sampleHead, sampleRow, sampleTombstone } from "./sample-rows.ts";
 import { FileReaders } from "../../src/store/file-readers.ts";
 
@@ -19,6 +19,7 @@ const logs = [1, 2, 3, 4, 5, 6, 7];
 export class MarkedLedger {
   /** The rows that are not erased, by their mark. */
   readonly live = new Map<string, NewRow>();
+  readonly erased: NewRow[] = [];
   readonly #random: SeededRandom;
   readonly #latest = new Map<number, number>();
 
@@ -44,7 +45,10 @@ export class MarkedLedger {
   /** Returns the steps that erase a share of what is left. */
   erase(share: number): ErasureStep[] {
     const chosen = [...this.live].filter(() => this.#random.chance(share));
-    for (const [mark] of chosen) this.live.delete(mark);
+    for (const [mark, row] of chosen) {
+      this.live.delete(mark);
+      this.erased.push(row);
+    }
     return logs.map((log) => ({
       log,
       tombstones: chosen.flatMap(([, row]) =>
@@ -83,9 +87,9 @@ export class MarkedLedger {
     return [...marks].filter((mark) => !this.live.has(mark));
   }
 
-  /** Those of all files of a directory. Takes the POSIX locks of this process off them. */
+  /** Those of all files of a directory, also in compressed blocks. Takes the POSIX locks of this process off them. */
   traces(directory: string): string[] {
-    return readdirSync(directory).flatMap((name) => this.tracesIn(readFileSync(join(directory, name))));
+    return [...fileContents(directory).values()].flatMap((bytes) => this.tracesIn(bytes));
   }
 
   /** Returns what SQLite finds wrong, and the marks of entries that are not as they were written. */

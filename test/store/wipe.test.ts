@@ -7,8 +7,10 @@ import { openOfflineStore } from "../../src/store/offline-store.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { PageFile } from "../../src/store/wipe/page-file.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
+import { filesWith } from "../support/file-contents.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, recordWrites } from "../support/power-loss/recorder.ts";
+import { HiddenTraces, noHiddenTraces } from "./hidden-traces.ts";
 import { MarkedLedger } from "./marked-ledger.ts";
 import { openWriter } from "./open-writer.ts";
 import { append, pendingOf, sampleHead, sampleRows, sampleTombstone, workerUrl } from "./sample-rows.ts";
@@ -32,22 +34,55 @@ describe("a wipe", () => {
       const ledger = new MarkedLedger(seed);
       if (kind === "released") ledger.writeReleased(directory.path, 20_000);
       using open = openWriter(directory.path, "OFF");
-      while (ledger.live.size < 20_000) open.commit(ledger.append(500));
+      do open.commit(ledger.append(500));
+      while (ledger.live.size < 20_000);
+      const hidden = new HiddenTraces(open.db, ledger);
       for (const share of [0.4, 0.01, 0.7]) {
+        // Pointers are then in all of stretch, head and digest.
+        while (open.writer.heap.step());
+        open.commit(ledger.append(500));
+        hidden.noteBlocks();
         open.writer.erase(ledger.erase(share));
         if (share === 0.4) {
           open.wal.drain("TRUNCATE");
           expect(ledger.traces(directory.path)).not.toEqual([]);
+          expect(hidden.count(directory.path).pointers).toBeGreaterThan(0);
         }
         // As another program might, so that the wipe does not learn which pages were written.
         if (share === 0.7 && kind === "new") open.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
         for (const _ of open.wipe()) open.commit(ledger.append(20));
         open.commit(ledger.append(500));
         expect(ledger.traces(directory.path)).toEqual([]);
+        expect(hidden.count(directory.path)).toEqual(noHiddenTraces);
       }
       expect(ledger.faults(open.db)).toEqual([]);
     },
     timeoutMs,
+  );
+
+  test.each(["the write-ahead log", "free pages"])(
+    "removes compressed blocks and hashes from %s",
+    (place) => {
+      using directory = temporaryDirectory();
+      using open = openWriter(directory.path, "OFF");
+      const ledger = new MarkedLedger(3);
+      const hidden = new HiddenTraces(open.db, ledger);
+      if (place === "free pages")
+        open.db.run("PRAGMA secure_delete = OFF; UPDATE erasure_state SET has_remnants = 1");
+      open.commit(ledger.append(1500));
+      while (open.writer.heap.step());
+      open.commit(ledger.append(100));
+      hidden.noteBlocks();
+      open.writer.erase(ledger.erase(1));
+      open.db.run("PRAGMA secure_delete = ON");
+      if (place === "free pages") open.wal.drain("TRUNCATE");
+      expect(Math.min(...Object.values(hidden.count(directory.path)))).toBeGreaterThan(100);
+      // Keys are not compressed, and have no mark that spaces follow.
+      expect(filesWith(directory.path, `>${" ".repeat(46)}<mark`)).not.toEqual([]);
+      Array.from(open.wipe());
+      expect(ledger.traces(directory.path)).toEqual([]);
+      expect(hidden.count(directory.path)).toEqual(noHiddenTraces);
+    },
   );
 
   test("reads only pages that were written since the last one", () => {
