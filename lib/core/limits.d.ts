@@ -170,7 +170,7 @@ export declare const limits: {
     /** Leaf hashes in one event about entries that a watch with a key leaves out. */
     readonly skippedLeavesMax: 4096;
     /** Contexts that the log of logs takes up in one transaction. */
-    readonly loggedContextsMax: 256;
+    readonly loggedContextsMax: 4096;
     /** Tree nodes asked of another node at once when two logs are compared: 32 bytes each. */
     readonly diffBatchHashesMax: 1024;
     /** Tree nodes asked of another node for one comparison. */

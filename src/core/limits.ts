@@ -185,7 +185,7 @@ export const limits = {
   /** Leaf hashes in one event about entries that a watch with a key leaves out. */
   skippedLeavesMax: 4096,
   /** Contexts that the log of logs takes up in one transaction. */
-  loggedContextsMax: 256,
+  loggedContextsMax: 4096,
   /** Tree nodes asked of another node at once when two logs are compared: 32 bytes each. */
   diffBatchHashesMax: 1024,
   /** Tree nodes asked of another node for one comparison. */

@@ -3,6 +3,7 @@ import { type CoreBuild, fittingBuild, loadMerkleCore, type MerkleCore } from ".
 import { createNativeHasher } from "./native.ts";
 import { loadPortableHasher } from "./portable.ts";
 import { selfCheck, selfCheckBatches } from "./self-check.ts";
+import { countFromNow } from "./tree-hasher.ts";
 import { batchHashing } from "../proofs/merkle/batch-hashing.ts";
 
 export interface HasherChoice {
@@ -13,6 +14,8 @@ export interface HasherChoice {
   readonly trees: CoreBuild | "one by one";
   /** For the log: why these. */
   readonly reason: string;
+  /** Returns how many tree nodes the Merkle core has hashed beside the native SHA-256; undefined for any other choice. */
+  readonly nodesHashed?: () => number;
 }
 
 /** Returns the fastest SHA-256 here that passes its self-check. */
@@ -42,10 +45,12 @@ export async function chooseHasher(
   const build = fittingBuild();
   const passed = "the native SHA-256 passed its self-check";
   try {
-    const { parents, pyramid, extend } = await loadCore(build);
+    const core = await loadCore(build);
+    const { parents, pyramid, extend } = core;
     const hasher = { ...single, parents, pyramid, extend };
     const coreFault = selfCheckBatches(hasher);
-    if (coreFault === undefined) return { hasher, name: "native", trees: build, reason: passed };
+    if (coreFault === undefined)
+      return { hasher, name: "native", trees: build, reason: passed, nodesHashed: countFromNow(core) };
     return oneByOne(`the Merkle core failed its self-check: ${coreFault}`);
   } catch (error) {
     return oneByOne(`the Merkle core cannot be loaded: ${String(error)}`);

@@ -257,6 +257,8 @@ export interface Totals {
   readonly bytes: number;
   /** Size of the write-ahead log on disk, of a store that has one. */
   readonly walBytes?: number;
+  /** Tree nodes that the Merkle core has hashed in the writer, of a store that completes subtrees there. */
+  readonly nodesMerged?: number;
 }
 
 /** What takes the place of a row that is erased, see `core/erasure.ts`. */

@@ -23,6 +23,10 @@ import type { Trees } from "./trees.ts";
 
 /** The log of logs is brought up to date on request at most this often. */
 const requestIntervalMs = 1000;
+/** Few, so that appends do not wait long behind them. */
+const leavesPerCommit = 256;
+/** A page waits behind the queued appends, each of which may create a context. A pass ends only if it is faster than they are. */
+const leavesPerQueued = 3;
 
 export interface NodeLogParts {
   readonly store: Store;
@@ -141,7 +145,7 @@ export class NodeLog {
   }
 
   async #update(): Promise<void> {
-    const { store, contexts, clock } = this.#parts;
+    const { store, contexts, committer, clock } = this.#parts;
     this.#updatedMs = clock.monotonicMs();
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
@@ -149,8 +153,12 @@ export class NodeLog {
     let after: UnloggedContext | undefined;
     do {
       if (after !== undefined) await clock.yield();
-      const grown = await this.#add(state, () => store.unlogged(limits.loggedContextsMax, after));
-      after = grown[limits.loggedContextsMax - 1];
+      const limit = Math.min(
+        limits.loggedContextsMax,
+        Math.max(leavesPerCommit, leavesPerQueued * committer.queued.entries),
+      );
+      const grown = await this.#add(state, () => store.unlogged(limit, after));
+      after = grown[limit - 1];
     } while (after !== undefined);
   }
 

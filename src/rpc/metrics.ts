@@ -24,6 +24,8 @@ export interface MetricSources {
   watches(): { readonly contexts: number; readonly lagging: number };
   scrub(): ScrubReading;
   erased(): number;
+  /** Tree nodes that the Merkle core has hashed on the main thread. */
+  readonly nodesHashed?: (() => number) | undefined;
   /** Families of other parts, as lines. */
   further(): string | Promise<string>;
   process(): ProcessReading;
@@ -146,6 +148,13 @@ export class PrometheusMetrics implements Metrics {
         watchers: ["Open watches.", by("protocol", this.#watchers)],
         watched_contexts: ["Contexts with at least one watch.", watches.contexts],
         watchers_lagging: ["Watches that were not sent everything yet.", watches.lagging],
+        merkle_core_nodes_total: [
+          "Tree nodes that the WebAssembly Merkle core has hashed.",
+          [
+            { labels: { thread: "main" }, value: sources.nodesHashed?.() ?? 0 },
+            { labels: { thread: "writer" }, value: totals?.nodesMerged ?? 0 },
+          ],
+        ],
         erased_entries_total: ["Entries that this server has erased.", sources.erased()],
         scrub_entries_total: ["Entries that were verified in the background.", scrub.entries],
         scrub_passes_total: ["Times that everything was verified in the background.", scrub.passes],

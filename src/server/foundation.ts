@@ -8,7 +8,7 @@ import { formatHostPort, type ServerConfig } from "../config.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
-import { loadHasher } from "../hash/load-hasher.ts";
+import { chooseHasher, type HasherChoice } from "../hash/load-hasher.ts";
 import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import { Ledger } from "../ledger/ledger.ts";
 import type { OpenStore } from "../ledger/store-port.ts";
@@ -60,6 +60,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
+  readonly nodesHashed: HasherChoice["nodesHashed"];
 }
 
 /** Opens nothing yet. Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -68,7 +69,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const { clock } = links;
   const renewals = new Renewals(clock, notices);
   const storage = new ReplaceableStore();
-  const hasher = await loadHasher();
+  const { hasher, nodesHashed } = await chooseHasher();
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
   const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
@@ -120,7 +121,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
   });
   const local: Ledger = extension?.local ?? new Ledger(ledgerParts);
   const ledger: Foundation["ledger"] = extension?.ledger ?? local;
-  return { ...base, ledgerParts, local, ledger, extension, witnessing };
+  return { ...base, ledgerParts, local, ledger, extension, witnessing, nodesHashed };
 }
 
 /** Returns the addresses of the listeners, once they listen. */

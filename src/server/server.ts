@@ -84,6 +84,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     watches: () => local.watchCounts(),
     process: readProcess,
     scrub: () => local.scrubbed,
+    nodesHashed: foundation.nodesHashed,
     erased: () => local.erasures.erased,
     async further() {
       for (const feature of features) await feature.measure?.();

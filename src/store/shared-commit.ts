@@ -15,6 +15,8 @@ export interface SharedCommit {
   readonly request: SharedArrayBuffer;
   /** Of the one that says that it is on disk: its call, and the microseconds of its sync. */
   readonly reply: SharedArrayBuffer;
+  /** One 64-bit float: the tree nodes that the writer has hashed in the Merkle core, up to a second ago. */
+  readonly nodesMerged: SharedArrayBuffer;
 }
 
 export function createSharedCommit(): SharedCommit {
@@ -22,6 +24,7 @@ export function createSharedCommit(): SharedCommit {
     packed: new SharedArrayBuffer(packedBytes),
     request: new SharedArrayBuffer(signalBytes),
     reply: new SharedArrayBuffer(signalBytes),
+    nodesMerged: new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT),
   };
 }
 

@@ -68,7 +68,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
         return reader.head(contextId);
       }),
     ...readsOf((work) => access.read(work)),
-    totals: () => access.read((reader) => new FileTotals(reader.totals(), wal)),
+    totals: () => access.read((reader) => new FileTotals(reader.totals(), wal, access)),
     findByIds: (log, ids) =>
       ids.some((id) => filters.mayHave(log, id))
         ? access.read((reader) => reader.findByIds(log, ids))
@@ -144,12 +144,18 @@ class FileTotals implements Totals {
   readonly entries: number;
   readonly bytes: number;
   readonly #wal: string;
+  readonly #access: StoreAccess;
 
-  constructor({ contexts, entries, bytes }: Totals, wal: string) {
+  constructor({ contexts, entries, bytes }: Totals, wal: string, access: StoreAccess) {
     this.contexts = contexts;
     this.entries = entries;
     this.bytes = bytes;
     this.#wal = wal;
+    this.#access = access;
+  }
+
+  get nodesMerged(): number {
+    return this.#access.nodesMerged;
   }
 
   get walBytes(): number {

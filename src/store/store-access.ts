@@ -112,6 +112,10 @@ export class StoreAccess {
     }
   }
 
+  get nodesMerged(): number {
+    return this.#writer?.nodesMerged ?? 0;
+  }
+
   newLog(): number {
     return this.#nextLog++;
   }

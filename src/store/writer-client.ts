@@ -77,6 +77,10 @@ export class WriterClient {
     throw unexpected(reply);
   }
 
+  get nodesMerged(): number {
+    return new Float64Array(this.#shared.nodesMerged)[0] ?? 0;
+  }
+
   /** Throws StoreError if the writer has ended or was told to. */
   requireOpen(): void {
     if (this.#state === "open") return;

@@ -10,6 +10,7 @@ import { statSync } from "node:fs";
 import { limits } from "../core/limits.ts";
 import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
+import { nodesMerged } from "./heap/log-merger.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
 import { Signal, type SignalHandler, signalSender } from "./shared-commit.ts";
@@ -65,7 +66,10 @@ function open(
     const upkeep = startUpkeep(writer, wal, (message) => reply({ kind: "problem", message }));
     reply({ kind: "opened", nextLog: writer.nextLog });
     const present = createFilePresence(paths.ledger);
-    const fileWatch = setInterval(() => present.check(), fileCheckMs);
+    const fileWatch = setInterval(() => {
+      present.check();
+      new Float64Array(shared.nodesMerged)[0] = nodesMerged();
+    }, fileCheckMs);
     const jobs = new StepQueue(() => upkeep.committed());
     const requests = new Signal(shared.request, (call, nextLog, awakeMs) => {
       commit(parts, { kind: "commit", call, packed: undefined, extras: {}, nextLog });

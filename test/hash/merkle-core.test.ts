@@ -6,6 +6,7 @@ import { chooseHasher } from "../../src/hash/load-hasher.ts";
 import { loadMerkleCore, loadMerkleCoreSync, type MerkleCore } from "../../src/hash/merkle-core.ts";
 import { loadPortableHasher } from "../../src/hash/portable.ts";
 import { selfCheckBatches } from "../../src/hash/self-check.ts";
+import { loadTreeHasher } from "../../src/hash/tree-hasher.ts";
 import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
 import { referenceHasher } from "./reference-hasher.ts";
 
@@ -168,6 +169,26 @@ describe("chooseHasher() hashes nodes one by one", () => {
       reason: "the native SHA-256 passed its self-check; the Merkle core cannot be loaded: Error: forbidden",
     });
   });
+});
+
+const cores: [name: string, load: () => MerkleCore, counted: number][] = [
+  ["works", loadMerkleCoreSync, 4],
+  ["is wrong", () => ({ ...loadMerkleCoreSync(), extend: (frontier) => frontier }), 0],
+  [
+    "cannot be loaded",
+    () => {
+      throw new Error("forbidden");
+    },
+    0,
+  ],
+];
+test.each(cores)("loadTreeHasher() hashes correctly if the core %s", (_name, load, counted) => {
+  const trees = loadTreeHasher(load);
+  const leaves = hashes(6);
+  expect(trees.extend(emptyFrontier, leaves, "rfc6962")).toEqual(
+    referenceHasher.extend(emptyFrontier, leaves, "rfc6962"),
+  );
+  expect(trees.nodesHashed()).toBe(counted);
 });
 
 test("selfCheckBatches() finds nothing wrong with the reference", () => {

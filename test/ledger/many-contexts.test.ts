@@ -42,6 +42,20 @@ test("an update of the log of logs reaches the last context while the first ones
   expect([logged.length, logged.at(-1)?.contextId]).toEqual([busy.length + 1, "last"]);
 });
 
+test("a commit takes 256 leaves of the log of logs, and more only behind a long queue of appends", async () => {
+  const { ledger, store } = ledgerWorld();
+  const leaves = (): number[] =>
+    store.commits.flatMap(({ logged }) => logged?.length ?? []).filter((count) => count > 0);
+  const grow = (): Promise<unknown> =>
+    Promise.all(Array.from({ length: 600 }, (_, index) => append(ledger, `c${index}`)));
+  await grow();
+  await ledger.updateNodeLog();
+  expect(leaves()).toEqual([256, 256, 88]);
+  await grow();
+  await Promise.all([grow(), ledger.updateNodeLog()]);
+  expect(leaves().slice(3)).toEqual([600]);
+});
+
 test("the next root for the log of logs reads only new leaves, unless the log has changed", async () => {
   const leaves = Uint8Array.from({ length: 32 * 600 }, (_, index) => index % 251);
   let read = 0;

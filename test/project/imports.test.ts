@@ -43,7 +43,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "ledger/store-port.ts",
       "groups/journal-port.ts",
       "consumers/consumer-table.ts",
-      "hash/merkle-core.ts",
+      "hash/tree-hasher.ts",
       "proofs/merkle/frontier.ts",
       "proofs/merkle/grow-trees.ts",
       ...files,

@@ -6,7 +6,7 @@
 
 import type { Database, Statement } from "bun:sqlite";
 import { type Frontier, hashBytes } from "../../core/hasher.ts";
-import { loadMerkleCoreSync, type MerkleCore } from "../../hash/merkle-core.ts";
+import { loadTreeHasher, type TreeHasher } from "../../hash/tree-hasher.ts";
 import { emptyFrontier, oneBits } from "../../proofs/merkle/frontier.ts";
 import { growTrees } from "../../proofs/merkle/grow-trees.ts";
 import { sealed, unsealed } from "../checksum.ts";
@@ -37,7 +37,7 @@ interface SplitPointers {
   readonly open: Uint8Array;
 }
 
-let core: MerkleCore | undefined;
+let core: TreeHasher | undefined;
 
 /** Returns how many tree nodes the merges of this thread have hashed in the Merkle core. */
 export function nodesMerged(): number {
@@ -162,7 +162,7 @@ export class LogMerger {
       const frontier = storedFrontier(log, stored, sealedFrontier) ?? this.#computeFrontier(log, stored);
       return frontier === undefined ? [] : { log, frontier, leaves: this.#heap.tail.hashesOf(records) };
     });
-    const frontiers = growTrees(trees, (core ??= loadMerkleCoreSync()), (tree, level, first, roots) => {
+    const frontiers = growTrees(trees, (core ??= loadTreeHasher()), (tree, level, first, roots) => {
       for (let at = 0; at < roots.length; at += hashBytes) {
         const root = roots.subarray(at, at + hashBytes);
         this.#sql.putSubtree.run(trees[tree]?.log, level / 8, first + at / hashBytes, root);
@@ -183,7 +183,7 @@ export class LogMerger {
           ? this.#contentHashes(log, nodes - count + 1, count)
           : this.#facts.subtreeRoots(log, level, nodes - count, count);
       if (hashes?.length !== hashBytes * count) return undefined;
-      parts.push((core ??= loadMerkleCoreSync()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
+      parts.push((core ??= loadTreeHasher()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
     }
     return { size, subtrees: Bun.concatArrayBuffers(parts, Infinity, true) };
   }
