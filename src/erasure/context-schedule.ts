@@ -40,7 +40,7 @@ export interface ScheduleSpec {
   readonly name: string;
   readonly prefix: string;
   readonly bucketMs: number;
-  /** The time between two rounds. Pauses lengthen a round by at most this for each million contexts. */
+  /** The time between two rounds. Pauses lengthen a round by at most this for each `pacedContextsPerRound`. */
   readonly roundMs: number;
   /** True if changes need no examination once a round has left nothing due. */
   readonly isOnce?: boolean;
@@ -48,6 +48,8 @@ export interface ScheduleSpec {
 
 export interface ScheduleParts extends ChangeParts {
   readonly clock: Clock;
+  /** The number of rounds that are pausing, among all schedules of a server. They share one part of a core. */
+  readonly pausing: { rounds: number };
 }
 
 /** With more changed contexts than this, a round lists all contexts. */
@@ -55,8 +57,8 @@ const changedMax = 250_000;
 /** A round examines this many contexts without a pause. */
 const unpacedContexts = 10_000;
 /** Beyond those, contexts that need no work are followed by a pause this many times as long as they took. */
-const pauseFactor = 100;
-const pacedContextsPerRound = 1_000_000;
+const pauseFactor = 150;
+const pacedContextsPerRound = 250_000;
 /** The state is saved after this many contexts, so a restart repeats fewer, and a small ledger saves nothing. */
 const contextsPerSave = 50_000;
 /** A node that has just started may not reach the saved state yet. */
@@ -186,12 +188,12 @@ export class ContextSchedule {
   }
 
   async #pace(round: Round, results: readonly Due[]): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock, pausing } = this.#parts;
     const idleContexts = results.filter((due) => due !== "handled").length;
     round.idleContexts += idleContexts;
     const idleMs = ((clock.monotonicMs() - round.resumedMs) * idleContexts) / Math.max(1, results.length);
     const pauseMs = Math.min(
-      pauseFactor * idleMs,
+      pauseFactor * (1 + pausing.rounds) * idleMs,
       (idleContexts * this.#spec.roundMs) / pacedContextsPerRound,
     );
     const isPaced = round.idleContexts > unpacedContexts && pauseMs >= 1;
@@ -201,8 +203,11 @@ export class ContextSchedule {
 
   async #pause(pauseMs: number, signal: AbortSignal): Promise<void> {
     const over = Promise.withResolvers<void>();
-    const cancel = this.#parts.clock.after(pauseMs, over.resolve);
+    const { clock, pausing } = this.#parts;
+    const cancel = clock.after(pauseMs, over.resolve);
+    pausing.rounds += 1;
     await orAborted(over.promise, signal).catch(cancel);
+    pausing.rounds -= 1;
   }
 
   #bucketOf({ head }: StoredContext): bigint {

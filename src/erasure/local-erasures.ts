@@ -38,6 +38,7 @@ export class LocalErasures implements Erasures {
     this.#expiry = {
       ...parts,
       chains,
+      pausing: { rounds: 0 },
       recorder: this.#recorder,
       requireAllErase: () => this.requireAllErase(),
     };
@@ -98,7 +99,7 @@ export class LocalErasures implements Erasures {
   /** Puts contexts back on the lists that are hidden although they have entries. */
   async relistHidden(signal: AbortSignal, saved?: SavedSchedules): Promise<void> {
     this.#relisting ??= new ContextSchedule(
-      this.#parts,
+      this.#expiry,
       relistingSpec(this.#parts.others !== undefined),
       saved,
     );

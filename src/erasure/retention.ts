@@ -9,7 +9,13 @@ import { isOwnContext } from "../core/own-contexts.ts";
 import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../core/retention.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
-import { ContextSchedule, type Due, nextRound, type SavedSchedules } from "./context-schedule.ts";
+import {
+  ContextSchedule,
+  type Due,
+  nextRound,
+  type SavedSchedules,
+  type ScheduleParts,
+} from "./context-schedule.ts";
 import type { Erasures } from "./erasures.ts";
 import { expired, type ExpiryParts, retentionAuthor } from "./expired.ts";
 import { FutureTimes } from "./future-times.ts";
@@ -29,7 +35,8 @@ export interface RetentionPeers extends Pick<Erasures, "leads"> {
   readonly saved?: SavedSchedules;
 }
 
-export interface RetentionParts extends ExpiryParts, Pick<LedgerInside, "contexts"> {
+export interface RetentionParts
+  extends ExpiryParts, Pick<LedgerInside, "contexts">, Pick<ScheduleParts, "pausing"> {
   readonly ledger: GroupLedger;
   readonly recorder: Recorder;
   readonly requireAllErase: () => Promise<void>;

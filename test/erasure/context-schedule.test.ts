@@ -36,9 +36,10 @@ function largeWorld() {
     return contexts.slice(Math.max(0, end - limit), end).toReversed();
   });
   const { ledger } = ledgerWorld();
+  const pausing = { rounds: 0 };
   const start = (name = spec.name): ContextSchedule =>
-    new ContextSchedule({ store, clock, hasher }, { ...spec, name }, savedSchedules(ledger, store));
-  return { clock, ledger, start };
+    new ContextSchedule({ store, clock, hasher, pausing }, { ...spec, name }, savedSchedules(ledger, store));
+  return { clock, ledger, pausing, start };
 }
 
 async function examined(schedule: ContextSchedule, dueOf: (context: StoredContext) => Due): Promise<number> {
@@ -64,8 +65,9 @@ test("after a restart only the buckets that are due are examined", async () => {
   expect(await examined(start("other rules"), dueOf)).toBe(size);
 });
 
-test("a long round without work pauses, and a stop ends the pause", async () => {
-  const { clock, start } = largeWorld();
+test("a long round without work pauses, twice as long beside another, and a stop ends the pause", async () => {
+  const { clock, pausing, start } = largeWorld();
+  pausing.rounds = 1;
   const stop = new AbortController();
   let pages = 0;
   const round = start().round(async (page) => {
@@ -74,10 +76,10 @@ test("a long round without work pauses, and a stop ends the pause", async () => 
     return page.map(() => "never");
   }, stop.signal);
   await until("it pauses", () => clock.pending === 1);
-  await clock.advance(499);
+  await clock.advance(1499);
   expect(pages).toBe(11);
   stop.abort();
-  expect([await outcomeOf(round), clock.pending]).toEqual([undefined, 0]);
+  expect([await outcomeOf(round), clock.pending, pausing.rounds]).toEqual([undefined, 0, 1]);
 });
 
 test("a mark does not count in another history of the same order, or beyond the limit", async () => {
