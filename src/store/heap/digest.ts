@@ -11,7 +11,7 @@
 import { hashBytes } from "../../core/hasher.ts";
 import type { Head } from "../../ledger/store-port.ts";
 import { checkSeal, checksumBytes, seal } from "../checksum.ts";
-import { type Block, FrameCursor, idHash, lastOf } from "../entries/frame.ts";
+import { type Block, blockEntriesMax, FrameCursor, idHash, lastOf } from "../entries/frame.ts";
 import { keyHash, pointerBytes, putPointer } from "./pointers.ts";
 
 /** Offsets in a record. */
@@ -45,8 +45,30 @@ export function parseDigest(value: unknown, position: number): Digest | undefine
   if (checkSeal(value, position) === "damaged") return undefined;
   const bytes = value as Uint8Array;
   if (bytes.length < headerBytes) return undefined;
-  const after = new DataView(bytes.buffer, bytes.byteOffset).getFloat64(checksumBytes, true);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const after = view.getFloat64(checksumBytes, true);
+  // The checksum of a long value may take heavy damage for one flipped bit.
+  if (!isWithin(after, 0, position - 1) || !hasWholeRecords(view, position)) return undefined;
   return { after, records: bytes.subarray(headerBytes) };
+}
+
+function hasWholeRecords(view: DataView, position: number): boolean {
+  let at = headerBytes;
+  while (at + recordBytes(0) <= view.byteLength) {
+    const count = view.getUint8(at + field.count);
+    const isSound =
+      count <= blockEntriesMax &&
+      isWithin(view.getFloat64(at + field.log, true), 0) &&
+      isWithin(view.getFloat64(at + field.position, true), 1, position) &&
+      isWithin(view.getFloat64(at + field.last, true), count);
+    if (!isSound) return false;
+    at += recordBytes(count);
+  }
+  return at === view.byteLength;
+}
+
+function isWithin(value: number, min: number, max = Number.MAX_SAFE_INTEGER): boolean {
+  return Number.isInteger(value) && value >= min && value <= max;
 }
 
 /** Makes one digest after another, in the same memory. */

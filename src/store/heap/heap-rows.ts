@@ -55,6 +55,7 @@ export function plainWires({ last, count, plainBytes, wires }: HeapRow): Uint8Ar
   } catch {
     throw damagedBlock(last, count);
   }
+  if (plain.length !== plainBytes) throw damagedBlock(last, count);
   // Not a Buffer, whose `slice` makes no copy.
   return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
 }
