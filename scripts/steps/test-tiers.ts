@@ -52,6 +52,7 @@ const longFiles = [
   "quotas/servers",
   "rpc/fast-paths",
   "store/kill",
+  "store/merge-crashes",
   "store/power-loss",
   "store/wipe",
   "witness/cosigned",

@@ -10,11 +10,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { Notice, Notices } from "../../src/core/log.ts";
 import { StoreError } from "../../src/ledger/store-port.ts";
 import { migrations } from "../../src/store/migrations.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { preciseCode } from "../../src/store/write-hindrance.ts";
+import { RecordedNotices } from "./recorded-notices.ts";
 import { append, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { canMount, fillWith, mountTmpfs, type Tmpfs } from "./tmpfs.ts";
 
@@ -233,22 +233,3 @@ async function closedLedger(tmpfs: Tmpfs | undefined): Promise<{ directory: stri
 }
 
 const failureOf = (attempt: Promise<unknown>): Promise<unknown> => attempt.catch((error: unknown) => error);
-
-class RecordedNotices implements Notices {
-  readonly raised = new Map<string, Notice>();
-  readonly #waiting = new Map<string, () => void>();
-
-  raise(name: string, notice: Notice): void {
-    this.raised.set(name, notice);
-  }
-
-  clear(name: string): void {
-    this.raised.delete(name);
-    this.#waiting.get(name)?.();
-  }
-
-  /** Resolves when it is cleared next. */
-  cleared(name: string): Promise<void> {
-    return new Promise((resolve) => this.#waiting.set(name, resolve));
-  }
-}

@@ -26,11 +26,15 @@ export interface OpenWriter extends Disposable {
 }
 
 /** Opens a writer without a lock. Disposing it closes the file without a checkpoint of its own. */
-export function openWriter(directory: string, synchronous: "FULL" | "OFF" = "FULL"): OpenWriter {
+export function openWriter(
+  directory: string,
+  synchronous: "FULL" | "OFF" = "FULL",
+  tailEntries?: number,
+): OpenWriter {
   const paths = dataPaths(directory);
   prepareDirectory(paths);
   const db = openLedger(paths, { expectExisting: false, synchronous });
-  const writer = new CommitWriter(db, (connection) => new ClusterWriter(connection));
+  const writer = new CommitWriter(db, (connection) => new ClusterWriter(connection), tailEntries);
   const wal = new WriteAheadLog(db);
   const wiper = new Wiper({ db, writer, wal });
   const files = new OpenFiles();

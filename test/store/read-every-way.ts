@@ -20,7 +20,7 @@ export function readEveryWay(db: Database): void {
 /** Prepares the statements of the commit order, of the other lists of contexts, and of consumers. */
 export async function readOrderAndConsumers(reader: SqliteReader): Promise<void> {
   reader.order();
-  reader.lastChanged({ prefix: "", limit: 1 });
+  reader.lastChanged({ prefix: "", before: undefined, limit: 1 });
   reader.unlogged(1);
   const consumers = sqliteConsumers({ query: async (...query) => reader.query(...query) }, () =>
     Promise.resolve(),

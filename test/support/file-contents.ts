@@ -135,7 +135,7 @@ function* chain(first: Buffer, next: number, lookup: PageLookup): Generator<Buff
 
 /** Returns the content of the frame that the pieces begin with, if they do. */
 function decompress(pieces: Iterator<Buffer>): Buffer | undefined {
-  let bytes = Buffer.alloc(0);
+  let bytes: Buffer = Buffer.alloc(0);
   const has = (length: number): boolean => {
     const parts = [bytes];
     for (let size = bytes.length; size < length; size += parts.at(-1)?.length ?? 0) {
