@@ -6,10 +6,12 @@
  */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { verifyData } from "../../src/damage/verify-data.ts";
 import { onDisk, temporaryDirectory } from "../store/temporary-directory.ts";
 import { grpcJs } from "../support/client-kinds.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { Journal } from "../support/journal.ts";
+import { hasher } from "../support/ledger-world.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 
@@ -28,6 +30,12 @@ test(`${rounds} times kill -9 under load loses, repeats and reorders nothing tha
     await journal.repeatAcknowledged(client, 20);
     await journal.verify(client);
     await killUnderLoad(server, journal);
+    // The newest entries are not merged, and the write-ahead log is not copied.
+    const steps = await Array.fromAsync(verifyData(directory.path, hasher));
+    expect(steps.filter(({ kind }) => kind === "damage")).toEqual([]);
+    expect(steps.findLast((step) => step.kind === "result")?.entries).toBeGreaterThanOrEqual(
+      journal.acknowledgedCount,
+    );
   }
   await using server = await startServerProcess({ data: directory.path });
   const client = fetchClient(server.url);
