@@ -71,6 +71,7 @@ test("a revocation ends open streams on every protocol", async () => {
   const methods = [
     ContextService.method.watch,
     LedgerService.method.watchContexts,
+    LedgerService.method.followContexts,
     DiscoveryService.method.join,
   ];
   const streams = [
@@ -83,7 +84,9 @@ test("a revocation ends open streams on every protocol", async () => {
   ];
   await Promise.all(streams.map((stream) => stream.next()));
   const events = await ask("/v1/contexts/team/a/watch", bearer(token));
+  const followed = await ask("/v1/watch", bearer(token));
   await server.admin.access.revoke(idOf(token));
+  expect(await followed.text()).toContain("event: cursor");
   expect(await Promise.all(streams.map((stream) => outcome(Array.fromAsync(stream))))).toEqual(
     streams.map(() => "TOKEN_REVOKED"),
   );

@@ -9,13 +9,7 @@ import { limits } from "../../core/limits.ts";
 import type { ContextState, ContextTable } from "../context-state.ts";
 import type { Reader } from "../reader.ts";
 import { fromStoreError, isHistoryReplaced } from "../store-failure.ts";
-import {
-  DatabaseError,
-  type OrderedChange,
-  type Store,
-  type StoredEntry,
-  StoreError,
-} from "../store-port.ts";
+import { type OrderedChange, type Store, type StoredEntry, StoreError } from "../store-port.ts";
 import type { EntryRange } from "./follow-port.ts";
 
 export interface PageRequest {
@@ -167,7 +161,8 @@ function lostRange(cause: unknown, error: LedgerError, range: EntryRange): Entry
     : undefined;
 }
 
-/** Tells if a read has failed in the part of the file that it needed. */
+/** Tells if a read has met damage in the file. Other failures of a disk may pass, so no entry is left out for them. */
 export function isBadPage(error: unknown): boolean {
-  return error instanceof StoreError && !(error instanceof DatabaseError) && error.failure === "io";
+  const cause = error instanceof StoreError ? error.cause : undefined;
+  return cause instanceof Error && "code" in cause && String(cause.code).startsWith("SQLITE_CORRUPT");
 }

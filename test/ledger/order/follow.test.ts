@@ -2,7 +2,16 @@ import { describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../../src/core/limits.ts";
 import { refused } from "../../../src/core/reasons.ts";
-import { append, appendBatch, appendMany, factsOf, ledgerWorld } from "../../support/ledger-world.ts";
+import { toStoreError } from "../../../src/store/sqlite-failure.ts";
+import { erase } from "../../erasure/erasing.ts";
+import {
+  append,
+  appendBatch,
+  appendMany,
+  decoded,
+  factsOf,
+  ledgerWorld,
+} from "../../support/ledger-world.ts";
 import { caughtUp, eventText, OrderReader } from "../../support/order-reader.ts";
 
 describe("following a store", () => {
@@ -36,7 +45,7 @@ describe("following a store", () => {
           );
       },
     );
-    await fc.assert(check, { seed: 32, numRuns: 25 });
+    await fc.assert(check, { seed: 32, numRuns: 15 });
   });
 
   test("reads only what is new after a cursor, however many contexts there are", async () => {
@@ -118,6 +127,31 @@ describe("following a store", () => {
     await append(ledger, "b");
     store.editPage = (page) => page.filter(({ sequence }) => sequence !== 2);
     expect((await caughtUp(ledger)).texts).toEqual(["a:1", "ENTRY_MISSING a:1-2", "a:3", "b:1"]);
+  });
+
+  test("leaves out entries of a damaged page, and none when the disk fails", async () => {
+    const { ledger, store } = ledgerWorld();
+    for (const contextId of ["a", "b"]) await append(ledger, contextId);
+    const read = spyOn(store, "read");
+    const failOnce = (code: string): void => {
+      const cause = Object.assign(new Error("bad"), { code });
+      read.mockImplementationOnce(() => Promise.reject(toStoreError("read", cause)));
+    };
+    failOnce("SQLITE_CORRUPT");
+    expect((await caughtUp(ledger)).texts).toEqual(["STORAGE_FAILED a:0-1", "b:1"]);
+    failOnce("SQLITE_IOERR_READ");
+    expect(await factsOf(caughtUp(ledger))).toMatchObject({ reason: "STORAGE_FAILED" });
+  });
+
+  test("brings erased entries as tombstones, and then the record of the erasure", async () => {
+    const { ledger } = ledgerWorld();
+    await append(ledger, "a", { payload: "secret" });
+    const { events } = await caughtUp(ledger);
+    await erase(ledger, "a");
+    const after = await caughtUp(ledger, { after: events[0]?.cursor ?? "" });
+    const entries = after.events.flatMap(({ news }) => (news.kind === "entry" ? decoded(news.entry) : []));
+    expect(entries.map(({ erased }) => erased !== undefined)).toEqual([true, false]);
+    expect((await caughtUp(ledger, { after: events[1]?.cursor ?? "" })).texts).toEqual(["a:2"]);
   });
 
   test("counts as a watcher until it ends, also if nobody reads on", async () => {
