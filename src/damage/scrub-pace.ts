@@ -11,13 +11,16 @@ const queuedEntriesMax = 256;
 const lateMsMax = 20;
 /** Bytes that count as much as one entry. */
 const bytesPerEntry = 16 * 1024;
+/** Each distinct key of a page takes a read of its own. */
+const entriesPerKey = 2.5;
 
 /** The work of one turn of the event loop, in entries. Less is not worth a timer. */
 export const turnEntries = limits.readPageEntries;
+const burstEntriesMax = 8 * turnEntries;
 
-/** Returns how many entries a page counts as. The read for a key costs about as much as an entry. */
+/** Returns how many entries a page counts as. */
 export function weightOf({ entries, bytes, keys }: PageCost): number {
-  return Math.max(entries, bytes / bytesPerEntry) + keys;
+  return Math.max(entries, bytes / bytesPerEntry) + entriesPerKey * keys;
 }
 
 /** Holds a scrub to its rate, and back while the server is busy. */
@@ -48,6 +51,17 @@ export class ScrubPace {
   async spent(entries: number): Promise<void> {
     this.#unpaid += entries;
     if (this.#unpaid >= turnEntries) await this.settle();
+  }
+
+  /**
+   * As `spent`, for one turn of short contexts. While no append waits, the turns of a second follow each other: after a sleep the
+   * processor's caches are cold, and a turn takes nearly twice as long.
+   */
+  async spentInBurst(entries: number): Promise<void> {
+    const burstEntries = this.#queued().entries > 0 ? 0 : Math.min(this.#entriesPerSecond, burstEntriesMax);
+    if (entries === 0 || this.#unpaid + entries >= burstEntries) return await this.spent(entries);
+    this.#unpaid += entries;
+    await this.#clock.yield();
   }
 
   /** Rests for all the work that has been counted. */

@@ -48,8 +48,6 @@ export interface ScrubReading {
 }
 
 const listedContexts = 256;
-/** A context counts as so many entries, beside its own. */
-const contextWeight = 1;
 /** A walk begins at the earliest so long after the one before: a small ledger is not read without end. */
 const passMsMin = 60_000;
 /** How long to wait for a storage that does not answer, and after a mistake of this program. */
@@ -175,9 +173,9 @@ export class Scrubber {
       if (cost === undefined) continue;
       left.delete(context);
       this.#entries += cost.entries;
-      weight += contextWeight + weightOf(cost);
+      weight += weightOf(cost);
     }
-    await this.#pace.spent(weight);
+    await this.#pace.spentInBurst(weight);
     for (const { contextId } of left) await this.#untilDone(() => this.#verify(contextId));
   }
 
@@ -193,7 +191,8 @@ export class Scrubber {
       if (!isDamage(error)) throw error;
       damage.troubled(contextId, `it cannot be read: ${error.message}`);
     }
-    await this.#pace.spent(contextWeight);
+    // A context without a readable page has taken work too.
+    await this.#pace.spent(1);
   }
 
   async #awaitUpkeep(): Promise<void> {
@@ -226,7 +225,7 @@ function* inTurns(contexts: readonly StoredContext[]): Generator<StoredContext[]
   let weight = 0;
   for (const context of contexts) {
     const { latest: entries, bytes } = context.head;
-    const more = contextWeight + weightOf({ entries, bytes, keys: 1 });
+    const more = weightOf({ entries, bytes, keys: 1 });
     if (turn.length > 0 && (weight >= turnEntries || more > turnEntries)) {
       yield turn;
       turn = [];

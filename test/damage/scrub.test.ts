@@ -99,16 +99,17 @@ describe("Scrubber", () => {
     await scrubber.stop();
   });
 
-  test("takes one timer for dozens of short contexts, and counts each and its key as an entry", async () => {
+  test("takes one timer a second for short contexts, and counts each with its entry and key as 3.5 entries", async () => {
     const world = damageWorld();
     await Promise.all(Array.from({ length: 900 }, (_, index) => fill(world, `c${index}`, 1)));
     const [timers, turns] = [spyOn(world.clock, "after"), spyOn(world.clock, "yield")];
     const alone = spyOn(world.verification, "steps");
     const scrubber = scrubberOf(world);
     scrubber.start();
-    await pass(world, 2000);
-    expect(scrubber.reading.entries).toBeWithin(667 - 43, 667 + 2 * 43);
-    expect(timers.mock.calls.length + turns.mock.calls.length).toBeLessThan(20);
+    await pass(world, 1900);
+    expect(scrubber.reading.entries).toBeWithin(571, 571 + 2 * 37);
+    expect(timers.mock.calls.length).toBe(2);
+    expect(turns.mock.calls.length).toBeWithin(12, 20);
     expect(alone.mock.calls.filter(([contextId]) => contextId !== nodeLogId)).toEqual([]);
     await scrubber.stop();
   });
