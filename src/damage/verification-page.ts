@@ -24,17 +24,20 @@ interface PageRange {
   readonly log: number;
   readonly after: number;
   readonly through: number;
+  /** See `ReadRange`. */
+  readonly forErasure?: boolean;
 }
 
 /** Reads one page. Throws StoreError if it is not for damage that it cannot be read. */
 export async function readRawPage(store: Pick<Store, "read">, range: PageRange): Promise<RawPage> {
-  const { log, after } = range;
+  const { log, after, forErasure = false } = range;
   const through = Math.min(range.through, after + limits.readPageEntries);
   try {
     const rows = await store.read({
       log,
       after,
       through,
+      forErasure,
       entriesMax: limits.readPageEntries,
       bytesMax: limits.readPageBytes,
     });
@@ -42,7 +45,7 @@ export async function readRawPage(store: Pick<Store, "read">, range: PageRange):
     return { through: rows.at(-1)?.sequence ?? through, rows, unreadable: new Map() };
   } catch (error) {
     if (!isDamage(error)) throw error;
-    return readRowByRow(store, { log, after, through });
+    return readRowByRow(store, { log, after, through, forErasure });
   }
 }
 
@@ -77,7 +80,7 @@ export function isFromDamage(error: unknown): boolean {
 
 async function readRowByRow(
   store: Pick<Store, "read">,
-  { log, after, through }: PageRange,
+  { log, after, through, forErasure }: Required<PageRange>,
 ): Promise<RawPage> {
   const rows: StoredEntry[] = [];
   const unreadable = new Map<number, StoreError>();
@@ -90,6 +93,7 @@ async function readRowByRow(
         log,
         after: sequence - 1,
         through: sequence,
+        forErasure,
         entriesMax: 1,
         bytesMax: 1,
       });

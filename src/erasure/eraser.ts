@@ -180,7 +180,7 @@ export class Eraser {
     erasure: RecordedErasure,
   ): Promise<ErasedPage> {
     const { store, hasher } = this.#parts;
-    const page = await readRawPage(store, { log, after, through: erasure.to });
+    const page = await readRawPage(store, { log, after, through: erasure.to, forErasure: true });
     const rows = new Map(page.rows.map((row) => [row.sequence, row]));
     const erased: ErasedPage = { through: page.through, tombstones: [], left: [] };
     for (const { sequence, problem, stored } of judgePage(id, page, after, hasher)) {

@@ -178,6 +178,8 @@ export interface ReadRange {
   readonly bytesMax: number;
   /** True if nobody looks into the rows: of hashes and wires only the lengths must be right. */
   readonly lengthsOnly?: boolean;
+  /** True to get zeros, and no error, for wires that damage has made unreadable in a sound block. */
+  readonly forErasure?: boolean;
   /** True for the last rows of the range, the last one first. */
   readonly newestFirst?: boolean;
 }

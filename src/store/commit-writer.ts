@@ -70,6 +70,8 @@ export class CommitWriter {
   readonly #staged: StagedRows;
   /** Logs with rows that no head may cover: left by an earlier instance or a discard, or found by a wipe. */
   readonly #orphans = new Set<number>();
+  /** Orphans whose rows stay, because the file is damaged there. Appends must still replace those rows. */
+  readonly #abandoned = new Set<number>();
   /** Log numbers below this are reserved on disk. */
   #reserved: number;
 
@@ -196,7 +198,8 @@ export class CommitWriter {
     } catch (error) {
       this.#rollback();
       // Where the file is damaged they stay, until the next start tries again; the others do not wait for that.
-      if (sqliteCode(error).startsWith("SQLITE_CORRUPT")) this.#orphans.delete(log);
+      if (sqliteCode(error).startsWith("SQLITE_CORRUPT") && this.#orphans.delete(log))
+        this.#abandoned.add(log);
       throw this.#failure(`discard rows of log ${log}`, error);
     }
   }
@@ -238,7 +241,7 @@ export class CommitWriter {
   #moveHead(change: PackedHeadChange, runs: Map<number | undefined, Block[]>): boolean {
     const { from, to } = change;
     const run = runs.get(to.log);
-    const hasOtherRows = this.#staged.has(to.log) || this.#orphans.has(to.log);
+    const hasOtherRows = this.#staged.has(to.log) || this.#hasLeftovers(to.log);
     const mayBePlain = run !== undefined && !hasOtherRows && !this.heap.passes.isStuck(to.log);
     if (mayBePlain && isPlainAppend(change, run) && this.#heads.admit(change)) {
       this.heap.writer.append(run, to);
@@ -252,13 +255,17 @@ export class CommitWriter {
   #writeStaged(blocks: readonly Block[], plan: StagingPlan): void {
     this.#entries.write(blocks);
     for (const log of plan.opened) this.#sql.openStaging.run(log);
-    for (const log of plan.closed) if (!this.#orphans.has(log)) this.#sql.closeStaging.run(log);
+    for (const log of plan.closed) if (!this.#hasLeftovers(log)) this.#sql.closeStaging.run(log);
+  }
+
+  #hasLeftovers(log: number): boolean {
+    return this.#orphans.has(log) || this.#abandoned.has(log);
   }
 
   #repair(row: NewRow): void {
     if (row.sequence > this.#latestOf(row.log)) return;
     this.#entries.repair(row);
-    this.#heads.forgetFrontier(row.log);
+    this.#heads.repaired(row.log);
     this.#erasures.pendAgain(row.log, row.sequence);
   }
 

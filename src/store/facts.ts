@@ -144,6 +144,7 @@ export class FactsWriter {
   ): void {
     for (const { log, level, index, root } of subtrees) {
       if ((index + 1) * subtreeLeaves(level) > lastOf(log)) continue;
+      this.#sql.doubtFrontier.run(log, level, index, root);
       this.#sql.putSubtree.run(log, level, index, root);
     }
     for (const { contextId, generation, size, root } of signed)
@@ -179,6 +180,11 @@ type WriteStatements = ReturnType<typeof prepareWrites>;
 function prepareWrites(db: Database) {
   const prepare = (sql: string): Statement => db.prepare(sql);
   return {
+    // The frontier may have been computed from the root that is corrected.
+    doubtFrontier: prepare(
+      `UPDATE head SET frontier = NULL
+       WHERE log = ?1 AND ?4 <> (SELECT root FROM subtree WHERE log = ?1 AND level = ?2 AND position = ?3)`,
+    ),
     putSubtree: prepare("INSERT OR REPLACE INTO subtree (log, level, position, root) VALUES (?, ?, ?, ?)"),
     putSigned: prepare("INSERT OR REPLACE INTO signed (context, generation, size, root) VALUES (?, ?, ?, ?)"),
     deleteSigned: prepare("DELETE FROM signed WHERE context = ?"),

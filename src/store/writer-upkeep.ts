@@ -81,7 +81,10 @@ export function startUpkeep(
       if (hasRun) solved("merge");
       return hasRun;
     } catch (error) {
-      problems.set("merge", toStoreError("merge recent commits into the indexes", error).message);
+      const failure = toStoreError("merge recent commits into the indexes", error);
+      // Ends the writer also from within a call that is answered already.
+      if (failure.failure === "unknown") throw failure;
+      problems.set("merge", failure.message);
       tell();
       mergeLater(retryMs);
       return false;

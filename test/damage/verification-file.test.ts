@@ -1,10 +1,13 @@
+import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { erase, shape } from "../erasure/erasing.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
-import { failureOf, seededRandom } from "../support/ledger-world.ts";
+import { FaultyStore } from "../support/ledger-store.ts";
+import { appendMany, failureOf, ledgerWorld, seededRandom } from "../support/ledger-world.ts";
 import { damageOf, damageWorld, fill, stepsOf } from "./damage-world.ts";
 
 const pageBytes = 4096;
@@ -97,4 +100,26 @@ describe("verify() of a ledger file", () => {
       expect(await damageOf(world, "healthy")).toEqual({ found: [], damaged: 0 });
     });
   });
+});
+
+test("a context is erased although its compressed blocks are damaged", async () => {
+  using directory = temporaryDirectory();
+  const before = await openSqliteStore({ directory: directory.path, workerUrl });
+  await appendMany(ledgerWorld({ store: new FaultyStore(before) }).ledger, "c", 100);
+  await before.close();
+  {
+    using db = new Database(join(directory.path, "ledger.db"));
+    expect(
+      db.run("UPDATE heap SET wires = substr(wires, 1, 40) WHERE plain_bytes > 0").changes,
+    ).toBeGreaterThan(0);
+  }
+  const store = await openSqliteStore({ directory: directory.path, workerUrl });
+  try {
+    const world = ledgerWorld({ store: new FaultyStore(store) });
+    await erase(world.ledger, "c");
+    expect(await shape(world.ledger, "c")).toBe(`${"- ".repeat(100)}R`);
+    expect(await store.query("count", "SELECT count(*) FROM heap WHERE plain_bytes > 0")).toEqual([[0n]]);
+  } finally {
+    await store.close();
+  }
 });

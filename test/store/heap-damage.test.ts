@@ -1,8 +1,14 @@
 /** Damage to digests, pointers and compressed blocks loses no entry that `heap` still has, and does not spread. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { closeSync, openSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
+import { dataPaths } from "../../src/store/data-directory.ts";
 import { damagedPointerOf } from "../../src/store/heap/pointers.ts";
+import { OpenFiles } from "../../src/store/wipe/page-file.ts";
+import { Wiper } from "../../src/store/wipe/wiper.ts";
+import { WrittenPages } from "../../src/store/wipe/written-pages.ts";
+import { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
 import { HeapModel, summaryOf } from "./heap-model.ts";
 import { wholeLog } from "./sample-rows.ts";
 
@@ -16,6 +22,15 @@ function damagedBy(sql: string): HeapModel {
   model.db.run(sql);
   model.restart();
   return model;
+}
+
+/** Destroys the page whose number `sql` returns. */
+function overwritePage(model: HeapModel, sql: string): void {
+  model.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
+  const file = openSync(model.path, "r+");
+  writeSync(file, new Uint8Array(4096).fill(0x5a), 0, 4096, 4096 * (model.number(sql) - 1));
+  closeSync(file);
+  model.restart();
 }
 
 function expectWhole(model: HeapModel): void {
@@ -98,7 +113,6 @@ test.each(["wires = substr(wires, 1, 40)", "plain_bytes = plain_bytes + 1", "fra
     );
     for (const row of rows.slice(0, count).reverse()) {
       expect(model.reader.contentHashes(log, 1, count)).toHaveLength(32 * count);
-      expect(() => model.erase(model.context("a"), [row])).toThrow("damaged");
       if (row.findableId !== undefined)
         expect(() => model.reader.findByIds(log, [row.id])).toThrow("damaged");
       model.commit({ also: [{ kind: "repair", row }] });
@@ -112,14 +126,7 @@ test("a damaged page that the merge of one log needs keeps neither the others no
   model.append(["a"], 3000);
   model.append(["b"], 3000);
   model.mergeAll();
-  model.db.run("PRAGMA wal_checkpoint(TRUNCATE)");
-  const firstLeaf = model.number(
-    "SELECT pageno FROM dbstat WHERE name = 'finder' AND pagetype = 'leaf' LIMIT 1",
-  );
-  const file = openSync(model.path, "r+");
-  writeSync(file, new Uint8Array(4096).fill(0x5a), 0, 4096, 4096 * (firstLeaf - 1));
-  closeSync(file);
-  model.restart();
+  overwritePage(model, "SELECT pageno FROM dbstat WHERE name = 'finder' AND pagetype = 'leaf' LIMIT 1");
   model.append(["a", "b"], 200);
   const { log, rows } = model.context("a");
   for (let pass = 1; pass <= 3; pass += 1) {
@@ -133,4 +140,73 @@ test("a damaged page that the merge of one log needs keeps neither the others no
     expect(summaryOf(model.reader.read({ ...wholeLog, log, after: 2900 }))).toBe(summaryOf(rows.slice(2900)));
     model.expectContext(model.context("b"), 50);
   }
+});
+
+test("entries of a block that cannot be decompressed can be erased, one after the other", () => {
+  using model = damagedBy("UPDATE heap SET wires = substr(wires, 1, 40) WHERE position = 1");
+  const context = model.context("a");
+  const count = model.number("SELECT count FROM heap WHERE position = 1");
+  for (const row of context.rows.slice(0, count)) {
+    const range = { ...wholeLog, log: context.log, after: row.sequence - 1, through: row.sequence };
+    expect(model.reader.read({ ...range, forErasure: true })).toEqual([
+      { sequence: row.sequence, contentHash: row.contentHash, wire: new Uint8Array(row.wire.length) },
+    ]);
+    model.erase(context, [row]);
+  }
+  expectWhole(model);
+});
+
+test("a repair is seen also where the pointer of its entry is lost", () => {
+  using model = damagedBy(
+    `UPDATE heap SET log = 99 WHERE position = 1; UPDATE stretch SET pointers = x'00' WHERE log = 1 AND number = 0`,
+  );
+  const count = model.number("SELECT count FROM heap WHERE position = 1");
+  model.writer.heap.planRepair({ log: 1, sequence: 1 });
+  model.mergeAll();
+  for (const row of model.context("a").rows.slice(0, count))
+    model.commit({ also: [{ kind: "repair", row }] });
+  expectWhole(model);
+});
+
+test("a frontier that was computed from a wrong root is given up when the root is corrected", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["a"], 300);
+  model.mergeAll();
+  const right = model.reader.fact("subtreeRoots", 1, 1, 0, 1);
+  model.db.run("UPDATE head SET frontier = NULL");
+  for (const root of [new Uint8Array(32), right]) {
+    model.commit({ subtrees: [{ log: 1, level: 1, index: 0, root }] });
+    model.append(["a"], 1);
+    model.mergeAll();
+  }
+  expect(model.reader.unlogged(1)[0]?.tree).toBeDefined();
+  expectWhole(model);
+});
+
+test("rows of a load that damage keeps from being discarded are never served for appended ones", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["a"], 3);
+  const context = model.context("a");
+  model.erase(context, context.rows.slice(0, 1));
+  model.commit({ rows: model.nextRows(context, 3) });
+  overwritePage(model, "SELECT rootpage FROM sqlite_schema WHERE name = 'block_id'");
+  expect(() => model.writer.discardOrphans()).toThrow("damaged");
+  expect(() => model.append(["a"], 3)).toThrow("damaged");
+});
+
+test("a wipe learns of the pages of each transaction of a merge", () => {
+  using model = new HeapModel(Infinity);
+  const wal = new WriteAheadLog(model.db);
+  const files = new OpenFiles();
+  Array.from(
+    new Wiper({ db: model.db, writer: model.writer, wal }).wipe(
+      files.descriptors(dataPaths(dirname(model.path))),
+    ),
+  );
+  using note = spyOn(WrittenPages.prototype, "note");
+  model.append(["a"], 3);
+  model.mergeAll();
+  expect(note.mock.calls.length).toBeGreaterThanOrEqual(3);
+  wal.finalize();
+  files.close();
 });

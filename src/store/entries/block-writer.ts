@@ -100,7 +100,7 @@ export class BlockWriter {
 
   /** Takes a block that leaves `heap`, changed as by `rewrite`. Returns false, having written nothing, if nothing in it changes. */
   adopt(source: HeapBlock, range: Range, change: Change, ifDamaged: "drop" | "throw"): boolean {
-    const block = source.read();
+    const block = source.read(ifDamaged === "throw");
     const rows = ifDamaged === "throw" ? rowsOf(block) : unlessDamaged(() => rowsOf(block));
     const isInRange = (sequence: number): boolean => sequence > range.after && sequence <= range.through;
     let isChanged = isInRange;

@@ -78,7 +78,11 @@ function prepareAll(db: Database, hasHeap: boolean) {
   return {
     byId: prepare(`SELECT ${columns} FROM ${named} WHERE context.id = ?`),
     byLog: prepare(`SELECT id, ${columns} FROM ${hasHeap ? "head" : "context"} WHERE log = ?`),
-    listFrom: prepare(`${list} WHERE context.id >= ? AND context.id < ? ORDER BY context.id LIMIT ?`),
-    listAfter: prepare(`${list} WHERE context.id > ? AND context.id < ? ORDER BY context.id LIMIT ?`),
+    listFrom: prepare(
+      `${list} WHERE context.id >= ? AND context.id < ? ORDER BY context.id LIMIT CAST(? AS INTEGER)`,
+    ),
+    listAfter: prepare(
+      `${list} WHERE context.id > ? AND context.id < ? ORDER BY context.id LIMIT CAST(? AS INTEGER)`,
+    ),
   };
 }

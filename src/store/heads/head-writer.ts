@@ -78,9 +78,9 @@ export class HeadWriter {
     this.#sql.deleteName.run(id);
   }
 
-  /** A content hash of the log may have changed. */
-  forgetFrontier(log: number): void {
-    this.#sql.forgetFrontier.run(log);
+  /** An entry of the log was written to `block`, perhaps with another content hash. */
+  repaired(log: number): void {
+    this.#sql.repaired.run(log);
   }
 
   finalize(): void {
@@ -111,7 +111,7 @@ function prepareAll(db: Database) {
       "UPDATE head SET latest = ?, lamport = ?, appended_at_ns = ?, bytes = ?, created_at_ns = ? WHERE log = ?",
     ),
     reset: prepare("UPDATE head SET logged = 0, has_blocks = 1, frontier = NULL WHERE log = ?"),
-    forgetFrontier: prepare("UPDATE head SET frontier = NULL WHERE log = ?"),
+    repaired: prepare("UPDATE head SET has_blocks = 1, frontier = NULL WHERE log = ?"),
     deleteHead: prepare("DELETE FROM head WHERE log = ?"),
   };
 }

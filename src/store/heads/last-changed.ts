@@ -29,13 +29,16 @@ export class LastChanged {
     this.#tail = tail;
     this.#heads = heads;
     this.#count =
-      tail && db.prepare("SELECT count(*) FROM (SELECT 1 FROM context WHERE id >= ? AND id < ? LIMIT ?)");
+      tail &&
+      db.prepare(
+        "SELECT count(*) FROM (SELECT 1 FROM context WHERE id >= ? AND id < ? LIMIT CAST(? AS INTEGER))",
+      );
     this.#stored = db
       .prepare(
         `SELECT log, appended_at_ns, id FROM ${tail === undefined ? "context" : "head INDEXED BY head_by_time"}
          WHERE latest > 0 AND appended_at_ns >> 36 <= ?1 >> 36 AND appended_at_ns >> 36 >= ?3 >> 36
            AND (appended_at_ns, id) < (?1, ?2) AND id >= ?4 AND id < ?5 AND id <> x''
-         ORDER BY appended_at_ns >> 36 DESC, appended_at_ns DESC, id DESC LIMIT ?6`,
+         ORDER BY appended_at_ns >> 36 DESC, appended_at_ns DESC, id DESC LIMIT CAST(?6 AS INTEGER)`,
       )
       .safeIntegers(true);
   }

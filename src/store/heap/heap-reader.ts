@@ -14,7 +14,7 @@ import { entriesOf, withBlanks } from "../entries/block-reader.ts";
 import { FrameCursor, idHash } from "../entries/frame.ts";
 import { type BlockRow, idSeedOf, toBlock } from "../entries/stored-block.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
-import { heapColumns, type HeapRow, plainWires } from "./heap-rows.ts";
+import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
 import type { LogPointers, LogState, SpanRange } from "./log-pointers.ts";
 import { idHashAt, keyHash, keyHashAt, pointerBytes, type PointerSpan, positionAt } from "./pointers.ts";
 import type { Tail } from "./tail.ts";
@@ -49,7 +49,7 @@ export class HeapReader {
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
       if (key !== undefined && row.key instanceof Uint8Array && !sameBytes(row.key, key)) continue;
-      const block = lengthsOnly ? withBlanks(row) : plainRow(row);
+      const block = lengthsOnly ? withBlanks(row) : plainRow(row, range.forErasure);
       for (const entry of entriesOf(block, range, key, entriesMax - page.length)) {
         page.push(entry);
         bytesLeft -= entry.wire.length;
@@ -184,10 +184,10 @@ function rowAt(statement: Statement, position: number, log: number, sequence: nu
   throw new DamageError(`the block of entry ${sequence} is missing or malformed`);
 }
 
-function plainRow(row: HeapRow): BlockRow {
+function plainRow(row: HeapRow, forErasure = false): BlockRow {
   if (row.plainBytes === null) return row;
   const { last, count, key, frame, hashes } = row;
-  return { last, count, key, frame, hashes, wires: plainWires(row) };
+  return { last, count, key, frame, hashes, wires: forErasure ? plainOrZeroWires(row) : plainWires(row) };
 }
 
 function prepareAll(db: Database) {

@@ -8,7 +8,7 @@ import type { Database, Statement } from "bun:sqlite";
 import { type Block, blockEntriesMax, stretchEntries } from "../entries/frame.ts";
 import { toBlock } from "../entries/stored-block.ts";
 import { unlessDamaged } from "../sqlite-failure.ts";
-import { heapColumns, type HeapRow, plainWires } from "./heap-rows.ts";
+import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
 import type { HeapView } from "./heap-view.ts";
 import type { LogMerger } from "./log-merger.ts";
 import type { SpanRange } from "./log-pointers.ts";
@@ -21,8 +21,8 @@ export interface HeapBlock {
   readonly last: number;
   /** Of each entry; undefined if it has no findable id. */
   readonly idHashes: readonly (number | undefined)[];
-  /** Reads the block. One that is lost or cannot be decompressed has an empty frame. */
-  read(): Block;
+  /** Reads the block. One that is lost has an empty frame; so has one that cannot be decompressed, unless it is read `forErasure`. */
+  read(forErasure: boolean): Block;
 }
 
 interface Run {
@@ -64,7 +64,7 @@ export class HeapRemover {
       const { position, first, idHashes } = run;
       const last = first + idHashes.length - 1;
       if (last <= after || first > through) continue;
-      if (!take({ first, last, idHashes, read: () => this.#read(log, run) })) continue;
+      if (!take({ first, last, idHashes, read: (forErasure) => this.#read(log, run, forErasure) })) continue;
       this.#sql.deleteBlock.run(position);
       for (let sequence = first; sequence <= last; sequence += 1) {
         const number = stretchNumber(sequence);
@@ -104,11 +104,13 @@ export class HeapRemover {
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
 
-  #read(log: number, { position, first, idHashes: { length: count } }: Run): Block {
+  #read(log: number, { position, first, idHashes: { length: count } }: Run, forErasure: boolean): Block {
     const last = first + count - 1;
     const row = this.#sql.block.get(position) as HeapRow | null;
     const isExpected = row?.log === log && row.last === last && row.count === count;
-    const wires = isExpected ? unlessDamaged(() => plainWires(row)) : undefined;
+    const wires = isExpected
+      ? unlessDamaged(() => (forErasure ? plainOrZeroWires : plainWires)(row))
+      : undefined;
     const key = row?.key instanceof Uint8Array ? row.key : null;
     if (!isExpected || wires === undefined)
       return toBlock(log, {

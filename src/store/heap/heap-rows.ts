@@ -5,9 +5,10 @@
  */
 
 import type { Database } from "bun:sqlite";
+import { limits } from "../../core/limits.ts";
 import { damagedBlock } from "../entries/frame.ts";
 import type { BlockRow } from "../entries/stored-block.ts";
-import { queryOnce } from "../sqlite-failure.ts";
+import { queryOnce, unlessDamaged } from "../sqlite-failure.ts";
 
 export interface HeapRow extends BlockRow {
   readonly log: number;
@@ -58,6 +59,12 @@ export function plainWires({ last, count, plainBytes, wires }: HeapRow): Uint8Ar
   if (plain.length !== plainBytes) throw damagedBlock(last, count);
   // Not a Buffer, whose `slice` makes no copy.
   return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+}
+
+/** As `plainWires`, but zeros stand in for wires that cannot be decompressed, so that their entries can be erased. */
+export function plainOrZeroWires(row: HeapRow): Uint8Array {
+  const length = Math.max(0, Math.min(row.plainBytes ?? 0, limits.entryWireBytesMax));
+  return unlessDamaged(() => plainWires(row)) ?? new Uint8Array(length);
 }
 
 /** https://www.rfc-editor.org/rfc/rfc8878#section-3.1.1.1 */

@@ -52,12 +52,12 @@ export class LogPointers {
     return { log, latest, stored, merged, hasBlocks: hasBlocks !== 0, sealedPointers };
   }
 
-  /** Yields spans that have the pointers of a range, and perhaps more. With `hash`, stretches without it may be left out. */
+  /** Yields spans that have the pointers of a range, and perhaps more. With `hash`, spans without it may be left out. */
   *spans(state: LogState | undefined, range: SpanRange, hash?: number): Generator<PointerSpan> {
     if (state === undefined) return yield* this.#stretches(range, undefined);
-    if (range.newestFirst === true) yield* this.#tailSpans(state, range);
+    if (range.newestFirst === true) yield* this.#tailSpans(state, range, hash);
     if (range.after < state.stored) yield* this.storedSpans(state, range, hash);
-    if (range.newestFirst !== true) yield* this.#tailSpans(state, range);
+    if (range.newestFirst !== true) yield* this.#tailSpans(state, range, hash);
   }
 
   /** As `spans`, without the tail. */
@@ -100,15 +100,38 @@ export class LogPointers {
     }
   }
 
-  *#tailSpans(state: LogState, { after, through, newestFirst }: SpanRange): Generator<PointerSpan> {
+  *#tailSpans(
+    state: LogState,
+    { after, through, newestFirst }: SpanRange,
+    hash: number | undefined,
+  ): Generator<PointerSpan> {
     if (state.latest === state.stored || through <= state.stored) return;
     const tail = this.#tail;
     const blocks = tail.blocksOf(state.log);
     const from = firstAfter(tail, blocks, state.merged, after);
     const to = Math.min(blocks.length - 1, firstAfter(tail, blocks, state.merged, through - 1));
-    for (let index = from; index <= to; index += 1)
-      yield tail.spanOf(blocks[newestFirst === true ? to + from - index : index] as number);
+    const [step, last] = newestFirst === true ? [-1, from] : [1, to];
+    for (let index = from + to - last; ; index += step) {
+      index = nextWith(tail, blocks, hash, index, last, step);
+      if (step * index > step * last) return;
+      yield tail.spanOf(blocks[index] as number);
+    }
   }
+}
+
+/** Returns the first index from `index` towards `last` whose block has the hash, or one beyond. A plain loop is many times faster than a generator's. */
+function nextWith(
+  tail: Tail,
+  blocks: readonly number[],
+  hash: number | undefined,
+  index: number,
+  last: number,
+  step: number,
+): number {
+  let next = index;
+  while (hash !== undefined && step * next <= step * last && !tail.hasHash(blocks[next] as number, hash))
+    next += step;
+  return next;
 }
 
 /** Returns the pointers in a log's row of `head`. Throws PointerDamage. */

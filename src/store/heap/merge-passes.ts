@@ -6,6 +6,7 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
+import { StoreError } from "../../ledger/store-port.ts";
 import { queryOnce, sqliteCode } from "../sqlite-failure.ts";
 import type { Steps } from "../wipe/step-queue.ts";
 import { DigestBuilder } from "./digest.ts";
@@ -37,6 +38,8 @@ type Pass = Generator<number, void>;
 
 /** Methods throw what SQLite throws. Call them between transactions. */
 export class MergePasses {
+  /** Is called before each transaction, so that a wipe can note the pages of the one before. */
+  beforeTransaction: (() => void) | undefined;
   readonly #db: Database;
   readonly #parts: MergeParts;
   readonly #sql: ReturnType<typeof prepareAll>;
@@ -268,6 +271,7 @@ export class MergePasses {
 
   #transact(work: () => unknown): void {
     const db = this.#db;
+    this.beforeTransaction?.();
     // NORMAL is 1: the next sync of the write-ahead log covers this transaction too.
     db.run(`PRAGMA synchronous = ${Math.min(1, this.#synchronous)}`);
     try {
@@ -275,8 +279,17 @@ export class MergePasses {
       work();
       this.#sql.commit.run();
     } finally {
-      if (db.inTransaction) db.run("ROLLBACK");
-      db.run(`PRAGMA synchronous = ${this.#synchronous}`);
+      this.#endTransaction();
+    }
+  }
+
+  /** A connection that may not sync must take no commit: StoreError `unknown` ends the writer. */
+  #endTransaction(): void {
+    try {
+      if (this.#db.inTransaction) this.#db.run("ROLLBACK");
+      this.#db.run(`PRAGMA synchronous = ${this.#synchronous}`);
+    } catch (cause) {
+      throw new StoreError("unknown", "Cannot end the transaction of a merge", { cause });
     }
   }
 }

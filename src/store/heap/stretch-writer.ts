@@ -126,7 +126,7 @@ function prepareAll(db: Database) {
     listMany: list(rowsPerInsert),
     unlist: prepare("DELETE FROM finder WHERE log = ? AND level IN (0, 1) AND hash = ? AND stretch = ?"),
     nthHash: prepare(
-      "SELECT hash FROM finder WHERE log = ? AND level = 0 AND hash >= ? ORDER BY hash LIMIT 1 OFFSET ?",
+      "SELECT hash FROM finder WHERE log = ? AND level = 0 AND hash >= ? ORDER BY hash LIMIT 1 OFFSET CAST(? AS INTEGER)",
     ),
     promote: prepare(
       "UPDATE OR REPLACE finder SET level = 1 WHERE log = ? AND level = 0 AND hash >= ? AND hash <= ?",

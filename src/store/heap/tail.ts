@@ -7,7 +7,7 @@
 
 import { hashBytes } from "../../core/hasher.ts";
 import { field, type HeadValues, recordBytes } from "./digest.ts";
-import { pointerBytes, type PointerSpan } from "./pointers.ts";
+import { idHashAt, keyHashAt, pointerBytes, type PointerSpan } from "./pointers.ts";
 
 const initialBytes = 16 * 1024;
 const noRecords: readonly number[] = [];
@@ -30,8 +30,8 @@ export class Tail {
   /** The position of each digest, and the offset after its records. */
   #positions: number[] = [];
   #ends: number[] = [];
-  /** The blocks of each log, ascending. */
-  #blocks = new Map<number, number[]>();
+  /** The blocks of each log, ascending. Most logs have one, which then takes no array. */
+  #blocks = new Map<number, number | number[]>();
   /** The mark of each log that came after its newest block. */
   #marks = new Map<number, number>();
 
@@ -55,8 +55,8 @@ export class Tail {
   drop(through: number): void {
     this.end = Math.max(this.end, through);
     this.dropped = Math.max(this.dropped, through);
+    if ((this.#positions[0] ?? Infinity) > through) return;
     const digests = this.#positions.findLastIndex((position) => position <= through) + 1;
-    if (digests === 0) return;
     const start = this.#ends[digests - 1] as number;
     const left = this.#used - start;
     if (left === 0) this.#moveTo(initialBytes, start);
@@ -80,9 +80,9 @@ export class Tail {
       this.entries -= Math.max(1, this.countOf(record));
       this.#marks.delete(log);
       if (this.countOf(record) === 0) continue;
-      const blocks = this.#blocks.get(log) ?? [];
-      blocks.pop();
-      if (blocks.length === 0) this.#blocks.delete(log);
+      const blocks = this.#blocks.get(log);
+      if (Array.isArray(blocks) && blocks.length > 1) blocks.pop();
+      else this.#blocks.delete(log);
     }
   }
 
@@ -99,12 +99,14 @@ export class Tail {
   }
 
   blocksOf(log: number): readonly number[] {
-    return this.#blocks.get(log) ?? noRecords;
+    const blocks = this.#blocks.get(log) ?? noRecords;
+    return typeof blocks === "number" ? [blocks] : blocks;
   }
 
   /** Returns the newest block of a log, unless the merge up to position `merged` had it. */
   newestOf(log: number, merged: number): number | undefined {
-    const record = this.#blocks.get(log)?.at(-1);
+    const blocks = this.#blocks.get(log);
+    const record = Array.isArray(blocks) ? blocks[blocks.length - 1] : blocks;
     return record !== undefined && this.positionOf(record) > merged ? record : undefined;
   }
 
@@ -141,6 +143,15 @@ export class Tail {
   spanOf(record: number): PointerSpan {
     const count = this.countOf(record);
     return { bytes: this.#bytes, at: record + field.pointers, first: this.lastOf(record) - count + 1, count };
+  }
+
+  /** Tells if a key or an id of a block has this hash. */
+  hasHash(record: number, hash: number): boolean {
+    const bytes = this.#bytes;
+    const end = record + field.pointers + pointerBytes * this.countOf(record);
+    for (let at = record + field.pointers; at < end; at += pointerBytes)
+      if (keyHashAt(bytes, at) === hash || idHashAt(bytes, at) === hash) return true;
+    return false;
   }
 
   bytesOf(record: number): Uint8Array {
@@ -189,11 +200,13 @@ export class Tail {
 
   #indexBlock(log: number, record: number): void {
     this.#marks.delete(log);
-    const blocks = this.#blocks.get(log);
-    if (blocks === undefined) {
-      this.#blocks.set(log, [record]);
+    const known = this.#blocks.get(log);
+    if (known === undefined) {
+      this.#blocks.set(log, record);
       return;
     }
+    const blocks = Array.isArray(known) ? known : [known];
+    if (blocks !== known) this.#blocks.set(log, blocks);
     // The blocks of a log that could not be merged come again in a later digest.
     const position = this.positionOf(record);
     while (blocks.length > 0 && this.positionOf(blocks[blocks.length - 1] as number) >= position)

@@ -43,7 +43,7 @@ export class Wiper {
   *wipe(descriptors: Descriptors): Steps<void> {
     const file = new PageFile(descriptors.ledger);
     const written = (this.#written ??= new WrittenPages(descriptors.walIndex));
-    this.#wal.onUse = () => written.note();
+    this.#wal.onUse = this.#writer.heap.passes.beforeTransaction = () => written.note();
     yield* this.#discardLeftovers();
     yield* this.#writer.heap.forgetRemoved();
     if (
