@@ -63,7 +63,7 @@ export class ContextState {
   cuts = 0;
   /** Watchers, loads and the like that need this object to stay the only one of its context. */
   pins = 0;
-  /** True if the context was asked for since the table last considered evicting it. */
+  /** True if the context was appended to since the table last considered evicting it. */
   wasUsed = false;
 
   constructor(
@@ -147,7 +147,7 @@ const readsPerEviction = 256;
 export class ContextTable {
   readonly #store: Store;
   readonly #observer: HeadObserver | undefined;
-  /** In the order in which they were read, or spared from eviction. */
+  /** In the order in which they were last returned, or spared from eviction. */
   readonly #states = new Map<string, ContextState>();
   readonly #loading = new ChurnMap<string, Promise<ContextState>>();
   #reads = 0;
@@ -202,7 +202,9 @@ export class ContextTable {
   cached(contextId: string): Promise<ContextState> {
     const state = this.#states.get(contextId);
     if (state !== undefined) {
-      state.wasUsed = true;
+      // `wasUsed` would not do: an eviction may run before the caller can pin the context.
+      this.#states.delete(contextId);
+      this.#states.set(contextId, state);
       return Promise.resolve(state);
     }
     const loading = this.#loading.get(contextId) ?? this.#read(contextId);

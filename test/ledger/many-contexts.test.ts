@@ -19,11 +19,24 @@ test("contexts that are used again stay longer, and the bound holds even if all 
   const table = new ContextTable({ ...createMemoryStore(), head: async () => undefined });
   for (let index = 0; index < limits.contextsCachedMax - 512; index += 1) await table.load(`${index}`);
   await table.load("1");
+  for (const state of table.all()) state.wasUsed = state.id === "3";
   for (let index = 0; index < 1024; index += 1) await table.load(`later ${index}`);
   expect([table.peek("0"), table.peek("1")?.id, table.peek("2")]).toEqual([undefined, "1", undefined]);
-  for (const { id } of table.all()) await table.load(id);
+  expect(table.peek("3")?.id).toBe("3");
+  for (const state of table.all()) state.wasUsed = true;
   for (let index = 0; index < 1023; index += 1) await table.load(`last ${index}`);
   expect([...table.all()].length).toBeLessThanOrEqual(limits.contextsCachedMax);
+});
+
+test("a context that was just returned is not evicted before its caller can pin it", async () => {
+  const table = new ContextTable({ ...createMemoryStore(), head: async () => undefined });
+  for (let index = 0; index < limits.contextsCachedMax - 1; index += 1) await table.load(`${index}`);
+  // Appends have used all of the oldest contexts, so an eviction cannot spare each.
+  for (const state of table.all()) state.wasUsed = true;
+  const reading = table.load("new");
+  const returned = Array.from({ length: 4096 }, (_, index) => table.load(`${index}`));
+  await reading;
+  expect((await Promise.all(returned)).filter((state) => table.peek(state.id) !== state).length).toBe(0);
 });
 
 test("an update of the log of logs reaches the last context while the first ones keep growing", async () => {
