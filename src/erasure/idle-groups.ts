@@ -11,18 +11,23 @@ export type GroupActivity =
   /** A node that may have contexts of the group does not answer. */
   | { readonly kind: "unknown" };
 
-/** Tells if the context `root`, or one below `root/`, has changed after `sinceNs`, on any node. Rejects with LedgerError. */
+/**
+ * Tells if the context `root`, or one below `root/`, has changed after `sinceNs`, on any node. `isOld` tells if a context has been idle
+ * although its time is later. Rejects with LedgerError, or like `isOld`.
+ */
 export async function groupActivity(
   ledger: GroupLedger,
   root: string,
   sinceNs: bigint,
+  isOld: (context: ContextInfo) => Promise<boolean>,
 ): Promise<GroupActivity> {
   let isComplete = true;
   for await (const { contexts, unanswered = [] } of pagesOf(ledger, root)) {
     isComplete &&= unanswered.length === 0;
     for (const context of contexts) {
       const atNs = context.head.appendedAtNs;
-      if (atNs > sinceNs && !(await isBeingErased(ledger, context))) return { kind: "active", atNs };
+      if (atNs <= sinceNs || (await isOld(context)) || (await isBeingErased(ledger, context))) continue;
+      return { kind: "active", atNs };
     }
   }
   return { kind: isComplete ? "idle" : "unknown" };

@@ -8,6 +8,7 @@ import { LedgerError } from "../core/errors.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
 import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../core/retention.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
+import type { ContextInfo } from "../ledger/ledger-api.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 import {
   ContextSchedule,
@@ -176,10 +177,12 @@ export class Retention {
     if (root !== undefined) {
       if (!(await round.peers.leads(contextId))) return nextRound;
       const asked =
-        groups.get(root) ?? groupActivity(round.peers.ledger ?? this.#parts.ledger, root, sinceNs);
+        groups.get(root) ??
+        groupActivity(round.peers.ledger ?? this.#parts.ledger, root, sinceNs, (each) => this.#isOld(each));
       groups.set(root, asked);
       const activity = await asked;
-      if (activity.kind === "active") return activity.atNs + this.#ageNs;
+      if (activity.kind === "active")
+        return activity.atNs > clock.nowNs() ? nextRound : activity.atNs + this.#ageNs;
       if (activity.kind === "unknown") {
         round.onDelayed(contextId, "a node that may have other contexts of its group does not answer");
         return nextRound;
@@ -192,6 +195,13 @@ export class Retention {
       this.#record(round, contextId, async () =>
         (await recorder.appendIfUnchanged(contextId, head, erasure)) ? "handled" : nextRound,
       );
+  }
+
+  /** Tells if a context that is dated in the future has had its newest entry, in this store, for the whole age. */
+  async #isOld({ contextId, head: listed }: ContextInfo): Promise<boolean> {
+    const head = await this.#parts.store.head(contextId);
+    if (head?.latest !== listed.latest) return false;
+    return (await this.#futureTimes.oldThrough({ contextId, head })) === head.latest;
   }
 
   /** Calls `append` if this server is the one to do so. */

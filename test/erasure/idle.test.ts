@@ -153,6 +153,21 @@ describe("the contexts of a group", () => {
     expect(await after(world, rules, 1)).toEqual([]);
   });
 
+  test.each([1, 3])("go one age after the server has seen %i of them dated in the future", async (count) => {
+    const world = ledgerWorld();
+    for (const id of session.slice(count)) await append(world.ledger, id);
+    const wrongClock = spyOn(world.clock, "nowNs").mockReturnValue(2n ** 62n);
+    for (const id of session.slice(0, count)) await append(world.ledger, id);
+    wrongClock.mockRestore();
+    world.clock.wallNs += 100n * secondNs;
+    const lists: string[][] = [];
+    for (const seconds of [0, 9, 1]) {
+      await world.clock.advance(1000 * seconds);
+      lists.push(await after(world, rules, seconds));
+    }
+    expect(lists).toEqual([session, session, []]);
+  });
+
   test("stay while a node does not answer", async () => {
     const world = ledgerWorld();
     const { ledger } = world;
