@@ -123,8 +123,8 @@ export interface CommitExtras {
    * `isContradiction`: signed here, and not what the log has.
    */
   readonly signed?: readonly (SignedHead & { readonly isContradiction?: boolean })[];
-  /** Contexts of which the log of logs now has a leaf of this size. */
-  readonly logged?: readonly { readonly contextId: string; readonly size: number }[];
+  /** Contexts of which the log of logs now has a leaf of this size. With the `log` of the leaf, an engine need not look it up. */
+  readonly logged?: readonly { readonly contextId: string; readonly size: number; readonly log?: number }[];
   readonly damage?: readonly DamageMark[];
   /** For the file alone: PostgreSQL changes consumers with statements of their own. */
   readonly consumers?: readonly ConsumerChange[];

@@ -35,6 +35,7 @@ export interface HeadLeavesParts {
 /** One leaf of the log of logs. */
 export interface HeadLeaf {
   readonly contextId: string;
+  readonly log: number;
   readonly size: number;
   readonly record: Uint8Array;
   readonly contentHash: Hash;
@@ -82,10 +83,10 @@ export class HeadLeaves {
     const { hasher } = this.#parts;
     const ready = candidates.filter(isReady);
     const roots = frontierRoots(await this.#frontiers(ready.map(({ tree }) => tree)), hasher);
-    return ready.map(({ contextId, generation, size }, i) => {
+    return ready.map(({ contextId, log, generation, size }, i) => {
       const root = roots.subarray(hashBytes * i, hashBytes * (i + 1));
       const record = headRecord({ contextId, generation: Math.max(least, generation), size, root });
-      return { contextId, size, record, contentHash: leafHash(record, hasher) };
+      return { contextId, log, size, record, contentHash: leafHash(record, hasher) };
     });
   }
 

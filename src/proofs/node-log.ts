@@ -197,7 +197,7 @@ export class NodeLog {
       state,
       entries,
       bytes,
-      extras: { logged: leaves.map(({ contextId, size }) => ({ contextId, size })) },
+      extras: { logged: leaves.map(({ contextId, size, log }) => ({ contextId, size, log })) },
       plan() {
         if (!areCurrent()) throw headMoved(nodeLogId);
         const before = state.planned;

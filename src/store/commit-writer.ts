@@ -125,8 +125,7 @@ export class CommitWriter {
       for (const { id, from, to } of heads) this.#order.add(id, from?.latest ?? 0, to.latest);
       for (const block of blocks) this.#erasures.written(block);
       this.#writeStaged([...runs.values()].flat(), plan);
-      for (const { contextId, size } of logged) {
-        const log = this.#heads.logOf(encodeUtf8(contextId));
+      for (const { contextId, size, log = this.#heads.logOf(encodeUtf8(contextId)) } of logged) {
         if (log !== undefined) this.heap.writer.mark(log, size);
       }
       this.heap.writer.writeDigest();
@@ -356,6 +355,7 @@ export class CommitWriter {
   /** SQLite has already rolled back after some errors; a second one would throw. */
   #rollback(): void {
     this.heap.writer.rolledBack();
+    this.#heads.rolledBack();
     this.#order.rolledBack();
     if (this.#db.inTransaction) this.#sql.rollback.run();
   }

@@ -10,11 +10,13 @@ import type { Head } from "../../ledger/store-port.ts";
 import type { HeapView } from "../heap/heap-view.ts";
 import type { LogMerger } from "../heap/log-merger.ts";
 import type { PackedHeadChange } from "../packed-commit.ts";
+import { KnownHeads } from "./known-heads.ts";
 
 /** Works within the caller's transaction. Throws what SQLite throws, and DamageError. */
 export class HeadWriter {
   readonly #heap: HeapView;
   readonly #merger: LogMerger;
+  readonly #known = new KnownHeads();
   readonly #sql: ReturnType<typeof prepareAll>;
 
   constructor(db: Database, heap: HeapView, merger: LogMerger) {
@@ -42,9 +44,12 @@ export class HeadWriter {
 
   /** Prepares a change whose head goes into the digest. Returns false if it must be written by `move`. */
   admit({ id, from, to }: PackedHeadChange): boolean {
-    if (from !== undefined) return this.isAt(id, from, to.createdAtNs);
-    if (this.#sql.insertName.run(id, to.log).changes === 0) return false;
-    this.#sql.insertEmpty.run(to.log, id, to.createdAtNs, this.#heap.tail.end);
+    if (from === undefined) {
+      if (this.#sql.insertName.run(id, to.log).changes === 0) return false;
+      this.#sql.insertEmpty.run(to.log, id, to.createdAtNs, this.#heap.tail.end);
+    } else if (!this.#known.has(id, from, to.createdAtNs) && !this.isAt(id, from, to.createdAtNs))
+      return false;
+    this.#known.set(id, to);
     return true;
   }
 
@@ -57,6 +62,7 @@ export class HeadWriter {
       return true;
     }
     if (from !== undefined) {
+      this.#known.forget(from.log);
       this.#merger.retire(from.log);
       this.#sql.deleteHead.run(from.log);
       this.#sql.rename.run(to.log, id);
@@ -67,12 +73,14 @@ export class HeadWriter {
 
   /** Overwrites the head of a log. Unless it `hasSameEntries`, its tree and its leaf in the log of logs do not fit any more. */
   update(to: Head, hasSameEntries: boolean): void {
+    this.#known.forget(to.log);
     this.#merger.settle(to.log);
     this.#sql.update.run(...valuesOf(to), to.log);
     if (!hasSameEntries) this.#sql.reset.run(to.log);
   }
 
   delete(id: Uint8Array, log: number): void {
+    this.#known.forget(log);
     this.#merger.retire(log);
     // A trigger deletes the head.
     this.#sql.deleteName.run(id);
@@ -81,6 +89,10 @@ export class HeadWriter {
   /** An entry of the log was written to `block`, perhaps with another content hash. */
   repaired(log: number): void {
     this.#sql.repaired.run(log);
+  }
+
+  rolledBack(): void {
+    this.#known.clear();
   }
 
   finalize(): void {
