@@ -7,6 +7,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { ConsumerPosition } from "./consumer-position.js";
+import { isOrderCursor } from "./context-positions.js";
 import { readFailure } from "./failure.js";
 /** Heartbeats move the position past entries that the watch leaves out. Until then these count as lag. */
 const heartbeatMs = 5000;
@@ -40,6 +41,7 @@ export async function consume(ledger, name, options, handler) {
             ...defined({ after }),
         })) {
             ending.signal.throwIfAborted();
+            requireOrderCursor(item.cursor);
             if (item.kind === "entry")
                 await handler({ contextId: item.contextId, entry: item.entry });
             else
@@ -73,6 +75,13 @@ async function savedCursor(consumers, name, { prefix, key }, signal) {
     const cursor = saved?.prefix === prefix && saved.key === key ? saved.cursor : "";
     await consumers.save(name, { prefix, key, cursor }, { signal });
     return cursor;
+}
+/** While a node of a cluster has no commit order, a watch has a position for each context, which no consumer keeps. */
+function requireOrderCursor(cursor) {
+    if (isOrderCursor(cursor))
+        return;
+    const text = "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
+    throw new ConnectError(text, Code.Unimplemented);
 }
 function refuseGap(notice) {
     if (notice.kind !== "failure" || notice.skipped === undefined)

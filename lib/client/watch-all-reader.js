@@ -8,6 +8,7 @@ import { encodeResumeToken } from "../core/cursor.js";
 import { ContextPositions, formatContextsCursor, isOrderCursor, parseContextsCursor, } from "./context-positions.js";
 import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
+import { statusError } from "./response-error.js";
 /** In the place of a sequence: after the newest entry. */
 const newest = 2n ** 64n - 1n;
 /** Keeps a position for each context until the server sends its first cursor. */
@@ -109,7 +110,8 @@ export class WatchAllReader {
                 return { kind: "reset", contextId: event.value.contextId, sequence: event.value.sequence };
             case "failure": {
                 const { contextId, error, afterSequence: after, throughSequence: through } = event.value;
-                const failure = { kind: "failure", contextId, failure: failureOf(error) };
+                const cause = error === undefined ? new ConnectError("") : statusError(error);
+                const failure = { kind: "failure", contextId, failure: readFailure(cause) };
                 return through > after ? { ...failure, skipped: { after, through } } : failure;
             }
             case "replay":
@@ -137,12 +139,4 @@ export class WatchAllReader {
         const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
         throw new ConnectError(what, Code.OutOfRange);
     }
-}
-const codes = Object.values(Code).filter((value) => typeof value === "number");
-function failureOf(status) {
-    const code = codes.find((known) => Number(known) === status?.code);
-    const error = new ConnectError(status?.message ?? "", code);
-    for (const { typeUrl, value } of status?.details ?? [])
-        error.details.push({ type: typeUrl.slice(typeUrl.lastIndexOf("/") + 1), value });
-    return readFailure(error);
 }

@@ -9,6 +9,7 @@ import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import type { ConsumerCalls } from "./consumer-calls.ts";
 import { ConsumerPosition } from "./consumer-position.ts";
+import { isOrderCursor } from "./context-positions.ts";
 import type { LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
 import type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
@@ -86,6 +87,7 @@ export async function consume(
       ...defined({ after }),
     })) {
       ending.signal.throwIfAborted();
+      requireOrderCursor(item.cursor);
       if (item.kind === "entry") await handler({ contextId: item.contextId, entry: item.entry });
       else await (options.onNotice ?? refuseGap)(item);
       await position.advance(item.cursor);
@@ -119,6 +121,14 @@ async function savedCursor(
   const cursor = saved?.prefix === prefix && saved.key === key ? saved.cursor : "";
   await consumers.save(name, { prefix, key, cursor }, { signal });
   return cursor;
+}
+
+/** While a node of a cluster has no commit order, a watch has a position for each context, which no consumer keeps. */
+function requireOrderCursor(cursor: string): void {
+  if (isOrderCursor(cursor)) return;
+  const text =
+    "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
+  throw new ConnectError(text, Code.Unimplemented);
 }
 
 function refuseGap(notice: ConsumeNotice): void {

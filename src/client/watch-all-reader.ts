@@ -11,7 +11,6 @@ import type {
   FollowEvent,
   WatchContextsResponse,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
-import type { Status } from "../gen/google/rpc/status_pb.ts";
 import {
   ContextPositions,
   formatContextsCursor,
@@ -20,6 +19,7 @@ import {
 } from "./context-positions.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { type Failure, readFailure } from "./failure.ts";
+import { statusError } from "./response-error.ts";
 
 /** What a watch of many contexts delivers. */
 export type WatchAllEvent =
@@ -157,7 +157,8 @@ export class WatchAllReader {
         return { kind: "reset", contextId: event.value.contextId, sequence: event.value.sequence };
       case "failure": {
         const { contextId, error, afterSequence: after, throughSequence: through } = event.value;
-        const failure = { kind: "failure", contextId, failure: failureOf(error) } as const;
+        const cause = error === undefined ? new ConnectError("") : statusError(error);
+        const failure = { kind: "failure", contextId, failure: readFailure(cause) } as const;
         return through > after ? { ...failure, skipped: { after, through } } : failure;
       }
       case "replay":
@@ -183,14 +184,4 @@ export class WatchAllReader {
     const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
     throw new ConnectError(what, Code.OutOfRange);
   }
-}
-
-const codes = Object.values(Code).filter((value) => typeof value === "number");
-
-function failureOf(status: Status | undefined): Failure {
-  const code = codes.find((known) => Number(known) === status?.code);
-  const error = new ConnectError(status?.message ?? "", code);
-  for (const { typeUrl, value } of status?.details ?? [])
-    error.details.push({ type: typeUrl.slice(typeUrl.lastIndexOf("/") + 1), value });
-  return readFailure(error);
 }

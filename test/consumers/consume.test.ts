@@ -46,6 +46,23 @@ describe("consume()", () => {
     });
   });
 
+  test("handles no entry where an older node leaves only WatchContexts, whose cursors cannot be saved", async () => {
+    await add("mixed/", "1");
+    const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
+      (input instanceof Request ? input.url : String(input)).endsWith("/FollowContexts")
+        ? new Response("not found", { status: 404 })
+        : await fetch(input, init);
+    const handled: string[] = [];
+    const running = createLedgerClient({ url: server.url, fetch: send }).consume(
+      "mixed",
+      { prefix: "mixed/", untilCaughtUp: true },
+      ({ contextId }) => handled.push(contextId),
+    );
+    expect(String(await running.catch((error: unknown) => error))).toContain("upgrade all servers");
+    expect(handled).toEqual([]);
+    await ledger.consumers.delete("mixed");
+  });
+
   test("rejects with the handler's error, and begins with that entry the next time", async () => {
     await add("b/", "1", "2", "3");
     const mistake = new Error("mistake");
@@ -152,16 +169,17 @@ describe("consume() on a ledger in trouble", () => {
     failure: { message: "damaged" },
     skipped: { after: 1n, through: 2n },
   };
+  const first = "Ag1".padEnd(55, "A");
   const items = [
-    { kind: "entry", cursor: "1" },
-    { ...failure, cursor: "2" },
+    { kind: "entry", cursor: first },
+    { ...failure, cursor: "Ag2".padEnd(55, "A") },
   ];
 
   test("does not pass a damaged entry unless it is told of it", async () => {
     const saved: string[] = [];
     const fake = fakeLedger(items, (cursor) => saved.push(cursor));
     expect(await consume(fake, "n", {}, () => {}).catch(String)).toContain('entries 2 to 2 of context "c"');
-    expect(saved.splice(0)).toEqual(["", "1"]);
+    expect(saved.splice(0)).toEqual(["", first]);
     await consume(fake, "n", { onNotice: () => {} }, () => {});
     expect(saved).toEqual(["", "progress"]);
   });
@@ -172,7 +190,7 @@ describe("consume() on a ledger in trouble", () => {
       if (saved.push(cursor) === 2) throw new TypeError("fetch failed");
     });
     await consume(fake, "n", { saveAfterEntries: 1 }, () => {});
-    expect(saved).toEqual(["", "1", "1", "progress"]);
+    expect(saved).toEqual(["", first, first, "progress"]);
   });
 });
 
