@@ -36,6 +36,8 @@ const pollMs = 5000;
 const retryMs = 500;
 /** A node that is not on the roster leaves the cursor once its newest entry is so old: this node may not have heard of it yet. */
 const departedMs = 600_000;
+/** Marks of such nodes that are kept. Every event carries them, and a caller can invent any number. */
+const departedMax = 32;
 
 export class ClusterWalk implements OrderWalk {
   readonly #parts: WalkParts;
@@ -105,7 +107,7 @@ export class ClusterWalk implements OrderWalk {
     const links = this.#parts.links();
     const { after } = this.#request;
     const isForeign = this.#nodes.length > 0 && !this.#nodes.some(({ mark }) => links.has(mark.nodeId));
-    if (isForeign) this.#nodes = [];
+    this.#nodes = isForeign ? [] : withFewDeparted(this.#nodes, links);
     this.#compareRoster();
     if (isForeign) this.#emit(orderReplaced);
     const starting = this.#nodes.map(async (node) => {
@@ -223,4 +225,14 @@ export class ClusterWalk implements OrderWalk {
   #format(): string {
     return this.#cursors.format(this.#nodes.map(({ mark }) => mark));
   }
+}
+
+/** Keeps the newest marks of nodes that are not on the roster: they announce every repeat that an older mark would. */
+function withFewDeparted(
+  nodes: readonly FollowedNode[],
+  links: ReadonlyMap<string, NodeLink>,
+): FollowedNode[] {
+  const departed = nodes.filter(({ mark }) => !links.has(mark.nodeId));
+  const dropped = new Set(departed.sort((a, b) => b.mark.newestMs - a.mark.newestMs).slice(departedMax));
+  return nodes.filter((node) => !dropped.has(node));
 }

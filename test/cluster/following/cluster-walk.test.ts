@@ -1,5 +1,11 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import { refused } from "../../../src/core/reasons.ts";
+import {
+  markNumberMax,
+  noHashPrefix,
+  OrderCursors,
+  shortId,
+} from "../../../src/ledger/order/order-cursor.ts";
 import { factsOf, input } from "../../support/ledger-world.ts";
 import { caughtUp, OrderReader } from "../../support/order-reader.ts";
 import { until } from "../../support/until.ts";
@@ -81,6 +87,24 @@ describe("following a cluster", () => {
     world.kill(nodeOf(world, 0));
     const expected = await appendToAll(world);
     expect((await caughtUp(nodeOf(world, 1).ledger, { after: cursor })).texts.toSorted()).toEqual(expected);
+  });
+
+  test("keeps few marks of unknown nodes, and among them the one that announces most repeats", async () => {
+    using world = new ReplicatedWorld(rules);
+    const { ledger } = nodeOf(world, 0);
+    const cursors = new OrderCursors("");
+    const marks = cursors.parse((await caughtUp(ledger)).cursor, "after");
+    const unknown = Array.from({ length: 1000 }, (_, index) => ({
+      nodeId: shortId(`f${index}`),
+      orderId: shortId(""),
+      position: 1,
+      hashPrefix: noHashPrefix,
+      newestMs: index === 500 ? markNumberMax : 1,
+    }));
+    const expected = await appendToAll(world);
+    const { texts, events } = await caughtUp(ledger, { after: cursors.format([...marks, ...unknown]) });
+    expect([texts[0], ...texts.slice(1).toSorted()]).toEqual(["failover", ...expected]);
+    expect(Math.max(...events.map(({ cursor }) => cursor.length))).toBe(7 + 48 * (rules.nodes + 32));
   });
 
   test("leaves a call without a cursor to WatchContexts while a node is of an older version", async () => {
