@@ -400,10 +400,10 @@ export class Ledger implements LedgerApi {
     return this.#watches.counts();
   }
 
-  /** How many watch one context on this node. */
+  /** How many watch one context on this node, alone or with others below a prefix. */
   watchersOf(contextId: string): number {
     const state = this.#contexts.peek(contextId);
-    return state === undefined ? 0 : this.#watches.watchersOf(state);
+    return (state === undefined ? 0 : this.#watches.watchersOf(state)) + this.#watches.followersOf(contextId);
   }
 
   /** Resolves with the reason when watches cannot go on as they are; end them then. */

@@ -6,6 +6,7 @@ import type { Clock } from "../core/ports.ts";
 import { type Holder, type Share, SharedPool } from "../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import type { WatchRequest } from "./ledger-api.ts";
+import type { FollowedContexts } from "./order/follow-port.ts";
 import type { Reader } from "./reader.ts";
 import { isHistoryReplaced } from "./store-failure.ts";
 import type { ReadRange, StoredEntry } from "./store-port.ts";
@@ -36,8 +37,8 @@ export class WatchRegistry {
   readonly #groups = new Map<ContextState, Group>();
   readonly #dirty = new Set<Group>();
   readonly #listeners = new Set<(contextId: string) => void>();
-  /** Ends each follower of the commit order. */
-  readonly #followers = new Set<(error: LedgerError) => void>();
+  /** The contexts of each follower of the commit order, by the function that ends it. */
+  readonly #followers = new Map<(error: LedgerError) => void, FollowedContexts>();
   #flushing = false;
   #failure = Promise.withResolvers<Error>();
   readonly #pool = new SharedPool(limits.watchersMax);
@@ -67,6 +68,14 @@ export class WatchRegistry {
   /** How many watch one context. */
   watchersOf(state: ContextState): number {
     return this.#groups.get(state)?.watchers.size ?? 0;
+  }
+
+  /** How many followers of the commit order get the entries of one context. O(followers). */
+  followersOf(contextId: string): number {
+    let count = 0;
+    for (const { prefix, readable } of this.#followers.values())
+      if (contextId.startsWith(prefix) && (readable?.includes(contextId) ?? true)) count += 1;
+    return count;
   }
 
   /**
@@ -106,11 +115,15 @@ export class WatchRegistry {
    * Counts a follower of the commit order as one watcher, until the returned function is called. `end` is called when all watches
    * end, or another holder needs the room. Throws RESOURCE_EXHAUSTED if there is no room for its holder.
    */
-  admit(holder: Holder | undefined, end: (error: LedgerError) => void): () => void {
+  admit(
+    holder: Holder | undefined,
+    contexts: FollowedContexts,
+    end: (error: LedgerError) => void,
+  ): () => void {
     const share = this.#pool.take(holder, 1);
     if (share === undefined) throw tooManyWatchers();
     share.onCut(() => end(tooManyWatchers()));
-    this.#followers.add(end);
+    this.#followers.set(end, contexts);
     return () => {
       this.#followers.delete(end);
       share.close();
@@ -162,7 +175,7 @@ export class WatchRegistry {
 
   /** Ends every watch with `error`. */
   endAll(error: LedgerError): void {
-    for (const end of [...this.#followers]) end(error);
+    for (const end of [...this.#followers.keys()]) end(error);
     for (const { watchers } of [...this.#groups.values()])
       for (const watcher of [...watchers]) watcher.end(error);
   }

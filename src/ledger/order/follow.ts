@@ -39,7 +39,7 @@ export async function* follow(
     rest.interrupt();
   };
   held.defer(
-    watches.admit(request.holder, (error) => {
+    watches.admit(request.holder, request, (error) => {
       failure = error;
       end();
     }),

@@ -153,7 +153,10 @@ export class LocalOrder {
     const head = await store.head(contextId);
     if (head === undefined) return undefined;
     const range = { log: head.log, after: sequence - 1, through: sequence, entriesMax: 1, bytesMax: 1 };
-    const [entry] = await store.read(range);
+    const [entry] = await store.read(range).catch((error: unknown) => {
+      if (isBadPage(error)) return [];
+      throw error;
+    });
     return (entry && timeOfStored(entry)) ?? head.appendedAtNs;
   }
 }

@@ -43,7 +43,7 @@ export interface ItemPage {
 }
 
 export interface PageParts {
-  readonly store: Pick<Store, "changes">;
+  readonly store: Pick<Store, "changes" | "head">;
   readonly contexts: Pick<ContextTable, "cached" | "refresh" | "hasOtherWriters" | "sharing">;
   readonly reader: Pick<Reader, "page">;
 }
@@ -108,10 +108,11 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
     using _ = state.pin();
     if (latestOf(state) < through) await parts.contexts.refresh(state);
     visible = Math.max(after, Math.min(through, latestOf(state)));
-    const unseen = { ...change, kind: "unseen", after: visible, state: unseenState(state, through) } as const;
+    const unseen = visible === through ? undefined : await unseenState(parts, state, through);
     const allVisible = (items: readonly OrderItem[]): ReadChange => {
-      if (visible === through) return upTo(through, items);
-      return upTo(unseen.state === "coming" ? visible : through, [...items, unseen]);
+      if (unseen === undefined) return upTo(through, items);
+      const item = { ...change, kind: "unseen", after: visible, state: unseen } as const;
+      return upTo(unseen === "coming" ? visible : through, [...items, item]);
     };
     if (visible === after) return allVisible([]);
     const entries = await parts.reader.page(state, {
@@ -128,6 +129,12 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
     return last === visible ? allVisible(items) : upTo(last, items);
   } catch (cause) {
     if (isHistoryReplaced(cause)) return upTo(after, []);
+    if (isBadPage(cause) && visible > after + 1) {
+      // The store does not say which entry is on the damaged page, and those before it are intact.
+      const half = Math.floor((after + visible) / 2);
+      const first = { position: position - (through - half), contextId, after, through: half };
+      return { ...(await readChange(parts, first, key)), isWhole: false };
+    }
     const error = fromStoreError(cause);
     const lost = lostRange(cause, error, { contextId, after, through: visible });
     if (lost === undefined) throw cause;
@@ -141,9 +148,16 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
   }
 }
 
-function unseenState(state: ContextState, through: number): "coming" | "uncommitted" | "gone" {
-  if (state.shared !== undefined && through <= (state.local?.latest ?? 0)) return "uncommitted";
-  return state.shared === undefined || state.queuedUnits > 0 ? "coming" : "gone";
+async function unseenState(
+  { store }: PageParts,
+  state: ContextState,
+  through: number,
+): Promise<"coming" | "uncommitted" | "gone"> {
+  // A copy that was given away is not shared any more.
+  if (state.shared === undefined)
+    return through <= ((await store.head(state.id))?.latest ?? 0) ? "coming" : "gone";
+  if (through <= (state.local?.latest ?? 0)) return "uncommitted";
+  return state.queuedUnits > 0 ? "coming" : "gone";
 }
 
 function latestOf(state: ContextState): number {

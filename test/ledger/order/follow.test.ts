@@ -1,8 +1,10 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
+import { assert } from "../../../src/core/assert.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { refused } from "../../../src/core/reasons.ts";
-import { toStoreError } from "../../../src/store/sqlite-failure.ts";
+import type { Store } from "../../../src/ledger/store-port.ts";
+import { DamageError, toStoreError } from "../../../src/store/sqlite-failure.ts";
 import { erase } from "../../erasure/erasing.ts";
 import {
   append,
@@ -13,6 +15,16 @@ import {
   ledgerWorld,
 } from "../../support/ledger-world.ts";
 import { caughtUp, eventText, OrderReader } from "../../support/order-reader.ts";
+
+/** Fails every read whose range has the sequence. */
+function damagePageOf(store: Store, sequence: number): void {
+  const read = store.read.bind(store);
+  spyOn(store, "read").mockImplementation((range) =>
+    range.after < sequence && sequence <= range.through
+      ? Promise.reject(toStoreError("read", new DamageError("bad")))
+      : read(range),
+  );
+}
 
 describe("following a store", () => {
   test("brings the entries of a prefix and a key in commit order, from the cursor of any event", async () => {
@@ -143,6 +155,48 @@ describe("following a store", () => {
     expect(await factsOf(caughtUp(ledger))).toMatchObject({ reason: "STORAGE_FAILED" });
   });
 
+  test.each(["", "k"])("leaves out no intact entry before a damaged page, with the key %p", async (key) => {
+    const { ledger, store } = ledgerWorld();
+    await appendBatch(
+      ledger,
+      "a",
+      Array.from({ length: 6 }, () => ({ key: "k" })),
+    );
+    damagePageOf(store, 4);
+    const { texts } = await caughtUp(ledger, { key });
+    expect(texts).toEqual(["a:1", "a:2", "a:3", "STORAGE_FAILED a:3-4", "a:5", "a:6"]);
+  });
+
+  test("passes the entries of a copy that a former node of a cluster has given away", async () => {
+    const { ledger: former, store } = ledgerWorld();
+    await appendMany(former, "a", 2);
+    await append(former, "b");
+    const from = await store.head("a");
+    assert(from !== undefined, "the context has entries");
+    await store.commit({
+      rows: [],
+      heads: [],
+      removals: [{ contextId: "a", from, to: undefined, archive: undefined }],
+    });
+    const { ledger } = ledgerWorld({ store });
+    const page = await ledger.order.page({ after: 0, prefix: "", key: "" });
+    expect(page.searched).toBe(page.end);
+    expect((await caughtUp(ledger)).texts).toEqual(["ENTRY_MISSING a:0-2", "b:1", "reset a:0"]);
+  });
+
+  test("counts as a watcher of each context below its prefix that it may read", async () => {
+    const { ledger } = ledgerWorld();
+    const watchers = (): number[] => ["a/1", "a/2", "b"].map((contextId) => ledger.watchersOf(contextId));
+    {
+      const readable = { prefix: "a/", includes: (contextId: string) => contextId === "a/1" };
+      using whole = new OrderReader(ledger, { prefix: "a/" });
+      using partial = new OrderReader(ledger, { prefix: "a/", readable });
+      await Promise.all([whole.next(), partial.next()]);
+      expect(watchers()).toEqual([2, 1, 0]);
+    }
+    expect(watchers()).toEqual([0, 0, 0]);
+  });
+
   test("brings erased entries as tombstones, and then the record of the erasure", async () => {
     const { ledger } = ledgerWorld();
     await append(ledger, "a", { payload: "secret" });
@@ -187,6 +241,16 @@ test("the lag of a cursor counts the entries of its prefix that follow, and has 
   expect(await ledger.lag({ prefix: "a", cursor })).toEqual({
     entries: 3,
     isLowerBound: false,
+    oldestAtNs: appendedAtNs,
+  });
+});
+
+test("a cursor before a damaged entry has a lag", async () => {
+  const { ledger, store } = ledgerWorld();
+  const { appendedAtNs } = await append(ledger, "a");
+  damagePageOf(store, 1);
+  expect(await ledger.lag({ prefix: "", cursor: "" })).toMatchObject({
+    entries: 1,
     oldestAtNs: appendedAtNs,
   });
 });
