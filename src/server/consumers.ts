@@ -47,11 +47,11 @@ export function consumersFeature({
       const cancel = clock.after(measureMs, late.resolve);
       await Promise.race([refresh().catch(reportError), late.promise]).finally(cancel);
     },
-    metrics: () => (reading === undefined ? "" : metricsOf(reading)),
+    metrics: () => (reading === undefined ? "" : consumerLines(reading)),
   };
 }
 
-function metricsOf({ consumers, lags }: LagReading): string {
+export function consumerLines({ consumers, lags }: LagReading): string {
   return metricLines({
     consumers: ["Consumers with a saved position.", consumers],
     consumer_lag_entries: [

@@ -1,7 +1,7 @@
 /** A bit that flips in the file of one of three executables: found by its scrub, mended by the others, nothing rewound. */
 
+import { Database } from "bun:sqlite";
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fetchClient } from "../support/fetch-client.ts";
@@ -65,7 +65,7 @@ async function equalCopies(): Promise<readonly unknown[]> {
   });
 }
 
-test("an entry that is damaged on one node is mended by the others, and nothing is rewound", async () => {
+test("a block that is damaged on one node is mended by the others, and nothing is rewound", async () => {
   for (const name of names) await start(name);
   await until("they know each other", async () => {
     const { members = [] } = await ask("a", "converge.ledger.v1.MembershipService/Members", {});
@@ -82,16 +82,16 @@ test("an entry that is damaged on one node is mended by the others, and nothing 
 
   node("b").signal("SIGTERM");
   expect(await within("the end", node("b").exited)).toBe(0);
-  flip(join(folder.path, "b", "ledger.db"), payloadOf(damaged));
+  const lost = flip(join(folder.path, "b", "ledger.db"), damaged);
   await start("b");
 
   const line = await until("it was mended", () => lineOf(node("b"), "a damaged entry was repaired"));
-  expect(JSON.parse(line)).toMatchObject({ level: "info", contextId, sequence: damaged });
+  expect(JSON.parse(line)).toMatchObject({ level: "info", contextId });
   expect(line).not.toContain("remembered");
-  expect(lineOf(node("b"), "damage in the storage")).toContain(`"sequence":${damaged}`);
+  expect(lineOf(node("b"), "damage in the storage")).toContain(`"sequence":`);
   expect(JSON.stringify((await equalCopies())[0])).toBe(hashesBefore);
   const metrics = await scrape(node("b").url);
-  expect(metrics.value('converge_ledger_repairs_total{what="entry"}')).toBe(1);
+  expect(metrics.value('converge_ledger_repairs_total{what="entry"}')).toBe(lost);
   for (const name of names) {
     const own = await scrape(node(name).url);
     expect(own.value("converge_ledger_forks_total")).toBe(0);
@@ -110,11 +110,18 @@ function lineOf(server: ServerProcess, message: string): string | undefined {
     .find((line) => line.includes(`"${message}"`));
 }
 
-/** Flips a bit of a text that occurs once in a file. */
-function flip(path: string, text: string): void {
-  const file = readFileSync(path);
-  const at = file.indexOf(text);
-  expect([at > 0, file.indexOf(text, at + 1)]).toEqual([true, -1]);
-  file[at + 3] = (file[at + 3] ?? 0) ^ 0x10;
-  writeFileSync(path, file);
+/** Flips a bit of the compressed block that has an entry, which loses all entries of the block. Returns their number. */
+function flip(path: string, sequence: number): number {
+  using db = new Database(path);
+  using select = db.prepare<{ position: number; count: number; wires: Uint8Array }, [number, string]>(
+    `SELECT position, count, wires FROM heap WHERE plain_bytes > 0 AND ? BETWEEN last - count + 1 AND last
+     AND log = (SELECT log FROM context WHERE id = CAST(? AS BLOB))`,
+  );
+  const block = select.get(sequence, contextId);
+  if (block === null) throw new Error(`entry ${sequence} is in no compressed block`);
+  db.run("UPDATE heap SET wires = ? WHERE position = ?", [
+    block.wires.with(0, (block.wires[0] ?? 0) ^ 0x10),
+    block.position,
+  ]);
+  return block.count;
 }

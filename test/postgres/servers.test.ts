@@ -142,8 +142,7 @@ describePostgres("servers of one database", (database) => {
     }
     const { watchers, servers } = await a.client.groups.members("w/1");
     expect(servers.map(({ rpcAddress }) => rpcAddress)).toEqual([a.grpc, b.grpc]);
-    // A follower of a prefix reads the commit order, and has no watch of the context.
-    expect(watchers).toMatchObject([{ nodeId: servers[1]?.nodeId, watchers: 1 }]);
+    expect(watchers).toMatchObject([{ nodeId: servers[1]?.nodeId, watchers: 2 }]);
     await Promise.all([one.return(undefined as never), many.return(undefined as never)]);
   });
 

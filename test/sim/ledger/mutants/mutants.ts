@@ -156,8 +156,8 @@ export const mutants: readonly Mutant[] = [
     rule: "An idempotency key is one entry on every node and after every merge",
     edits: [
       {
-        find: "let isCertain = ids.size === 0;",
-        replace: "let isCertain = ids.size >= 0;",
+        find: "let isCertain = ids.length === 0;",
+        replace: "let isCertain = ids.length >= 0;",
       },
     ],
     finds: ["twice"],
@@ -236,8 +236,8 @@ export const mutants: readonly Mutant[] = [
         replace: "void page;",
       },
       {
-        find: "              const found = stored.get(id);",
-        replace: "              const found = input.id === undefined ? stored.get(id) : undefined;",
+        find: "            const found = stored.get(id);",
+        replace: "            const found = input.id === undefined ? stored.get(id) : undefined;",
       },
     ],
     finds: ["twice"],
