@@ -4,8 +4,8 @@ import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { parseQuotaRule } from "../core/quota.ts";
-import { parseIdleRetention, parseRetention } from "../core/retention.ts";
-import { durationUnits, parseDuration } from "../core/time-text.ts";
+import { parseIdleRetention, parseRetention, retentionRemedy } from "../core/retention.ts";
+import { parseDuration } from "../core/time-text.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
 import { utf8Length } from "../core/utf8.ts";
 
@@ -122,9 +122,7 @@ export const retentionRules: Kind<readonly string[]> = list(
   "PATTERN=AGE",
   "a context or a prefix with *, =, and an age in s, min, h or d, or forever",
   (value) =>
-    parseRetention(value) === undefined
-      ? { remedy: `write it like 'traces/*=30d': a prefix ends with *, and an age with ${durationUnits}` }
-      : { value },
+    parseRetention(value) === undefined ? { remedy: retentionRemedy(value, parseRetention) } : { value },
 );
 
 export const idleRetentionRules: Kind<readonly string[]> = list(
@@ -132,9 +130,7 @@ export const idleRetentionRules: Kind<readonly string[]> = list(
   "as for --retain, or a pattern for groups of contexts",
   (value) =>
     parseIdleRetention(value) === undefined
-      ? {
-          remedy: `write it like 'threads/*=30d', or 'threads/*/**=30d' for groups: an age ends with ${durationUnits}`,
-        }
+      ? { remedy: retentionRemedy(value, parseIdleRetention) }
       : { value },
 );
 

@@ -1,4 +1,4 @@
-import { dayMs, parseDuration } from "./time-text.ts";
+import { dayMs, durationUnits, parseDuration } from "./time-text.ts";
 
 /** How long the entries of some contexts are kept. */
 export interface RetentionRule {
@@ -33,6 +33,33 @@ export function parseIdleRetention(text: string): RetentionRule | undefined {
   const [, prefix, more = "", age = ""] = /^([^*]*)\*((?:\/\*)*)\/\*\*=(\w+)$/.exec(text) ?? [];
   const rule = parseRetention(prefix === undefined ? text : `${prefix}*=${age}`);
   return rule && { ...rule, isIdle: true, ...(prefix !== undefined && { groupParts: 1 + more.length / 2 }) };
+}
+
+/** Names the wrong part of a text that `parse` refuses, with the remedy. */
+export function retentionRemedy(text: string, parse: (text: string) => RetentionRule | undefined): string {
+  const equalsAt = text.lastIndexOf("=");
+  if (equalsAt < 0) return "the age is missing: write PATTERN=AGE, like 'traces/*=30d'";
+  const pattern = text.slice(0, equalsAt);
+  if (parse(`${pattern}=forever`) === undefined)
+    return patternRemedy(pattern, parse("*/**=forever") !== undefined);
+  const ageMs = parseDuration(text.slice(equalsAt + 1));
+  if (ageMs === undefined)
+    return `the age is no duration: write a whole number and ${durationUnits}, or forever`;
+  return ageMs < ageMsMin
+    ? `the age is too short: write at least ${ageMsMin / 1000}s`
+    : `the age is too long: write at most ${ageMsMax / dayMs}d, or forever`;
+}
+
+function patternRemedy(pattern: string, allowsGroups: boolean): string {
+  if (pattern === "") return "the pattern is missing: write a context id or a prefix with * before the =";
+  if (/\p{Cc}/u.test(pattern) || !pattern.isWellFormed())
+    return "the pattern has a character that no context id has: remove control characters";
+  if (!pattern.includes("*")) return "the pattern ends with /: add * to mean all contexts below it";
+  if (!pattern.includes("**"))
+    return "the pattern has text after a *: end it with its first *, like 'traces/*'";
+  return allowsGroups
+    ? "the pattern has ** in a wrong place: write 'threads/*' for single contexts, or 'threads/*/**' for groups"
+    : "the pattern has **, which only --retain-idle takes: end it with one *, like 'traces/*'";
 }
 
 /** Returns the text that the ids of all contexts of a rule begin with. */

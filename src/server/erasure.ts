@@ -1,4 +1,5 @@
 import type { RecordCharges } from "../access/record-charges.ts";
+import { reservedPrefix } from "../core/own-contexts.ts";
 import { parseIdleRetention, parseRetention } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
@@ -19,6 +20,10 @@ export function erasureFeature(server: Foundation, charges: RecordCharges): Feat
     ...config.retain.flatMap((text) => parseRetention(text) ?? []),
     ...config.retainIdle.flatMap((text) => parseIdleRetention(text) ?? []),
   ];
+  // Not refused: contexts that clients made before these ids were reserved do expire.
+  for (const { pattern, ageMs } of rules)
+    if (pattern.startsWith(reservedPrefix) && ageMs !== Infinity)
+      log.warn("a retention rule names the ledger's own contexts, which are never erased", { pattern });
   const peers: RetentionPeers = {
     leads: (contextId) => erasures.leads(contextId),
     ledger,
