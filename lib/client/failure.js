@@ -23,8 +23,13 @@ export function readFailure(thrown) {
         const isOfNetwork = fromNetwork.has(error.code) && !unsendable.test(error.rawMessage) && !isProgramError(error);
         const reason = isOfNetwork ? "UNREACHABLE" : common.code;
         const answer = foreignAnswerOf(error);
-        if (answer === undefined)
-            return { ...common, reason, transient: isOfNetwork && hindranceOf(error.cause) === "silent" };
+        if (answer === undefined) {
+            const transient = isOfNetwork && hindranceOf(error.cause) === "silent";
+            // Runtimes have their own short words for an answer that breaks off, such as "terminated".
+            const isCutOff = transient && error === thrown && error.code === Code.Unknown && error.cause instanceof Error;
+            const message = isCutOff ? `the connection to the ledger was lost (${common.message})` : common.message;
+            return { ...common, reason, message, transient };
+        }
         const { status: httpStatus, message, remedy } = answer;
         return { ...common, reason, message, remedy, httpStatus, transient: isOfNetwork && !isFinal(answer) };
     }

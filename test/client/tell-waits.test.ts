@@ -23,3 +23,14 @@ test.each([
   }
   expect(told).toEqual(Array.from({ length: count }, () => "converge-ledger waits: no ledger answers"));
 });
+
+test("an answer that breaks off is told as a lost connection", () => {
+  const told: string[] = [];
+  let nowMs = 0;
+  const onRetry = tellWaits(
+    (message) => told.push(message),
+    () => nowMs,
+  );
+  for (nowMs of [0, 2000]) onRetry(readFailure(ConnectError.from(new TypeError("terminated"))));
+  expect(told).toEqual(["converge-ledger waits: the connection to the ledger was lost (terminated)"]);
+});
