@@ -86,11 +86,11 @@ test("a revocation ends open streams on every protocol", async () => {
   const events = await ask("/v1/contexts/team/a/watch", bearer(token));
   const followed = await ask("/v1/watch", bearer(token));
   await server.admin.access.revoke(idOf(token));
-  expect(await followed.text()).toContain("event: cursor");
+  expect(await followed.text()).toMatch(/event: cursor.*\n: [^\n]*revoked[^\n]*\n\n$/s);
   expect(await Promise.all(streams.map((stream) => outcome(Array.fromAsync(stream))))).toEqual(
     streams.map(() => "TOKEN_REVOKED"),
   );
-  expect(await events.text()).toContain("caught up");
+  expect(await events.text()).toMatch(/caught up.*\n: [^\n]*revoked[^\n]*\n\n$/s);
 });
 
 test("a revocation for later ends a stream then", async () => {

@@ -20,6 +20,7 @@ import { entryJson, problem } from "./rest/answers.ts";
 import { eventText } from "./sse-events.ts";
 import {
   emptyStream,
+  endStream,
   eventStreamHeaders,
   isForEventSource,
   isSet,
@@ -59,7 +60,7 @@ export async function followOverSse(parts: SseParts, request: Request): Promise<
     protocol: "sse",
     operation: "FollowContexts",
     release,
-    tell: () => stream.end(),
+    tell: (error) => endStream(stream, error),
   });
   const gone = (): void => call.count("CANCELLED");
   const stream = new EventStream({ onRoom: () => room.ring(), onGone: gone });

@@ -44,7 +44,7 @@ export interface SseParts {
 export async function watchOverSse(parts: SseParts, request: Request, escapedId: string): Promise<Response> {
   const { pass, metrics } = parts;
   const { ledger } = pass;
-  const watch = new OpenWatch({ pass, metrics, protocol: "sse", tell: () => stream.end() });
+  const watch = new OpenWatch({ pass, metrics, protocol: "sse", tell: (error) => endStream(stream, error) });
   const gone = (): void => watch.count("CANCELLED");
   const stream = new EventStream({ onRoom: () => watch.resume(), onGone: gone });
   request.signal.addEventListener("abort", gone);
@@ -120,8 +120,17 @@ export function mayPass(error: ConnectError): boolean {
  * has; after an answer with another status it never does.
  */
 export function emptyStream(why: string): Response {
-  const comment = `: ${why.replace(/[\r\n]+/g, " ")}\n\n`;
-  return new Response(retryField + comment, { headers: eventStreamHeaders });
+  return new Response(retryField + commentText(why), { headers: eventStreamHeaders });
+}
+
+/** Ends an open stream, after a comment with the message of the error if there is one. */
+export function endStream(stream: EventStream, error: ConnectError | undefined): void {
+  if (error !== undefined) stream.write(encodeUtf8(commentText(error.rawMessage)));
+  stream.end();
+}
+
+function commentText(text: string): string {
+  return `: ${text.replace(/[\r\n]+/g, " ")}\n\n`;
 }
 
 /** Begins the watch; a cursor above the head is answered with a reset to the beginning, never with silence. */
