@@ -9,7 +9,11 @@ import { assert } from "../core/assert.ts";
 import { file_converge_context_v1_context } from "../gen/converge/context/v1/context_pb.ts";
 import { file_converge_ledger_v1_access } from "../gen/converge/ledger/v1/access_pb.ts";
 import { file_converge_ledger_v1_cluster } from "../gen/converge/ledger/v1/cluster_pb.ts";
-import { file_converge_ledger_v1_consumer } from "../gen/converge/ledger/v1/consumer_pb.ts";
+import {
+  type Consumer,
+  ConsumerLagSchema,
+  file_converge_ledger_v1_consumer,
+} from "../gen/converge/ledger/v1/consumer_pb.ts";
 import { file_converge_ledger_v1_discovery } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { file_converge_ledger_v1_erasure } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { file_converge_ledger_v1_integrity } from "../gen/converge/ledger/v1/integrity_pb.ts";
@@ -53,4 +57,10 @@ export function jsonOf(message: Message): object {
 /** Returns a message as a line of JSON. */
 export function jsonLine(message: Message): string {
   return `${JSON.stringify(jsonOf(message))}\n`;
+}
+
+/** Like {@link jsonLine}, but a lag has its zeros, as over plain HTTP: scripts wait for them. */
+export function consumerJsonLine(consumer: Consumer): string {
+  const lag = consumer.lag && toJson(ConsumerLagSchema, consumer.lag, { alwaysEmitImplicit: true });
+  return `${JSON.stringify({ ...jsonOf(consumer), lag })}\n`;
 }

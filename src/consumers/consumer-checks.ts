@@ -6,6 +6,7 @@
 
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { reservedPrefix } from "../core/own-contexts.ts";
 import { refused } from "../core/reasons.ts";
 import { checkText } from "../core/validate.ts";
 
@@ -20,11 +21,11 @@ export interface ConsumerInput {
 /** Scopes cover names as they cover context ids, so both have the same form. */
 export function checkConsumerName(name: string): void {
   checkField("name", name, limits.contextIdBytesMax);
-  if (name !== "" && name !== "." && name !== "..") return;
+  if (name !== "" && name !== "." && name !== ".." && !name.startsWith(reservedPrefix)) return;
   throw refused("CONSUMER_INVALID", name === "" ? "name is missing" : `name ${quote(name)} is reserved`, {
     field: "name",
     value: name,
-    remedy: "name the consumer like a context, such as billing/worker",
+    remedy: `name the consumer like a context outside ${reservedPrefix}, such as billing/worker`,
   });
 }
 

@@ -197,6 +197,7 @@ describe("consume() on a ledger in trouble", () => {
 test.each([
   ["", {}, "CONSUMER_INVALID"],
   ["..", {}, "CONSUMER_INVALID"],
+  ["converge-ledger/x", {}, "CONSUMER_INVALID"],
   ["a\n", {}, "CONSUMER_INVALID"],
   ["n".repeat(5000), {}, "CONSUMER_INVALID"],
   ["x", { prefix: "p".repeat(5000) }, "CONSUMER_INVALID"],
@@ -229,6 +230,16 @@ test("tail --consumer prints what is new, and consumers lists, resets and delete
   expect((await run("consumers", "reset", "t", "--to", "start")).lines[0]?.[3]).toBe("2");
   expect((await run("consumers", "reset", "t", "--to", "now")).lines[0]?.[3]).toBe("0");
   expect(await tail()).toEqual([]);
+  const listed = (await run("consumers", "--json")).lines.map(([line = ""]): unknown => JSON.parse(line));
+  const lag = { entries: "0", lowerBound: false, seconds: 0 };
+  expect(listed).toContainEqual(expect.objectContaining({ name: "t", lag }));
+  const junk = await run("consumers", "reset", "t", "--to", "junk");
+  expect(junk.err).not.toContain("leave it out");
+  expect(junk).toMatchObject({ code: 2, err: expect.stringContaining("use --to start") });
+  expect(await run("tail", "t/*", "--consumer", "converge-ledger/x")).toMatchObject({
+    lines: [],
+    err: expect.stringContaining("is reserved"),
+  });
   expect((await run("consumers", "rm", "t")).code).toBe(0);
   expect(await run("consumers", "rm", "t")).toMatchObject({
     code: 1,

@@ -182,4 +182,9 @@ test("the client, plain HTTP and ls continue where a page has ended", async () =
   expect(await ls("--recent")).toEqual(["t/a t/c t/b ", ""]);
   expect(await ls("-t", "-n", "2")).toEqual(["t/a t/c ", expect.stringContaining(first.nextPageToken)]);
   expect(await ls("--page-token", first.nextPageToken)).toEqual(["t/b ", ""]);
+  await touch(server, "t/b");
+  expect(await ls("--page-token", first.nextPageToken)).toEqual([
+    "",
+    expect.stringContaining("no contexts follow"),
+  ]);
 });

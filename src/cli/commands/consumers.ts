@@ -3,7 +3,6 @@ import type { Consumer } from "../../gen/converge/ledger/v1/consumer_pb.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
-import { printAnswer } from "../print.ts";
 import { addServerOptions, type Session, type SessionOptions, withSession } from "../session.ts";
 import { escapeText, row, textOrDash, timeText } from "../text.ts";
 
@@ -61,7 +60,7 @@ async function list(session: Session): Promise<void> {
   let isEmpty = true;
   for await (const consumer of client.consumers.list({ signal })) {
     isEmpty = false;
-    await printAnswer(session, consumer, consumerLine);
+    await printConsumer(session, consumer);
   }
   if (isEmpty) await notify(session, "empty", "there are no consumers");
 }
@@ -72,8 +71,17 @@ async function reset(session: Session, name: string, cursor: string): Promise<vo
     signal,
   } = session;
   const { prefix, key } = await consumers.get(name, { signal });
-  await consumers.save(name, { prefix, key, cursor }, { signal });
-  await printAnswer(session, await consumers.get(name, { signal }), consumerLine);
+  try {
+    await consumers.save(name, { prefix, key, cursor }, { signal });
+  } catch (error) {
+    const { readFailure } = await import("../../client/failure.ts");
+    const { field, message } = readFailure(error);
+    if (field !== "cursor") throw error;
+    throw new UsageError(
+      `${escapeText(message)}; use --to start, --to now, or --to with a cursor of this consumer's prefix`,
+    );
+  }
+  await printConsumer(session, await consumers.get(name, { signal }));
 }
 
 async function remove(session: Session, name: string): Promise<void> {
@@ -81,7 +89,11 @@ async function remove(session: Session, name: string): Promise<void> {
   // A misspelt name fails here.
   const consumer = await client.consumers.get(name, { signal });
   await client.consumers.delete(name, { signal });
-  await printAnswer(session, consumer, consumerLine);
+  await printConsumer(session, consumer);
+}
+
+async function printConsumer({ io, json, schemas }: Session, consumer: Consumer): Promise<void> {
+  await io.stdout.write(json ? schemas.consumerJsonLine(consumer) : consumerLine(consumer));
 }
 
 function consumerLine({ name, prefix, key, lag, savedAtNs }: Consumer): string {

@@ -33,7 +33,7 @@ export function lsCommand(io: CliIo): Command {
     .option("--start-after <CTX>", "only contexts after this id")
     .addOption(new Option("-t, --recent", "by last change, the newest first").conflicts("startAfter"))
     .addOption(
-      new Option("--page-token <TOKEN>", "continue a list by last change")
+      new Option("--page-token <TOKEN>", "continue a list by last change; implies --recent")
         .implies({ recent: true })
         .conflicts("startAfter"),
     );
@@ -59,7 +59,8 @@ async function printRecent(session: Session, prefix: string, options: LsOptions)
   const { client, signal } = session;
   const unanswered = new Set<string>();
   let { limit: left = Infinity, pageToken = "" } = options;
-  let isEmpty = prefix !== "" && pageToken === "" && left > 0;
+  const isContinued = pageToken !== "";
+  let isEmpty = (prefix !== "" || isContinued) && left > 0;
   while (left > 0) {
     const limit = Math.min(left, limits.listContextsMax);
     const page = await client.listRecent({ prefix, pageToken, limit, signal });
@@ -69,7 +70,12 @@ async function printRecent(session: Session, prefix: string, options: LsOptions)
     pageToken = page.nextPageToken;
     left = pageToken === "" ? 0 : left - limit;
   }
-  if (isEmpty) await notify(session, "empty", noContextsText(prefix));
+  if (isEmpty)
+    await notify(
+      session,
+      "empty",
+      isContinued ? "no contexts follow this page token" : noContextsText(prefix),
+    );
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
   if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
