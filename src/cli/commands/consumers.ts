@@ -75,10 +75,9 @@ async function reset(session: Session, name: string, cursor: string): Promise<vo
     await consumers.save(name, { prefix, key, cursor }, { signal });
   } catch (error) {
     const { readFailure } = await import("../../client/failure.ts");
-    const { field, message } = readFailure(error);
-    if (field !== "cursor") throw error;
+    if (readFailure(error).field !== "cursor") throw error;
     throw new UsageError(
-      `${escapeText(message)}; use --to start, --to now, or --to with a cursor of this consumer's prefix`,
+      `--to names no cursor of ${escapeText(prefix)}*; use --to start, --to now, or a cursor that a watch has sent`,
     );
   }
   await printConsumer(session, await consumers.get(name, { signal }));
