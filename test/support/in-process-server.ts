@@ -2,6 +2,7 @@ import { resolveConfig } from "../../src/config.ts";
 import type { Log } from "../../src/core/log.ts";
 import { type Server, startServer } from "../../src/server/server.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
+import { Postgres } from "../../src/store/postgres/postgres-store.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import type { Within } from "../../src/supervisor/spec.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
@@ -28,10 +29,21 @@ export async function startInProcessServer(
   const logged: string[] = [];
   const build = { version: "0.0.0", runtime: "test" };
   const log = collectingLog(logged);
-  const openStore = () => openSqliteStore({ directory: directory.path, workerUrl });
+  const address = { url: config.store ?? "", env: {}, passwordFile: undefined };
+  const postgres = config.store === undefined ? undefined : new Postgres({ address, mayCreate: true });
+  const openStore = () => postgres?.open() ?? openSqliteStore({ directory: directory.path, workerUrl });
   const notices = new NoticeBoard(log, () => performance.now());
   const uncaught = within === undefined ? {} : { within };
-  const server = await startServer({ config, log, build, openStore, process, notices, ...uncaught });
+  const server = await startServer({
+    config,
+    log,
+    build,
+    openStore,
+    postgres,
+    process,
+    notices,
+    ...uncaught,
+  });
   return {
     server,
     grpc: `127.0.0.1:${server.grpcPort}`,
