@@ -70,6 +70,7 @@ import { createProofs, type Proofs, type ProofsParts } from "../proofs/proofs.ts
 import type { SnapshotSummary } from "../snapshots/format/snapshot-format.ts";
 import { Loader, type LoadInput, type LoadResult } from "../snapshots/loader.ts";
 import { type SnapshotPart, Snapshots } from "../snapshots/snapshots.ts";
+import type { Spread } from "../proofs/node-log.ts";
 
 export interface LedgerParts {
   readonly store: Store;
@@ -252,10 +253,10 @@ export class Ledger implements LedgerApi {
   }
 
   /** Takes every context that has grown into the log of logs, and signs it, unless that is for another process to do. */
-  async updateNodeLog(): Promise<void> {
+  async updateNodeLog(spread?: Spread): Promise<void> {
     if (this.#others?.doesUpkeep === false) return;
     try {
-      await this.#proofs.nodeLog.update();
+      await this.#proofs.nodeLog.update(spread);
       const state = await this.#contexts.load(nodeLogId);
       if ((state.signed?.size ?? 0) < (state.head?.latest ?? 0)) await this.#proofs.checkpoints.sign(state);
     } catch (error) {

@@ -28,6 +28,15 @@ const leavesPerCommit = 256;
 /** A page waits behind the queued appends, each of which may create a context. A pass ends only if it is faster than they are. */
 const leavesPerQueued = 3;
 
+/** The pages of an update that is spread out, and the rest after each. */
+const spreadPage = { leaves: 48, restMs: 8 } as const;
+
+/** For so long, or until the signal fires, an update rests between small pages, so that appends do not wait behind it. */
+export interface Spread {
+  readonly ms: number;
+  readonly signal: AbortSignal;
+}
+
 export interface NodeLogParts {
   readonly store: Store;
   readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
@@ -47,6 +56,7 @@ export class NodeLog {
   readonly #parts: NodeLogParts;
   readonly #headLeaves: HeadLeaves;
   #updating: Promise<void> | undefined;
+  #spread: Spread | undefined;
   #updatedMs = Number.NEGATIVE_INFINITY;
   /** Contexts of which something is being taken out. */
   readonly #leftOut = new Set<string>();
@@ -59,15 +69,16 @@ export class NodeLog {
     });
   }
 
-  /** Adds a leaf for each context that has grown. Rejects with LedgerError or StoreError. */
-  update(): Promise<void> {
+  /** Adds a leaf for each context that has grown. A `spread` ends when another caller waits. Rejects with LedgerError or StoreError. */
+  update(spread?: Spread): Promise<void> {
+    this.#spread = this.#updating === undefined ? spread : undefined;
     this.#updating ??= this.#update().finally(() => (this.#updating = undefined));
     return this.#updating;
   }
 
   /** Resolves once everything that was committed before the call is in the log, a second later at most. */
   async current(): Promise<ContextState> {
-    await this.#updating?.catch(() => {});
+    await this.#finishUpdate();
     const { clock, contexts } = this.#parts;
     const waitMs = this.#updatedMs + requestIntervalMs - clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
@@ -79,7 +90,7 @@ export class NodeLog {
   async without<T>(contextId: string, { waits }: { waits: boolean }, work: () => Promise<T>): Promise<T> {
     this.#leftOut.add(contextId);
     try {
-      if (waits) await this.#updating?.catch(() => {});
+      if (waits) await this.#finishUpdate();
       return await work();
     } finally {
       this.#leftOut.delete(contextId);
@@ -144,6 +155,11 @@ export class NodeLog {
     return leaf === undefined ? undefined : parseHeadRecord(leaf.wire);
   }
 
+  async #finishUpdate(): Promise<void> {
+    this.#spread = undefined;
+    await this.#updating?.catch(() => {});
+  }
+
   async #update(): Promise<void> {
     const { store, contexts, committer, clock } = this.#parts;
     this.#updatedMs = clock.monotonicMs();
@@ -152,11 +168,18 @@ export class NodeLog {
     // One pass: a context that grows again meanwhile waits for the next update.
     let after: UnloggedContext | undefined;
     do {
-      if (after !== undefined) await clock.yield();
-      const limit = Math.min(
-        limits.loggedContextsMax,
-        Math.max(leavesPerCommit, leavesPerQueued * committer.queued.entries),
-      );
+      const isSpread =
+        this.#spread?.signal.aborted === false && clock.monotonicMs() < this.#updatedMs + this.#spread.ms;
+      if (after !== undefined)
+        await (isSpread
+          ? new Promise<void>((resolve) => clock.after(spreadPage.restMs, resolve))
+          : clock.yield());
+      const limit = isSpread
+        ? spreadPage.leaves
+        : Math.min(
+            limits.loggedContextsMax,
+            Math.max(leavesPerCommit, leavesPerQueued * committer.queued.entries),
+          );
       const grown = await this.#add(state, () => store.unlogged(limit, after));
       after = grown[limit - 1];
     } while (after !== undefined);

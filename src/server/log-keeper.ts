@@ -1,11 +1,14 @@
 import { asError, LedgerError } from "../core/errors.ts";
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
+import type { Spread } from "../proofs/node-log.ts";
 import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
+
+const spreadMsMax = 10_000;
 
 export interface LogKeeperParts {
   /** Brings the log of logs up to date. */
-  readonly update: () => Promise<void>;
+  readonly update: (spread: Spread) => Promise<void>;
   readonly clock: Pick<Clock, "after">;
   readonly intervalMs: number;
   readonly notices: Notices;
@@ -16,7 +19,7 @@ export function startLogKeeper({ update, clock, intervalMs, notices }: LogKeeper
   return startJob({
     clock,
     firstDelayMs: intervalMs,
-    run: () => update().then(() => intervalMs),
+    run: (signal) => update({ ms: Math.min(intervalMs, spreadMsMax), signal }).then(() => intervalMs),
     retry: {
       backoff: { firstMs: intervalMs, maxMs: intervalMs },
       isRetried: (error) => error instanceof LedgerError,

@@ -50,7 +50,7 @@ export function supervisedParts(
   }));
   const keeper = child("log", keeperStopMs, async () =>
     startLogKeeper({
-      update: () => ledger.updateNodeLog(),
+      update: (spread) => ledger.updateNodeLog(spread),
       clock,
       intervalMs: config.logIntervalMs,
       notices,

@@ -140,7 +140,7 @@ export class CommitWriter {
       this.#staged.apply(plan);
       this.#totals.apply(counted);
       this.heap.writer.committed();
-      this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore);
+      this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore, heads.length);
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();

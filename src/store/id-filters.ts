@@ -1,6 +1,6 @@
 /**
  * A small Bloom filter for each log that this process began, of all ids that were ever sent to it. Nearly every idempotency key is new,
- * and the filter says so without a read. Logs without a filter, and full filters, leave the answer to the file.
+ * and the filter says so without a read. The later ids of long logs share a large filter. Logs without a filter leave the answer to the file.
  *
  * @module
  */
@@ -10,18 +10,33 @@ import type { Commit, NewRow } from "../ledger/store-port.ts";
 
 /** Log numbers are consecutive, so the newest this many logs have a filter: 9 MiB when all are in use. */
 const slots = 2 ** 17;
-/** With two bits for an id, 0.6% of new ids pass a filter of 20, and 10% one of 100. */
+/** With two bits for an id, 0.6% of new ids pass a filter of 20, and 2% a full one. */
 const wordsPerFilter = 16;
+const idsPerFilter = 40;
+/** 8 MiB. When it is full, and 5% of new ids pass, it is emptied, and its logs have no filter any more. */
+const sharedWords = 2 ** 21;
+const sharedIdsDefault = 8_000_000;
 
 export class IdFilters {
   /** The log of each slot, plus 1. */
   readonly #owners = new Float64Array(slots);
   readonly #words = new Int32Array(slots * wordsPerFilter);
 
+  /** The ids of each slot, up to one more than its filter takes. */
+  readonly #counts = new Uint8Array(slots);
+  readonly #shared = new Int32Array(sharedWords);
+  readonly #sharedIdsMax: number;
+  #sharedIds = 0;
+
+  constructor(sharedIdsMax = sharedIdsDefault) {
+    this.#sharedIdsMax = sharedIdsMax;
+  }
+
   /** Takes a log that has no rows yet. */
   begin(log: number): void {
     const slot = log % slots;
     this.#owners[slot] = log + 1;
+    this.#counts[slot] = 0;
     this.#words.fill(0, wordsPerFilter * slot, wordsPerFilter * (slot + 1));
   }
 
@@ -43,7 +58,10 @@ export class IdFilters {
   mayHave(log: number, id: string): boolean {
     if (!this.#has(log)) return true;
     const hash = hashOf(id);
-    return this.#isSet(log, hash) && this.#isSet(log, hash >>> 16);
+    if (this.#isSet(log, hash) && this.#isSet(log, hash >>> 16)) return true;
+    if ((this.#counts[log % slots] as number) <= idsPerFilter) return false;
+    const bits = sharedBitsOf(hash);
+    return ((this.#shared[sharedWordOf(log, hash)] as number) & bits) === bits;
   }
 
   #has(log: number): boolean {
@@ -52,10 +70,24 @@ export class IdFilters {
 
   #add(log: number, id: string): void {
     const hash = hashOf(id);
+    const count = Math.min(idsPerFilter, this.#counts[log % slots] as number) + 1;
+    this.#counts[log % slots] = count;
+    if (count > idsPerFilter) return this.#addShared(log, hash);
     for (const bit of [hash, hash >>> 16]) {
       const word = wordOf(log, bit);
       this.#words[word] = (this.#words[word] as number) | (1 << (bit & 31));
     }
+  }
+
+  #addShared(log: number, hash: number): void {
+    const word = sharedWordOf(log, hash);
+    this.#shared[word] = (this.#shared[word] as number) | sharedBitsOf(hash);
+    this.#sharedIds += 1;
+    if (this.#sharedIds < this.#sharedIdsMax) return;
+    this.#shared.fill(0);
+    this.#sharedIds = 0;
+    for (let slot = 0; slot < slots; slot += 1)
+      if ((this.#counts[slot] as number) > idsPerFilter) this.#owners[slot] = 0;
   }
 
   #isSet(log: number, bit: number): boolean {
@@ -65,6 +97,14 @@ export class IdFilters {
 
 function wordOf(log: number, bit: number): number {
   return wordsPerFilter * (log % slots) + ((bit >>> 5) % wordsPerFilter);
+}
+
+function sharedWordOf(log: number, hash: number): number {
+  return (Math.imul(hash ^ Math.imul(log, 0x85ebca6b), 0x9e3779b1) >>> 11) % sharedWords;
+}
+
+function sharedBitsOf(hash: number): number {
+  return (1 << (hash & 31)) | (1 << ((hash >>> 5) & 31)) | (1 << ((hash >>> 10) & 31));
 }
 
 function hashOf(id: string): number {

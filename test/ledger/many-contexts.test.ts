@@ -94,3 +94,21 @@ test("the next root for the log of logs reads only new leaves, unless the log ha
   }
   expect(await factsOf(trees.passingFrontier({ log: 1, size: 601 }))).toMatchObject({ sequence: 601 });
 });
+
+test.each(["time", "signal", "caller"])(
+  "a spread update of the log of logs rests, until its %s ends that",
+  async (end) => {
+    const { ledger, store, clock } = ledgerWorld();
+    await Promise.all(Array.from({ length: 500 }, (_, index) => append(ledger, `c${index}`)));
+    const leaves = (): number => store.commits.flatMap((commit) => commit.logged ?? []).length;
+    const stop = new AbortController();
+    const updating = ledger.updateNodeLog({ ms: end === "time" ? 20 : 10_000, signal: stop.signal });
+    await clock.advance(10);
+    expect(leaves()).toBeWithin(1, 200);
+    if (end === "signal") stop.abort();
+    const other = end === "caller" ? ledger.updateNodeLog() : undefined;
+    await clock.advance(30);
+    await Promise.all([updating, other]);
+    expect(leaves()).toBe(500);
+  },
+);

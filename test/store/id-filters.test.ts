@@ -28,3 +28,20 @@ test.each<[string, (filters: IdFilters) => void]>([
   change(filters);
   expect(others.filter((id) => filters.mayHave(7, id))).toEqual(others);
 });
+
+test("the later ids of a long log are in the shared filter, until that is emptied", () => {
+  const filters = new IdFilters(1000);
+  const note = (log: number, some: readonly string[]): void =>
+    filters.note({ rows: some.map((id, index) => sampleRow(log, index + 1, { id })), heads: [] });
+  const passing = (log: number, some: readonly string[]): number =>
+    some.filter((id) => filters.mayHave(log, id)).length;
+  const unknown = others.map((id) => `${id}?`);
+  for (const log of [1, 2, 3]) filters.begin(log);
+  note(1, others);
+  note(2, ids);
+  expect(passing(1, others)).toBe(1000);
+  expect(passing(1, unknown)).toBeLessThan(50);
+  note(3, others);
+  expect([passing(1, unknown), passing(3, unknown), passing(2, ids)]).toEqual([1000, 1000, 20]);
+  expect(passing(2, unknown)).toBeLessThan(20);
+});

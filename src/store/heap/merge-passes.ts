@@ -17,8 +17,11 @@ import type { StretchWriter } from "./stretch-writer.ts";
 /** Entries of the tail at which a pass begins. */
 export const tailEntriesDefault = 65_536;
 
-/** Each takes a few milliseconds. */
-const perStep = { logs: 192, entries: 4096, finderRows: 2048, digestBytes: 512 * 1024 } as const;
+/** A large step takes about 5 ms, and writes fewer pages for an entry. A small one is for a light load, whose appends would wait for it. */
+const largeStep = { logs: 256, entries: 4096, finderRows: 2048, digestBytes: 512 * 1024 };
+const smallStep: typeof largeStep = { logs: 48, entries: 1024, finderRows: 384, digestBytes: 96 * 1024 };
+/** Of a commit. */
+const heavyLoad = { contexts: 16, entries: 256 } as const;
 /** Each committed entry pays for merging this many, and for moving this many rows of `finder`. */
 const pace = { entries: 2, finderRows: 4 } as const;
 /** Level 0 of a log is moved when the log has grown by this factor, if it has so many entries for each one that a pass adds. */
@@ -45,6 +48,7 @@ export class MergePasses {
   readonly #sql: ReturnType<typeof prepareAll>;
   readonly #synchronous: number;
   #pass: Pass | undefined;
+  #perStep = largeStep;
   /** The end of the tail when the last complete pass began, or the digest that it wrote itself. */
   #mergedThrough = -1;
   /** Logs that the last pass could not merge, and the entries that it kept for them. */
@@ -66,8 +70,9 @@ export class MergePasses {
     return this.#stuck.has(log);
   }
 
-  /** Takes the entries and marks of a commit. */
-  committed(entries: number): void {
+  /** Takes the entries and marks of a commit, and the number of its contexts. */
+  committed(entries: number, contexts: number): void {
+    this.#perStep = contexts >= heavyLoad.contexts || entries >= heavyLoad.entries ? largeStep : smallStep;
     const { heap, tailEntries } = this.#parts;
     if (heap.tail.entries >= tailEntries + this.#carriedEntries) this.#pass ??= this.#run();
     if (this.#pass !== undefined) this.#credit.entries += pace.entries * entries;
@@ -85,6 +90,7 @@ export class MergePasses {
 
   /** Runs one step towards an empty tail; false if none was left. */
   step(): boolean {
+    this.#perStep = largeStep;
     if (this.#pass !== undefined || this.#parts.heap.tail.end > this.#mergedThrough) this.#stepPass();
     else if (this.#promotions.size > 0) this.#stepPromotion();
     else return false;
@@ -94,7 +100,7 @@ export class MergePasses {
   /** Ends when the file has no digest up to a position. */
   *mergeThrough(position: number): Steps<void> {
     while (this.#mergedThrough < position) {
-      this.#stepPass();
+      this.step();
       yield;
     }
   }
@@ -117,17 +123,17 @@ export class MergePasses {
     const { done, value } = pass.next();
     if (done === true) return;
     this.#pass = pass;
-    this.#credit.entries = Math.max(-perStep.entries, credit - value);
+    this.#credit.entries = Math.max(-this.#perStep.entries, credit - value);
   }
 
   #stepPromotion(): void {
     const [log, from] = this.#promotions.entries().next().value as [number, number];
     this.#promotions.delete(log);
     let next: number | undefined;
-    this.#unlessDamaged(() => (next = this.#parts.stretches.promote(log, from, perStep.finderRows)));
+    this.#unlessDamaged(() => (next = this.#parts.stretches.promote(log, from, this.#perStep.finderRows)));
     if (next !== undefined) this.#promotions.set(log, next);
     // A short log has fewer rows than a step takes.
-    const rows = next === undefined ? perStep.finderRows / 8 : perStep.finderRows;
+    const rows = next === undefined ? this.#perStep.finderRows / 8 : this.#perStep.finderRows;
     this.#credit.finderRows =
       this.#promotions.size === 0 ? 0 : Math.max(-rows, this.#credit.finderRows - rows);
   }
@@ -140,12 +146,12 @@ export class MergePasses {
     let entries = 0;
     for (const log of tail.sortedLogs()) {
       const own = Math.max(1, tail.entriesOf(tail.blocksOf(log)));
-      if (own > perStep.entries) yield* this.#stuckIfDamaged(this.#mergeBusy(log, through), log, stuck);
+      if (own > this.#perStep.entries) yield* this.#stuckIfDamaged(this.#mergeBusy(log, through), log, stuck);
       else {
         batch.push(log);
         entries += own;
       }
-      if (batch.length < perStep.logs && entries < perStep.entries) continue;
+      if (batch.length < this.#perStep.logs && entries < this.#perStep.entries) continue;
       this.#mergeBatch(batch, stuck);
       yield entries;
       [batch, entries] = [[], 0];
@@ -156,7 +162,7 @@ export class MergePasses {
     for (let more = true; more;) {
       more = false;
       this.#unlessDamaged(() => (more = this.#deleteDigests(through)));
-      if (more) yield perStep.logs;
+      if (more) yield this.#perStep.logs;
     }
     this.#mergedThrough = ownEnd;
   }
@@ -181,19 +187,19 @@ export class MergePasses {
     if (all === undefined) return;
     const rows = merger.finderRows(all);
     const entries = heap.tail.entriesOf(all.records);
-    for (let start = 0; start < rows.length; start += perStep.finderRows) {
+    for (let start = 0, end = 0; start < rows.length; start = end) {
       // An erasure has settled the log meanwhile, and its hashes must not come back.
       if (heap.pointers.stateOf(log)?.merged !== all.merged) break;
-      const end = Math.min(rows.length, start + perStep.finderRows);
+      end = Math.min(rows.length, start + this.#perStep.finderRows);
       this.#transact(() => stretches.list(log, rows, start, end));
       yield (entries * (end - start)) / rows.length / 2;
     }
     for (;;) {
-      const some = merger.unmerged(log, through, perStep.entries);
+      const some = merger.unmerged(log, through, this.#perStep.entries);
       if (some === undefined) return;
       this.#transact(() => merger.merge([some], true));
       if (some.records.length === 0) return this.#notePromotion(all);
-      yield perStep.entries / 2;
+      yield this.#perStep.entries / 2;
     }
   }
 
@@ -247,10 +253,10 @@ export class MergePasses {
     }>) {
       last = row.position;
       bytes += row.size;
-      if (bytes >= perStep.digestBytes) break;
+      if (bytes >= this.#perStep.digestBytes) break;
     }
     if (last > 0) this.#sql.deleteDigests.run(last);
-    return bytes >= perStep.digestBytes;
+    return bytes >= this.#perStep.digestBytes;
   }
 
   /** Runs `work` in a transaction; false if that has met damage. */
