@@ -1,18 +1,11 @@
 import { readFailure } from "../client/index.js";
-/** The key of the entries that record erasures. */
 export const erasureKey = "converge-ledger/erasure";
-/** Any client can use the key, but none can append this metadata. */
 export function isErasureRecord({ key, metadata }) {
     return key === erasureKey && metadata["converge-ledger/erases"] !== undefined;
 }
-/** Returns the sequences, both inclusive, that an erasure record names. */
 export function erasedRangeOf(record) {
     return record.json();
 }
-/**
- * Erases whole contexts in order; one that does not exist is fine. If a node has not confirmed an erasure, throws after all are
- * recorded. A second call asks the nodes again.
- */
 export async function eraseContexts(ledger, contextIds, reason) {
     const unconfirmed = [];
     for (const contextId of contextIds) {

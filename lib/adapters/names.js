@@ -1,13 +1,5 @@
-/**
- * Ids of users as parts of context ids and keys. Different ids have different names, and a name is ASCII without `/`, `:`, `@` or `*`.
- *
- * @module
- */
-/** Three names and a prefix fit in a context id or key. */
 const nameLengthMax = 256;
-/** Separates the beginning of a long name from its hash. */
 const hashMark = "~";
-/** Percent-encodes all but letters, digits, `_`, `.` and `-`. A lone surrogate, which has no UTF-8, becomes `%uD800`. */
 export function encodeName(id) {
     return id.replaceAll(/^\.(?=\.?$)|[^\w.-]/gu, (character) => {
         const unit = character.charCodeAt(0);
@@ -17,7 +9,6 @@ export function encodeName(id) {
         return character.isWellFormed() ? encodeURIComponent(character) : `%u${hex}`;
     });
 }
-/** Like `encodeName`, but a name of more than `lengthMax` (at least 65) characters is cut, and ends with its SHA-256. */
 export async function nameOf(id, lengthMax = nameLengthMax) {
     const name = encodeName(id);
     if (name.length <= lengthMax)
@@ -26,7 +17,6 @@ export async function nameOf(id, lengthMax = nameLengthMax) {
     const end = hashMark + Array.from(digest, (byte) => byte.toString(16).padStart(2, "0")).join("");
     return name.slice(0, lengthMax - end.length) + end;
 }
-/** Returns the id of a name, or undefined if the name was cut or is not one of ours. */
 export function idOf(name) {
     try {
         const id = name.replaceAll(/%u([\dA-F]{4})|(?:%[\dA-F]{2})+/g, (escapes, unit) => unit === undefined ? decodeURIComponent(escapes) : String.fromCharCode(Number.parseInt(unit, 16)));
@@ -36,7 +26,6 @@ export function idOf(name) {
         return undefined;
     }
 }
-/** Like `nameOf`. Throws a TypeError that names the field if the id is missing or empty. */
 export async function requiredNameOf(field, id) {
     if (typeof id === "string" && id !== "")
         return await nameOf(id);

@@ -1,4 +1,3 @@
-/** Returns the calls of AccessService. */
 export function accessCalls(service, call) {
     return {
         issue: (name, scopes, { signal, expiresInSeconds = 0, limits = "" } = {}) => call(signal, (how) => service.issueToken({ name, scopes: [...scopes], expiresInSeconds, limits }, how)),

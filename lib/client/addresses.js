@@ -1,11 +1,5 @@
-/**
- * The addresses of one ledger: calls go to the first that answers, and stay with it until it does not.
- *
- * @module
- */
 import { isProgramError } from "./program-error.js";
 import { unreachable } from "./unreachable.js";
-/** Returns addresses as the client calls them: with a scheme, without a slash at the end. Throws TypeError for what is none. */
 export function readAddresses(url) {
     if (url === undefined)
         throw new TypeError('url is missing: createLedgerClient({ url: "http://127.0.0.1:8080" })');
@@ -25,11 +19,9 @@ function readAddress(text) {
         return full;
     throw new TypeError(`${JSON.stringify(text)} is no address of a ledger; give one such as http://127.0.0.1:8080`);
 }
-/** Tells if a status is that of a proxy whose server is away. */
 export function isAway(status) {
     return status >= 502 && status <= 504;
 }
-/** The address that calls go to. */
 export class AddressRotation {
     addresses;
     #index = 0;
@@ -39,21 +31,15 @@ export class AddressRotation {
     get current() {
         return this.addresses[this.#index] ?? this.addresses[0];
     }
-    /** Moves on to the next address, unless another call has left this one already. */
     leave(address) {
         if (this.current === address)
             this.#index = (this.#index + 1) % this.addresses.length;
     }
 }
-/** Tells if a server does not know the call: the answer to a stream has status 200 whatever comes of it. */
 function isUnknownStream(status, init) {
     const type = new Headers(init?.headers).get("content-type") ?? "";
     return status === 404 && type.startsWith("application/connect+");
 }
-/**
- * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
- * says that its server is away, or an older server does not know a stream, the next call goes to the next address.
- */
 export function fetchFromAny(addresses, fetch, rotation = new AddressRotation(addresses)) {
     return async (input, init) => {
         const address = rotation.current;

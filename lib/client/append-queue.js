@@ -1,9 +1,3 @@
-/**
- * Sends the appends of one turn of the event loop as one AppendMany. Each stays a call of its own, with its own answer, signal,
- * deadline and retries.
- *
- * @module
- */
 import { fromBinary } from "@bufbuild/protobuf";
 import { varintSize, writeVarint } from "../core/entry-wire.js";
 import { limits } from "../core/limits.js";
@@ -12,21 +6,17 @@ import { isAway } from "./addresses.js";
 import { streamType } from "./call-sender.js";
 import { envelopeHeaderBytes, EnvelopeReader } from "./envelope-reader.js";
 import { responseError, statusError } from "./response-error.js";
-/** After a server or a proxy has not taken AppendMany, appends go one by one for this long. */
 const singlyMs = 60_000;
 export class AppendQueue {
     #sender;
     #schedule;
-    /** By token and deadline. */
     #waiting = new Map();
     #isScheduled = false;
     #singlyUntilMs = 0;
-    /** `schedule` runs a task at the end of the turn. */
     constructor(sender, schedule) {
         this.#sender = sender;
         this.#schedule = schedule;
     }
-    /** The append must have an idempotency key: it may be sent again by itself. */
     add(call) {
         const key = call.timeoutMs === undefined ? call.token : `${call.token} ${call.timeoutMs}`;
         const bytes = fieldBytes(call);
@@ -47,7 +37,6 @@ export class AppendQueue {
             this.flush();
         });
     }
-    /** Sends the appends that wait. */
     flush() {
         if (this.#waiting.size === 0)
             return;
@@ -121,7 +110,6 @@ function hasRoom({ calls, bytes }, addedBytes) {
 function fieldBytes({ body }) {
     return 1 + varintSize(body.length) + body.length;
 }
-/** Returns an AppendManyRequest in its envelope. */
 function requestOf(calls) {
     const length = calls.reduce((sum, call) => sum + fieldBytes(call), 0);
     const request = new Uint8Array(envelopeHeaderBytes + length);

@@ -6,7 +6,6 @@ import { responseError } from "./response-error.js";
 import { joinBytes } from "./split-value.js";
 import { unreachable } from "./unreachable.js";
 export const streamType = "application/connect+proto";
-/** Sends requests of the Connect protocol to the address that answered last. */
 export class CallSender {
     #post;
     #addresses;
@@ -14,7 +13,6 @@ export class CallSender {
         this.#post = post;
         this.#addresses = addresses;
     }
-    /** Sends a call in a request of its own. */
     send(call) {
         const chunks = [];
         call.onAbandoned = this.request(call, {
@@ -23,7 +21,6 @@ export class CallSender {
             fail: (error) => call.fail(error),
         });
     }
-    /** Returns a function that cancels the request. Never throws. */
     request({ method, body, token, timeoutMs }, receiver) {
         const type = method.methodKind === "unary" ? "application/proto" : streamType;
         const headers = ["content-type", type, "connect-protocol-version", "1"];

@@ -1,7 +1,6 @@
 import { refused } from "../core/reasons.js";
 import { signerName } from "../proofs/tlog/verifier-key.js";
 import { verifyEd25519 } from "./ed25519.js";
-/** Rejects with LedgerError SIGNATURE_INVALID unless every signature is right. */
 export async function checkSignatures(signatures) {
     for (const { key, ...signed } of signatures) {
         if (await verifyEd25519(signed))

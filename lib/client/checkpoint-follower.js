@@ -6,7 +6,6 @@ import { LedgerError } from "../core/errors.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { verifyConsistency } from "../proofs/merkle/consistency-proof.js";
 import { generationsText } from "../proofs/tlog/origin.js";
-/** Returns a store that forgets when the page or process ends. */
 export function memoryCheckpoints() {
     const known = new Map();
     return {
@@ -14,16 +13,11 @@ export function memoryCheckpoints() {
         put: async (origin, checkpoint) => void known.set(origin, checkpoint),
     };
 }
-/** Follows the signed checkpoints of one context: each must have all of the one before. */
 export class CheckpointFollower {
     #parts;
     constructor(parts) {
         this.#parts = parts;
     }
-    /**
-     * Fetches a checkpoint and verifies its signature, that it has all of the last one, and that its log begins with
-     * `seen`. Throws VerificationError, or ConnectError if the server cannot be asked.
-     */
     async confirm(seen, signal) {
         const { contextId, integrity, store } = this.#parts;
         const { checkpoint: text } = await integrity.checkpoint({ contextId }, defined({ signal }));
@@ -32,7 +26,6 @@ export class CheckpointFollower {
         await store.put(checkpoint.origin, text);
         return checkpoint;
     }
-    /** Verifies the signature and growth from the checkpoint that is remembered, or from itself if there is none. */
     async #grown(text, signal) {
         const { keys, hasher, store } = this.#parts;
         let older = text;
@@ -75,7 +68,6 @@ export class CheckpointFollower {
         return integrity.proveConsistency({ contextId }, sizes, defined({ signal }));
     }
 }
-/** Throws VerificationError if the keys are of the log that an origin names, and of another generation of it. */
 function checkGeneration(origin, keys) {
     const names = keys.map((key) => key.split("+", 1)[0] ?? "");
     const [why] = names.includes(origin) ? [] : names.flatMap((name) => generationsText(origin, name) ?? []);

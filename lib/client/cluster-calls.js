@@ -1,4 +1,3 @@
-/** Returns the calls of ClusterService. */
 export function clusterCalls(service, call) {
     return {
         status: async (contextId, { signal } = {}) => {

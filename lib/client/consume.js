@@ -1,17 +1,10 @@
-/**
- * A worker that goes on after a crash: a watch of many contexts whose position the ledger keeps.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { ConsumerPosition } from "./consumer-position.js";
 import { isOrderCursor } from "./context-positions.js";
 import { readFailure } from "./failure.js";
-/** Heartbeats move the position past entries that the watch leaves out. Until then these count as lag. */
 const heartbeatMs = 5000;
-/** See `LedgerClient.consume`. */
 export async function consume(ledger, name, options, handler) {
     checkArguments(options, handler);
     const { prefix = "", key = "", signal, saveAfterMs = 1000, saveAfterEntries = 1000 } = options;
@@ -63,7 +56,6 @@ export async function consume(ledger, name, options, handler) {
     }
     await position?.finish();
 }
-/** Creates a consumer that does not exist. Rejects before any entry is handled if its position could not be saved. */
 async function savedCursor(consumers, name, { prefix, key }, signal) {
     const saved = await consumers.get(name, { signal }).catch((error) => {
         signal.throwIfAborted();
@@ -76,7 +68,6 @@ async function savedCursor(consumers, name, { prefix, key }, signal) {
     await consumers.save(name, { prefix, key, cursor }, { signal });
     return cursor;
 }
-/** While a node of a cluster has no commit order, a watch has a position for each context, which no consumer keeps. */
 function requireOrderCursor(cursor) {
     if (isOrderCursor(cursor))
         return;

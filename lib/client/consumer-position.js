@@ -1,12 +1,6 @@
-/**
- * Decides when a worker's position is saved: after a time, after a number of entries, and at the end.
- *
- * @module
- */
 import { SerialQueue } from "../tasks/serial.js";
 import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
-/** The last save may take so long. */
 const finishMs = 5000;
 const retryMs = 250;
 export class ConsumerPosition {
@@ -22,12 +16,10 @@ export class ConsumerPosition {
         this.#cursor = parts.cursor;
         this.#savedCursor = parts.cursor;
     }
-    /** Notes a newer position, such as one behind entries that the watch has left out. */
     moved = (cursor) => {
         this.#cursor = cursor;
         this.#timer ??= setTimeout(() => this.#saveInBackground(), this.#parts.saveAfterMs);
     };
-    /** Notes a handled item. Waits for a save if too many are unsaved. */
     async advance(cursor) {
         const { saveAfterEntries, ending } = this.#parts;
         this.#handledItems += 1;
@@ -35,7 +27,6 @@ export class ConsumerPosition {
         if (this.#handledItems - this.#savedItems >= saveAfterEntries)
             await this.#saves.run(() => this.#save(ending.signal));
     }
-    /** Saves the last position. Rejects if the ledger does not take it within a few seconds. */
     async finish() {
         clearTimeout(this.#timer);
         this.#parts.ending.abort();
@@ -53,7 +44,6 @@ export class ConsumerPosition {
         };
         this.#saves.run(save).catch((error) => ending.abort(error));
     }
-    /** Like a watch, it outlasts a server that is away. */
     async #save(signal) {
         for (;;) {
             const items = this.#handledItems;

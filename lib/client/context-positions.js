@@ -1,19 +1,11 @@
-/**
- * Where a reader is in each of many contexts, and one text for all of it.
- *
- * @module
- */
 import { base64, unbase64 } from "../core/base64.js";
 import { ByteWriter } from "../core/byte-writer.js";
 import { resumeTokenBytes } from "../core/cursor.js";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.js";
 import { WireReader } from "../core/wire-reader.js";
-/** Positions that were replaced, and are remembered for the cursors of earlier items. */
 const formerMax = 4096;
-/** The positions now, and what they were a while ago. */
 export class ContextPositions {
     #now;
-    /** What was replaced last, oldest first. */
     #former = [];
     #forgotten = 0;
     constructor(positions = new Map()) {
@@ -22,7 +14,6 @@ export class ContextPositions {
     get all() {
         return this.#now;
     }
-    /** Names the positions as they are now, for `at`. */
     get version() {
         return this.#forgotten + this.#former.length;
     }
@@ -34,7 +25,6 @@ export class ContextPositions {
         this.#former = this.#former.slice(formerMax);
         this.#forgotten += formerMax;
     }
-    /** Returns the positions of an earlier version. Throws RangeError if that was too long ago. */
     at(version) {
         if (version < this.#forgotten) {
             throw new RangeError(`this cursor is not known any more: ask for the cursor of an item before ${formerMax} others have come`);
@@ -51,11 +41,6 @@ export class ContextPositions {
 }
 const format = 1;
 const hashPrefixBytes = 8;
-/**
- * Returns a cursor as text. Ids are in order, each without what it shares with the one before: a byte for the format, one for
- * `onlyNew`, and for each context the bytes shared, the bytes that follow, and its position as a resume token whose hash is left
- * out if it is not known.
- */
 export function formatContextsCursor({ positions, onlyNew }) {
     const writer = new ByteWriter().u8(format).u8(onlyNew ? 1 : 0);
     const ids = [...positions.keys()].map((id) => ({ id, bytes: encodeUtf8(id) }));
@@ -76,11 +61,9 @@ export function formatContextsCursor({ positions, onlyNew }) {
     }
     return base64(writer.copy()).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
-/** Tells if a text is a cursor that a server has made, of format 2: `ledger/order/order-cursor.ts`. */
 export function isOrderCursor(text) {
     return /^A[g-v][\w-]{53,}$/.test(text);
 }
-/** Returns what a cursor stands for. Throws TypeError for any other text. */
 export function parseContextsCursor(text) {
     const plain = text.replaceAll("-", "+").replaceAll("_", "/");
     const bytes = unbase64(plain.padEnd(Math.ceil(plain.length / 4) * 4, "="));
@@ -118,7 +101,6 @@ function readCursor(reader) {
     }
     return { positions, onlyNew };
 }
-/** Writes 7 bits a byte, the lowest first; all bytes but the last have their highest bit set. */
 function number(writer, value) {
     let rest = value;
     for (; rest >= 128n; rest /= 128n)

@@ -3,7 +3,6 @@ import { cosignaturesOf } from "../proofs/tlog/cosignature.js";
 import { meetsQuorum } from "../proofs/tlog/policy.js";
 import { parseNote } from "../proofs/tlog/signed-note.js";
 import { checkSignatures } from "./check-signatures.js";
-/** Returns who has cosigned a checkpoint. Rejects with LedgerError: SIGNATURE_INVALID, or QUORUM_NOT_MET. */
 export async function checkQuorum(checkpoint, policy) {
     const cosignatures = cosignaturesOf(parseNote(checkpoint), policy.witnesses);
     await checkSignatures(cosignatures);
@@ -19,7 +18,6 @@ export async function checkQuorum(checkpoint, policy) {
         remedy: "ask for evidence from a server whose --witness-policy has these witnesses",
     });
 }
-/** A witness may sign a later time than a Date can hold. */
 function dateOf(seconds) {
     return new Date(Math.min(Number(seconds) * 1000, 8.64e15));
 }

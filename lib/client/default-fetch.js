@@ -1,14 +1,5 @@
-/**
- * Tells whether the global fetch is Node's own, as Node has set it up. Only then does a request with `node:http` take the same way.
- * Proxies, certificates, mocks and tracing replace the function, replace its dispatcher, or listen to its channels.
- * Anything that is not recognised counts as changed.
- *
- * @module
- */
-/** Where undici keeps the dispatcher of fetch: from its version 8 on, and before. */
 const dispatcherKey = Symbol.for("undici.globalDispatcher.2");
 const olderDispatcherKey = Symbol.for("undici.globalDispatcher.1");
-/** Returns a check that is cheap enough for every call. */
 export function defaultFetchCheck(load) {
     const globals = globalThis;
     const isNodeFetch = forLastValue(isFetchOfNode);
@@ -39,7 +30,6 @@ function isFetchOfNode(fetch) {
     return (typeof fetch === "function" &&
         Function.prototype.toString.call(fetch).includes("internal/deps/undici/undici"));
 }
-/** The default is an Agent without options, interceptors or a factory. NODE_USE_ENV_PROXY installs another class. */
 function isDefaultDispatcher(dispatcher) {
     if (!isInstanceOf(dispatcher, "Agent"))
         return false;
@@ -55,7 +45,6 @@ function isDefaultDispatcher(dispatcher) {
         Object.values(options).every((value) => value === undefined || value === Infinity) &&
         (!Array.isArray(interceptors) || interceptors.length <= 1));
 }
-/** Version 8 of undici keeps its dispatcher under the older key too, in this wrapper. */
 function isCompatibilityWrapper(dispatcher) {
     return isInstanceOf(dispatcher, "Dispatcher1Wrapper");
 }

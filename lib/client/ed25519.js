@@ -1,8 +1,3 @@
-/**
- * Tells whether a signature was made over a message with the private half of a key. Uses the runtime's WebCrypto; throws
- * an Error that says so where that is missing or has no Ed25519.
- * [RFC 8032](https://www.rfc-editor.org/rfc/rfc8032)
- */
 export async function verifyEd25519({ publicKey, message, signature }) {
     const { subtle } = crypto;
     // Outside https and localhost browsers have no SubtleCrypto, whatever their types say.

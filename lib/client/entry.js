@@ -61,7 +61,6 @@ function asEntry(view) {
 export function ledgerEntry(entry) {
     return new EntryView(entry);
 }
-/** Returns a payload, and the metadata that tells what it is where the payload does not. Throws TypeError for what is no JSON. */
 export function payloadOf(value) {
     if (value instanceof Uint8Array)
         return { payload: value, metadata: {} };
@@ -81,7 +80,6 @@ export function payloadOf(value) {
         metadata: /^[[{]/.test(text) ? {} : { [typeName]: "application/json" },
     };
 }
-/** Tells if an object has what it stands for elsewhere than in its fields, as errors, maps, files and promises do. */
 function isOpaque(value) {
     const prototype = Object.getPrototypeOf(value);
     return prototype !== null && Object.getPrototypeOf(prototype) !== null;

@@ -1,10 +1,7 @@
 import { joinBytes } from "./split-value.js";
-/** One byte of flags, four of length. */
 export const envelopeHeaderBytes = 5;
-/** Cuts the body of a Connect stream into messages. Envelopes with flags, such as the last one, are skipped. */
 export class EnvelopeReader {
     #rest = new Uint8Array(0);
-    /** Returns the messages that a chunk completes. */
     read(chunk) {
         const bytes = this.#rest.length === 0 ? chunk : joinBytes([this.#rest, chunk]);
         const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -14,7 +14,6 @@ export function erasureCalls(service, call) {
         compact: ({ signal } = {}) => call(signal, (how) => service.compact({}, how)),
     };
 }
-/** A sequence that is undefined by mistake, or misspelt, must not erase more. */
 function rangeOf(entries) {
     if (entries === "all")
         return { whole: true };

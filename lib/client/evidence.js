@@ -1,12 +1,3 @@
-/**
- * Evidence files, verified with a public key and nothing else: no server, no network.
- *
- *     const hasher = await loadHasher();
- *     const proven = await verifyEvidence(text, { keys: [key], hasher });
- *     if (proven.subject.kind === "entry") console.log(proven.subject.record.contextId);
- *
- * @module
- */
 import { checkSignatures } from "./check-signatures.js";
 import { checkQuorum } from "./cosigners.js";
 import { defined } from "../core/defined.js";
@@ -16,11 +7,6 @@ import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
 import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.js";
-/**
- * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
- * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, QUORUM_NOT_MET, POLICY_INVALID or VERIFIER_KEY_INVALID.
- */
 export async function verifyEvidence(text, { keys = [], policy: policyText, payload, hasher }) {
     const file = parseEvidence(text);
     const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);

@@ -6,7 +6,6 @@ import { foreignAnswerOf, isFinal } from "./foreign-answer.js";
 import { hindranceOf } from "./hindrance.js";
 import { isProgramError } from "./program-error.js";
 const domain = "converge-ledger";
-/** Returns what is known about anything a call threw. */
 export function readFailure(thrown) {
     if (thrown instanceof LedgerError)
         return ownRefusal(thrown);
@@ -38,15 +37,10 @@ export function readFailure(thrown) {
     const known = defined({ field, value, limit, remedy, sequence });
     return { ...common, transient, reason: info.reason, ...known };
 }
-/** What the client refused by itself, without a call. */
 function ownRefusal({ code, message, facts: { reason, field, value, limit, remedy } }) {
     const known = defined({ field, value: value?.toString(), limit: limit?.toString(), remedy });
     return { code, reason, message, retryAfterMs: 0, transient: false, ...known };
 }
-/**
- * The codes that transports and proxies use for connections that fail or break. A ledger's own
- * errors with these codes carry its ErrorInfo.
- */
 const fromNetwork = new Set([
     Code.Unavailable,
     Code.Unknown,
@@ -55,9 +49,7 @@ const fromNetwork = new Set([
     Code.Aborted,
     Code.Canceled,
 ]);
-/** What @connectrpc/connect says of a request with a value of the wrong type: it was never sent. */
 const unsendable = /^serialize (?:binary|JSON): /;
-/** Returns the name gRPC gives a code. */
 function codeName(code) {
     if (code === Code.Canceled)
         return "CANCELLED";

@@ -1,10 +1,4 @@
-/**
- * Answers that no ledger has given: those of a proxy on the way, of a login page, of another program at the address.
- *
- * @module
- */
 import { ConnectError } from "@connectrpc/connect";
-/** Returns a fetch whose foreign answers are errors with their HTTP status, be they redirections or JSON of another kind. */
 export function withForeignAnswers(fetch) {
     return async (input, init) => {
         const response = await fetch(input, { ...init, redirect: "manual" });
@@ -22,11 +16,9 @@ export function isJson(headers) {
 async function isConnectError(response) {
     return isErrorJson(await response.json().catch(() => undefined));
 }
-/** Tells if a JSON value is an error of the Connect protocol. */
 export function isErrorJson(body) {
     return typeof body === "object" && body !== null && "code" in body && typeof body.code === "string";
 }
-/** Lets the errors of calls say what to do about a foreign answer, to those who see nothing but the message. */
 export const explainForeignAnswers = (next) => async (request) => {
     try {
         return await next(request);
@@ -35,7 +27,6 @@ export const explainForeignAnswers = (next) => async (request) => {
         throw explained(thrown);
     }
 };
-/** Returns the error of a foreign answer with the remedy in its message, and any other error as it is. */
 export function explained(thrown) {
     const error = ConnectError.from(thrown);
     const answer = foreignAnswerOf(error);
@@ -43,7 +34,6 @@ export function explained(thrown) {
         return thrown;
     return new ConnectError(answer.message, error.code, error.metadata, undefined, error);
 }
-/** Returns what a failed call was answered, if that was no answer of a ledger. */
 export function foreignAnswerOf({ rawMessage, metadata, cause }) {
     if (cause instanceof ConnectError)
         return foreignAnswerOf(cause);
@@ -52,7 +42,6 @@ export function foreignAnswerOf({ rawMessage, metadata, cause }) {
         return describeAnswer(Number(status), metadata);
     return rawMessage.startsWith("unsupported content type ") ? describeAnswer(200, metadata) : undefined;
 }
-/** Returns what to say of an answer that is none of a ledger. */
 export function describeAnswer(status, headers) {
     const type = status === 200 ? ` with ${headers.get("content-type") ?? "no content-type"}` : "";
     const what = status === 0 ? "a redirection" : `HTTP ${status}${type}`;
@@ -61,7 +50,6 @@ export function describeAnswer(status, headers) {
     const remedy = remedyFor(status, headers.get("location"));
     return { status, message: `${what}${from} came instead of an answer of a ledger; ${remedy}`, remedy };
 }
-/** Tells if the same request would be refused again: neither its size nor its address changes by waiting. */
 export function isFinal({ status }) {
     return [405, 413, 414, 431].includes(status);
 }

@@ -1,7 +1,6 @@
 import { defined } from "../core/defined.js";
 import { reconnecting } from "./lively-stream.js";
 import { randomId } from "./random-id.js";
-/** Returns the calls of DiscoveryService. */
 export function groupCalls(service, call, policy) {
     return {
         members: (contextId, { signal } = {}) => call(signal, (how) => service.members({ contextId }, how)),

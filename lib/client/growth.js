@@ -4,15 +4,9 @@ import { checkCheckpointPair, parseCheckpoint } from "../proofs/tlog/checkpoint.
 import { generationsText } from "../proofs/tlog/origin.js";
 import { parseNote } from "../proofs/tlog/signed-note.js";
 import { parseVerifierKey } from "../proofs/tlog/verifier-key.js";
-/** Returns the size and root of a signed checkpoint without looking at who signed. Throws LedgerError. */
 export function readCheckpoint(text) {
     return parseCheckpoint(parseNote(text).text);
 }
-/**
- * Returns what two saved checkpoints of one log prove together. Rejects with LedgerError: CHECKPOINTS_FORK if the log
- * signed two histories, CHECKPOINTS_MISMATCH with `origin`, `key`, `order` or `proof` as its field, SIGNATURE_INVALID, or
- * what a malformed checkpoint or key gives.
- */
 export async function verifyGrowth(olderText, newerText, { keys, proof, hasher }) {
     const older = readCheckpoint(olderText);
     const newer = readCheckpoint(newerText);

@@ -1,9 +1,3 @@
-/**
- * Why connections fail. Runtimes name the causes differently, and browsers name none.
- *
- * @module
- */
-/** Returns what a failed connection is due to. */
 export function hindranceOf(error) {
     const { code, message } = causeOf(error);
     const text = `${code} ${message}`;
@@ -14,7 +8,6 @@ export function hindranceOf(error) {
         return "certificate";
     return /EPROTO|ERR_SSL|SSL routines/.test(text) ? "no-tls" : "silent";
 }
-/** Returns what the system or the runtime said: of fetch in Node it is the cause. */
 export function causeOf(error) {
     if (!(error instanceof Error))
         return { code: "", message: String(error) };

@@ -1,8 +1,3 @@
-/**
- * What the package `converge-ledger` exports.
- *
- * @module
- */
 export { createLedgerClient, } from "./ledger-client.js";
 export { readFailure } from "./failure.js";
 export { partListOf } from "./value-calls.js";

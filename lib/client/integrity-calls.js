@@ -1,5 +1,4 @@
 import { defined } from "../core/defined.js";
-/** Returns the calls of IntegrityService. */
 export function integrityCalls(service, call) {
     return {
         checkpoint: (log, { signal } = {}) => call(signal, (how) => service.getCheckpoint(log, how)),

@@ -1,15 +1,3 @@
-/**
- * The client of a ledger for browsers, Bun, Node, Deno and edge workers: anything with fetch.
- *
- *     const ledger = createLedgerClient({ url: "http://127.0.0.1:8080" });
- *     await ledger.append("demo", "facts", { any: "json" });
- *     for (const entry of await ledger.last("demo")) console.log(entry.time, entry.key, entry.json());
- *     for await (const entry of ledger.entries("demo")) { ... }
- *
- * Calls that can be repeated without harm are repeated while the server is unavailable.
- *
- * @module
- */
 import { create } from "@bufbuild/protobuf";
 import { createClient } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
@@ -47,7 +35,6 @@ import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
 import { accessCalls } from "./access-calls.js";
-/** Returns a client; connections are made as needed, there is nothing to close. */
 export function createLedgerClient(options) {
     const addresses = readAddresses(options.url);
     const transport = ledgerTransport(options);
@@ -154,7 +141,6 @@ async function* entriesOf(items) {
             yield item.entry;
     throw new Error("a watch does not end by itself");
 }
-/** Returns the entry of either form of append, and how to append it. */
 function readAppend(given) {
     if (typeof given[0] !== "string")
         return [given[0], given[1] ?? {}];

@@ -1,6 +1,5 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.js";
-/** Returns a page that is full unless it is the last. The server's pages may be shorter. */
 export async function listRecent({ prefix = "", limit = limits.listContextsDefault, pageToken = "" }, send) {
     if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);

@@ -1,10 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { readFailure } from "./failure.js";
 import { isEnough, waitBefore } from "./retry.js";
-/**
- * Yields what one call streams; throws UNAVAILABLE once nothing came for `silenceMs`. Ends the call when it is left.
- * `open` is given the signal that ends the call.
- */
 export async function* livelyStream(open, silenceMs, signal) {
     const broken = new AbortController();
     const silence = () => {
@@ -34,7 +30,6 @@ export async function* livelyStream(open, silenceMs, signal) {
         broken.abort(new ConnectError("the watch ended", Code.Canceled));
     }
 }
-/** Yields what arrives over one connection after the other, until the signal is aborted or the server refuses. */
 export async function* reconnecting({ open, read, recover, mayPass, heartbeatMs = 15_000, signal }, policy) {
     const beganMs = performance.now();
     let wasConnected = false;

@@ -1,12 +1,6 @@
-/**
- * A watch of the members that outlives its connections: what changed while there was none is told as changes.
- *
- * @module
- */
 import { equals } from "@bufbuild/protobuf";
 import { MemberChangeKind, MemberSchema, MemberState, } from "../gen/converge/ledger/v1/membership_pb.js";
 import { reconnecting } from "./lively-stream.js";
-/** Yields the members and then their changes until the signal is aborted or the server refuses. */
 export function watchMembers(open, { signal, heartbeatMs = 15_000 }, policy) {
     let known;
     let listed;
@@ -35,7 +29,6 @@ export function watchMembers(open, { signal, heartbeatMs = 15_000 }, policy) {
     };
     return reconnecting({ open: connect, read, heartbeatMs, signal }, policy);
 }
-/** Returns what a new list of members says to who knew `known`; undefined if this is the first list. */
 function* itemsOf(known, listed) {
     if (known === undefined) {
         yield { kind: "members", members: [...listed.values()] };

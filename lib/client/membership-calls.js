@@ -1,6 +1,5 @@
 import { defined } from "../core/defined.js";
 import { watchMembers } from "./member-watch.js";
-/** Returns the calls of MembershipService. */
 export function membershipCalls(service, call, policy) {
     return {
         members: ({ signal } = {}) => call(signal, (how) => service.members({}, how)),

@@ -1,6 +1,5 @@
 import { payloadOf } from "./entry.js";
 import { randomKey } from "./random-id.js";
-/** Returns an entry as it is sent. Throws TypeError for a payload that is none, or is in another field. */
 export function entryMessage(entry) {
     const { payload: value, metadata, idempotencyKey } = entry;
     // `append --json-lines` and plain HTTP take these names, so programs in JavaScript try them here: nothing would be stored.

@@ -1,13 +1,6 @@
-/**
- * POST with `node:http` and `node:https`, with the time limits of Node's fetch. Idle connections do not keep the program running.
- *
- * @module
- */
-/** A connection is closed after this time without a request, before servers and proxies close theirs. */
 const idleMs = 4000;
 const connectMs = 10_000;
 const silenceMs = 300_000;
-/** By protocol. All clients share their connections, as they do with fetch. */
 const agents = new Map();
 export function nodePost(load) {
     const targets = new Map();
@@ -91,7 +84,6 @@ function receive(load, request, receiver) {
     });
     return cancel;
 }
-/** Begins when a request has been silent for `idleMs`, so that quick ones need no timer of their own. */
 function watchSilence(request) {
     const { socket } = request;
     const stepMs = connectMs - idleMs;

@@ -3,7 +3,6 @@ import { defaultFetchCheck } from "./default-fetch.js";
 import { nodePost } from "./node-http.js";
 import { moduleLoader } from "./node-modules.js";
 import { withShortPath } from "./short-path.js";
-/** Returns `general` with the short path of Node, or undefined if the runtime or the options need fetch for every call. */
 export function nodeTransport(general, { token, fetch, interceptors = [] }, rotation) {
     const load = moduleLoader();
     if (load === undefined || fetch !== undefined || interceptors.length > 0)
@@ -15,7 +14,6 @@ export function nodeTransport(general, { token, fetch, interceptors = [] }, rota
     const sender = new CallSender(nodePost(load), rotation);
     return withShortPath(general, { sender, token, isUsable: defaultFetchCheck(load), schedule });
 }
-/** Only fetch resolves an address against its page, and refuses one with a password. */
 function isPlainUrl(address) {
     if (!URL.canParse(address))
         return false;

@@ -1,4 +1,3 @@
-/** Waits, or throws the signal's reason as soon as it is aborted. */
 export async function pause(delayMs, signal) {
     signal?.throwIfAborted();
     await new Promise((resolve, reject) => {

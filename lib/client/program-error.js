@@ -1,14 +1,7 @@
-/**
- * Errors of the program that makes a call. Waiting does not cure them, so they are never taken for an outage.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { asError } from "../core/errors.js";
 const interceptorFailed = "an interceptor failed: ";
-/** The texts of JavaScript engines and of fetch for a mistake in code. A failed connection is a TypeError too, with other texts. */
 const mistake = /is not (?:a function|a constructor|an object|iterable)|Cannot (?:read|set) propert|can't access property|Illegal invocation|(?:includes|embedded) credentials/;
-/** Tells if an error, or one of its causes, is a mistake in code. */
 export function isProgramError(error) {
     if (!(error instanceof Error))
         return false;
@@ -16,14 +9,12 @@ export function isProgramError(error) {
         return error.rawMessage.startsWith(interceptorFailed) || isProgramError(error.cause);
     return error.name === "ReferenceError" || (error.name === "TypeError" && mistake.test(error.message));
 }
-/** Surrounds the interceptors of a program, to tell their own errors from those of the connection that pass through them. */
 export function guardInterceptors(interceptors) {
     if (interceptors.length === 0)
         return [];
     const outermost = mapErrors((error) => new ConnectError(interceptorFailed + asError(error).message, Code.Unknown, undefined, undefined, error));
     return [outermost, ...interceptors, mapErrors((error) => ConnectError.from(error))];
 }
-/** Returns an interceptor that converts each error other than a ConnectError, also in the middle of a stream. */
 function mapErrors(convert) {
     const converted = (error) => error instanceof ConnectError ? error : convert(error);
     async function* messagesOf(messages) {

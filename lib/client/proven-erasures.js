@@ -3,15 +3,12 @@ import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.js";
 import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
 import { VerificationError } from "./verification-error.js";
 import { verifiedHash } from "./verified-history.js";
-/** An erased entry cannot be hashed. So that a server cannot withhold one that way, it must show the signed record of the erasure. */
 export class ProvenErasures {
     #parts;
-    /** Those that later entries may need. */
     #proven = [];
     constructor(parts) {
         this.#parts = parts;
     }
-    /** Takes entries in order. Throws VerificationError for one that is erased without a record, or ConnectError. */
     async check({ sequence, erased, id, key, payload, metadata }) {
         if (erased === undefined)
             return;

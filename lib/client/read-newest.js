@@ -1,9 +1,3 @@
-/**
- * Reads entries with the newest first. Servers of commit 093cc6e always begin with the oldest: from them the same entries are read
- * in windows from the end.
- *
- * @module
- */
 import { encodeResumeToken } from "../core/cursor.js";
 import { windowsFromEnd } from "../core/windows-from-end.js";
 import { Read } from "../gen/converge/context/v1/context_pb.js";
@@ -11,12 +5,7 @@ import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
 import { pageBytes, readPages } from "./read-pages.js";
 import { isBehind } from "./replaced-history.js";
-/** Entries that are held at once while an older server is read. */
 const windowEntries = 256;
-/**
- * Reads entries, the newest first, one page at a time. Fails with HISTORY_REPLACED if the entries before a page are not those that
- * were read any more.
- */
 export async function* readNewest(range, get) {
     const { after = 0n, limit = Infinity, key = "", minSequence = 0n } = range;
     const read = range.read === "any" ? Read.ANY : Read.UNSPECIFIED;
@@ -42,7 +31,6 @@ export async function* readNewest(range, get) {
         from = last;
     }
 }
-/** Throws HISTORY_REPLACED if the context does not have an entry any more. */
 async function checkCursor({ sequence, contentHash }, range, get) {
     try {
         const resumeToken = encodeResumeToken(Number(sequence), contentHash);
@@ -53,7 +41,6 @@ async function checkCursor({ sequence, contentHash }, range, get) {
             throw error;
     }
 }
-/** Returns the newest entries of a range, as many as fit in a window, newest first. */
 async function newestOf({ after = 0n, before = 0n, limit = Infinity, ...range }, latestSequence, get) {
     const through = before === 0n || before > latestSequence ? latestSequence : before - 1n;
     const wanted = Math.min(limit, windowEntries);

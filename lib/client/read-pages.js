@@ -4,7 +4,6 @@ import { beginsAgainAfter, isBehind } from "./replaced-history.js";
 import { Read } from "../gen/converge/context/v1/context_pb.js";
 const none = new Uint8Array(0);
 export const pageBytes = 4 * 1024 * 1024;
-/** Reads entries in order, one page at a time. */
 export async function* readPages({ after = 0n, before = 0n, limit, key = "", read: copy = "home", minSequence = 0n, onReset }, get) {
     let cursor = {
         afterSequence: after,

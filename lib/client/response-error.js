@@ -1,8 +1,3 @@
-/**
- * The errors of responses that came without fetch. They are the same as those of the transport of Connect.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { errorFromJsonBytes, validateResponse } from "@connectrpc/connect/protocol-connect";
 import { explained, isErrorJson, isJson } from "./foreign-answer.js";
@@ -12,7 +7,6 @@ export function headersOf({ rawHeaders }) {
         headers.append(rawHeaders[at] ?? "", rawHeaders[at + 1] ?? "");
     return headers;
 }
-/** Returns undefined if the body is the message of a unary call. */
 export function responseError(head, body) {
     const { status, contentType } = head;
     if (status === 200 && contentType === "application/proto")
@@ -37,7 +31,6 @@ function jsonOf(body) {
     }
 }
 const codes = Object.values(Code).filter((value) => typeof value === "number");
-/** Returns the error that a message of a stream carries. */
 export function statusError({ code, message, details }) {
     const error = new ConnectError(message, codes.find((known) => Number(known) === code));
     for (const { typeUrl, value } of details)

@@ -2,14 +2,9 @@ import { ConnectError } from "@connectrpc/connect";
 import { backoffMs } from "./backoff.js";
 import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
-/** Tells if a call that began at `beganMs` and has failed `attempts` times in a row is to be given up. */
 export function isEnough({ attemptsMax, retryMs = Infinity }, attempts, beganMs) {
     return attempts >= attemptsMax || performance.now() - beganMs >= retryMs;
 }
-/**
- * Repeats a call that may be repeated until it succeeds, fails for good, or is to be given up by the policy. `call` is given how long
- * it may take.
- */
 export async function withRetries(policy, signal, call) {
     const { timeoutMs = Infinity } = policy;
     let firstMs = performance.now();
@@ -45,7 +40,6 @@ export async function withRetries(policy, signal, call) {
         }
     }
 }
-/** Waits after a failed attempt as long as the policy and the server's answer say. */
 export async function waitBefore(policy, signal, failure, attempt) {
     const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
     policy.onRetry(failure, delayMs);

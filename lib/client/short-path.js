@@ -1,8 +1,3 @@
-/**
- * Unary calls without fetch and without the transport of Connect, which under Node cost several times as much as the request.
- *
- * @module
- */
 import { create, toBinary, } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
@@ -11,7 +6,6 @@ import { ContextService } from "../gen/converge/context/v1/context_pb.js";
 import { AppendQueue } from "./append-queue.js";
 import { askForToken } from "./token.js";
 import { UnaryCall } from "./unary-call.js";
-/** Returns a transport that leaves streams, and calls with headers of their own, to `general`. */
 export function withShortPath(general, { sender, token, isUsable, schedule }) {
     const appends = new AppendQueue(sender, schedule);
     const fixedToken = typeof token === "function" ? "" : bearerText(token);

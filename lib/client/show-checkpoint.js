@@ -1,9 +1,5 @@
 import { defined } from "../core/defined.js";
 import { readFailure } from "./failure.js";
-/**
- * Shows a server a signed checkpoint that does not fit its log. Returns what it says if it has signed that one itself, and so
- * must have been restored from an older copy since; undefined if it says anything else, or nothing.
- */
 export async function showCheckpoint(integrity, log, knownCheckpoint, signal) {
     try {
         const sizes = { firstSize: 0n, knownCheckpoint };

@@ -1,9 +1,3 @@
-/**
- * How a value that is too large for one entry is stored: its parts under a key of their own, then one entry with the caller's key
- * that names them. Readers of that key therefore see the whole value or nothing.
- *
- * @module
- */
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { typeName } from "../core/readable-payload.js";
@@ -12,16 +6,10 @@ import { checkAppend } from "../core/validate.js";
 import { payloadOf } from "./entry.js";
 import { entryMessage } from "./new-entry.js";
 import { randomId } from "./random-id.js";
-/** The `content-type` of an entry that holds a {@link PartList}. */
 export const partListType = "application/vnd.converge-ledger.parts+json";
 export const partsKeyPrefix = "parts:";
 const partBytes = 1024 * 1024;
-/** Leaves room for `#` and the number of a part. */
 const idempotencyKeyBytesMax = limits.idempotencyKeyBytesMax - 8;
-/**
- * Yields the entries to append for one value, in order; the last has the value's key, and is the only one if the value fits. The
- * same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key adds nothing.
- */
 export async function* splitValue(value) {
     const entries = entriesOfValue(value);
     if (Symbol.asyncIterator in entries)
@@ -29,7 +17,6 @@ export async function* splitValue(value) {
     else
         yield entries;
 }
-/** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
 export function entriesOfValue(value) {
     const source = sourceOf(value.payload);
     const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" });
@@ -47,7 +34,6 @@ export function entriesOfValue(value) {
         return entry;
     return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey);
 }
-/** `hasKey` is true if the caller has given the idempotency key. */
 async function* splitEntry(entry, source, hasKey) {
     const { idempotencyKey } = entry;
     const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
@@ -76,7 +62,6 @@ async function* splitEntry(entry, source, hasKey) {
     const list = { bytes, parts, partsKey, type: entry.metadata[typeName] };
     yield { ...entry, payload: payloadOf(list).payload, metadata: listMetadata };
 }
-/** The server would refuse the last entry only after all parts are stored. */
 function checkBeforeParts({ key, metadata, idempotencyKey, receivedLamport = 0n }) {
     const payload = new Uint8Array(0);
     checkAppend({ key, payload, metadata: Object.entries(metadata), idempotencyKey, receivedLamport });
@@ -105,7 +90,6 @@ function sourceOf(value) {
         return chunksOf(value);
     return Symbol.asyncIterator in value ? value : undefined;
 }
-/** Streams are not iterable in every browser. */
 async function* chunksOf(stream) {
     const reader = stream.getReader();
     try {
@@ -116,7 +100,6 @@ async function* chunksOf(stream) {
         await reader.cancel().catch(() => { });
     }
 }
-/** Cuts between the characters of UTF-8, so that each part of a text is readable. */
 async function* inParts(source) {
     const buffer = new Uint8Array(partBytes + 1);
     let filled = 0;
@@ -140,7 +123,6 @@ async function* inParts(source) {
         yield buffer.slice(0, filled);
 }
 async function* bytesOf(source) {
-    /** The first half of a surrogate pair at the end of a chunk of text. */
     let half = "";
     for await (const chunk of source) {
         if (typeof chunk === "string") {

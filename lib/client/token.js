@@ -1,12 +1,6 @@
-/**
- * The token that a client sends with every call.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
 import { asError } from "../core/errors.js";
-/** Returns what adds the token to calls. Throws TypeError for a text that cannot be a token. */
 export function sendToken(token) {
     const fixed = typeof token === "function" ? "" : bearerText(token);
     return (next) => async (request) => {
@@ -16,7 +10,6 @@ export function sendToken(token) {
         return await next(request);
     };
 }
-/** The function counts towards the time of the call, and is not waited for once that has ended. */
 async function ask(token, signal) {
     signal.throwIfAborted();
     let end = () => { };
@@ -33,7 +26,6 @@ async function ask(token, signal) {
         signal.removeEventListener("abort", end);
     }
 }
-/** Throws UNAUTHENTICATED if the function fails, or returns something that cannot be a token. */
 export async function askForToken(token) {
     try {
         return bearerText(await token());

@@ -4,7 +4,6 @@ import { explainForeignAnswers, withForeignAnswers } from "./foreign-answer.js";
 import { nodeTransport } from "./node-transport.js";
 import { guardInterceptors } from "./program-error.js";
 import { sendToken } from "./token.js";
-/** Returns what makes one attempt of a call. */
 export function ledgerTransport(options) {
     const addresses = readAddresses(options.url);
     const rotation = new AddressRotation(addresses);

@@ -1,7 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { trailerDemux } from "@connectrpc/connect/protocol-connect";
 import { headersOf } from "./response-error.js";
-/** The UnaryResponse of Connect. Its headers are made when they are read, because that costs as much as the rest of a call. */
 class LazyResponse {
     stream = false;
     method;
@@ -21,16 +20,13 @@ class LazyResponse {
         return trailerDemux(headersOf(this.#head))[1];
     }
 }
-/** One attempt of a call. It ends once: with its answer, an error, its signal or its deadline. */
 export class UnaryCall {
     method;
     body;
     timeoutMs;
     response;
-    /** Empty for none. */
     token = "";
     isOver = false;
-    /** Called when the signal or the deadline has ended the call. */
     onAbandoned;
     #resolve;
     #reject;

@@ -1,6 +1,5 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { causeOf, hindranceOf } from "./hindrance.js";
-/** A connection to `address` failed. Its cause is what fetch threw. */
 export function unreachable(address, error) {
     const { message } = causeOf(error);
     return new ConnectError(`${textOf(hindranceOf(error), address)} (${message})`, Code.Unavailable, undefined, undefined, error);
@@ -17,7 +16,6 @@ function textOf(hindrance, address) {
             return `the certificate of ${address} is not trusted: use a name that it is for, and trust its authority (NODE_EXTRA_CA_CERTS)`;
     }
 }
-/** Browsers do not say that a server was reached which lets no page of this origin call it. */
 function pageText(address) {
     const origin = globalThis.location?.origin;
     if (origin === undefined || !URL.canParse(address) || new URL(address).origin === origin)

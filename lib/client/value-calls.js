@@ -1,8 +1,3 @@
-/**
- * Values of any size: `put` splits what is too large for one entry, `read` joins it.
- *
- * @module
- */
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
@@ -28,7 +23,6 @@ export function valueCalls(ledger) {
 async function putBatch(ledger, contextId, values, options) {
     const receipts = [];
     const batch = [];
-    /** Where in the batch the last entry of each value is. */
     const ends = new Set();
     let batchBytes = 0;
     const send = async () => {
@@ -37,7 +31,6 @@ async function putBatch(ledger, contextId, values, options) {
         ends.clear();
         batchBytes = 0;
     };
-    /** Returns false if the batch is full. */
     const add = (entry) => {
         const bytes = bytesOf(entry);
         const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
@@ -89,7 +82,6 @@ async function* piecesOf(ledger, contextId, given, options) {
     if (bytes !== list.bytes)
         throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
 }
-/** The parts go first: after a failure the entry still names those that are left. */
 async function eraseValue(ledger, contextId, given, options) {
     const how = defined({ signal: options.signal });
     const entry = await entryOf(ledger, contextId, given, how);
@@ -102,7 +94,6 @@ async function eraseValue(ledger, contextId, given, options) {
     }
     return remnants.length === 0 ? { pending } : { pending, remnants };
 }
-/** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
 export async function rangesOfValue(ledger, contextId, entry, how) {
     const list = partListOf(entry);
     const ranges = [];
@@ -133,7 +124,6 @@ async function entryOf(ledger, contextId, given, options) {
             return entry;
     throw new RangeError(`${quote(contextId)} has no entry ${sequence}`);
 }
-/** Returns what an entry says about the parts of its value, or undefined if its payload is the value. */
 export function partListOf(entry) {
     if (entry.metadata[typeName] !== partListType)
         return undefined;

@@ -1,12 +1,3 @@
-/**
- * A client that believes nothing it can check: entries are hashed here, every root is computed here, and what the
- * server signs must have all of what it has shown.
- *
- *     const ledger = createVerifiedClient(createLedgerClient({ url }), { keys, hasher: await loadPortableHasher() });
- *     for await (const item of ledger.watch("demo", { signal })) { ... }
- *
- * @module
- */
 import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js";
 import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
@@ -19,7 +10,6 @@ import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.js";
 import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
 const checkpointEveryDefault = 1000;
-/** Returns a client that verifies what `client` brings. */
 export function createVerifiedClient(client, options) {
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
     const store = options.checkpoints ?? memoryCheckpoints();
@@ -69,7 +59,6 @@ export function createVerifiedClient(client, options) {
         },
     };
 }
-/** Verifies the events of one watch over all of its connections. */
 function watchVerifier(history, follower, erasures, checkpointEvery, signal) {
     let hasFrontier = false;
     let unconfirmed = 0;

@@ -1,9 +1,3 @@
-/**
- * What a client knows of a context without trusting anybody: the frontier of its tree, grown entry by entry from
- * contents that were hashed here.
- *
- * @module
- */
 import { VerificationError } from "./verification-error.js";
 import { contentHash, sortMetadata } from "../core/entry.js";
 import { hashBytes, packHashes } from "../core/hasher.js";
@@ -13,20 +7,17 @@ export class VerifiedHistory {
     #contextId;
     #hasher;
     #frontier;
-    /** `frontier` is one that was verified before; none for a history from its first entry on. */
     constructor(contextId, hasher, frontier = emptyFrontier) {
         this.#contextId = contextId;
         this.#hasher = hasher;
         this.#frontier = frontier;
     }
-    /** How many entries were verified, and what it takes to go on after them. */
     get frontier() {
         return this.#frontier;
     }
     get root() {
         return frontierRoot(this.#frontier, "rfc6962", this.#hasher);
     }
-    /** Takes the next entry. Throws VerificationError, having taken nothing; for an erased one too, unless its erasure `isProven`. */
     add(entry, root, isProven = false) {
         const sequence = BigInt(this.#frontier.size) + 1n;
         if (entry.sequence !== sequence) {
@@ -38,7 +29,6 @@ export class VerifiedHistory {
             : verifiedHash(this.#contextId, entry, this.#hasher), "rfc6962");
         this.#advance(next, root, sequence);
     }
-    /** Takes the hashes of entries that are not sent. Throws VerificationError, having taken nothing. */
     skip(hashes, through, root) {
         const next = this.#hasher.extend(this.#frontier, hashes, "rfc6962");
         if (hashes.length % hashBytes !== 0 || BigInt(next.size) !== through) {
@@ -47,11 +37,9 @@ export class VerifiedHistory {
         }
         this.#advance(next, root, through);
     }
-    /** Forgets what was taken since the history had this frontier. */
     rewind(frontier) {
         this.#frontier = frontier;
     }
-    /** Throws VerificationError unless `frontier` is the one that was verified here. */
     match(frontier) {
         if (frontier.size === this.#frontier.size && sameBytes(frontier.subtrees, this.#frontier.subtrees))
             return;
@@ -63,12 +51,10 @@ export class VerifiedHistory {
         this.#frontier = next;
     }
 }
-/** Like {@link verifiedHash}, but an erased entry has the hash that it came with: the root above it shows if that is right. */
 function leafOf(contextId, entry, hasher) {
     const isErased = entry.erased !== undefined && entry.contentHash.length === hashBytes;
     return isErased ? entry.contentHash : verifiedHash(contextId, entry, hasher);
 }
-/** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export function verifiedHash(contextId, entry, hasher) {
     const { id, key, payload, appendedAtNs, lamport, sequence } = entry;
     const metadata = sortMetadata(Object.entries(entry.metadata));
@@ -78,7 +64,6 @@ export function verifiedHash(contextId, entry, hasher) {
         return hash;
     throw new VerificationError("entry-changed", `entry ${sequence} does not have the hash it came with`, sequence);
 }
-/** Returns a frontier as the server sends it. Throws VerificationError if it is none. */
 export function receivedFrontier(message) {
     const size = Number(message.size);
     const isWhole = Number.isSafeInteger(size) &&

@@ -1,8 +1,3 @@
-/**
- * What the package exports as `converge-ledger/verified`: a client that verifies every response, and evidence files.
- *
- * @module
- */
 export { verifyEvidence } from "./evidence.js";
 export { createVerifiedClient } from "./verified-client.js";
 export { VerificationError } from "./verification-error.js";

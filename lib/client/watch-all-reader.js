@@ -1,17 +1,10 @@
-/**
- * Makes the items of a watch of many contexts from the server's events, and knows where the next connection continues.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { encodeResumeToken } from "../core/cursor.js";
 import { ContextPositions, formatContextsCursor, isOrderCursor, parseContextsCursor, } from "./context-positions.js";
 import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
 import { statusError } from "./response-error.js";
-/** In the place of a sequence: after the newest entry. */
 const newest = 2n ** 64n - 1n;
-/** Keeps a position for each context until the server sends its first cursor. */
 export class WatchAllReader {
     #isFiltered;
     #onProgress;
@@ -19,7 +12,6 @@ export class WatchAllReader {
     #positions = new ContextPositions();
     #onlyNew = false;
     #wasCaughtUp = false;
-    /** Throws TypeError for what is no cursor. */
     constructor(options) {
         const { after, key = "" } = options;
         this.#isFiltered = key !== "";
@@ -36,12 +28,10 @@ export class WatchAllReader {
             this.#onlyNew = onlyNew;
         }
     }
-    /** Asks for what follows. */
     get request() {
         const positions = Array.from(this.#positions.all, ([contextId, { sequence, token }]) => token === undefined ? { contextId, sequence } : { contextId, resumeToken: token });
         return { after: this.#orderCursor, positions, onlyNew: this.#onlyNew };
     }
-    /** Yields the items of a message. The reader's position moves as they are taken. */
     *read(message) {
         if (!("events" in message)) {
             this.#checkOrder(message.event);
@@ -99,7 +89,6 @@ export class WatchAllReader {
             this.#onlyNew = false;
         }
     }
-    /** Returns what an event means to the caller, if anything. */
     #told(event) {
         switch (event.case) {
             case "entry": {
@@ -127,7 +116,6 @@ export class WatchAllReader {
                 return undefined;
         }
     }
-    /** Throws OUT_OF_RANGE if entries of WatchContexts were left out or repeated, whoever on the way did it. */
     #checkOrder(event) {
         if (event.case !== "entry" || event.value.entry === undefined)
             return;

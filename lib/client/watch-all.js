@@ -1,16 +1,6 @@
-/**
- * A watch of many contexts that outlives its connections: when one breaks, the next continues after the last item that was
- * delivered.
- *
- * @module
- */
 import { Code, ConnectError } from "@connectrpc/connect";
 import { reconnecting } from "./lively-stream.js";
 import { WatchAllReader } from "./watch-all-reader.js";
-/**
- * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses. `servers` is how many addresses
- * there are: some may be those of older servers, which do not know the call. Throws TypeError for what is no cursor.
- */
 export function watchAll(calls, options, policy, servers) {
     return follow(calls, options, policy, servers, new WatchAllReader(options));
 }
@@ -35,7 +25,6 @@ async function* follow(calls, { prefix = "", key = "", heartbeatMs = 15_000, sig
         throw explained(error, reader.request.after !== "");
     }
 }
-/** Opens one connection: FollowContexts, or WatchContexts where only that is served and the reader has a position for each context. */
 async function* open(calls, request, servers, signal) {
     try {
         return yield* calls.followContexts(request, { signal });

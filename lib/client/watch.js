@@ -1,9 +1,3 @@
-/**
- * A watch that outlives its connections: when one breaks, the next continues after the last entry
- * that was delivered, so the caller sees every entry once and in order.
- *
- * @module
- */
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { ledgerEntry } from "./entry.js";
@@ -13,10 +7,6 @@ import { encodeResumeToken } from "../core/cursor.js";
 import { hashBytes } from "../core/hasher.js";
 import { WatchEventSchema, } from "../gen/converge/context/v1/context_pb.js";
 const onlyNew = 2n ** 64n - 1n;
-/**
- * Yields entries and control events until the signal is aborted or the server refuses. A cursor of a history that is gone is no
- * reason to end: what is there now follows a reset.
- */
 export function watch(open, contextId, options, policy, history) {
     const { signal, key = "", heartbeatMs = 15_000, verifier } = options;
     const fixed = { contextId, key, heartbeatMs, controlEvents: true, proofs: verifier !== undefined };
@@ -55,10 +45,6 @@ export function watch(open, contextId, options, policy, history) {
         signal,
     };
     return reconnecting(watching, policy);
-    /**
-     * Makes sure that the next connection is not taken for one that knows the history: the number of an entry alone does not show
-     * that another has taken its place. Never rejects: without the token it goes on by the number.
-     */
     async function learnToken() {
         const { sequence, token } = cursor;
         if (token !== undefined || sequence === 0n)
@@ -105,7 +91,6 @@ function advance(cursor, event, filtered) {
             return cursor;
     }
 }
-/** Throws OUT_OF_RANGE if entries were left out or repeated, whoever on the way did it. */
 function checkOrder(cursor, entry, filtered) {
     if (cursor.sequence === onlyNew || (cursor.sequence === 0n && cursor.token !== undefined))
         return;

@@ -1,16 +1,8 @@
-/**
- * Base64: with padding in its one canonical form, and the forms in which clients send it.
- * [RFC 4648](https://www.rfc-editor.org/rfc/rfc4648)
- *
- * @module
- */
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-/** Values of ASCII characters; 64 for those that are no digits. */
 const values = Uint8Array.from({ length: 128 }, (_, code) => {
     const value = alphabet.indexOf(String.fromCharCode(code));
     return value < 0 ? 64 : value;
 });
-/** Returns bytes as base64. */
 export function base64(bytes) {
     let text = "";
     for (let at = 0; at < bytes.length; at += 3) {
@@ -21,7 +13,6 @@ export function base64(bytes) {
     }
     return text;
 }
-/** Returns the bytes of base64, or undefined if `text` is not exactly what {@link base64} writes. */
 export function unbase64(text) {
     if (text.length % 4 !== 0)
         return undefined;
@@ -42,11 +33,6 @@ export function unbase64(text) {
     const unused = padding === 0 ? 0 : held & (padding === 2 ? 0xf : 0x3);
     return unused === 0 ? bytes : undefined;
 }
-/**
- * Returns base64 as programs write it on one line, in the first alphabet; undefined if `text` is something else. It may be in
- * either alphabet, with or without padding, and wrapped as `base64` and `openssl` wrap it. Any other character, a mixture of the
- * alphabets, and bits that no byte has show that it is none.
- */
 export function plainBase64(text) {
     const line = unwrapped(text);
     if (line === undefined)
@@ -65,7 +51,6 @@ export function plainBase64(text) {
         return undefined;
     return Uint8Array.fromBase64(line, { alphabet: "base64url" }).toBase64();
 }
-/** Returns wrapped text as one line; undefined if it is not wrapped as base64 is: in equal lines of whole groups, the last apart. */
 function unwrapped(text) {
     const first = text.indexOf("\n");
     if (first === -1)

@@ -1,9 +1,4 @@
-/** Servers and proxies refuse larger headers. */
 const lengthMax = 12 * 1024;
-/**
- * Returns a token as it is sent, without blanks around it or "Bearer" before it; empty for none. Throws a TypeError, which never
- * repeats the text, if it cannot be a token.
- */
 export function bearerText(given) {
     if (given === undefined || given === null)
         return "";

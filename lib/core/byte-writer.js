@@ -1,31 +1,24 @@
 import { utf8Length, writeUtf8 } from "./utf8.js";
-/** Writes big-endian integers, bytes and text into one array that doubles when full. */
 export class ByteWriter {
     #bytes;
     #view;
     #length = 0;
-    /** What `view` returned last: records that follow each other often have one length. */
     #written;
-    /** `capacity` is the expected size in bytes. */
     constructor(capacity = 512) {
         this.#bytes = new Uint8Array(capacity);
         this.#view = new DataView(this.#bytes.buffer);
     }
-    /** Bytes written so far. */
     get length() {
         return this.#length;
     }
-    /** Returns what was written, as a view that the next write or reset may change. */
     view() {
         if (this.#written?.length !== this.#length)
             this.#written = this.#bytes.subarray(0, this.#length);
         return this.#written;
     }
-    /** Returns a copy of what was written. */
     copy() {
         return this.#bytes.slice(0, this.#length);
     }
-    /** Forgets what was written and keeps the memory. */
     reset() {
         this.#length = 0;
         return this;
@@ -41,7 +34,6 @@ export class ByteWriter {
         this.#length += 4;
         return this;
     }
-    /** Takes a safe integer or a bigint below 2^64. */
     u64(value) {
         this.#grow(8);
         if (typeof value === "bigint")
@@ -59,7 +51,6 @@ export class ByteWriter {
         this.#length += bytes.length;
         return this;
     }
-    /** Writes well-formed text as its u32 byte length and its UTF-8 bytes. */
     text(value) {
         const start = this.#length + 4;
         if (start + 3 * value.length > this.#bytes.length)

@@ -1,9 +1,3 @@
-/**
- * Where a reader has got to in a context: the sequence of the last entry it has, and optionally the
- * beginning of that entry's hash, which shows whether the context still is the one it was.
- *
- * @module
- */
 import { refused } from "./reasons.js";
 import { assert } from "./assert.js";
 import { plainBase64 } from "./base64.js";
@@ -11,7 +5,6 @@ import { quote } from "./errors.js";
 import { hex, unhex } from "./hex.js";
 import { limits } from "./limits.js";
 export const resumeTokenBytes = 16;
-/** Returns the resume token after an entry, or after sequence 0, where there is none. */
 export function encodeResumeToken(sequence, contentHash) {
     assert(sequence === 0 || contentHash !== undefined, "every entry has a content hash");
     const token = new Uint8Array(resumeTokenBytes);
@@ -21,7 +14,6 @@ export function encodeResumeToken(sequence, contentHash) {
     token.set(prefixOf(contentHash), 8);
     return token;
 }
-/** Returns the cursor of a bare sequence below 2^64, where 2^64−1 is "latest". */
 export function sequenceCursor(sequence) {
     if (sequence === uint64Max)
         return { sequence: "latest" };
@@ -29,7 +21,6 @@ export function sequenceCursor(sequence) {
         return { sequence: Number(sequence) };
     return { sequence: Number.POSITIVE_INFINITY, beyond: sequence };
 }
-/** Parses a resume token. Throws INVALID_ARGUMENT naming `field`. */
 export function parseResumeToken(token, field) {
     if (token.length !== resumeTokenBytes) {
         throw invalid(field, `${field} has ${token.length} bytes, a resume token has ${resumeTokenBytes}`, token.length);
@@ -39,11 +30,9 @@ export function parseResumeToken(token, field) {
         throw invalid(field, `${field} ${hex(token)} is not a resume token`, hex(token));
     return cursor;
 }
-/** Returns the id of an entry as an event: `<sequence>-<16 hexadecimal digits of its content hash>`. */
 export function formatEventId(sequence, contentHash) {
     return `${sequence}-${hex(prefixOf(contentHash))}`;
 }
-/** Parses an event id, a resume token in base64, or a bare sequence, where 2^64−1 is "latest". Throws INVALID_ARGUMENT naming `field`. */
 export function parseEventId(text, field) {
     const cursor = parsed(text) ?? parsedToken(text);
     if (cursor === undefined) {
@@ -71,7 +60,6 @@ function parsedToken(text) {
 function tokenCursor(token) {
     return entryCursor(new DataView(token.buffer, token.byteOffset).getBigUint64(0), token.slice(8));
 }
-/** Returns a cursor with a hash; before the first entry there is none, and its bytes are zero. */
 function entryCursor(sequence, hashPrefix) {
     if (hashPrefix === undefined || sequence > BigInt(limits.sequenceMax))
         return undefined;

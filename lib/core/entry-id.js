@@ -1,17 +1,8 @@
-/**
- * Ids of entries: always 32 lower-case hexadecimal digits when given here.
- *
- * @module
- */
 import { ByteWriter } from "./byte-writer.js";
 import { hex } from "./hex.js";
 import { encodeUtf8 } from "./utf8.js";
 const idempotencyHeader = encodeUtf8("converge-ledger/idempotency/v1\n");
 const copyHeader = encodeUtf8("converge-ledger/copy/v1\n");
-/**
- * Returns the bits of a UUIDv7. `random` holds at least 10 fresh random bytes from `offset` on.
- * [RFC 9562, section 5.7](https://www.rfc-editor.org/rfc/rfc9562#section-5.7)
- */
 export function uuidV7(unixMs, random, offset) {
     const high = Math.floor(unixMs / 2 ** 24);
     const low = unixMs - high * 2 ** 24;
@@ -25,10 +16,6 @@ export function uuidV7(unixMs, random, offset) {
     idBytes[8] = ((idBytes[8] ?? 0) & 0x3f) | 0x80;
     return hex(idBytes);
 }
-/**
- * Returns whether an id is one that {@link uuidV7} gave an entry of that time, so that nobody looks for the entry by it. Ids
- * that are hashes look like one by chance once in 2^48. An empty id is what erasure leaves of such an id.
- */
 export function isTimeBased(id, appendedAtNs) {
     if (id === "")
         return true;
@@ -36,14 +23,11 @@ export function isTimeBased(id, appendedAtNs) {
         return false;
     return id.startsWith((appendedAtNs / 1000000n).toString(16).padStart(12, "0"));
 }
-/** With 24 hexadecimal digits after it, an idempotency key that a client has drawn at random for one call, and then forgets. */
 export const randomKeyPrefix = "c17e5a17";
-/** Tells if somebody may know an idempotency key, and so the id of its entry. */
 export function mayBeKnown(idempotencyKey) {
     const isRandom = idempotencyKey.length === 32 && idempotencyKey.startsWith(randomKeyPrefix);
     return idempotencyKey !== "" && !isRandom;
 }
-/** Returns the id that an idempotency key gives an entry of a context. */
 export function idempotentId(contextId, idempotencyKey, hasher) {
     const hash = hasher.sha256(scratch.reset().raw(idempotencyHeader).text(contextId).text(idempotencyKey).view());
     // A view of a fresh array costs more than the hash.
@@ -53,10 +37,6 @@ export function idempotentId(contextId, idempotencyKey, hasher) {
 }
 const scratch = new ByteWriter(4096);
 const idBytes = new Uint8Array(16);
-/**
- * An entry that is loaded under another context id than its own gets another id: the first 16 bytes of the hash of what this returns,
- * the length of its id (u32) and its id.
- */
 export function copiedIdPrefix(targetContextId, sourceContextId) {
     return new ByteWriter().raw(copyHeader).text(targetContextId).text(sourceContextId).copy();
 }

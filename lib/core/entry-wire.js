@@ -1,18 +1,8 @@
-/**
- * The protobuf encoding of converge.context.v1.Entry, fields 1 to 7, and 9 of an erased entry. It is what the store keeps and
- * what every answer copies; content_hash (field 8) lives in a column of its own and is appended by
- * {@link writeContentHashField}. Byte-identical to what protobuf-es writes, but for the place of field 9.
- * [Protocol buffers encoding](https://protobuf.dev/programming-guides/encoding/)
- *
- * @module
- */
 import { assert } from "./assert.js";
 import { lastResult } from "./last-result.js";
 import { utf8Length, writeUtf8 } from "./utf8.js";
 import { WireReader } from "./wire-reader.js";
-/** Bytes that {@link writeContentHashField} takes: tag, length, 32 bytes. */
 export const contentHashFieldBytes = 34;
-/** Field numbers and wire types of an entry, and of the two parts of a metadata pair. */
 export const entryTag = {
     id: 0x0a,
     key: 0x12,
@@ -26,7 +16,6 @@ export const entryTag = {
     metadataValue: 0x12,
 };
 const contentHashTag = 0x42;
-/** Returns fields 1 to 7 of an entry in a fresh array. */
 export function encodeEntry(entry) {
     const idBytes = utf8Length(entry.id);
     const keyBytes = utf8Length(entry.key);
@@ -75,7 +64,6 @@ const markTag = {
     retryHash: 0x2a,
     checksum: 0x32,
 };
-/** Returns the encoding of an erased entry, which ends with the bytes of its checksum. */
 export function encodeErased({ sequence, appendedAtNs, lamport }, mark) {
     const byBytes = utf8Length(mark.by);
     const reasonBytes = utf8Length(mark.reason);
@@ -105,17 +93,12 @@ export function encodeErased({ sequence, appendedAtNs, lamport }, mark) {
     writeBytes(bytes, at, markTag.checksum, mark.checksum);
     return bytes;
 }
-/** Writes field 8 at `offset` and returns the offset after it. */
 export function writeContentHashField(target, offset, contentHash) {
     target[offset] = contentHashTag;
     target[offset + 1] = 32;
     target.set(contentHash, offset + 2);
     return offset + contentHashFieldBytes;
 }
-/**
- * Reads what {@link encodeEntry} wrote. Throws RangeError or TypeError if the bytes are damaged;
- * the payload is a view into `bytes`.
- */
 export function decodeEntry(bytes) {
     let id = "";
     let key = "";
@@ -226,41 +209,33 @@ function writeBytes(target, offset, fieldTag, bytes) {
     target.set(bytes, at);
     return at + bytes.length;
 }
-/** Map entries carry their key and value even if empty. */
 function writeAlways(target, offset, fieldTag, text) {
     target[offset] = fieldTag;
     return writeUtf8(target, writeVarint(target, offset + 1, utf8Length(text)), text);
 }
-/** Returns how many bytes the varint of a safe integer takes. */
 export function varintSize(value) {
     return value < 128 ? 1 : varintHalvesSize(highHalf(value), value | 0);
 }
 function highHalf(value) {
     return value <= 0x7fff_ffff ? 0 : Math.floor(value / 2 ** 32);
 }
-/** Splits a bigint into two numbers: arithmetic on bigints allocates, and costs many times as much. */
 const halves = new DataView(new ArrayBuffer(8));
-/** Returns how many bytes the varint of a value below 2^64 takes. */
 export function varint64Size(value) {
     halves.setBigUint64(0, value);
     return varintHalvesSize(halves.getInt32(0), halves.getInt32(4));
 }
-/** Returns how many bytes the varint of `high` · 2^32 + `low` takes. */
 export function varintHalvesSize(high, low) {
     const bits = high === 0 ? 32 - Math.clz32(low) : 64 - Math.clz32(high);
     return bits === 0 ? 1 : ((bits + 6) / 7) | 0;
 }
-/** Writes the varint of a safe integer and returns the offset after it. */
 export function writeVarint(target, offset, value) {
     assert(value >= 0 && value <= Number.MAX_SAFE_INTEGER, "a varint is a safe integer");
     return writeVarintHalves(target, offset, highHalf(value), value | 0);
 }
-/** Writes the varint of a value below 2^64 and returns the offset after it. */
 export function writeVarint64(target, offset, value) {
     halves.setBigUint64(0, value);
     return writeVarintHalves(target, offset, halves.getInt32(0), halves.getInt32(4));
 }
-/** Writes the varint of `high` · 2^32 + `low` and returns the offset after it. */
 export function writeVarintHalves(target, offset, high, low) {
     // Signed, because the engine has no quick form for numbers from 2^31 on.
     let highRest = high | 0;

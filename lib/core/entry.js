@@ -1,18 +1,11 @@
-/**
- * The entry, and the canonical record whose hash covers every field of it.
- *
- * @module
- */
 import { ByteWriter } from "./byte-writer.js";
 import { hex } from "./hex.js";
 import { lastResult } from "./last-result.js";
 import { encodeUtf8, utf8Length } from "./utf8.js";
 export const recordHeader = encodeUtf8("converge-ledger/entry/v1\n");
-/** Returns the pairs in the order a record needs. Compares code points, which is the order of UTF-8 bytes. */
 export function sortMetadata(pairs) {
     return [...pairs].sort(([a], [b]) => compareCodePoints(a, b));
 }
-/** Appends the canonical record of an entry to `writer`. */
 export function writeRecord(writer, contextId, entry, payloadHash) {
     writer.raw(recordHeader).text(contextId).text(entry.id).text(entry.key);
     writer.u64(entry.sequence).u64(entry.appendedAtNs).u64(entry.lamport);
@@ -28,7 +21,6 @@ const recordedPairs = lastResult((metadata) => {
         pairsWriter.text(name).text(value);
     return pairsWriter.view();
 });
-/** Returns the size of the record of an entry. */
 export function recordBytes(contextId, { id, key, metadata }) {
     const numbers = 3 * 8 + 4 + 8 + 32;
     let bytes = recordHeader.length + textBytes(contextId) + textBytes(id) + textBytes(key) + numbers;
@@ -36,20 +28,14 @@ export function recordBytes(contextId, { id, key, metadata }) {
         bytes += textBytes(name) + textBytes(value);
     return bytes;
 }
-/** A text with its length in front. */
 function textBytes(text) {
     return 4 + utf8Length(text);
 }
 const scratch = new ByteWriter(1024);
-/**
- * Returns SHA-256(0x00 ‖ record): the entry's hash and its leaf hash.
- * [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1)
- */
 export function contentHash(contextId, entry, hasher) {
     writeRecord(scratch.reset().u8(0), contextId, entry, hasher.sha256(entry.payload));
     return hasher.sha256(scratch.view());
 }
-/** Compares two well-formed texts as their UTF-8 bytes would be compared. */
 export function compareCodePoints(a, b) {
     const length = Math.min(a.length, b.length);
     for (let i = 0; i < length; i += 1) {
@@ -60,31 +46,21 @@ export function compareCodePoints(a, b) {
     }
     return a.length - b.length;
 }
-/** Maps UTF-16 units so that their order is that of the code points they begin. */
 function surrogatesLast(unit) {
     if (unit < 0xd800)
         return unit;
     return unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }
-/** Returns what an entry counts with in sizes and quotas: payload, key, metadata names and values. */
 export function entryBytes(entry) {
     let bytes = entry.payload.length + utf8Length(entry.key);
     for (const [name, value] of entry.metadata)
         bytes += utf8Length(name) + utf8Length(value);
     return bytes;
 }
-/** Names that begin like this are the ledger's own: clients cannot use them. */
 export const reservedMetadataPrefix = "converge-ledger/";
-/** Random text that keeps the contents of an erased entry from being guessed, where its id is not random. */
 export const saltMetadataName = `${reservedMetadataPrefix}salt`;
-/** Who appended an entry, if the call had a credential. */
 export const authorMetadataName = `${reservedMetadataPrefix}by`;
-/** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
-/**
- * Returns the metadata of an entry that is appended again because its place was lost. What it was when it was acknowledged
- * first is never overwritten.
- */
 export function movedMetadata(entry, contentHash) {
     if (entry.metadata.some(([name]) => name === movedMetadataName))
         return entry.metadata;
@@ -92,12 +68,10 @@ export function movedMetadata(entry, contentHash) {
     const was = `${sequence} ${appendedAtNs} ${lamport} ${hex(contentHash)}`;
     return sortMetadata([...entry.metadata, [movedMetadataName, was]]);
 }
-/** Returns the metadata that a client gave an entry. */
 export function clientMetadata(metadata) {
     const isReserved = metadata.some(([name]) => name.startsWith(reservedMetadataPrefix));
     return isReserved ? metadata.filter(([name]) => !name.startsWith(reservedMetadataPrefix)) : metadata;
 }
-/** Returns the metadata that people are shown. Salt matters only to programs that compute hashes. */
 export function withoutSalt(metadata) {
     return metadata.filter(([name]) => name !== saltMetadataName);
 }

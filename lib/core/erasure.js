@@ -1,9 +1,3 @@
-/**
- * Erasure as it is stored. An *erasure record* is an entry that says which earlier entries of its context are erased. Each of them
- * becomes a *tombstone*: a row with the same sequence, times and content hash, and without id, key, payload and metadata.
- *
- * @module
- */
 import { ByteWriter } from "./byte-writer.js";
 import { isTimeBased } from "./entry-id.js";
 import { decodeEntry, encodeErased, entryTag } from "./entry-wire.js";
@@ -12,18 +6,13 @@ import { hex, unhex } from "./hex.js";
 import { limits } from "./limits.js";
 import { sameBytes } from "./same-bytes.js";
 import { decodeUtf8, encodeUtf8 } from "./utf8.js";
-/** The key of erasure records. Clients may use it too, so it does not make an entry one. */
 export const erasureKey = "converge-ledger/erasure";
-/** The key under which tombstones are stored. Of other entries only loaded ones can have it. */
 export const tombstoneKey = "";
 const erasedIdHeader = encodeUtf8("converge-ledger/erased-id/v1\n");
-/** Returns what an entry that was found by `id` is found by once it is erased, so that a retry does not append it again. */
 export function erasedId(id, hasher) {
     return hex(hasher.sha256(new ByteWriter(192).raw(erasedIdHeader).raw(encodeUtf8(id)).view()).subarray(0, 16));
 }
-/** Makes an entry an erasure record: `<erasedAtNs> <lastAtNs>`. Clients cannot append it. */
 export const erasesMetadataName = `${reservedMetadataPrefix}erases`;
-/** Returns the contents of the entry that records an erasure. */
 export function erasureRecord({ from, to, lastAtNs, isWhole, erasedAtNs, by, reason }) {
     return {
         key: erasureKey,
@@ -31,7 +20,6 @@ export function erasureRecord({ from, to, lastAtNs, isWhole, erasedAtNs, by, rea
         metadata: [[erasesMetadataName, `${erasedAtNs} ${lastAtNs}`]],
     };
 }
-/** Returns what an entry records; undefined if it is no erasure record. */
 export function recordedErasure(entry) {
     const { key, payload, metadata, sequence } = entry;
     if (key !== erasureKey || payload.length > limits.erasureRecordBytesMax)
@@ -62,13 +50,11 @@ function isSequence(value) {
 function isText(value) {
     return typeof value === "string" && value.isWellFormed();
 }
-/** Tells if an erasure is the one that the tombstone at `sequence` speaks of. */
 export function accountsFor(erasure, sequence, mark) {
     if (erasure === undefined || sequence < erasure.from || sequence > erasure.to)
         return false;
     return erasure.erasedAtNs === mark.erasedAtNs && erasure.by === mark.by && erasure.reason === mark.reason;
 }
-/** Returns who erased an entry, when and why, as JSON for people has it. */
 export function readableMark({ erasedAtNs, by, reason, recordSequence }) {
     return {
         time: new Date(Number(erasedAtNs / 1000000n)).toISOString(),
@@ -77,7 +63,6 @@ export function readableMark({ erasedAtNs, by, reason, recordSequence }) {
         record: Number(recordSequence),
     };
 }
-/** Returns the entry of a row; undefined if it is too damaged for that. */
 export function entryOf({ wire }) {
     try {
         return decodeEntry(wire);
@@ -86,19 +71,16 @@ export function entryOf({ wire }) {
         return undefined;
     }
 }
-/** Returns what a stored entry records; undefined if it is no erasure record. Its hash is not checked. */
 export function erasureIn(row) {
     const entry = entryOf(row);
     return entry && recordedErasure(entry);
 }
-/** Tells a tombstone by its first byte: every other entry begins with its id. */
 export function isTombstone({ wire }) {
     return wire[0] === entryTag.sequence;
 }
 const checksumBytes = 8;
 const nothing = new Uint8Array(0);
 const scratch = new ByteWriter(512);
-/** Returns what takes the place of a row, also of a damaged one; undefined for tombstones and erasure records, which stay. */
 export function tombstone(row, { erasedAtNs, by, reason, sequence: record }, hasher) {
     const { sequence, contentHash } = row;
     const entry = entryOf(row);
@@ -112,7 +94,6 @@ export function tombstone(row, { erasedAtNs, by, reason, sequence: record }, has
     wire.set(checksumOf({ contentHash, wire }, hasher), wire.length - checksumBytes);
     return { sequence, contentHash, wire, findableId, freedBytes: entry === undefined ? 0 : entryBytes(entry) };
 }
-/** Tells if a tombstone and its content hash are as they were written. The hash cannot be computed any more. */
 export function hasChecksum(row, hasher) {
     return sameBytes(row.wire.subarray(-checksumBytes), checksumOf(row, hasher));
 }
@@ -120,7 +101,6 @@ function checksumOf({ contentHash, wire }, hasher) {
     const covered = scratch.reset().raw(contentHash).raw(wire.subarray(0, -checksumBytes));
     return hasher.sha256(covered.view()).subarray(0, checksumBytes);
 }
-/** Returns the id that an entry is stored under; empty for a tombstone that no retry looks for. */
 export function storedId({ id, erased }) {
     return erased === undefined ? id : hex(erased.retryHash);
 }

@@ -1,12 +1,10 @@
 export const hashBytes = 32;
-/** Returns hashes side by side in one array. */
 export function packHashes(hashes) {
     const packed = new Uint8Array(hashBytes * hashes.length);
     for (let index = 0; index < hashes.length; index += 1)
         packed.set(hashes[index], hashBytes * index);
     return packed;
 }
-/** Returns views of the hashes that stand side by side. */
 export function unpackHashes(packed) {
     const count = packed.length / hashBytes;
     return Array.from({ length: count }, (_, index) => packed.subarray(hashBytes * index, hashBytes * (index + 1)));

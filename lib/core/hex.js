@@ -1,5 +1,4 @@
 const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
-/** Returns bytes as lower-case hexadecimal digits. */
 export function hex(bytes) {
     // Not every runtime has it yet. https://tc39.es/proposal-arraybuffer-base64/
     const native = bytes.toHex;
@@ -10,7 +9,6 @@ export function hex(bytes) {
         text += digits[byte];
     return text;
 }
-/** Returns the bytes of lower-case hexadecimal digits, or undefined if `text` is anything else. */
 export function unhex(text) {
     if (text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text))
         return undefined;

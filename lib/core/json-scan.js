@@ -1,21 +1,12 @@
-/**
- * Checks and measures JSON without building its values. JSON.parse has no limits, and takes up to 40 bytes of memory for each
- * byte of text.
- * [JSON](https://www.rfc-editor.org/rfc/rfc8259)
- *
- * @module
- */
 const [quotation, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a];
 const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
 const [plus, minus, point, zero, nine] = [0x2b, 0x2d, 0x2e, 0x30, 0x39];
 const escapeSequence = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
-/** Measures a text that is one value. Throws SyntaxError, or RangeError if it is nested more than `depthMax` levels deep. */
 export function scanJson(text, depthMax) {
     const extent = scanValue(text, skipBlanks(text, 0), depthMax);
     expectEnd(text, extent.end);
     return extent;
 }
-/** Yields the names and the JSON of the values of a text that is one object. Throws as {@link scanJson} does for each value. */
 export function* membersOf(text, depthMax) {
     let at = skipBlanks(text, after(text, skipBlanks(text, 0), openBrace, "{"));
     for (let isFirst = true; text.charCodeAt(at) !== closeBrace; isFirst = false) {
@@ -29,7 +20,6 @@ export function* membersOf(text, depthMax) {
     expectEnd(text, at + 1);
 }
 function scanValue(text, start, depthMax) {
-    /** The closing character of each object and list that is open. */
     let closers = new Uint8Array(32);
     let depth = 0;
     for (let at = start, values = 1;; values += 1) {
@@ -70,11 +60,9 @@ function doubled(bytes) {
     larger.set(bytes);
     return larger;
 }
-/** Passes over a name and its colon. */
 function memberValueStart(text, start) {
     return skipBlanks(text, after(text, skipBlanks(text, stringEnd(text, start)), colon, "a colon"));
 }
-/** Returns the end of the string, number, true, false or null at `start`. Throws SyntaxError. */
 export function scalarEnd(text, start) {
     const first = text.charCodeAt(start);
     if (first === quotation)
@@ -122,7 +110,6 @@ function digitsEnd(text, start) {
         throw expected(text, at, "a digit");
     return at;
 }
-/** Returns the position of the first character from `start` on that is not white space. */
 export function skipBlanks(text, start) {
     for (let at = start;; at += 1) {
         const unit = text.charCodeAt(at);

@@ -1,4 +1,3 @@
-/** Returns a function that computes again only if its argument is another than the last time. Neither may be changed. */
 export function lastResult(compute) {
     let last;
     return (given) => {

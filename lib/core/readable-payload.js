@@ -1,18 +1,10 @@
-/**
- * What a payload is for people: JSON, text or bytes. Its type is kept as the metadata `content-type`; where there is none, as
- * for entries that came over gRPC, the payload itself tells.
- *
- * @module
- */
 import { scanJson } from "./json-scan.js";
 import { limits } from "./limits.js";
 import { decodeUtf8 } from "./utf8.js";
 export const typeName = "content-type";
 const jsonType = /^application\/(?:[\w.+-]+\+)?json\b/i;
 const textType = /^(?:text\/|application\/(?:[\w.+-]+\+)?(?:xml|yaml|toml|javascript|x-www-form-urlencoded)\b)/i;
-/** Characters that no text has. */
 const control = /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f]/;
-/** Tells what a payload is. JSON is returned as it was stored, on one line; as text if it is too deep for parsers. */
 export function readPayload(payload, type) {
     const isJson = type !== undefined && jsonType.test(type);
     if (type !== undefined && !isJson && !textType.test(type))
@@ -25,7 +17,6 @@ export function readPayload(payload, type) {
         return { kind: "json", text: text.trim().replaceAll(/[\r\n\t]+/g, " ") };
     return type === undefined && control.test(text) ? { kind: "bytes" } : { kind: "text", text };
 }
-/** Returns the type that a payload is sent with. */
 export function contentType(payload, metadata) {
     const type = typeOf(metadata);
     if (type !== undefined && isHeaderValue(type))
@@ -50,7 +41,6 @@ export function isJsonText(text, depthMax = Number.POSITIVE_INFINITY) {
         return false;
     }
 }
-/** Returns UTF-8 as text, without a byte-order mark; undefined if it is something else. */
 export function utf8Of(bytes) {
     try {
         return decodeUtf8(bytes).replace(/^\u{feff}/u, "");
@@ -59,7 +49,6 @@ export function utf8Of(bytes) {
         return undefined;
     }
 }
-/** Metadata may hold what no header may. */
 function isHeaderValue(text) {
     return /^[\x20-\x7e]+$/.test(text);
 }

@@ -1,8 +1,3 @@
-/**
- * Every reason that an error can have, by its code. docs/api.md describes them; a test compares.
- *
- * @module
- */
 import { LedgerError } from "./errors.js";
 export const reasons = {
     INVALID_ARGUMENT: {
@@ -246,7 +241,6 @@ for (const [code, table] of Object.entries(reasons))
         const common = { ...(remedy === null ? {} : { remedy }), ...(retryAfterMs && { retryAfterMs }) };
         codes.set(reason, { code, common });
     }
-/** Returns the error of a reason. `facts` take the place of what the table says. */
 export function refused(reason, message, facts = {}, options) {
     const { code = "INTERNAL", common } = codes.get(reason) ?? {};
     // Once more at the end: what the case says counts, and stands where it always stood.

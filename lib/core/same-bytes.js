@@ -1,4 +1,3 @@
-/** Tells whether two arrays hold the same bytes. Not for secrets: the time depends on the content. */
 export function sameBytes(a, b) {
     if (a.length !== b.length)
         return false;

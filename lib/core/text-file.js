@@ -1,11 +1,4 @@
-/**
- * What editors, shells and mail programs do to a file of text, undone where it is certain what was there before: notes, keys
- * and evidence never begin with a byte-order mark, and have no carriage returns.
- *
- * @module
- */
 import { decodeUtf8 } from "./utf8.js";
-/** Returns how a text is written that begins with `start`: by its byte-order mark, or by the zero bytes that only UTF-16 has. */
 export function textEncodingOf(start) {
     const [first, second] = start;
     if (first === 0xff && second === 0xfe)
@@ -18,23 +11,19 @@ export function textEncodingOf(start) {
         return "utf-16le";
     return first === 0 && second !== 0 ? "utf-16be" : "utf-8";
 }
-/** Returns the text of a file as editors and shells save it, without a byte-order mark. Throws TypeError if it is in a code page. */
 export function decodeTextFile(bytes) {
     const encoding = textEncodingOf(bytes);
     if (encoding !== "utf-8")
         return new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return decodeUtf8(withoutByteOrderMark(bytes));
 }
-/** Returns UTF-8 without the mark that some editors and shells begin it with. */
 export function withoutByteOrderMark(bytes) {
     return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }
-/** Returns a text without a byte-order mark, and with \n for every line end. */
 export function asWritten(text) {
     const unmarked = text.startsWith("\u{FEFF}") ? text.slice(1) : text;
     return unmarked.includes("\r") ? unmarked.replaceAll(/\r\n?/g, "\n") : unmarked;
 }
-/** Says what a program may have done to a text that cannot be read and should end in a line end; undefined if nothing shows. */
 export function changeIn(text) {
     if (text.includes("\0"))
         return "has zero bytes, as text has that was saved in UTF-16";

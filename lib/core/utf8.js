@@ -1,13 +1,7 @@
-/**
- * Text as UTF-8 bytes, never normalised, never repaired.
- *
- * @module
- */
 import { assert } from "./assert.js";
 const encoder = new TextEncoder();
 // A leading U+FEFF is text here, not a byte-order mark.
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** Returns how many bytes `text` takes in UTF-8. A lone surrogate counts as 3. */
 export function utf8Length(text) {
     let bytes = text.length;
     for (let i = 0; i < text.length; i += 1) {
@@ -25,11 +19,9 @@ export function utf8Length(text) {
     }
     return bytes;
 }
-/** Returns the bytes of `text`, which must be well formed. */
 export function encodeUtf8(text) {
     return encoder.encode(text);
 }
-/** Writes the bytes of well-formed `text` at `offset` and returns the offset after them. */
 export function writeUtf8(target, offset, text) {
     if (text.length > 64)
         return writeLong(target, offset, text);
@@ -41,7 +33,6 @@ export function writeUtf8(target, offset, text) {
     }
     return offset + text.length;
 }
-/** Returns the text of `bytes`. Throws TypeError if they are not valid UTF-8. */
 export function decodeUtf8(bytes) {
     return decoder.decode(bytes);
 }
@@ -54,9 +45,7 @@ function isLowSurrogate(text, index) {
     const unit = text.charCodeAt(index);
     return unit >= 0xdc00 && unit <= 0xdfff;
 }
-/** Characters that could move a terminal's cursor, hide text or reorder it, but for line feeds. */
 const unsafe = /(?!\n)[\p{Cc}\u{AD}\u{61C}\u{180E}\u{200B}-\u{200F}\u{2028}-\u{202E}\u{2060}-\u{206F}\u{FEFF}\u{FFF9}-\u{FFFB}\u{E0000}-\u{E007F}]/gu;
-/** Returns lines, which may be JSON, that say the same and do nothing else on a terminal: `\uXXXX` stands for what was replaced. */
 export function withoutControls(text) {
     return text.replaceAll(unsafe, (char) => Array.from({ length: char.length }, (_, index) => unitEscape(char.charCodeAt(index))).join(""));
 }

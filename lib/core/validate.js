@@ -1,8 +1,3 @@
-/**
- * Every check of what a client may append or name, in one place; the bounds are in `limits.ts`.
- *
- * @module
- */
 import { refused } from "./reasons.js";
 import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.js";
 import { LedgerError, quote } from "./errors.js";
@@ -10,7 +5,6 @@ import { lastResult } from "./last-result.js";
 import { limits } from "./limits.js";
 import { utf8Length } from "./utf8.js";
 const noneChecked = { metadata: [], bytes: 0 };
-/** Throws INVALID_ARGUMENT unless `id` can name a context. */
 export function checkContextId(id) {
     checkName("context_id", id, limits.contextIdBytesMax);
     if (id !== "." && id !== "..")
@@ -20,7 +14,6 @@ export function checkContextId(id) {
         value: id,
     });
 }
-/** Returns the input with sorted metadata. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED naming the field. */
 export function checkAppend(input) {
     const { key, payload, receivedLamport, idempotencyKey } = input;
     const keyBytes = checkName("key", key, limits.keyBytesMax);
@@ -40,7 +33,6 @@ export function checkAppend(input) {
         bytes: payload.length + keyBytes + bytes,
     };
 }
-/** Returns the input with its author, which does not count towards the limits of metadata. */
 export function withAuthor(input, author) {
     if (author === undefined)
         return input;
@@ -49,12 +41,10 @@ export function withAuthor(input, author) {
     const metadata = input.metadata.length === 0 ? added.metadata : sortMetadata([...input.metadata, ...added.metadata]);
     return { key, payload, metadata, receivedLamport, idempotencyKey, bytes: input.bytes + added.bytes };
 }
-/** Entries that share their metadata share its encodings. */
 const authorMetadata = lastResult((author) => ({
     metadata: [[authorMetadataName, author]],
     bytes: authorMetadataName.length + utf8Length(author),
 }));
-/** Checks each input, and all as one batch. */
 export function checkInputs(inputs) {
     if (inputs.length > limits.batchEntriesMax)
         throw batchTooLong(inputs.length);
@@ -64,7 +54,6 @@ export function checkInputs(inputs) {
     checkBatch(checked);
     return checked;
 }
-/** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */
 export function checkBatch(inputs) {
     if (inputs.length === 0) {
         throw refused("BATCH_EMPTY", "entries is empty", {
@@ -81,17 +70,14 @@ export function checkBatch(inputs) {
     if (bytes > limits.batchBytesMax)
         throw batchTooLarge(`holds ${bytes} bytes of payloads, keys and metadata`, bytes, limits.batchBytesMax);
 }
-/** Throws INVALID_ARGUMENT; empty means none. */
 export function checkIdempotencyKey(key) {
     if (key !== "")
         checkSize("idempotency_key", checkText("idempotency_key", key), limits.idempotencyKeyBytesMax);
 }
-/** Throws INVALID_ARGUMENT if no entry can have this key; empty is no filter. */
 export function checkKeyFilter(key) {
     if (key !== "")
         checkSize("key", checkText("key", key), limits.keyBytesMax);
 }
-/** Throws INVALID_ARGUMENT if `text` has lone surrogates; returns its size in UTF-8. */
 export function checkText(field, text) {
     if (!text.isWellFormed()) {
         throw refused("INVALID_UTF8", `${field} is not valid Unicode: it has a lone surrogate`, {
@@ -170,15 +156,12 @@ function checkSize(field, bytes, bytesMax) {
         remedy: "shorten it, or put the data into the payload",
     });
 }
-/** Returns the refusal of a payload with too many bytes. */
 export function payloadTooLarge(bytes) {
     return refused("PAYLOAD_TOO_LARGE", `Payload exceeds maximum allowed size: ${bytes} bytes, more than ${limits.payloadBytesMax}`, { field: "payload", value: bytes, limit: limits.payloadBytesMax });
 }
-/** Returns the refusal of a batch with too many entries. */
 export function batchTooLong(entries) {
     return batchTooLarge(`has ${entries} entries`, entries, limits.batchEntriesMax);
 }
-/** Returns the refusal of metadata with too many pairs. */
 export function tooManyPairs(pairs) {
     return refused("METADATA_TOO_MANY_PAIRS", `metadata has ${pairs} pairs, more than ${limits.metadataPairsMax}`, { field: "metadata", value: pairs, limit: limits.metadataPairsMax });
 }

@@ -1,7 +1,3 @@
-/**
- * Cuts a range into windows from its end, each larger than the one before: for reads that begin with the oldest entry, of which the
- * last `limit` are wanted. `isFiltered` if not every sequence has an entry that counts.
- */
 export function* windowsFromEnd({ after, through }, limit, isFiltered) {
     let end = through;
     for (let size = isFiltered ? limit * 4 : limit; end > after; size *= 4) {
@@ -10,10 +6,6 @@ export function* windowsFromEnd({ after, through }, limit, isFiltered) {
         end = begin;
     }
 }
-/**
- * Returns the newest sequence that was appended before a time, 0 if there is none. It yields sequences, and is given the newest entry
- * below each, or of all for 0. Times ascend in a context, so few entries are read.
- */
 export function* sequenceBefore(timeNs) {
     const newest = yield 0n;
     let before = 0n;

@@ -1,11 +1,5 @@
 import { decodeUtf8 } from "./utf8.js";
-/** Beyond this length a TextDecoder is quicker than a loop. */
 const asciiMax = 12;
-/**
- * Reads a protobuf message field by field. Throws RangeError for bytes that end early and numbers that are too long, and
- * TypeError for text that is not UTF-8.
- * [Protocol buffers encoding](https://protobuf.dev/programming-guides/encoding/)
- */
 export class WireReader {
     #at;
     #end;
@@ -18,7 +12,6 @@ export class WireReader {
     get done() {
         return this.#at >= this.#end;
     }
-    /** Reads a varint of at most 53 bits, such as the number and wire type of the next field. */
     uint() {
         const first = this.#next();
         if (first < 0x80)
@@ -27,7 +20,6 @@ export class WireReader {
         const value = (first & 0x7f) | ((second & 0x7f) << 7);
         return second < 0x80 ? value : this.#longUint(value);
     }
-    /** Reads on after two bytes. Apart, so that tags and lengths stay small integers for the engine. */
     #longUint(low) {
         let value = low;
         for (let scale = 2 ** 14; scale <= 2 ** 49; scale *= 128) {
@@ -41,7 +33,6 @@ export class WireReader {
         }
         throw malformed;
     }
-    /** Reads a varint, whose bits beyond the 64th are dropped; `bits` may be up to 70. */
     uint64(bits = 64) {
         let low = 0;
         // Seven groups of 7 bits stay exact in a number, and so do the other three.
@@ -60,16 +51,13 @@ export class WireReader {
         }
         throw malformed;
     }
-    /** Reads bytes with their length in front as a view. */
     bytes() {
         return this.take(this.uint());
     }
-    /** Reads so many bytes as a view. */
     take(length) {
         const start = this.#skip(length);
         return this.#bytes.subarray(start, this.#at);
     }
-    /** Reads text with its length in front; more quickly if it is `likely`. */
     text(likely = "") {
         const length = this.uint();
         const start = this.#skip(length);
@@ -86,12 +74,10 @@ export class WireReader {
         }
         return String.fromCharCode.apply(String, units);
     }
-    /** Returns a reader of a message with its length in front. */
     message() {
         const start = this.#skip(this.uint());
         return new WireReader(this.#bytes, start, this.#at);
     }
-    /** Passes over the value of a field of this wire type; returns what has its length in front. */
     skip(wireType) {
         if (wireType === 2)
             return this.bytes();
@@ -112,7 +98,6 @@ export class WireReader {
         }
         return true;
     }
-    /** Moves over bytes that must be there and returns where they begin. */
     #skip(length) {
         const start = this.#at;
         if (length > this.#end - start)
@@ -128,5 +113,4 @@ export class WireReader {
         return byte;
     }
 }
-/** Made once: requests that are not plain are found by it, and a stack costs more than reading one. */
 const malformed = new RangeError("the message ends too early, or has a number that is too large");

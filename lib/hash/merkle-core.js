@@ -1,28 +1,19 @@
-/**
- * The WebAssembly Merkle core: many hashes in one call, through buffers of a fixed size.
- *
- * @module
- */
 import { assert } from "../core/assert.js";
 import { hashBytes } from "../core/hasher.js";
 import { scalarCore, simdCore } from "./core-bytes.js";
 import { oneBits } from "../proofs/merkle/frontier.js";
 const profileCodes = { seed: 0, rfc6962: 1 };
-/** Returns the build that is fastest here: with vectors of four words wherever the runtime has them. */
 export function fittingBuild() {
     return WebAssembly.validate(simdProbe) ? "simd" : "scalar";
 }
-/** A module with one function that makes a vector. */
 const simdProbe = new Uint8Array([
     ...[0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0],
     ...[10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11],
 ]);
-/** Loads the core. Rejects if the runtime has no WebAssembly, or its policy forbids it. */
 export async function loadMerkleCore(build = fittingBuild()) {
     const { instance } = await WebAssembly.instantiate(moduleBytes(build));
     return merkleCore(instance.exports);
 }
-/** As {@link loadMerkleCore}, for callers that cannot wait. Browsers may refuse it on their main thread. */
 export function loadMerkleCoreSync(build = fittingBuild()) {
     const instance = new WebAssembly.Instance(new WebAssembly.Module(moduleBytes(build)));
     return merkleCore(instance.exports);
@@ -117,7 +108,6 @@ function merkleCore(core) {
         hashed += (frontier.subtrees.length + leaves.length - after.length) / hashBytes;
         return { size, subtrees: after };
     }
-    /** The core has a place for each level, the smallest subtree first. */
     function placeSubtrees({ size, subtrees: packed }) {
         let end = packed.length;
         for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) {
@@ -139,7 +129,6 @@ function merkleCore(core) {
         return packed;
     }
 }
-/** Returns how many complete nodes there are above leaves. */
 function nodesAbove(leaves) {
     let nodes = 0;
     for (let level = Math.floor(leaves / 2); level > 0; level = Math.floor(level / 2))

@@ -1,10 +1,6 @@
 import { loadMerkleCore } from "./merkle-core.js";
 import { selfCheck, selfCheckBatches } from "./self-check.js";
 import { loadWasmHasher } from "./wasm.js";
-/**
- * Loads SHA-256 for any runtime with WebAssembly: the Merkle core for short messages and trees, hash-wasm for long
- * messages. Rejects if one of them is wrong here.
- */
 export async function loadPortableHasher() {
     const [long, core] = await Promise.all([loadWasmHasher(), loadMerkleCore()]);
     const { messageBytesMax, parents, pyramid, extend } = core;
@@ -23,5 +19,4 @@ export async function loadPortableHasher() {
         throw new Error(`no trustworthy SHA-256: ${fault}`);
     return hasher;
 }
-/** Above this, hash-wasm makes up for what it costs to begin. */
 const shortBytesMax = 512;

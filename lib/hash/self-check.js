@@ -4,11 +4,6 @@ import { sameBytes } from "../core/same-bytes.js";
 import { encodeUtf8 } from "../core/utf8.js";
 import { batchHashing } from "../proofs/merkle/batch-hashing.js";
 import { emptyFrontier } from "../proofs/merkle/frontier.js";
-/**
- * Returns what `hasher` does wrong, or undefined if all its digests are right: published examples,
- * every length of up to two blocks (so every padding), an input of many blocks, and streams in odd
- * pieces that overlap each other and single digests. Takes about a millisecond in a cold process.
- */
 export function selfCheck(hasher) {
     for (const [message, expected] of published) {
         const bytes = encodeUtf8(message);
@@ -31,10 +26,6 @@ export function selfCheck(hasher) {
         return `wrong stream of less than ${shortBytesEnd} bytes`;
     return hex(inPieces(hasher, bytes)) === patternDigest ? undefined : `wrong stream of ${patternBytes} bytes`;
 }
-/**
- * Returns what the batches of `hasher` do otherwise than its single digests, or undefined if they are the same: levels and
- * frontiers of either profile, full and with a rest of every kind. Takes less than a millisecond.
- */
 export function selfCheckBatches(hasher) {
     const one = batchHashing(hasher);
     const bytes = pattern();
@@ -57,7 +48,6 @@ export function selfCheckBatches(hasher) {
     }
     return undefined;
 }
-/** The examples of FIPS 180-4 for SHA-256, as NIST publishes them, and the empty message. */
 const published = [
     ["", "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"],
     ["abc", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"],
@@ -75,7 +65,6 @@ const patternBytes = 1000;
 const patternDigest = "c85a431e0fe575b2609289d3a4042414715f400612575a125d2ce5573d608732";
 const shortBytesEnd = 130;
 const digestOfShortDigests = "6331a2b10770f73d638be11da3c97f61f5f9dddebf3f274e4c36e5b91ae35d28";
-/** Feeds pieces of 0, 37, 74, 11, 48, … bytes: all lengths modulo 101, so that every buffer state is met. */
 function inPieces(hasher, bytes) {
     const stream = hasher.stream();
     let at = 0;

@@ -1,6 +1,5 @@
 import { createSHA256 } from "hash-wasm";
 import { batchHashing } from "../proofs/merkle/batch-hashing.js";
-/** Loads SHA-256 in portable WebAssembly, for runtimes without a faster one. */
 export async function loadWasmHasher() {
     const [oneShot, shared] = await Promise.all([createSHA256(), createSHA256()]);
     const streams = new SharedStreams(shared);
@@ -9,10 +8,6 @@ export async function loadWasmHasher() {
         stream: () => streams.begin(),
     });
 }
-/**
- * Any number of streams over one WebAssembly instance, because an instance can only be made
- * asynchronously. The stream in use has its state inside; another one that is updated swaps it out.
- */
 class SharedStreams {
     #instance;
     #inUse;
@@ -40,7 +35,6 @@ class SharedStreams {
     }
 }
 class SharedStream {
-    /** What the instance held when another stream took it over. */
     state = new Uint8Array(0);
     ended = false;
     #take;

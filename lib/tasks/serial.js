@@ -1,18 +1,10 @@
-/**
- * Keeps asynchronous tasks from overlapping. Every room may import this file, so it imports nothing and runs in every runtime.
- *
- * @module
- */
-/** Runs tasks one after another, in the order of the calls. A task that fails does not stop the next. */
 export class SerialQueue {
     #last = Promise.resolve();
     #pending = 0;
     #refusal;
-    /** True if no task runs or waits. */
     get isIdle() {
         return this.#pending === 0;
     }
-    /** Settles like `task`, which is called once all earlier tasks have ended. */
     run(task) {
         if (this.#refusal !== undefined)
             return Promise.reject(this.#refusal());
@@ -24,15 +16,12 @@ export class SerialQueue {
         this.#last = result.then(ended, ended);
         return result;
     }
-    /** Rejects all later calls of `run` with the error that `refusal` returns. Queued tasks still run. */
     close(refusal) {
         this.#refusal = refusal;
     }
 }
-/** One serial queue for each key. A key without tasks takes no memory, and its next task begins synchronously. */
 export class KeyedSerialQueue {
     #last = new Map();
-    /** Settles like `task`, which is called once all earlier tasks of `key` have ended. */
     async run(key, task) {
         const result = this.#last.get(key)?.then(task, task) ?? task();
         this.#last.set(key, result);
@@ -44,15 +33,10 @@ export class KeyedSerialQueue {
                 this.#last.delete(key);
         }
     }
-    /** Waits for the tasks that `key` has now, without holding up later ones. */
     async settled(key) {
         await this.#last.get(key)?.catch(() => { });
     }
 }
-/**
- * Returns a function that runs `task` at most once at a time. Calls that wait share the next run and never join the current one, so
- * each result comes from a run that began after the call.
- */
 export function singleFlight(task) {
     let running = Promise.resolve();
     let next;

@@ -1,5 +1,6 @@
 import { readdir, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import { bun, projectRoot } from "./project.ts";
 import { capture } from "./run.ts";
 
@@ -14,6 +15,11 @@ const entries = [
   "adapters/claude-agent/index.ts",
   "adapters/langgraph/index.ts",
 ];
+
+/** The package also exports each module of these folders, by its path in a checkout. */
+const exportedTypes = /^(?:client|hash)[\\/].*\.d\.ts$/;
+const typeImports = /(?<=(?:from|import\(?)\s*")(\.[^"]*)\.ts(?=")/g;
+const docComments = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
 
 const options = {
   target: "ES2022",
@@ -46,13 +52,30 @@ export async function buildLib(folder: string): Promise<void> {
   } finally {
     await rm(settings, { force: true });
   }
-  for (const path of await readdir(folder, { recursive: true })) {
-    if (!path.endsWith(".d.ts")) continue;
-    const types = await Bun.file(`${folder}/${path}`).text();
+  const paths = await readdir(folder, { recursive: true });
+  const needed = await neededTypes(folder, paths);
+  for (const path of paths) {
+    const file = join(folder, path);
+    // Editors show the documentation that is in the types.
+    if (path.endsWith(".js")) await replaceIn(file, docComments, "");
     // Types name the modules that are there, which are JavaScript.
-    await Bun.write(
-      `${folder}/${path}`,
-      types.replaceAll(/(?<=(?:from|import\()\s*"\.[^"]*)\.ts(?=")/g, ".js"),
-    );
+    else if (needed.has(file)) await replaceIn(file, typeImports, "$1.js");
+    else if (path.endsWith(".d.ts")) await rm(file);
   }
+}
+
+/** Returns the files of types that a program can import, and those that they import. */
+async function neededTypes(folder: string, paths: readonly string[]): Promise<ReadonlySet<string>> {
+  const needed = new Set([
+    ...entries.map((entry) => join(folder, entry.replace(/\.ts$/, ".d.ts"))),
+    ...paths.filter((path) => exportedTypes.test(path)).map((path) => join(folder, path)),
+  ]);
+  for (const file of needed)
+    for (const [, name] of (await Bun.file(file).text()).matchAll(typeImports))
+      needed.add(join(dirname(file), `${name}.d.ts`));
+  return needed;
+}
+
+async function replaceIn(file: string, pattern: RegExp, replacement: string): Promise<void> {
+  await Bun.write(file, (await Bun.file(file).text()).replaceAll(pattern, replacement));
 }

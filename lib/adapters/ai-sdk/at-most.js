@@ -1,4 +1,3 @@
-/** Resolves like the promise, or with undefined after `ms`. */
 export async function atMost(ms, promise) {
     let timer;
     const late = new Promise((resolve) => {

@@ -1,10 +1,7 @@
 import { atMost } from "./at-most.js";
 import { chunkOf } from "./chunks.js";
-/** How long the first chunk of a batch waits for more. */
 const gatherMs = 50;
-/** A batch of this many characters does not wait. */
 const batchLengthMax = 256 * 1024;
-/** Yields the chunks of a source in batches, and an empty batch after `idleMs` without any. An error comes after the chunks before it. */
 export async function* batchesOf(read, idleMs) {
     let reading;
     let isDone = false;

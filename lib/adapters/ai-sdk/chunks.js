@@ -1,4 +1,3 @@
-/** The last event of every stream of the AI SDK. */
 export const doneEvent = "data: [DONE]\n\n";
 export function isStartEvent(chunk) {
     return typeof chunk !== "string" && chunk["type"] === "start";
@@ -6,7 +5,6 @@ export function isStartEvent(chunk) {
 export function textOf(chunk) {
     return typeof chunk === "string" ? chunk : `data: ${JSON.stringify(chunk)}\n\n`;
 }
-/** `textOf` gives exactly this text back. */
 export function chunkOf(text) {
     if (!text.startsWith("data: {"))
         return text;

@@ -1,20 +1,13 @@
-/**
- * Reads a stream from its start, and follows it to its end or the death of its producer.
- *
- * @module
- */
 import { readFailure } from "../../client/index.js";
 import { atMost } from "./at-most.js";
 import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
-/** After an outage of the ledger, a producer needs this long at most to try again. */
 const reconnectMs = 2500;
 export function follow(log, stream, signal) {
     return batchesIn(log, stream, (ifSilent) => stream.state === "running"
         ? liveEntries(log, stream, () => log.change(stream, ifSilent()), signal)
         : log.ledger.get(log.contextId, { after: stream.start, before: stream.since + 1n }));
 }
-/** Reads a stream that is not the current one. Its last batches may have been stored after the start of the next. */
 export function readEarlier(log, stream) {
     const before = stream.state === "running" ? 0n : stream.since + 1n;
     return batchesIn(log, stream, async function* () {
@@ -23,7 +16,6 @@ export function readEarlier(log, stream) {
                 yield entry;
     });
 }
-/** `entriesOf` is given a function that returns how the stream ends if nothing more arrives. */
 async function* batchesIn(log, stream, entriesOf) {
     let producer = stream.start;
     let count = 0;
@@ -55,7 +47,6 @@ async function* batchesIn(log, stream, entriesOf) {
     }
     return mayLackEnd ? "deleted" : ifSilent;
 }
-/** Yields entries as they arrive. After a silence it calls `giveUp`, and ends unless that has added an entry. */
 async function* liveEntries(log, { start, silenceMs }, giveUp, signal) {
     const left = new AbortController();
     signal?.addEventListener("abort", () => left.abort());
@@ -87,7 +78,6 @@ async function* liveEntries(log, { start, silenceMs }, giveUp, signal) {
         left.abort();
     }
 }
-/** A reader that may not write still ends its own stream. */
 function unlessRefused(error) {
     if (!["PERMISSION_DENIED", "RESOURCE_EXHAUSTED"].includes(readFailure(error).code))
         throw error;

@@ -1,8 +1,3 @@
-/**
- * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
- *
- * @module
- */
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
@@ -99,7 +94,6 @@ export function createResumableStreamContext(options) {
         },
     };
 }
-/** The application had no chance to save an interrupted answer, so readers still need it. */
 function isOpen({ state }) {
     return state === "running" || state === "interrupted";
 }
@@ -117,7 +111,6 @@ async function respond(log, page) {
     const text = replay(log, stream, { keepAlive: ":\n\n", isWholeMessage: true });
     return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
 }
-/** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
 async function isMissed(log, stream, page) {
     if (typeof page.lastMessageId !== "string")
         return false;

@@ -1,10 +1,3 @@
-/**
- * A message of the AI SDK as the events that build it. Only the page's copy of a message has the outputs of tools that ran in the
- * page, and the answers to approval requests.
- *
- * @module
- */
-/** Returns the message that an answer to these messages continues, or null if the answer is a new message. */
 export function continuedIn(messages) {
     if (!Array.isArray(messages))
         throw new TypeError(`messages is of type ${typeof messages}: give the list of messages of the request`);
@@ -17,7 +10,6 @@ export function continuedIn(messages) {
     // The SDK adds to the message while the answer runs.
     return JSON.parse(JSON.stringify({ id, role, metadata, parts }));
 }
-/** Returns the events between `start` and `finish`. Fields that are undefined are left out when an event is sent. */
 export function eventsOf({ metadata, parts }) {
     const events = parts.flatMap((part, at) => eventsOfPart(part, `part-${at}`));
     return metadata === undefined
@@ -42,7 +34,6 @@ function eventsOfPart(part, fallbackId) {
 function toolEvents(part) {
     return [...inputEvents(part), ...approvalEvents(part), ...outputEvents(part)];
 }
-/** The event `tool-input-available` makes the page run the tool, so a call that has a result gets its input by other events. */
 function inputEvents(part) {
     const { type, state, toolCallId, input, rawInput, errorText, providerExecuted, title, toolMetadata } = part;
     const dynamic = type === "dynamic-tool" || undefined;

@@ -1,17 +1,9 @@
-/**
- * Stores a stream while it is produced. The producer needs no watch: a gap between the sequences of its own entries shows that
- * another process has written, perhaps to stop it.
- *
- * @module
- */
 import { atMost } from "./at-most.js";
 import { batchesOf } from "./batches.js";
 import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
 const heartbeatsPerSilence = 5;
-/** How long a replaced producer waits for the end of its source. */
 const lastBatchMs = 100;
-/** Resolves when the source has ended or is cancelled. */
 export async function produce(log, stream, makeStream, onError) {
     const unwanted = new AbortController();
     // Heartbeats begin while the application still prepares its stream.
@@ -43,7 +35,6 @@ async function store(log, stream, batches, stop) {
     if (stream.since > stream.start && (await log.current())?.since !== stream.since)
         return stop();
     let [after, count] = [stream.since, 0];
-    /** Returns the changes that others have made since the batch before. */
     const put = async (batch) => {
         count += 1;
         const metadata = { producer: String(stream.since), batch: String(count) };
@@ -74,7 +65,6 @@ async function store(log, stream, batches, stop) {
     }
     await log.change(stream, "finished");
 }
-/** Erases the batch that was stored after its stream was deleted. */
 async function eraseLate({ ledger, contextId }, sequence) {
     const { pending } = await ledger.eraseValue(contextId, sequence, { reason: "stream deleted" });
     if (pending.length > 0)

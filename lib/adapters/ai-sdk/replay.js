@@ -1,8 +1,3 @@
-/**
- * A stored stream as the text that its producer wrote.
- *
- * @module
- */
 import { doneEvent, textOf } from "./chunks.js";
 import { follow } from "./follow.js";
 import { followMessage } from "./whole-message.js";
@@ -11,7 +6,6 @@ const errorTexts = {
     interrupted: "The answer was interrupted.",
     incomplete: "The beginning of the answer is erased.",
 };
-/** Makes no call until the stream is read. */
 export function replay(log, stream, { skipCharacters = 0, keepAlive = "", isWholeMessage = false }) {
     const cancelled = new AbortController();
     const texts = textsOf((isWholeMessage ? followMessage : follow)(log, stream, cancelled.signal), keepAlive);
@@ -29,7 +23,6 @@ export function replay(log, stream, { skipCharacters = 0, keepAlive = "", isWhol
         cancel: () => cancelled.abort(),
     }, { highWaterMark: 0 });
 }
-/** An early end is an event that the SDK's client understands. A failure of any other text is thrown. */
 async function* textsOf(batches, keepAlive) {
     let isEvents;
     let next = await batches.next();

@@ -1,16 +1,9 @@
-/**
- * The streams of one id, in one context. The newest `start` entry is the current stream. Its state changes by entries whose
- * idempotency key names the state that they follow, so of several processes that change a state, one succeeds.
- *
- * @module
- */
 import { readFailure } from "../../client/index.js";
 import { erasedRangeOf, isErasureRecord } from "../erase.js";
 const startKey = "start";
 const messageKey = "message";
 export const chunksKey = "chunks";
 const stateKeyOf = (start) => `state:${start}`;
-/** Returns what an entry after its start means for a stream, if anything. */
 export function changeIn(entry, { start }) {
     if (entry.key === startKey)
         return "replaced";
@@ -38,7 +31,6 @@ export class StreamLog {
         const start = await this.newest(startKey);
         return start && (await this.#streamOf(start));
     }
-    /** Yields the streams before this one, the newest first. */
     async *before({ start }) {
         for await (const entry of this.ledger.get(this.contextId, {
             key: startKey,
@@ -47,7 +39,6 @@ export class StreamLog {
         }))
             yield await this.#streamOf(entry);
     }
-    /** Returns undefined if the message is erased. */
     async message({ sequence }) {
         for await (const entry of this.ledger.get(this.contextId, { after: BigInt(sequence - 1), limit: 1 }))
             if (entry.key === messageKey)
@@ -61,7 +52,6 @@ export class StreamLog {
             return stream;
         return { ...stream, state: changed.json().state, since: changed.sequence };
     }
-    /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
     async start(silenceMs, continued) {
         const continues = continued && (await this.#storeMessage(continued));
         const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
@@ -72,7 +62,6 @@ export class StreamLog {
         const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message));
         return { sequence: Number(sequence), partCount: message.parts.length };
     }
-    /** Starts a stream unless there is one. */
     async startFirst(silenceMs) {
         const latest = await this.latestSequence();
         if ((await this.newest(startKey)) !== undefined)
@@ -80,7 +69,6 @@ export class StreamLog {
         const start = await this.#claim(latest, startKey, { silenceMs });
         return start === undefined ? undefined : started(start, { silenceMs });
     }
-    /** Returns undefined if another change came first. */
     async change(stream, state) {
         const since = await this.#claim(stream.since, stateKeyOf(stream.start), { state });
         return since === undefined ? undefined : { ...stream, state, since };

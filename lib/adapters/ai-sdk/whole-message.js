@@ -1,15 +1,7 @@
-/**
- * After a tool in the page or an approval, the SDK continues a message in a new stream, and it replaces the whole message with a
- * replay. So a replay needs the beginning too: the message that was stored with the stream, or else the earlier streams with its id.
- *
- * @module
- */
 import { doneEvent, isStartEvent } from "./chunks.js";
 import { follow, readEarlier } from "./follow.js";
 import { eventsOf } from "./message.js";
-/** The search for earlier streams of a message ends after this many other streams in a row. */
 const otherStreamsMax = 4;
-/** Like `follow`, with the beginning of the message after the `start` event. */
 export async function* followMessage(log, stream, signal) {
     const batches = follow(log, stream, signal);
     try {
@@ -38,7 +30,6 @@ export async function* followMessage(log, stream, signal) {
         await batches.return("stopped");
     }
 }
-/** Returns the first `start` event of a stream, and reads no further. */
 export async function startEventOf(batches) {
     for await (const batch of batches) {
         const start = batch.find(isStartEvent);
@@ -47,7 +38,6 @@ export async function startEventOf(batches) {
     }
     return undefined;
 }
-/** Returns undefined if a part of the beginning is erased. */
 async function beginningOf(log, stream, messageId) {
     if (stream.continues === null)
         return [];
@@ -81,13 +71,11 @@ export async function readAll(batches) {
         all.push(next.value);
     return { chunks: all.flat(), ending: next.value };
 }
-/** A page continues a stream that has ended or has called a tool. Any other was replaced by a second attempt at the same request. */
 function wasSuperseded({ state }, chunks) {
     if (state !== "running" && state !== "finished")
         return false;
     return !chunks.some((chunk) => typeof chunk === "string" ? chunk === doneEvent : /^finish$|^tool-/.test(String(chunk["type"])));
 }
-/** A replay starts and ends once. */
 function withoutFraming(chunk) {
     if (typeof chunk === "string")
         return chunk === doneEvent ? [] : [chunk];

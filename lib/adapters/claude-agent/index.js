@@ -1,8 +1,3 @@
-/**
- * What `converge-ledger/claude-agent` exports: a session store for the Claude Agent SDK.
- *
- * @module
- */
 import { connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
@@ -11,7 +6,6 @@ import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine } from "./transcript.js";
 const summariesAtOnce = 16;
 export class LedgerSessionStore {
-    /** Defined if the options have `foldSessionSummary`. */
     listSessionSummaries;
     #ledger;
     #prefix;
@@ -29,7 +23,6 @@ export class LedgerSessionStore {
         this.#summaries = summaries;
         this.listSessionSummaries = (projectKey) => this.#listSummaries(summaries, projectKey);
     }
-    /** Returns the id of the context of a transcript, to watch or prove it. */
     async contextOf({ projectKey, sessionId, subpath }) {
         const session = `${await this.#projectOf(projectKey)}/${await requiredNameOf("sessionId", sessionId)}`;
         return subpath === undefined ? session : `${session}/${await requiredNameOf("subpath", subpath)}`;
@@ -75,7 +68,6 @@ export class LedgerSessionStore {
     async listSubkeys({ projectKey, sessionId }) {
         return (await this.#below(await this.contextOf({ projectKey, sessionId }))).map(({ id }) => id);
     }
-    /** Erases a transcript; without `subpath`, those of the session's subagents too. */
     async delete(key) {
         await this.#inOrder(key, async () => {
             const own = await this.contextOf(key);
@@ -98,7 +90,6 @@ export class LedgerSessionStore {
     async #projectOf(projectKey) {
         return this.#prefix + (await requiredNameOf("projectKey", projectKey));
     }
-    /** Lists the sessions of a project, or the subpaths of a session. */
     async #below(parent) {
         const found = [];
         for await (const { contextId, lastAppendedAtNs } of this.#ledger.list({ prefix: `${parent}/` })) {
@@ -109,7 +100,6 @@ export class LedgerSessionStore {
         }
         return found;
     }
-    /** A name that was cut is whole in the metadata of each line. */
     async #longIdIn(contextId) {
         for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true }))
             if (metadata["name"] !== undefined)

@@ -3,7 +3,6 @@ import { isLine } from "./transcript.js";
 const summaryKey = "summary";
 export const staleSummaryReason = "summary of erased lines";
 const entriesPerSummary = 16n;
-/** Keeps a summary near the end of each transcript, so that a list of sessions reads only what follows it. */
 export class Summaries {
     #ledger;
     #fold;
@@ -16,7 +15,6 @@ export class Summaries {
         const stored = entry && (await this.#ledger.read(contextId, entry).json());
         return await this.#foldAfter(contextId, key, stored ?? { through: 0 });
     }
-    /** Stores a summary if one is due after these lines. */
     async update(contextId, key, appended) {
         if (!appended.some(({ sequence, duplicate }) => !duplicate && sequence % entriesPerSummary === 0n))
             return;

@@ -1,20 +1,11 @@
-/**
- * One transcript in one context: an entry for each line.
- *
- * @module
- */
 import { readFailure, } from "../../client/index.js";
 import { nameOf } from "../names.js";
-/** Marks the entries that are lines. */
 const lineKeyPrefix = "line:";
-/** Leaves room in an idempotency key for the generation and the number of a part. */
 const uuidLengthMax = 96;
-/** The ids of lines without a uuid whose append has failed. The SDK retries with the same objects. */
 const retriedIds = new WeakMap();
 export function isLine({ key }) {
     return key.startsWith(lineKeyPrefix);
 }
-/** Appends the lines whose uuid the transcript does not have yet, and those without one. */
 export async function appendLines(ledger, contextId, lines, metadata) {
     const generation = await generationOf(ledger, contextId);
     const drawnIds = new Map();
@@ -41,7 +32,6 @@ export async function appendLines(ledger, contextId, lines, metadata) {
         throw error;
     }
 }
-/** Idempotency keys stay used after an erasure, so a transcript that is stored again needs other ones. */
 async function generationOf(ledger, contextId) {
     try {
         return (await ledger.describe(contextId)).wholeErasureSequence ?? 0n;
@@ -52,7 +42,6 @@ async function generationOf(ledger, contextId) {
         throw error;
     }
 }
-/** The ledger refuses a whole batch if one uuid is stored with other contents. Halving finds that line and leaves it out. */
 async function putNew(ledger, contextId, values) {
     try {
         return await ledger.putBatch(contextId, values);

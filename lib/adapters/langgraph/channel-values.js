@@ -1,9 +1,3 @@
-/**
- * The values of a checkpoint's channels. Small ones are in its entry. Others have entries of their own, whose keys it names, and
- * which later checkpoints name again for as long as the value begins with them.
- *
- * @module
- */
 import { entryOf, keyOf, randomName, typeOf } from "./layout.js";
 import { growthOf, joinPieces } from "./pieces.js";
 import { Recent } from "./recent.js";
@@ -12,11 +6,8 @@ const digestsMax = 50_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 export class ChannelValues {
-    /** By context and key. No key is used twice, so a text is never out of date. */
     #texts = new Recent(cachedCharactersMax, ({ length }) => length);
-    /** Of whole values, by context and last key. They show that a value is unchanged when its text is not in memory. */
     #digests = new Recent(digestsMax);
-    /** `earlier` are the keys that the channel has in the parent checkpoint, and `hasSameVersion` compares with that checkpoint. */
     async plan(namespace, { channel, value, serialized }, earlier, hasSameVersion) {
         const digest = await digestOf(serialized);
         if (earlier.length > 0) {
@@ -79,7 +70,6 @@ export class ChannelValues {
 function cacheKey({ contextId }, key) {
     return `${contextId} ${key}`;
 }
-/** A piece always follows the same pieces, so the last key identifies a value. */
 function digestKey(thread, keys) {
     return cacheKey(thread, keys.at(-1) ?? "");
 }
@@ -87,13 +77,11 @@ async function digestOf([type, bytes]) {
     const digest = await crypto.subtle.digest("SHA-256", bytes);
     return type + String.fromCharCode(...new Uint8Array(digest));
 }
-/** A serializer that encrypts may give other bytes for the same value each time. Then only versions can be compared. */
 async function isRandomized({ serde }, value) {
     const twice = await Promise.all([serde.dumpsTyped(value), serde.dumpsTyped(value)]);
     const [first, second] = await Promise.all(twice.map(digestOf));
     return first !== second;
 }
-/** A serializer that encrypts may call its output JSON too. */
 function jsonText(type, bytes) {
     try {
         return type === "json" ? decoder.decode(bytes) : undefined;

@@ -1,17 +1,9 @@
-/**
- * Finds the entries of checkpoints. LangGraph orders them by id, which is nearly the order in which they arrive: writers race, and
- * a copied history may come in any order. So one that arrives after a greater id names that id in its metadata `newest`.
- *
- * @module
- */
 import { checkpointKey, checkpointKeyPrefix, keyOf } from "./layout.js";
-/** How many checkpoints may overtake one whose writer has not seen them. */
 const window = 8;
 const pageEntriesMax = 1024;
 export function idOfEntry({ metadata }) {
     return metadata["id"] ?? "";
 }
-/** The entry by which a checkpoint is found from its id. It goes before the checkpoint. */
 export async function idEntry(namespace, id) {
     return { key: await keyOf("id", namespace, id), payload: {} };
 }
@@ -44,7 +36,6 @@ export async function newestCheckpoint(namespace) {
         // The one that they name is erased.
         last.toSorted(byId).at(-1));
 }
-/** Yields the checkpoints of a namespace, the greatest id first, and reads little more than it has yielded. */
 export async function* checkpointsOf(namespace) {
     const seen = new Set();
     const waiting = [];
@@ -69,7 +60,6 @@ export async function* checkpointsOf(namespace) {
         before = page[0]?.sequence ?? 0n;
     }
 }
-/** Returns the checkpoints of all namespaces, the greatest id first. Reads the whole thread. */
 export async function allCheckpointsOf({ ledger, contextId }) {
     const found = new Map();
     for await (const entry of ledger.get(contextId)) {

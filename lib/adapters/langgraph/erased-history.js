@@ -1,14 +1,7 @@
-/**
- * A `DeltaChannel` is rebuilt from the writes of earlier checkpoints, back to one that has its value. An erased entry has no key, so
- * any erasure in that part of the thread may have removed a write.
- *
- * @module
- */
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.js";
 import { findCheckpoint, newestCheckpoint } from "./checkpoints.js";
 import { keyOf } from "./layout.js";
 import { readStored } from "./writer.js";
-/** Throws if an erasure reaches into the history of these channels. An empty `checkpointId` means the newest checkpoint. */
 export async function checkHistory(namespace, checkpointId, channels) {
     const { ledger, contextId } = namespace;
     let start;
@@ -23,7 +16,6 @@ export async function checkHistory(namespace, checkpointId, channels) {
             throw new Error(`the history of channel ${channels.join(", ")} may need entries ${from} to ${to} of ${contextId}, which are erased: call deleteThread to begin the thread again`);
     }
 }
-/** Returns a sequence before which the history has no entry: 0 if an ancestor is missing, and undefined if there is no history. */
 async function historyStart(namespace, checkpointId, channels) {
     let entry = await (checkpointId === ""
         ? newestCheckpoint(namespace)

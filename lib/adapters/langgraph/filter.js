@@ -1,4 +1,3 @@
-/** Tells if metadata contains a filter, as `@>` does in LangGraph's PostgreSQL store: objects and lists may have more. */
 export function matchesFilter(value, filter) {
     if (typeof filter !== "object" || filter === null)
         return value === filter;

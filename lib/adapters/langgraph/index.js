@@ -1,8 +1,3 @@
-/**
- * What `converge-ledger/langgraph` exports: a checkpointer for LangGraph.
- *
- * @module
- */
 import { BaseCheckpointSaver, getCheckpointId, maxChannelVersion, TASKS, } from "@langchain/langgraph-checkpoint";
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
@@ -32,7 +27,6 @@ export class LedgerSaver extends BaseCheckpointSaver {
         this.#writer = new CheckpointWriter(this.#outbox, this.#values);
         this.#prefix = options.prefix ?? "langgraph/";
     }
-    /** Returns the id of the context of a thread, to watch or prove it. */
     async contextOf(threadId) {
         const id = typeof threadId === "number" ? String(threadId) : threadId;
         return this.#prefix + (await requiredNameOf("configurable.thread_id", id));
@@ -75,7 +69,6 @@ export class LedgerSaver extends BaseCheckpointSaver {
             }
         }
     }
-    /** Throws if a part of the history may be erased. */
     async getDeltaChannelHistory(options) {
         const { config, channels } = options;
         const history = await super.getDeltaChannelHistory(options);
@@ -102,13 +95,11 @@ export class LedgerSaver extends BaseCheckpointSaver {
         const entries = await writeEntries(namespace, { checkpointId, task, path, writes });
         await this.#outbox.send(namespace.contextId, entries, { checkpointId });
     }
-    /** Erases the thread. Throws if a node has not confirmed that. */
     async deleteThread(threadId) {
         const thread = this.#thread(await this.contextOf(threadId));
         this.#writer.forget(thread);
         await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
     }
-    /** One read is enough if nobody has appended since this saver's newest checkpoint. */
     async #readOwnNewest(namespace) {
         const { contextId } = namespace;
         const expected = this.#own.newestCheckpoint(contextId, checkpointKey(namespace));
@@ -161,7 +152,6 @@ async function namespaceIn(thread, checkpointNs) {
 function configOf({ thread_id, checkpoint_ns }, checkpoint_id) {
     return { configurable: { thread_id, checkpoint_ns, checkpoint_id } };
 }
-/** The checkpoints of a thread among which those that a config names are. */
 async function entriesOf(thread, config) {
     const checkpointNs = namespaceOfConfig(config);
     if (checkpointNs === undefined)
@@ -172,7 +162,6 @@ async function entriesOf(thread, config) {
     const entry = await findCheckpoint(namespace, getCheckpointId(config));
     return entry === undefined ? [] : [entry];
 }
-/** Before format 4, what was sent to nodes was kept only among the writes of the parent. */
 async function addPendingSends(namespace, checkpoint, parentId) {
     const sends = (await readWrites(namespace, parentId)).filter(([, channel]) => channel === TASKS);
     const versions = Object.values(checkpoint.channel_versions);

@@ -1,14 +1,8 @@
-/**
- * The keys of a thread's context, and how a serialized value becomes an entry.
- *
- * @module
- */
 import { nameOf } from "../names.js";
 export const checkpointKeyPrefix = "checkpoint:";
 export function checkpointKey({ name }) {
     return checkpointKeyPrefix + name;
 }
-/** The key of what belongs to one checkpoint, or with `value` to one channel. */
 export async function keyOf(kind, { name }, id) {
     return `${kind}:${name}:${await nameOf(id)}`;
 }

@@ -1,19 +1,11 @@
-/**
- * Sends the writes of a step in one call with its checkpoint. LangGraph hands them over separately, and the checkpoint only when the
- * one before it is stored.
- *
- * @module
- */
 export class Outbox {
     #ledger;
-    /** Of the contexts that have entries waiting or under way. */
     #boxes = new Map();
     #own;
     constructor(ledger, own) {
         this.#own = own;
         this.#ledger = ledger;
     }
-    /** Stores entries; the range ends with their call. Writes wait for the calls under way, and a millisecond more, for a checkpoint. */
     async send(contextId, entries, subject) {
         const box = this.#boxes.get(contextId) ?? { waiting: [], calls: 0 };
         this.#boxes.set(contextId, box);

@@ -1,21 +1,11 @@
-/**
- * A JSON list or object that grows at its end, as a few pieces that are lists or objects themselves. LangGraph hands over all
- * messages of a thread at every step; stored whole, they would take space by the square of their number.
- *
- * @module
- */
-/** Bounds the entries that one value is read from. */
 export const piecesMax = 8;
-/** A piece stays while it is this many times as long as all that follows, so each item is written a logarithmic number of times. */
 const lengthRatio = 3;
-/** Compares a value with the pieces of an earlier one. A piece whose text is unknown counts as changed. */
 export function growthOf(text, pieces) {
     if (pieces[0] === text)
         return { kept: 1, added: undefined };
     const [open, close] = [text.slice(0, 1), text.slice(-1)];
     if (open + close !== "[]" && open + close !== "{}")
         return { kept: 0, added: text };
-    /** Where the items of each matching piece begin, and then the rest. */
     const starts = [1];
     let start = 1;
     for (const piece of pieces) {

@@ -1,4 +1,3 @@
-/** A map that forgets what was used least recently once the sizes of its values pass a bound. */
 export class Recent {
     #values = new Map();
     #sizeMax;

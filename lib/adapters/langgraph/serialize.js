@@ -1,14 +1,7 @@
-/**
- * Serializes values, and refuses those that cannot be. For a BigInt or a `toJSON` that throws, LangGraph's serializer does not fail:
- * it returns a placeholder text instead of the whole value.
- *
- * @module
- */
 const inlineBytesMax = 256;
 const unescapedAscii = /^[ !#-[\]-~]*$/;
 const placeholder = "[unable to serialize, circular reference is too complex to analyze]";
 const placeholderBytes = new TextEncoder().encode(JSON.stringify(placeholder));
-/** Throws a TypeError that begins with `subject` if the value cannot be serialized. */
 export async function serialize(serde, subject, value) {
     // The serializer returns a Uint8Array itself, not a copy.
     const given = value instanceof Uint8Array ? new Uint8Array(value) : value;
@@ -28,11 +21,9 @@ export async function serialize(serde, subject, value) {
 export function serializeChannel(serde, channel, value) {
     return serialize(serde, `the value of channel ${JSON.stringify(channel)}`, value);
 }
-/** Hands all values to the serializer before it returns. */
 export function snapshotChannels(serde, values) {
     return Promise.all(Object.entries(values).map(async ([channel, value]) => isSmallPrimitive(value) ? { channel, copy: value } : await snapshotOf(serde, channel, value)));
 }
-/** Such a value cannot change in place, and is serialized with its checkpoint. */
 function isSmallPrimitive(value) {
     if (typeof value === "string")
         return value.length <= inlineBytesMax - 2 && unescapedAscii.test(value);

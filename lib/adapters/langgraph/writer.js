@@ -1,15 +1,9 @@
-/**
- * Stores checkpoints, each as what differs from its parent.
- *
- * @module
- */
 import { erasureKey } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
 import { checkpointKey, entryOf, valueOf } from "./layout.js";
 import { Recent } from "./recent.js";
 import { serialize } from "./serialize.js";
-/** Throws for an entry in which an earlier version of the saver has stored the serializer's placeholder. */
 export async function readStored(thread, entry) {
     const stored = await valueOf(thread, entry);
     if (typeof stored !== "string")
@@ -23,9 +17,7 @@ export class CheckpointWriter {
     #outbox;
     #values;
     #order = new KeyedSerialQueue();
-    /** Checkpoints that were read or stored lately. A child of any other stores all its values again. */
     #parents = new Recent(rememberedMax);
-    /** The greatest checkpoint id that was seen in each namespace. */
     #newestIds = new Recent(rememberedMax);
     constructor(outbox, values) {
         this.#outbox = outbox;
@@ -45,7 +37,6 @@ export class CheckpointWriter {
             await this.#append(namespace, added, undefined);
         });
     }
-    /** Notes a checkpoint that children may be built on. */
     remember(namespace, sequence, { checkpoint, values }) {
         const parent = {
             sequence,
@@ -59,7 +50,6 @@ export class CheckpointWriter {
         for (const remembered of [this.#parents, this.#newestIds])
             remembered.deleteAll(`${thread.contextId} `);
     }
-    /** The greatest id when the namespace was last read or written; empty if it had none. */
     newestId(namespace) {
         return this.#newestIds.get(placeOf(namespace));
     }
@@ -68,7 +58,6 @@ export class CheckpointWriter {
         this.#newestIds.set(placeOf(namespace), entry === undefined ? "" : idOfEntry(entry));
         return entry;
     }
-    /** Returns the sequence from which all entries up to the checkpoint are this saver's own. */
     async #append(namespace, added, parent) {
         const { stored, entries } = await this.#plan(namespace, added, parent);
         const { id } = stored.checkpoint;
@@ -113,10 +102,6 @@ export class CheckpointWriter {
         return { stored: { ...whole, checkpoint, values: Object.fromEntries(large) }, entries };
     }
 }
-/**
- * LangGraph's validation suite requires that the input which begins a thread has only the channels of `newVersions`. The input of a
- * graph is in `__start__`, and is kept like every other checkpoint, so that a copy without `newVersions` is complete.
- */
 function hasOnlyNewValues({ whole: { metadata }, parentId, channels }) {
     const isFirstInput = parentId === "" && metadata.source === "input" && metadata.step === -1;
     return isFirstInput && !channels.some(({ channel }) => channel === "__start__");

@@ -1,9 +1,3 @@
-/**
- * What tasks have written since a checkpoint: one entry for each write. LangGraph takes a task with any write for done, and a crash
- * can come between the batches of a large call. So the metadata `call` names the call and its number of writes.
- *
- * @module
- */
 import { compareWritesSortKeys, WRITES_IDX_MAP, } from "@langchain/langgraph-checkpoint";
 import { entryOf, keyOf, randomName, valueOf } from "./layout.js";
 import { serializeChannel } from "./serialize.js";
@@ -21,7 +15,6 @@ export async function writeEntries(namespace, { checkpointId, task, path, writes
         });
     }));
 }
-/** Of writes with one task and index the first counts; of errors, interrupts and the like, whose index is negative, the last. */
 export async function readWrites(namespace, checkpointId) {
     const key = await keyOf("write", namespace, checkpointId);
     const counted = new Map();

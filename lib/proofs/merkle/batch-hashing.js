@@ -1,11 +1,9 @@
 import { hashBytes, packHashes, unpackHashes, } from "../../core/hasher.js";
-/** The message of a node ends with its two children. RFC 6962 puts the byte 1 before them. */
 const prefixed = new Uint8Array(1 + 2 * hashBytes).fill(1);
 const nodeMessages = {
     rfc6962: prefixed,
     seed: prefixed.subarray(1),
 };
-/** Returns a Hasher that hashes one node after the other: the definition that faster ones are compared with. */
 export function batchHashing(single) {
     return { ...single, sha256Many, parents, pyramid, extend };
     function node(left, right, profile) {

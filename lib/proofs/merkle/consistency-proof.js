@@ -1,19 +1,8 @@
-/**
- * Proofs that a tree only grew. They are for the rfc6962 profile: a tree of the seed profile is rewritten at its edge.
- *
- * @module
- */
 import { assert } from "../../core/assert.js";
 import { hashBytes } from "../../core/hasher.js";
 import { sameBytes } from "../../core/same-bytes.js";
 import { siblingsAbove } from "./node-ref.js";
 import { emptyRoot, rfc6962 } from "./tree-profile.js";
-/**
- * Returns the nodes of the tree of `second` leaves whose hashes prove that it begins with the tree of `first` leaves.
- * There are none if the sizes are equal. Every tree begins with the tree of no leaves, which RFC 6962 leaves open:
- * that needs no hashes either.
- * [RFC 6962, section 2.1.2](https://www.rfc-editor.org/rfc/rfc6962#section-2.1.2)
- */
 export function consistencyPath(first, second) {
     assert(isSize(first) && isSize(second) && first <= second, "a tree that grew is not smaller than before");
     if (first === 0 || first === second)
@@ -23,7 +12,6 @@ export function consistencyPath(first, second) {
     // If it is all of the first tree, its hash is the first root, which the verifier has.
     return last.index === 0 ? path : [last, ...path];
 }
-/** Tells whether a proof is right; whatever is wrong with it, the answer is false. Trees of no leaves have the empty root. */
 export function verifyConsistency(proof, hasher) {
     const { first, second, hashes } = proof;
     if (!isSize(first.size) || !isSize(second.size) || first.size > second.size)
@@ -62,7 +50,6 @@ export function verifyConsistency(proof, hasher) {
     }
     return used === hashes.length && sameBytes(firstHash, first.root) && sameBytes(secondHash, second.root);
 }
-/** Returns the last and smallest of the complete subtrees of a tree. */
 function lastComplete(size) {
     let level = 0;
     let nodes = size;

@@ -1,14 +1,7 @@
-/**
- * The frontier of an append-only tree: the roots of the perfect subtrees that cover its leaves, largest
- * first. It is all that is needed to append leaves and to know the next root.
- *
- * @module
- */
 import { assert } from "../../core/assert.js";
 import { hashBytes } from "../../core/hasher.js";
 import { profiles } from "./tree-profile.js";
 export const emptyFrontier = { size: 0, subtrees: new Uint8Array(0) };
-/** Returns the root of the tree whose frontier this is. Cost: at most one node per level. */
 export function frontierRoot(frontier, profileName, hasher) {
     const { size, subtrees } = frontier;
     assert(subtrees.length === hashBytes * oneBits(size), "a frontier has one subtree per 1-bit of its size");
@@ -34,7 +27,6 @@ export function frontierRoot(frontier, profileName, hasher) {
         complete = Math.floor(complete / 2);
     }
 }
-/** Returns how many 1-bits a whole number has. */
 export function oneBits(value) {
     let bits = 0;
     for (let rest = value; rest > 0; rest = Math.floor(rest / 2))

@@ -3,11 +3,6 @@ import { hashBytes } from "../../core/hasher.js";
 import { sameBytes } from "../../core/same-bytes.js";
 import { siblingIndex, siblingsAbove } from "./node-ref.js";
 import { profiles } from "./tree-profile.js";
-/**
- * Returns the nodes whose hashes prove the leaf at `index`, from its sibling upwards. In the rfc6962 profile they are
- * the audit path of [RFC 6962, section 2.1.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1.1); in the seed profile
- * there is one on each level, and a node without a sibling is its own.
- */
 export function inclusionPath(index, size, profile) {
     assert(isLeafOf(index, size), "a leaf that can be proved is in the tree");
     if (profile === "rfc6962")
@@ -23,13 +18,6 @@ export function inclusionPath(index, size, profile) {
     } while (last > 0);
     return path;
 }
-/**
- * Tells whether a proof is right; whatever is wrong with it, the answer is false. A root does not say of how many
- * leaves it is, so root and size must come together from one source that is trusted.
- *
- * In the seed profile a node without a sibling must be its own, and no other may equal its sibling: the leaves of a
- * log are all different, because they say their sequence, so this can only be a last leaf that was doubled.
- */
 export function verifyInclusion(proof, profile, hasher) {
     const { index, size, root, leaf, hashes } = proof;
     if (!isLeafOf(index, size) || leaf.length !== hashBytes || root.length !== hashBytes)

@@ -1,12 +1,5 @@
-/**
- * Names of the nodes of a tree, and their hashes from those of complete subtrees. Only complete subtrees are ever
- * stored or read: what stands at the right edge changes with every leaf and is made of them.
- *
- * @module
- */
 import { assert } from "../../core/assert.js";
 import { profiles } from "./tree-profile.js";
-/** Returns the root of a tree that has leaves. */
 export function rootRef(size, profile) {
     assert(Number.isSafeInteger(size) && size >= 1, "only a tree with leaves has a root node");
     // In the seed profile even a single leaf is paired.
@@ -15,7 +8,6 @@ export function rootRef(size, profile) {
         level += 1;
     return { level, index: 0 };
 }
-/** Returns the complete subtrees a node is made of, from the largest, which is the leftmost, to the smallest. */
 export function completeParts(ref, size) {
     let rest = leavesOf(ref, size);
     if (rest === 2 ** ref.level)
@@ -33,10 +25,6 @@ export function completeParts(ref, size) {
     }
     return parts;
 }
-/**
- * Returns the hash of a node from the hashes of its completeParts(). On the way up, a node without a sibling is
- * promoted in the rfc6962 profile and paired with itself in the seed profile, up to the level of `ref`.
- */
 export function nodeHash(ref, size, parts, profile, hasher) {
     const { node, odd } = profiles[profile];
     let rest = leavesOf(ref, size);
@@ -61,7 +49,6 @@ export function nodeHash(ref, size, parts, profile, hasher) {
     assert(next === 0 && hash !== undefined, "a node has the hashes of its parts and no more");
     return hash;
 }
-/** Returns the siblings of a node and of all nodes above it, from its own upwards; where there is none, nothing. */
 export function siblingsAbove(ref, size) {
     const siblings = [];
     let { level, index } = ref;
@@ -74,7 +61,6 @@ export function siblingsAbove(ref, size) {
     }
     return siblings;
 }
-/** Returns where the sibling of a node is, whether or not the tree has it. */
 export function siblingIndex(index) {
     return index % 2 === 0 ? index + 1 : index - 1;
 }

@@ -1,27 +1,15 @@
-/**
- * The two tree shapes of the ledger. They differ in how nodes are hashed and in what becomes of a
- * node without a sibling; everything else is one code.
- *
- * @module
- */
 import { hashBytes } from "../../core/hasher.js";
-/** The log's tree. [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 export const rfc6962 = {
     name: "rfc6962",
     node: (left, right, hasher) => parent(left, right, "rfc6962", hasher),
     odd: (last) => last,
 };
-/**
- * The tree of the first implementation: a node without a sibling is paired with itself, even a
- * single leaf. Trees of different sizes can have the same root, so a root counts only with its size.
- */
 export const seed = {
     name: "seed",
     node: (left, right, hasher) => parent(left, right, "seed", hasher),
     odd: (last, hasher) => parent(last, last, "seed", hasher),
 };
 export const profiles = { rfc6962, seed };
-/** Returns the root of a tree without leaves, in either profile. */
 export function emptyRoot(hasher) {
     return hasher.sha256(new Uint8Array(0));
 }

@@ -1,8 +1,3 @@
-/**
- * The text of a checkpoint: which log, how many leaves, which root. [C2SP tlog-checkpoint](https://c2sp.org/tlog-checkpoint)
- *
- * @module
- */
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { base64, unbase64 } from "../../core/base64.js";
@@ -14,14 +9,12 @@ import { verifyConsistency } from "../merkle/consistency-proof.js";
 import { generationsText } from "./origin.js";
 import { matchKeys, parseNote } from "./signed-note.js";
 import { isKeyName } from "./verifier-key.js";
-/** Returns the text that is signed. */
 export function checkpointBody({ origin, size, root }) {
     assert(isKeyName(origin), "an origin is also the name of the keys that sign it");
     assert(Number.isSafeInteger(size) && size >= 0, "the size of a tree is an exact number");
     assert(root.length === hashBytes, "a root has 32 bytes");
     return `${origin}\n${size}\n${base64(root)}\n`;
 }
-/** Throws INVALID_ARGUMENT unless `text` is exactly what {@link checkpointBody} writes: it has no extension lines. */
 export function parseCheckpoint(text) {
     const lines = text.split("\n");
     const [origin = "", sizeText = "", rootText = ""] = lines;
@@ -37,7 +30,6 @@ export function parseCheckpoint(text) {
         throw malformed(`has the root ${quote(rootText)}, not base64 of 32 bytes`);
     return { origin, size, root };
 }
-/** Returns a whole number below 2^53 in decimal digits without leading zeros, undefined if `text` is anything else. */
 export function parseDecimal(text) {
     if (!/^(?:0|[1-9][0-9]{0,15})$/.test(text))
         return undefined;
@@ -47,10 +39,6 @@ export function parseDecimal(text) {
 function malformed(fault) {
     return refused("CHECKPOINT_MALFORMED", `Checkpoint ${fault}`);
 }
-/**
- * Checks all of two saved checkpoints of one log, also of two of its generations, but their signatures, which it returns. A proof that fails shows only that
- * this proof is no good: ask for another. Throws INVALID_ARGUMENT if a note is malformed.
- */
 export function checkCheckpointPair(pair) {
     const { checkpoints, hashes, keys, hasher } = pair;
     const opened = checkpoints.map((text) => {

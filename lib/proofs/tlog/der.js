@@ -1,9 +1,3 @@
-/**
- * As much of DER (ITU-T X.690) as timestamps need. Reads one level at a time, so that no input decides how deep it goes.
- * Throws TIMESTAMP_MALFORMED.
- *
- * @module
- */
 import { assert } from "../../core/assert.js";
 import { hex } from "../../core/hex.js";
 import { refused } from "../../core/reasons.js";
@@ -17,15 +11,12 @@ export const tags = {
     time: 0x18,
     sequence: 0x30,
     set: 0x31,
-    /** Plus n: `[n]` in place of the tag of a plain value. */
     plain: 0x80,
-    /** Plus n: `[n]` around other elements. */
     around: 0xa0,
 };
 export function malformed(fault) {
     return refused("TIMESTAMP_MALFORMED", `Timestamp ${fault}`);
 }
-/** Hands out elements that follow each other. */
 export class DerReader {
     #rest;
     constructor(bytes) {
@@ -34,7 +25,6 @@ export class DerReader {
     get done() {
         return this.#rest.length === 0;
     }
-    /** Returns the next element, which must have `tag` if one is given. */
     take(tag) {
         const rest = this.#rest;
         const [found, first] = rest;
@@ -55,17 +45,14 @@ export class DerReader {
     optional(tag) {
         return this.#rest[0] === tag ? this.take() : undefined;
     }
-    /** Returns a reader of what is in the next element. */
     enter(tag = tags.sequence) {
         return new DerReader(this.take(tag).content);
     }
-    /** Like {@link enter}, where nothing may follow. */
     enterLast(tag = tags.sequence) {
         const inner = this.enter(tag);
         this.end();
         return inner;
     }
-    /** Returns the content of an object identifier in hex. */
     oid() {
         return hex(this.take(tags.oid).content);
     }
@@ -80,7 +67,6 @@ function unexpected() {
 function bigEndian(bytes) {
     return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
 }
-/** Returns an integer from 0 to 2^31 - 1; 0 for one that is left out. */
 export function smallInteger(element) {
     if (element === undefined)
         return 0;
@@ -89,7 +75,6 @@ export function smallInteger(element) {
         throw malformed("has a number that is out of range or not DER");
     return bigEndian(element.content);
 }
-/** Returns the content of the INTEGER for a big-endian number without a sign. */
 export function integerContent(unsigned) {
     const start = unsigned.findIndex((byte) => byte !== 0);
     const digits = start < 0 ? [] : [...unsigned.subarray(start)];

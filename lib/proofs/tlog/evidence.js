@@ -1,9 +1,3 @@
-/**
- * Evidence: one file that shows, with a public key and no server, that an entry is in a context, or a context's size and
- * root in the log of logs. [C2SP tlog-proof](https://c2sp.org/tlog-proof)
- *
- * @module
- */
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { base64, unbase64 } from "../../core/base64.js";
@@ -29,10 +23,6 @@ export function formatEvidence({ record, index, hashes, checkpoint }) {
     const path = hashes.map((hash) => `${base64(hash)}\n`).join("");
     return `${header}\n${extraPrefix}${base64(record)}\n${indexPrefix}${index}\n${path}\n${checkpoint}`;
 }
-/**
- * Throws INVALID_ARGUMENT unless `received` is exactly what {@link formatEvidence} writes, but for what {@link asWritten} undoes.
- * Decode a file with `decodeTextFile`: other decoders replace bytes.
- */
 export function parseEvidence(received) {
     if (received.length > limits.evidenceBytesMax || utf8Length(received) > limits.evidenceBytesMax)
         throw malformed(`has more than ${limits.evidenceBytesMax} bytes`);
@@ -67,7 +57,6 @@ export function parseEvidence(received) {
     parseCheckpoint(parseNote(checkpoint).text);
     return { record, index, hashes, checkpoint };
 }
-/** Checks all of an evidence file but its signatures, which it returns; says of the first contradiction where it is. */
 export function openEvidence(file, options) {
     const { keys, payload, hasher } = options;
     const note = parseNote(file.checkpoint);
@@ -106,7 +95,6 @@ function subjectOf(record) {
         throw error;
     }
 }
-/** Returns the generation of the context, or what is wrong if a log with this origin cannot have this leaf. */
 function generationOf({ kind, record }, origin) {
     const { contextId } = record;
     if (kind === "context") {
@@ -130,7 +118,6 @@ function pathFault(file, { size, root }, hasher) {
         return undefined;
     return `the record and its ${hashes.length} hashes do not lead to the root ${hex(root)} of the checkpoint`;
 }
-/** Returns SHA-256(0x00 ‖ record). [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 export function leafHash(record, hasher) {
     const prefixed = new Uint8Array(1 + record.length);
     prefixed.set(record, 1);

@@ -1,8 +1,3 @@
-/**
- * Checks evidence in two steps, all but its signatures.
- *
- * @module
- */
 import { quote } from "../../core/errors.js";
 import { sameBytes } from "../../core/same-bytes.js";
 import { encodeUtf8 } from "../../core/utf8.js";
@@ -15,7 +10,6 @@ import { parseNote } from "./signed-note.js";
 import { readTimestamp } from "./timestamp.js";
 import { parseTwoSteps } from "./two-steps.js";
 import { keyIdOf } from "./verifier-key.js";
-/** Throws INVALID_ARGUMENT if a part is malformed. */
 export function openTwoSteps(file, options) {
     const { payload, hasher } = options;
     const steps = parseTwoSteps(file.record);
@@ -41,7 +35,6 @@ export function openTwoSteps(file, options) {
         return mismatch("timestamp", stamp);
     return { ...opened, subject, index, entryRecord: steps.entryRecord, head, stamp };
 }
-/** A node signs all its logs with one key, so who trusts it for this context can check its log of logs, for this context. */
 function asNodeKey(key, origin, head, hasher) {
     const node = parseNodeOrigin(origin);
     // A later generation needs trust of its own.
@@ -51,7 +44,6 @@ function asNodeKey(key, origin, head, hasher) {
         return key;
     return { ...key, name: origin, keyId: keyIdOf(origin, key.publicKey, hasher) };
 }
-/** Hashes alone lead from the entry to what is stamped, so who signed that checkpoint does not matter. */
 function openStamp({ stamp, headRecord }, index, hasher) {
     if (stamp === undefined)
         return undefined;

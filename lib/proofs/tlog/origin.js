@@ -1,17 +1,8 @@
-/**
- * Names of logs. A context's log is `<log name>/<escaped context id>[@<generation>]`, which is the origin of its
- * checkpoints and the name of its keys; the log of logs is `<log name>[@<generation>]`. The first generation is not written.
- * One that begins because entries were taken out has the next number; one that begins because the ledger was restored from
- * a copy has the time as its number, in milliseconds since 1970, so that no two of them are the same.
- *
- * @module
- */
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { quote } from "../../core/errors.js";
 import { limits } from "../../core/limits.js";
 import { utf8Length } from "../../core/utf8.js";
-/** Throws INVALID_ARGUMENT unless `name` can be the name of a node's log of logs. */
 export function checkLogName(name) {
     if (isLogName(name))
         return;
@@ -20,13 +11,10 @@ export function checkLogName(name) {
 export function isLogName(name) {
     return name.length <= limits.logNameBytesMax && /^[A-Za-z0-9._/-]+$/.test(name);
 }
-/** What every log is in as long as nothing of it was taken out. */
 export const firstGeneration = 1;
-/** Returns the origin of a context's log. */
 export function contextOrigin(logName, contextId, generation) {
     return inGeneration(`${logName}/${escapeContextId(contextId)}`, generation);
 }
-/** Returns the origin of the log of logs. */
 export function nodeOrigin(logName, generation) {
     return inGeneration(logName, generation);
 }
@@ -34,18 +22,12 @@ function inGeneration(log, generation) {
     assert(Number.isSafeInteger(generation) && generation >= firstGeneration, "generations begin with 1");
     return generation === firstGeneration ? log : `${log}@${generation}`;
 }
-/** Returns what an origin of {@link nodeOrigin} was made of, undefined if it is none. */
 export function parseNodeOrigin(origin) {
     const [logName = "", ...rest] = origin.split("@");
     const generation = parseGeneration(rest);
     return generation === undefined || !isLogName(logName) ? undefined : { logName, generation };
 }
-/** Generations from here on are times. */
 const timesFrom = 1_000_000_000_000;
-/**
- * Says of two origins, if they are one log in two generations, that this is no forgery, and why it is so; undefined if they
- * are anything else.
- */
 export function generationsText(one, other) {
     const [first, second] = [one, other].map((origin) => {
         const [log = "", ...rest] = origin.split("@");
@@ -59,7 +41,6 @@ export function generationsText(one, other) {
         : "when entries were superseded in this node's copy";
     return `both are one log, of which ${later.origin} is the generation that began ${why}: that is no forgery, and what was signed before stays valid under its own name and key`;
 }
-/** Returns what an origin of {@link contextOrigin} was made of, undefined if it is none. */
 export function parseContextOrigin(origin) {
     // Neither an escaped id nor a generation has a slash.
     const slash = origin.lastIndexOf("/");
@@ -67,7 +48,6 @@ export function parseContextOrigin(origin) {
     const segment = parseLogSegment(origin.slice(slash + 1));
     return segment === undefined || !isLogName(logName) ? undefined : { logName, ...segment };
 }
-/** Returns what a segment `<escaped context id>[@<generation>]` means, undefined if it is not written exactly so. */
 export function parseLogSegment(text) {
     const [escaped = "", ...rest] = text.split("@");
     const contextId = unescapeContextId(escaped);
@@ -78,7 +58,6 @@ export function parseLogSegment(text) {
     const generation = parseGeneration(rest);
     return generation === undefined ? undefined : { contextId, generation };
 }
-/** Returns the generation that the parts of a name behind its first @ say, undefined if it is not written as it is here. */
 function parseGeneration([digits, ...more]) {
     if (digits === undefined)
         return firstGeneration;
@@ -86,15 +65,10 @@ function parseGeneration([digits, ...more]) {
     const isWritten = /^[1-9][0-9]{0,15}$/.test(digits) && generation > firstGeneration;
     return isWritten && Number.isSafeInteger(generation) && more.length === 0 ? generation : undefined;
 }
-/**
- * Returns a context id as part of a URL path: unreserved characters as they are, all other bytes as %XX.
- * [RFC 3986, section 2.3](https://www.rfc-editor.org/rfc/rfc3986#section-2.3)
- */
 export function escapeContextId(id) {
     assert(id.isWellFormed(), "context ids are well-formed text");
     return encodeURIComponent(id).replaceAll(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
 }
-/** Returns the context id that {@link escapeContextId} makes `text` of, undefined if there is none. */
 export function unescapeContextId(text) {
     if (!/^(?:[A-Za-z0-9._~-]|%[0-9A-F]{2})*$/.test(text))
         return undefined;

@@ -1,8 +1,3 @@
-/**
- * Whose signatures make a checkpoint count: logs, witnesses, and a quorum of those. [C2SP tlog-policy](https://c2sp.org/tlog-policy)
- *
- * @module
- */
 import { asError, quote } from "../../core/errors.js";
 import { limits } from "../../core/limits.js";
 import { refused } from "../../core/reasons.js";
@@ -10,7 +5,6 @@ import { sameBytes } from "../../core/same-bytes.js";
 import { asWritten } from "../../core/text-file.js";
 import { formatVerifierKey, keyTypes, parseVerifierKey } from "./verifier-key.js";
 export const noWitnesses = { logs: [], witnesses: [], groups: [], quorum: "none" };
-/** Throws POLICY_INVALID, which names the line. Unlike the specification it takes one key for several logs, as generations have. */
 export function parsePolicy(received, hasher) {
     if (received.length > limits.policyBytesMax)
         throw invalid(`has more than ${limits.policyBytesMax} bytes`);
@@ -18,7 +12,6 @@ export function parsePolicy(received, hasher) {
     const witnesses = [];
     const groups = [];
     let quorum;
-    /** By name: whether it is in a group already. */
     const isMember = new Map();
     const define = (name) => {
         if (name === "none" || isMember.has(name))
@@ -82,7 +75,6 @@ export function parsePolicy(received, hasher) {
 function invalid(fault) {
     return refused("POLICY_INVALID", `Policy ${fault}`, { field: "policy" });
 }
-/** Returns a policy for those who verify: addresses may hold secrets, and are left out. */
 export function formatPolicy({ logs, witnesses, groups, quorum }, hasher) {
     return [
         ...logs.map(({ name, publicKey }) => `log ${formatVerifierKey(name, publicKey, hasher)}`),
@@ -91,7 +83,6 @@ export function formatPolicy({ logs, witnesses, groups, quorum }, hasher) {
         `quorum ${quorum}\n`,
     ].join("\n");
 }
-/** Tells if the cosignatures of the witnesses with these names are enough. */
 export function meetsQuorum({ groups, quorum }, cosigned) {
     const met = new Set(["none", ...cosigned]);
     for (const { name, threshold, members } of groups)

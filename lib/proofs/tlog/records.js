@@ -5,13 +5,11 @@ import { hashBytes } from "../../core/hasher.js";
 import { limits } from "../../core/limits.js";
 import { sameBytes } from "../../core/same-bytes.js";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.js";
-/** Reads the fields of one record from front to back. Every method throws INVALID_ARGUMENT naming the record and the field. */
 export class RecordReader {
     #bytes;
     #view;
     #what;
     #at = 0;
-    /** `what` names the record in messages. */
     constructor(bytes, what, bytesMax = limits.recordBytesMax) {
         this.#bytes = bytes;
         this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -19,7 +17,6 @@ export class RecordReader {
         if (bytes.length > bytesMax)
             throw this.malformed(`has ${bytes.length} bytes, more than ${bytesMax}`);
     }
-    /** Moves over bytes that are always the same. */
     header(header) {
         const start = this.#at;
         if (header.length <= this.#bytes.length - start)
@@ -32,7 +29,6 @@ export class RecordReader {
         this.#skip(4, field);
         return this.#view.getUint32(at);
     }
-    /** Reads an integer of 8 bytes that is between `min` and `max`. */
     u64(field, bounds) {
         const at = this.#at;
         this.#skip(8, field);
@@ -41,7 +37,6 @@ export class RecordReader {
             throw this.malformed(`has ${field} ${value}, not ${bounds.min} to ${bounds.max}`);
         return value;
     }
-    /** Reads text with its length in front, `min` to `max` bytes. */
     text(field, bounds) {
         const length = this.u32(field);
         if (length < bounds.min || length > bounds.max)
@@ -54,7 +49,6 @@ export class RecordReader {
             throw this.malformed(`has ${field} that is not valid UTF-8`, { cause: error });
         }
     }
-    /** Returns a copy of the next `length` bytes. */
     raw(length, field) {
         const at = this.#at;
         this.#skip(length, field);
@@ -77,7 +71,6 @@ export class RecordReader {
     }
 }
 const anyText = { min: 0, max: limits.recordBytesMax };
-/** Throws INVALID_ARGUMENT unless `bytes` are exactly the canonical record of an entry that a ledger can hold. */
 export function parseEntryRecord(bytes) {
     const reader = new RecordReader(bytes, "Entry record");
     reader.header(recordHeader);
@@ -110,11 +103,9 @@ function readMetadata(reader) {
 const headRecordHeader = encodeUtf8("converge-ledger/head/v1\n");
 const scratch = new ByteWriter();
 const counts = { min: 1n, max: BigInt(Number.MAX_SAFE_INTEGER) };
-/** Returns the bytes whose hash, after a 0x00, is the leaf in the log of logs. */
 export function headRecord({ contextId, generation, size, root }) {
     return scratch.reset().raw(headRecordHeader).text(contextId).u64(generation).u64(size).raw(root).copy();
 }
-/** Throws INVALID_ARGUMENT unless `bytes` are exactly what {@link headRecord} writes. */
 export function parseHeadRecord(bytes) {
     const reader = new RecordReader(bytes, "Head record");
     reader.header(headRecordHeader);

@@ -1,8 +1,3 @@
-/**
- * Signed notes: text and the signatures below it. [C2SP signed-note](https://c2sp.org/signed-note)
- *
- * @module
- */
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { base64, unbase64 } from "../../core/base64.js";
@@ -14,7 +9,6 @@ import { generationsText } from "./origin.js";
 import { isKeyName, signerName } from "./verifier-key.js";
 const signaturePrefix = "\u2014 ";
 const keyIdBytes = 4;
-/** Returns the note of a text that ends in a newline. */
 export function formatNote(text, signatures) {
     assert(text.endsWith("\n"), "the text of a note ends in a newline");
     let note = `${text}\n`;
@@ -27,10 +21,6 @@ export function formatNote(text, signatures) {
     }
     return note;
 }
-/**
- * Returns what a note is made of; {@link formatNote} makes the same bytes of it again, without what {@link asWritten} undoes.
- * Says nothing about who signed. Throws INVALID_ARGUMENT.
- */
 export function parseNote(received) {
     // Characters first: counting bytes takes as long as the text is.
     if (received.length > limits.noteBytesMax || utf8Length(received) > limits.noteBytesMax)
@@ -64,11 +54,6 @@ function parseSignature(line) {
 function malformed(fault) {
     return refused("NOTE_MALFORMED", `Signed note ${fault}`);
 }
-/**
- * Returns the signatures of a note that are to be verified with `keys`, or a sentence that says why the note does not
- * count: its signers are the keys whose name is `origin`, and one of them at least must be given.
- * [C2SP signed-note](https://c2sp.org/signed-note#signatures)
- */
 export function matchKeys(note, origin, keys) {
     const own = keys.filter(({ name }) => name === origin);
     if (own.length === 0) {

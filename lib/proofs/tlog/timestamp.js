@@ -1,8 +1,3 @@
-/**
- * Requests to a timestamp authority, and what its responses say. [RFC 3161](https://www.rfc-editor.org/rfc/rfc3161)
- *
- * @module
- */
 import { assert } from "../../core/assert.js";
 import { unhex } from "../../core/hex.js";
 import { limits } from "../../core/limits.js";
@@ -15,7 +10,6 @@ const signedDataOid = "2a864886f70d010702";
 const digestBytes = 32;
 const nonceBytes = 8;
 const statusCharactersMax = 200;
-/** Returns a TimeStampReq for a SHA-256 digest that asks for the authority's certificate. `nonce` is 8 random bytes. */
 export function timestampRequest(digest, nonce) {
     assert(digest.length === digestBytes && nonce.length === nonceBytes, "a request has a digest and a nonce");
     const oid = shortElement(tags.oid, unhex(sha256Oid) ?? []);
@@ -27,7 +21,6 @@ export function answersRequest(stamp, digest, nonce) {
         stamp.nonce !== undefined &&
         sameBytes(stamp.nonce, integerContent(nonce)));
 }
-/** Returns what a TimeStampResp says. Says nothing about who signed. Throws TIMESTAMP_MALFORMED. */
 export function readTimestamp(response) {
     if (response.length > limits.timestampBytesMax)
         throw malformed(`has more than ${limits.timestampBytesMax} bytes`);
@@ -90,7 +83,6 @@ function readInfo(info) {
     const timeMs = time.ms + seconds * 1000 + millis + Math.ceil((time.micros + micros) / 1000);
     return { timeMs, generatedMs: time.ms, digest, nonce };
 }
-/** Returns a GeneralizedTime as whole milliseconds, and the rest in microseconds, rounded up. */
 function readTime(content) {
     const [, year, month, day, hour, minute, second, fraction = ""] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.(\d+))?Z$/.exec(textOf(content)) ?? [];
     const digits = fraction.padEnd(6, "0");
@@ -101,7 +93,6 @@ function readTime(content) {
         throw malformed("has a time that is not valid");
     return { ms: date.getTime(), micros: Number(digits.slice(3, 6)) + (/[1-9]/.test(digits.slice(6)) ? 1 : 0) };
 }
-/** Has U+FFFD for what is not UTF-8. */
 function textOf(bytes) {
     return new TextDecoder().decode(bytes);
 }

@@ -1,8 +1,3 @@
-/**
- * The `extra` line of evidence that leads from an entry to the log of logs. The rest of the file proves the head record.
- *
- * @module
- */
 import { ByteWriter } from "../../core/byte-writer.js";
 import { hashBytes } from "../../core/hasher.js";
 import { limits } from "../../core/limits.js";
@@ -25,7 +20,6 @@ export function formatTwoSteps({ headRecord, entryRecord, hashes, stamp }) {
         write(pieces);
     return writer.copy();
 }
-/** Throws INVALID_ARGUMENT unless `extra` is exactly what {@link formatTwoSteps} writes. */
 export function parseTwoSteps(extra) {
     const reader = new RecordReader(extra, "Evidence in two steps", limits.evidenceBytesMax);
     const bytes = (field) => reader.raw(reader.u32(field), field);

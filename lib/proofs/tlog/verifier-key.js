@@ -1,9 +1,3 @@
-/**
- * Verifier keys, `<name>+<key id>+<base64 of type and public key>`: what is given to whoever checks signatures.
- * [C2SP signed-note](https://c2sp.org/signed-note)
- *
- * @module
- */
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { base64, unbase64 } from "../../core/base64.js";
@@ -12,15 +6,12 @@ import { limits } from "../../core/limits.js";
 import { asWritten } from "../../core/text-file.js";
 import { encodeUtf8 } from "../../core/utf8.js";
 export const publicKeyBytes = 32;
-/** What an Ed25519 key signs: notes, or [cosignatures](https://c2sp.org/tlog-cosignature). */
 export const keyTypes = { log: 1, witness: 4 };
-/** Returns the verifier key of an Ed25519 public key that signs under `name`. */
 export function formatVerifierKey(name, publicKey, hasher, type = keyTypes.log) {
     assert(isKeyName(name), "a key has a name that can be written into a note");
     const id = formatKeyId(keyIdOf(name, publicKey, hasher, type));
     return `${name}+${id}+${base64(typedKey(publicKey, type))}`;
 }
-/** Throws INVALID_ARGUMENT unless `received` is exactly what {@link formatVerifierKey} writes, but for a byte-order mark. */
 export function parseVerifierKey(received, hasher, type = keyTypes.log) {
     const text = asWritten(received);
     if (text.length > limits.verifierKeyBytesMax)
@@ -47,7 +38,6 @@ export function parseVerifierKey(received, hasher, type = keyTypes.log) {
         throw invalidKey(text, `has key id ${id}, and its name and key give ${formatKeyId(keyId)}`);
     return { name, keyId, publicKey };
 }
-/** Returns the first 4 bytes of SHA-256(name ‖ 0x0A ‖ type ‖ public key) as a number. */
 export function keyIdOf(name, publicKey, hasher, type = keyTypes.log) {
     assert(publicKey.length === publicKeyBytes, "an Ed25519 public key has 32 bytes");
     const nameLine = encodeUtf8(`${name}\n`);
@@ -56,11 +46,9 @@ export function keyIdOf(name, publicKey, hasher, type = keyTypes.log) {
     named.set(typedKey(publicKey, type), nameLine.length);
     return new DataView(hasher.sha256(named).buffer).getUint32(0);
 }
-/** Returns a key id as it stands in verifier keys. */
 export function formatKeyId(keyId) {
     return keyId.toString(16).padStart(8, "0");
 }
-/** Tells whether a note may have a signature under `name`. */
 export function isKeyName(name) {
     return name !== "" && name.isWellFormed() && !/[+\p{White_Space}\p{Cc}]/u.test(name);
 }
@@ -76,7 +64,6 @@ function invalidKey(text, fault) {
         value: text.slice(0, 64),
     });
 }
-/** Returns the name of a key as signatures have it. */
 export function signerName({ name, keyId }) {
     return `${name}+${formatKeyId(keyId)}`;
 }
