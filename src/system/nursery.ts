@@ -1,7 +1,7 @@
 import { edenGC, memoryUsage } from "bun:jsc";
 
-/** Appends of agents leave about 12 MB of garbage in so many entries. */
-const entriesPerCollection = 2000;
+/** Appends of agents leave about 24 MB of garbage in so many entries. */
+const entriesPerCollection = 4000;
 /** A collection takes about 2 ms, so this bounds their share of the time where entries come in large batches. */
 const intervalMsMin = 100;
 /** A smaller process has little to gain. The size of the heap would tell more, but reading it takes as long as a collection. */

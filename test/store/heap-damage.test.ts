@@ -210,3 +210,10 @@ test("a wipe learns of the pages of each transaction of a merge", () => {
   wal.finalize();
   files.close();
 });
+
+test("damage to a compressed block is seen by a reader that has read the block before", () => {
+  using model = damagedBy("SELECT 1");
+  expectWhole(model);
+  model.db.run("UPDATE heap SET wires = substr(wires, 1, 40) WHERE position = 1");
+  expect(() => model.reader.read({ ...wholeLog, log: 1 })).toThrow("damaged");
+});

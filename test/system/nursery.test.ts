@@ -15,7 +15,7 @@ function collections(entriesPerCommit: number, residentBytes: number): number {
 }
 
 test.each([
-  ["once for 2,000 entries", 10, 300e6, 5],
+  ["once for 4,000 entries", 10, 300e6, 2],
   ["at most ten times a second", 5000, 300e6, 10],
   ["not while few entries come", 1, 300e6, 0],
   ["not while the process is small", 10, 100e6, 0],

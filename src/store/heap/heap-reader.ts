@@ -17,6 +17,7 @@ import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
 import type { LogPointers, LogState, SpanRange } from "./log-pointers.ts";
 import { idHashAt, keyHash, keyHashAt, pointerBytes, type PointerSpan, positionAt } from "./pointers.ts";
+import { RecentWires } from "./recent-wires.ts";
 import type { Tail } from "./tail.ts";
 import { TailIds } from "./tail-ids.ts";
 
@@ -26,6 +27,7 @@ export class HeapReader {
   readonly #pointers: LogPointers;
   readonly #tailIds: TailIds;
   readonly #sql: ReturnType<typeof prepareAll>;
+  readonly #recent = new RecentWires();
   #knownSeed: number | undefined;
 
   constructor(db: Database, tail: Tail, pointers: LogPointers) {
@@ -49,7 +51,12 @@ export class HeapReader {
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
       if (key !== undefined && row.key instanceof Uint8Array && !sameBytes(row.key, key)) continue;
-      const block = lengthsOnly ? withBlanks(row) : plainRow(row, range.forErasure);
+      const block = lengthsOnly
+        ? withBlanks(row)
+        : plainRow(
+            row,
+            range.forErasure === true ? plainOrZeroWires : (stored) => this.#recent.of(position, stored),
+          );
       for (const entry of entriesOf(block, range, key, entriesMax - page.length)) {
         page.push(entry);
         bytesLeft -= entry.wire.length;
@@ -184,10 +191,10 @@ function rowAt(statement: Statement, position: number, log: number, sequence: nu
   throw new DamageError(`the block of entry ${sequence} is missing or malformed`);
 }
 
-function plainRow(row: HeapRow, forErasure = false): BlockRow {
+function plainRow(row: HeapRow, wiresOf = plainWires): BlockRow {
   if (row.plainBytes === null) return row;
   const { last, count, key, frame, hashes } = row;
-  return { last, count, key, frame, hashes, wires: forErasure ? plainOrZeroWires(row) : plainWires(row) };
+  return { last, count, key, frame, hashes, wires: wiresOf(row) };
 }
 
 function prepareAll(db: Database) {

@@ -15,7 +15,7 @@ import type { LogMerger, Unmerged } from "./log-merger.ts";
 import type { StretchWriter } from "./stretch-writer.ts";
 
 /** Entries of the tail at which a pass begins. */
-export const tailEntriesDefault = 65_536;
+export const tailEntriesDefault = 100_000;
 
 /** A large step takes about 5 ms, and writes fewer pages for an entry. A small one is for a light load, whose appends would wait for it. */
 const largeStep = { logs: 256, entries: 4096, finderRows: 2048, digestBytes: 512 * 1024 };
