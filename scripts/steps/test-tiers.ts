@@ -23,7 +23,7 @@ const longFolders = [
   "trials",
 ];
 
-/** Files of other folders that take about 15 s or more. */
+/** Files of other folders that take about 12 s or more. */
 const longFiles = [
   "access/tokens",
   "adapters/ai-sdk/browser",
@@ -37,9 +37,11 @@ const longFiles = [
   "adapters/otel/answers",
   "adapters/otel/exporters",
   "backup/commands",
+  "backup/damaged-server",
   "cli/executable",
   "cli/export/export",
   "client/restarts",
+  "client/short-path",
   "client/values",
   "client/verified-client",
   "cluster/membership/gossip-cluster",
@@ -50,13 +52,18 @@ const longFiles = [
   "project/start",
   "project/without-cluster",
   "quotas/servers",
+  "rpc/contexts/contexts-stream.property",
+  "rpc/contexts/watch-contexts",
   "rpc/fast-paths",
+  "snapshots/format/first-implementation-reader",
+  "store/heap-model",
   "store/kill",
   "store/merge-crashes",
   "store/power-loss",
   "store/wipe",
   "witness/cosigned",
   "witness/several-servers",
+  "witness/stamps",
 ];
 
 /** Glob patterns from the project's root. */

@@ -82,5 +82,5 @@ describe("WatchContexts", () => {
     const tooMany = frame(request({ positions: positions(limits.positionsMax + 1) }));
     const { body } = await callHttp(server.httpPort, { path, headers, body: tooMany });
     expect(String(framesOf(body)[0]?.message)).toContain("MESSAGE_TOO_MANY_PARTS");
-  }, 30_000);
+  }, 120_000);
 });
