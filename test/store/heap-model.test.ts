@@ -234,3 +234,19 @@ test("commits alone keep the tail below twice its size, and many contexts are li
   expect(model.contexts.size).toBeGreaterThan(2048);
   model.expectLists();
 });
+
+test("the head of a commit that was rolled back is no base for the next", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["a"], 1);
+  const context = model.context("a");
+  const rows = model.nextRows(context, 2);
+  const move = (latest: number) => ({
+    contextId: "a",
+    from: sampleHead(context.log, latest - 1),
+    to: sampleHead(context.log, latest),
+  });
+  const stale = { contextId: "none", from: sampleHead(99, 1), to: sampleHead(99, 1) };
+  expect(model.commit({ rows: rows.slice(0, 1), heads: [move(2), stale] })).toBe("head-moved");
+  expect(model.commit({ rows: rows.slice(1), heads: [move(3)] })).toBe("head-moved");
+  model.expectContext(context);
+});
