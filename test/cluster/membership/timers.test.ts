@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from "bun:test";
+import { afterEach, describe, expect, jest, test } from "bun:test";
 import { createSocket, type Socket } from "node:dgram";
 import { until } from "../../support/until.ts";
 import { StallClock, stallMsMin, Timers } from "../../../src/cluster/membership/timers.ts";
@@ -13,7 +13,27 @@ function makeTimers(clock = new StallClock(() => performance.now())): { clock: S
 
 afterEach(() => {
   for (const timers of made.splice(0)) timers.close();
+  jest.useRealTimers();
 });
+
+/** Makes timers on a fake event loop. `pass` lets it turn for so long; `stall` moves the time while it does not turn. */
+function onFakeLoop(): { timers: Timers; nowMs(): number; pass(ms: number): void; stall(ms: number): void } {
+  jest.useFakeTimers();
+  let nowMs = 0;
+  return {
+    timers: makeTimers(new StallClock(() => nowMs)).timers,
+    nowMs: () => nowMs,
+    pass(ms) {
+      for (let step = 0; step < ms; step += 1) {
+        nowMs += 1;
+        jest.advanceTimersByTime(1);
+      }
+    },
+    stall(ms) {
+      nowMs += ms;
+    },
+  };
+}
 
 /** Holds the event loop. */
 function block(ms: number): void {
@@ -97,7 +117,7 @@ describe("Timers", () => {
       realClear(timeout);
     }) as typeof clearTimeout;
     try {
-      const { timers } = makeTimers();
+      const { timers } = makeTimers(new StallClock(() => 0));
       for (const afterMs of [50_000, 10_000, 500, 200, 30_000]) timers.after(afterMs, () => undefined);
       expect(running.size).toBe(1);
       expect(waits).toEqual([1000, 500, 200]);
@@ -132,13 +152,13 @@ describe("after a stall timers", () => {
     sender.close();
   });
 
-  test("that were not due before it keep their distance", async () => {
-    const { timers } = makeTimers();
+  test("that were not due before it keep their distance", () => {
+    const loop = onFakeLoop();
     const rung: [string, number][] = [];
-    timers.after(20, () => rung.push(["first", performance.now()]));
-    timers.after(320, () => rung.push(["second", performance.now()]));
-    block(500);
-    await until("both", () => rung.length === 2);
+    loop.timers.after(20, () => rung.push(["first", loop.nowMs()]));
+    loop.timers.after(320, () => rung.push(["second", loop.nowMs()]));
+    loop.stall(500);
+    loop.pass(400);
     const [first, second] = rung;
     expect([first?.[0], second?.[0]]).toEqual(["first", "second"]);
     // Both were due when the loop went on. The first rings after a rest of 20 ms, the second does not ring with it.
