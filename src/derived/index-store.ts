@@ -1,0 +1,44 @@
+/**
+ * Storage for indexes that are derived from entries, in tables beside those of the ledger. An index is a manifest and immutable
+ * segments. It has no authority: backups and copies leave it out, and it can be deleted at any time.
+ *
+ * @module
+ */
+
+export interface SegmentRow {
+  readonly number: number;
+  readonly bytes: Uint8Array;
+}
+
+export interface RowAddress {
+  /** A safe integer. */
+  readonly segment: number;
+  readonly number: number;
+}
+
+export interface IndexState {
+  /** 0 for an index that was never published. Every `publish` adds 1. */
+  readonly version: number;
+  readonly manifest: Uint8Array;
+}
+
+/**
+ * Writes are short transactions that let commits of entries go first. They are not synced: a crash may take the last ones back,
+ * but none that ended before a later `Store.erase` or `Store.wipe`. Methods reject with StoreError.
+ */
+export interface IndexStore {
+  state(index: string): Promise<IndexState>;
+  /**
+   * Adds rows to a segment, in as many transactions as their size needs. Returns false if the index has another version; no row is
+   * written after the `publish` that ended `version` has resolved, on any server.
+   */
+  stage(index: string, version: number, segment: number, rows: readonly SegmentRow[]): Promise<boolean>;
+  /** Replaces the manifest. Returns false, and writes nothing, if the index has another version. */
+  publish(index: string, version: number, manifest: Uint8Array): Promise<boolean>;
+  /** Returns the segments that have rows, whether a manifest names them or not. */
+  segments(index: string): Promise<readonly number[]>;
+  /** Deletes the rows of a segment. A later `Store.wipe` covers their bytes. */
+  drop(index: string, segment: number): Promise<void>;
+  /** Returns rows in the order of their addresses; undefined for a missing one. The arrays belong to the caller. */
+  read(index: string, rows: readonly RowAddress[]): Promise<(Uint8Array | undefined)[]>;
+}

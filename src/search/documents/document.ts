@@ -1,0 +1,25 @@
+/**
+ * An entry as searches, filters and sums see it.
+ *
+ * @module
+ */
+
+/** A string as it is; a number, `true`, `false` and `null` as JSON writes them. */
+export type Field = readonly [name: string, value: string];
+
+export interface EntryDocument {
+  /** The decoded texts that have the entry's words. A phrase does not span two of them. */
+  readonly passages: readonly string[];
+  /** Names are those of `FieldFilter.field`. A path leaves out positions in lists, so a name may repeat. */
+  readonly fields: readonly Field[];
+}
+
+/** The index's view of a document. */
+export interface DocumentTerms {
+  /** Scored terms, each as often as it occurs. */
+  readonly words: readonly string[];
+  /** The length for BM25. */
+  readonly length: number;
+  /** Terms for filters. None equals a word. */
+  readonly fieldTerms: readonly string[];
+}

@@ -1,0 +1,80 @@
+/**
+ * The questions that an index answers: that of one store, or those of all nodes of a cluster together. An index names
+ * candidates. The searcher reads each from the ledger and checks it, so a collision of hashes or a stale segment adds no hit.
+ *
+ * @module
+ */
+
+import type { ContextPart } from "./selection.ts";
+
+/** The contexts for which one node of a cluster answers. */
+export interface ContextShare {
+  /** Results of `select` may be kept for as long as this text stays the same. */
+  readonly version: string;
+  select(contextIds: readonly string[]): Promise<readonly boolean[]>;
+}
+
+/** The entries that statistics are counted over. */
+export interface IndexScope {
+  /** In the order of their ids, without overlaps, and cut down to the caller's rights. */
+  readonly contexts: readonly ContextPart[];
+  readonly share?: ContextShare | undefined;
+}
+
+/** Inputs of BM25. Those of several nodes add up. */
+export interface WordStatistics {
+  readonly entries: number;
+  /** The sum of `DocumentTerms.length`. */
+  readonly length: number;
+  /** For each word of the query, the entries that have it. */
+  readonly frequencies: readonly number[];
+}
+
+/** A place in the order by time, then context id, then sequence. */
+export interface EntryPlace {
+  /** `appended_at_ns`, rounded down to milliseconds. */
+  readonly timeMs: number;
+  readonly contextId: string;
+  readonly sequence: number;
+}
+
+export interface Candidate extends EntryPlace {
+  /** 0 in the order `newest`. */
+  readonly score: number;
+}
+
+/** Equal scores are ordered by place, the newest first. */
+export type Ranking =
+  | {
+      readonly kind: "words";
+      /** Distinct terms. A candidate has at least one. */
+      readonly words: readonly string[];
+      /** True if words of an entry's neighbours add to its score, whether those pass the filters or not. */
+      readonly near: boolean;
+      /** Undefined for the statistics of this index alone. */
+      readonly statistics?: WordStatistics | undefined;
+    }
+  | { readonly kind: "newest"; /** Exclusive. */ readonly before: EntryPlace | undefined };
+
+export interface IndexQuery extends IndexScope {
+  /** A candidate has a word or field term of each group. */
+  readonly required: readonly (readonly string[])[];
+  /** Both inclusive. */
+  readonly fromMs: number | undefined;
+  readonly throughMs: number | undefined;
+  readonly ranking: Ranking;
+  readonly limit: number;
+}
+
+export interface IndexAnswer {
+  /** The best first. */
+  readonly candidates: readonly Candidate[];
+  /** Sentences that say why entries of the scope were not searched. They tell nothing of contexts outside the scope. */
+  readonly gaps: readonly string[];
+}
+
+/** Answers cover every entry that was acknowledged before the call, or name a gap. Methods reject with LedgerError. */
+export interface EntryIndex {
+  statistics(scope: IndexScope, words: readonly string[], signal: AbortSignal): Promise<WordStatistics>;
+  find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer>;
+}

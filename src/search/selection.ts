@@ -1,0 +1,33 @@
+/**
+ * The entries that a search, a scan or a count is about.
+ *
+ * @module
+ */
+
+/** One context, or all contexts whose ids begin with `id`. */
+export interface ContextPart {
+  readonly id: string;
+  readonly isPrefix: boolean;
+}
+
+/** Matches an entry in which `field` has one of `values`. */
+export interface FieldFilter {
+  /** `key`, `by`, `meta.NAME`, `json.PATH` or `span.NAME`. */
+  readonly field: string;
+  readonly values: readonly string[];
+}
+
+/** Erased entries and erasure records match no selection. */
+export interface Selection {
+  readonly contexts: ContextPart;
+  /** Plain text: any word may occur, and every quoted phrase must. Empty matches all entries. */
+  readonly text: string;
+  /** All must match. */
+  readonly filters: readonly FieldFilter[];
+  /** Inclusive. */
+  readonly sinceNs: bigint | undefined;
+  /** Exclusive. */
+  readonly untilNs: bigint | undefined;
+  /** The field that has an entry's time, such as `meta.time` of imported entries. Empty for the time of the append. */
+  readonly timeField: string;
+}
