@@ -1,0 +1,54 @@
+import { type LedgerError, quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import type { Selection } from "../selection.ts";
+import { parseQueryText } from "../text/query-text.ts";
+import { documentLimits } from "./document-limits.ts";
+import { spanFieldNames } from "./span-fields.ts";
+
+export const filterLimits = { filtersMax: 16, valuesMax: 64, valueLengthMax: 4096 } as const;
+
+/** Throws LedgerError if a selection is past a limit, or names a field that no entry can have. */
+export function checkSelection({ text, filters, timeField }: Selection): void {
+  parseQueryText(text);
+  const { filtersMax, valuesMax, valueLengthMax } = filterLimits;
+  if (filters.length > filtersMax)
+    throw tooMany("filters", "the selection", filters.length, filtersMax, "filters");
+  for (const { field, values } of filters) {
+    checkFieldName(field, "filters");
+    const subject = `the filter on ${quote(field)}`;
+    if (values.length === 0)
+      throw refused("PARAMETER_INVALID", `${subject} has no value`, {
+        field: "filters",
+        remedy: "give a value, or leave the filter out",
+      });
+    if (values.length > valuesMax) throw tooMany("filters", subject, values.length, valuesMax, "values");
+    for (const { length } of values)
+      if (length > valueLengthMax)
+        throw tooMany("filters", `a value of ${subject}`, length, valueLengthMax, "characters");
+  }
+  if (timeField !== "") checkFieldName(timeField, "time_field");
+}
+
+/** Throws LedgerError unless entries can have the field. `parameter` is the part of the request that names it. */
+export function checkFieldName(name: string, parameter: string): void {
+  const { fieldNameLengthMax } = documentLimits;
+  if (name.length > fieldNameLengthMax)
+    throw tooMany(parameter, `the field name ${quote(name)}`, name.length, fieldNameLengthMax, "characters");
+  if (/^(?:key$|by$|(?:meta|json)\..)/s.test(name) || spanFieldNames.includes(name)) return;
+  throw refused("PARAMETER_INVALID", `there is no field ${quote(name)}`, {
+    field: parameter,
+    value: name,
+    remedy: name.startsWith("span.")
+      ? `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`
+      : "use key, by, meta.NAME, json.PATH or span.NAME",
+  });
+}
+
+function tooMany(field: string, subject: string, value: number, limit: number, unit: string): LedgerError {
+  return refused("PARAMETER_INVALID", `${subject} has ${value} ${unit}, more than ${limit}`, {
+    field,
+    value,
+    limit,
+    remedy: `use at most ${limit}`,
+  });
+}

@@ -1,0 +1,14 @@
+import { parseTime } from "../../core/time-text.ts";
+
+/**
+ * Returns nanoseconds since 1970 for an ISO date or time, or for a number of seconds, milliseconds, microseconds or nanoseconds.
+ * The size of a number tells its unit, which is right for times from 1973 to 5138.
+ */
+export function fieldTimeNs(text: string): bigint | undefined {
+  if (text.length > 64) return undefined;
+  if (/^\d{4}-\d\d-\d\d/.test(text)) return parseTime(text, 0);
+  const [, whole, fraction = ""] = /^(\d{1,20})(?:\.(\d+))?$/.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  const decimals = 9 - 3 * Math.max(0, Math.ceil((whole.length - 11) / 3));
+  return BigInt(whole + fraction.slice(0, decimals).padEnd(decimals, "0"));
+}

@@ -1,0 +1,92 @@
+/**
+ * The fields of an entry, by which it is filtered, grouped and summed.
+ *
+ * @module
+ */
+
+import { authorMetadataName, type Entry, saltMetadataName } from "../../core/entry.ts";
+import type { Field } from "./document.ts";
+import { documentLimits } from "./document-limits.ts";
+import { decodedPayload, embeddedJson, isJsonObject, scalarText } from "./payload.ts";
+import { spanFieldsOf } from "./span-fields.ts";
+
+/** Returns false to end the walk. */
+type FieldVisitor = (name: string, value: string) => boolean;
+
+const unindexedFields: ReadonlySet<string> = new Set(
+  ["vector", "vector-model", saltMetadataName, authorMetadataName].map((name) => `meta.${name}`),
+);
+
+/** Returns the values of a field in the order of the payload. */
+export function fieldValues(entry: Entry, field: string): readonly string[] {
+  if (field === "key") return [entry.key];
+  if (field === "by") return metadataValues(entry, authorMetadataName);
+  if (field.startsWith("meta.")) return metadataValues(entry, field.slice("meta.".length));
+  if (field.startsWith("span."))
+    return spanFieldsOf(entry).flatMap(([name, value]) => (name === field ? [value] : []));
+  const values: string[] = [];
+  const leadsToField = (path: string): boolean =>
+    field.startsWith(path) && (field.length === path.length || field[path.length] === ".");
+  visitJsonFields(entry, leadsToField, (name, value) => {
+    if (name === field) values.push(value);
+    return true;
+  });
+  return values;
+}
+
+/** Like `fieldValues`, and an author also by its name alone. */
+export function filteredValues(entry: Entry, field: string): readonly string[] {
+  const values = fieldValues(entry, field);
+  return field === "by" ? values.flatMap(authorSpellings) : values;
+}
+
+export function isIndexed(name: string, value: string): boolean {
+  return value.length <= documentLimits.indexedValueLengthMax && !unindexedFields.has(name);
+}
+
+/** Returns the fields that the index has. It ends after one more than `indexedFieldsMax`; only `json` fields are ever left out. */
+export function indexedFieldsOf(entry: Entry): Field[] {
+  const fields: Field[] = [];
+  const add: FieldVisitor = (name, value) => {
+    if (isIndexed(name, value)) fields.push([name, value]);
+    return fields.length <= documentLimits.indexedFieldsMax;
+  };
+  add("key", entry.key);
+  for (const [name, value] of entry.metadata) {
+    if (name === authorMetadataName) for (const spelling of authorSpellings(value)) add("by", spelling);
+    else add(`meta.${name}`, value);
+  }
+  for (const [name, value] of spanFieldsOf(entry)) add(name, value);
+  visitJsonFields(entry, (path) => path.length <= documentLimits.fieldNameLengthMax, add);
+  return fields;
+}
+
+function metadataValues({ metadata }: Entry, wanted: string): string[] {
+  const pair = wanted === saltMetadataName ? undefined : metadata.find(([name]) => name === wanted);
+  return pair === undefined ? [] : [pair[1]];
+}
+
+/** The author of a token is `NAME (ID)`. */
+function authorSpellings(author: string): string[] {
+  const [, name, id] = /^(.+) \(([a-z\d]+)\)$/.exec(author) ?? [];
+  return name === undefined || id === undefined ? [author] : [author, name];
+}
+
+function visitJsonFields(entry: Entry, enters: (path: string) => boolean, visit: FieldVisitor): void {
+  const walk = (value: unknown, path: string, depth: number, embeddings: number): boolean => {
+    if (depth > documentLimits.fieldDepthMax) return true;
+    if (Array.isArray(value)) return value.every((item) => walk(item, path, depth + 1, embeddings));
+    if (isJsonObject(value)) {
+      for (const name in value) {
+        const inner = `${path}.${name}`;
+        if (enters(inner) && !walk(value[name], inner, depth + 1, embeddings)) return false;
+      }
+      return true;
+    }
+    const text = scalarText(value);
+    if (text === undefined) return true;
+    const embedded = embeddings < documentLimits.embeddingsMax ? embeddedJson(text) : undefined;
+    return visit(path, text) && (embedded === undefined || walk(embedded, path, depth, embeddings + 1));
+  };
+  walk(decodedPayload(entry).json, "json", 0, 0);
+}

@@ -1,0 +1,84 @@
+/**
+ * Decides whether an entry belongs to a selection. The index only proposes candidates.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import type { FieldFilter, Selection } from "../selection.ts";
+import { phraseStart } from "../text/phrase.ts";
+import { parseQueryText, type QueryText } from "../text/query-text.ts";
+import { wordsOf } from "../text/words.ts";
+import { fieldTimeNs } from "./field-time.ts";
+import { fieldValues, filteredValues } from "./fields.ts";
+import { labelledText, passagesOf } from "./passages.ts";
+import { isSearchable } from "./read-document.ts";
+
+export { checkFieldName, checkSelection } from "./check-selection.ts";
+export { fieldValues } from "./fields.ts";
+
+/** It does not look at `Selection.contexts`. */
+export class Matcher {
+  readonly query: QueryText;
+  /** True if the text has no word, as `???` has none. An empty text and `*` match all entries. */
+  readonly matchesNothing: boolean;
+  readonly #selection: Selection;
+  readonly #words: ReadonlySet<string>;
+  readonly #headerFilters: readonly FieldFilter[];
+  readonly #payloadFilters: readonly FieldFilter[];
+
+  constructor(selection: Selection) {
+    this.query = parseQueryText(selection.text);
+    this.matchesNothing = this.query.words.length === 0 && /[^\s*]/.test(selection.text);
+    this.#selection = selection;
+    this.#words = new Set(this.query.words);
+    const needsPayload = ({ field }: FieldFilter): boolean => /^(?:json|span)\./.test(field);
+    this.#headerFilters = selection.filters.filter((filter) => !needsPayload(filter));
+    this.#payloadFilters = selection.filters.filter(needsPayload);
+  }
+
+  matches(entry: Entry): boolean {
+    return (
+      !this.matchesNothing &&
+      isSearchable(entry) &&
+      passes(entry, this.#headerFilters) &&
+      this.#isInTime(entry) &&
+      passes(entry, this.#payloadFilters) &&
+      this.#hasText(entry)
+    );
+  }
+
+  /** Returns nanoseconds since 1970; undefined if the selection's time field has no time in this entry. */
+  timeOf(entry: Entry): bigint | undefined {
+    const { timeField } = this.#selection;
+    if (timeField === "") return entry.appendedAtNs;
+    for (const value of fieldValues(entry, timeField)) {
+      const timeNs = fieldTimeNs(value);
+      if (timeNs !== undefined) return timeNs;
+    }
+    return undefined;
+  }
+
+  #isInTime(entry: Entry): boolean {
+    const { sinceNs, untilNs } = this.#selection;
+    if (sinceNs === undefined && untilNs === undefined) return true;
+    const timeNs = this.timeOf(entry);
+    if (timeNs === undefined) return false;
+    return (sinceNs === undefined || timeNs >= sinceNs) && (untilNs === undefined || timeNs < untilNs);
+  }
+
+  #hasText(entry: Entry): boolean {
+    if (this.#words.size === 0) return true;
+    const texts = passagesOf(entry).map(labelledText);
+    const { phrases } = this.query;
+    if (phrases.length > 0)
+      return phrases.every((phrase) => texts.some((text) => phraseStart(text, phrase) >= 0));
+    return texts.some((text) => wordsOf(text).some((word) => this.#words.has(word)));
+  }
+}
+
+function passes(entry: Entry, filters: readonly FieldFilter[]): boolean {
+  return filters.every(({ field, values }) =>
+    filteredValues(entry, field).some((value) => values.includes(value)),
+  );
+}

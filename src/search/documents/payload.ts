@@ -1,0 +1,93 @@
+/**
+ * Decodes a payload for searches: JSON with exact integers, text, or nothing.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { digitsOf, parseExactJson } from "../../core/exact-json.ts";
+import { scanJson } from "../../core/json-scan.ts";
+import { lastResult } from "../../core/last-result.ts";
+import { isJsonType, readPayload, typeOf, utf8Of } from "../../core/readable-payload.ts";
+import { documentLimits } from "./document-limits.ts";
+import { isPart } from "./split-values.ts";
+
+export type JsonObject = Readonly<Record<string, unknown>>;
+
+/** Both are undefined for bytes. */
+export interface DecodedPayload {
+  readonly json?: unknown;
+  readonly text?: string;
+}
+
+/** JSON of this length is parsed without measuring it first. */
+const shortJsonLength = 2 * documentLimits.parsedDepthMax;
+const escapes = /(?:\\(?:u[\da-fA-F]{4}|["\\/bfnrt])){1,1000}/g;
+const embeddedStart = /^\s*[[{][\s[{]*"/;
+
+/** The result for the last entry is kept, because filters, sums and excerpts ask one after the other. */
+export const decodedPayload: (entry: Entry) => DecodedPayload = lastResult((entry: Entry): DecodedPayload => {
+  const type = typeOf(entry.metadata);
+  if (type !== undefined && !isJsonType(type)) {
+    const readable = readPayload(entry.payload, type);
+    // curl sends JSON as a form unless it is told otherwise.
+    return readable.kind === "bytes" ? {} : { json: embeddedJson(readable.text), text: readable.text };
+  }
+  const text = utf8Of(entry.payload);
+  if (text === undefined) return {};
+  if (isPart(entry)) return hasControls(text) ? {} : { text: isCutJson(text) ? unescaped(text) : text };
+  const isContainer = /^\s*[[{]/.test(text);
+  const json = isContainer || type !== undefined ? parsed(text) : undefined;
+  if (json !== undefined) return { json };
+  if (type === undefined && hasControls(text)) return {};
+  return { text: embeddedStart.test(text) ? unescaped(text) : text };
+});
+
+/** Returns the value of a string that is a JSON object or list, such as the arguments of a tool call. */
+export function embeddedJson(text: string): unknown {
+  const first = text.charCodeAt(0);
+  if (first !== 0x7b && first !== 0x5b && first > 0x20) return undefined;
+  return embeddedStart.test(text) && /[\]}]/.test(text.trimEnd().slice(-1)) ? parsed(text) : undefined;
+}
+
+export function isJsonObject(value: unknown): value is JsonObject {
+  return (
+    typeof value === "object" && value !== null && !Array.isArray(value) && digitsOf(value) === undefined
+  );
+}
+
+/** Returns a string as it is, and any other scalar as JSON writes it; undefined for lists and objects. */
+export function scalarText(value: unknown): string | undefined {
+  if (typeof value === "string") return value;
+  if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
+  return digitsOf(value);
+}
+
+/** Returns undefined for text that is no JSON, or is past a limit. */
+function parsed(text: string): unknown {
+  try {
+    if (text.length > shortJsonLength) {
+      const { values } = scanJson(text, documentLimits.parsedDepthMax);
+      if (values > documentLimits.parsedValuesMax) return undefined;
+    }
+    return parseExactJson(/^[-\d]/.test(text) ? ` ${text}` : text);
+  } catch {
+    return undefined;
+  }
+}
+
+function hasControls(text: string): boolean {
+  return /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/.test(text);
+}
+
+/** A piece from the middle of a long string of JSON has no names, and no line breaks either. */
+function isCutJson(text: string): boolean {
+  return text.includes('":') || !text.includes("\n");
+}
+
+/** Twice, for JSON inside strings. */
+function unescaped(text: string): string {
+  const once = (escaped: string): string =>
+    escaped.replaceAll(escapes, (run) => JSON.parse(`"${run}"`) as string);
+  return text.includes('\\":') ? once(once(text)) : once(text);
+}

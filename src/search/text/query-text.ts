@@ -1,0 +1,75 @@
+/**
+ * Reads the text of a search. No text is a syntax error: a quotation mark without a partner is punctuation.
+ *
+ * @module
+ */
+
+import type { LedgerError } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import { type Phrase, phraseOf } from "./phrase.ts";
+import { stopWords } from "./stop-words.ts";
+import { visitWords } from "./words.ts";
+
+export type { Phrase } from "./phrase.ts";
+
+export interface QueryText {
+  /** Distinct scored terms. */
+  readonly words: readonly string[];
+  readonly phrases: readonly Phrase[];
+  /** Terms that every match has. */
+  readonly phraseWords: readonly string[];
+}
+
+/** An identifier has several terms, and so has a run of Chinese, Japanese, Korean or Thai. */
+export const queryLimits = { charactersMax: 4096, wordsMax: 64, termsMax: 256 } as const;
+
+/** A mark directly after a letter or digit opens no phrase: it may stand for inches. */
+const quoted = /(?<![A-Za-z\d])["“”„‟＂]([^"“”„‟＂]*)["“”‟＂]|«([^«»]*)»|»([^«»]*)«|「([^「」]*)」/g;
+
+/** Throws LedgerError if the text is past a limit. */
+export function parseQueryText(text: string): QueryText {
+  if (text.length > queryLimits.charactersMax)
+    throw tooLong(text.length, queryLimits.charactersMax, "characters");
+  const wordCount = text.match(/\S+/g)?.filter((word) => /[\p{L}\p{N}]/u.test(word)).length ?? 0;
+  if (wordCount > queryLimits.wordsMax) throw tooLong(wordCount, queryLimits.wordsMax, "words");
+
+  const [all, significant] = [new Set<string>(), new Set<string>()];
+  const hasSmallLetters = /[a-z]/.test(text);
+  visitWords(text, ({ parts, terms }, start, end) => {
+    const isStopWord = isStopSpelling(text.slice(start, end), hasSmallLetters);
+    for (const term of terms) {
+      all.add(term);
+      if (!isStopWord && !(parts.length > 1 && stopWords.has(term))) significant.add(term);
+    }
+  });
+  const phrases = Array.from(text.matchAll(quoted), (match) => phraseOf(match.slice(1).join(""))).filter(
+    (phrase) => phrase.length > 0,
+  );
+  const phraseTerms = phrases.flat();
+  const termCount = Math.max(all.size, phraseTerms.length);
+  if (termCount > queryLimits.termsMax) throw tooLong(termCount, queryLimits.termsMax, "parts of words");
+  // An entry with all phrases is a match, so it must have a scored term.
+  if (!phraseTerms.some((term) => significant.has(term)))
+    for (const term of phraseTerms) significant.add(term);
+  return {
+    words: [...(significant.size > 0 ? significant : all)],
+    phrases,
+    phraseWords: [...new Set(phraseTerms)],
+  };
+}
+
+/** Among small letters, "US" and "IT" are names. "AND", "OR" and "NOT" are the operators of other search engines. */
+function isStopSpelling(spelling: string, hasSmallLetters: boolean): boolean {
+  if (hasSmallLetters && /^(?!AND$|OR$|NOT$)[A-Z]{2,}$/.test(spelling)) return false;
+  const plain = spelling.toLowerCase().replace(/['’]t$/, "t");
+  return stopWords.has(plain.replace(/['’].*/, ""));
+}
+
+function tooLong(value: number, limit: number, unit: string): LedgerError {
+  return refused("PARAMETER_INVALID", `the text to search for has ${value} ${unit}, more than ${limit}`, {
+    field: "text",
+    value,
+    limit,
+    remedy: "keep the words that matter most",
+  });
+}

@@ -1,0 +1,122 @@
+/**
+ * The terms of one word: folded, split if the word is an identifier, and stemmed.
+ *
+ * @module
+ */
+
+import { stemOf } from "./stem.ts";
+
+export interface Word {
+  /** The terms that take one position each in a phrase. */
+  readonly parts: readonly string[];
+  /** The term for all parts together, if an identifier has one. */
+  readonly joined: string | undefined;
+  /** The parts and all joined forms. */
+  readonly terms: readonly string[];
+}
+
+/** The length of a SHA-256 in hexadecimal. A longer term is cut. */
+const termLengthMax = 64;
+/** A longer word has no terms. */
+const wordLengthMax = 256;
+const cachedWordsMax = 32_768;
+const cachedLengthMax = 24;
+
+const noWord: Word = { parts: [], joined: undefined, terms: [] };
+const cache = new Map<string, Word>();
+
+const nonAscii = /[^\0-\x7f]/;
+const invisible = /[\p{Default_Ignorable_Code_Point}\u0640'’]/gu;
+const accents = /(?<=[\p{sc=Latin}\p{sc=Greek}\p{sc=Arabic}\p{sc=Hebrew}\d])\p{M}+/gu;
+const separators = /[^\p{L}\p{N}\p{M}]+/u;
+const pieces = /\p{N}+|\p{Lu}{2,}s(?!\p{Ll})|\p{Lu}+(?!\p{Ll})|\p{Lu}?[^\p{Lu}\p{N}]+/gu;
+/** Letters that Unicode does not decompose, and that people type in another way. */
+const plainLetters: Readonly<Record<string, string>> = {
+  ß: "ss",
+  æ: "ae",
+  œ: "oe",
+  ø: "o",
+  đ: "d",
+  ł: "l",
+  ı: "i",
+  ς: "σ",
+  ё: "е",
+  ى: "ي",
+  ی: "ي",
+  ک: "ك",
+};
+const specialLetters = new RegExp(`[${Object.keys(plainLetters).join("")}]`, "g");
+const arabicDigits = /[\u0660-\u0669\u06f0-\u06f9]/g;
+
+/** `spelling` is a run of letters, digits, marks and underscores. */
+export function wordOf(spelling: string): Word {
+  const cached = cache.get(spelling);
+  if (cached !== undefined) return cached;
+  if (spelling.length > wordLengthMax) return noWord;
+  if (/^\d+$/.test(spelling)) return singleTerm(spelling.slice(0, termLengthMax));
+  if (spelling.length > cachedLengthMax || /\d.*\d.*\d/.test(spelling)) return analyzed(spelling);
+  if (cache.size >= cachedWordsMax) cache.clear();
+  // A substring would keep its whole text in memory.
+  const copy = spelling.split("").join("");
+  const word = analyzed(copy);
+  cache.set(copy, word);
+  return word;
+}
+
+export function singleTerm(term: string): Word {
+  const terms = [term];
+  return { parts: terms, joined: undefined, terms };
+}
+
+/** Returns a character of a script without spaces, with its marks, in one normal form. */
+export function foldedCharacter(character: string): string {
+  return character.replaceAll(invisible, "").normalize("NFKC");
+}
+
+function analyzed(spelling: string): Word {
+  if (/^[A-Z]?[a-z]+$/.test(spelling)) return singleTerm(termOf(spelling));
+  const segments = withoutAccents(spelling)
+    .split(separators)
+    .filter((segment) => segment !== "");
+  const parts: string[] = [];
+  const joinedSegments: string[] = [];
+  let hasRandomId = false;
+  for (const segment of segments) {
+    const split = segment.match(pieces) ?? [];
+    const isRandom = isRandomId(segment, split);
+    hasRandomId ||= isRandom;
+    if (isRandom || split.length === 1) parts.push(termOf(segment));
+    else {
+      parts.push(...split.map(termOf));
+      if (segments.length > 1) joinedSegments.push(termOf(segment));
+    }
+  }
+  const joined = parts.length > 1 && !hasRandomId ? termOf(segments.join("")) : undefined;
+  return { parts, joined, terms: [...parts, ...joinedSegments, ...(joined === undefined ? [] : [joined])] };
+}
+
+/** The pieces of a hash or a random id mean nothing. */
+function isRandomId(segment: string, split: readonly string[]): boolean {
+  if (split.length < 2) return false;
+  if (/^[\da-f]{12,}$/i.test(segment)) return true;
+  if (split.length < 4) return false;
+  return segment.length < 2.5 * split.length || /\d\D+\d+\D+\d/.test(segment);
+}
+
+function withoutAccents(spelling: string): string {
+  if (!nonAscii.test(spelling)) return spelling.replaceAll("'", "");
+  return spelling
+    .replaceAll(invisible, "")
+    .normalize("NFKD")
+    .slice(0, wordLengthMax)
+    .replaceAll(accents, "")
+    .normalize("NFC")
+    .replaceAll(arabicDigits, (digit) => String(digit.charCodeAt(0) % 16));
+}
+
+function termOf(piece: string): string {
+  let term = piece.toLowerCase();
+  if (nonAscii.test(term)) term = term.replaceAll(specialLetters, (letter) => plainLetters[letter] ?? letter);
+  if (term.length > termLengthMax) return term.slice(0, termLengthMax).toWellFormed();
+  return /^[a-z]+$/.test(term) ? stemOf(term) : term;
+}
