@@ -87,6 +87,18 @@ export function readableContexts(
   };
 }
 
+/** Returns the parts of a context or a prefix that a caller may read, in the order of their ids. Throws for a context that it may not read. */
+export function readableParts(
+  pass: Pick<Pass, "caller" | "demand">,
+  { id, isPrefix }: Omit<Scope, "verb">,
+): readonly Omit<Scope, "verb">[] {
+  const asked: Scope = { verb: "read", id, isPrefix };
+  const { scopes } = pass.caller;
+  pass.demand(isPrefix && scopes.some(({ verb }) => verb === "read") ? "caller" : asked);
+  const parts = covers(scopes, asked) ? [asked] : partsOf(asked, scopes);
+  return parts.map((part) => ({ id: part.id, isPrefix: part.isPrefix }));
+}
+
 /** Returns the scopes within `asked` in the order of their ids, without overlaps. */
 function partsOf(asked: Scope, scopes: Scopes): Scopes {
   const sorted = scopes

@@ -361,6 +361,23 @@ export const limits = {
   readyzMembersMax: 64,
   gossipKeyFileBytesMax: 64 * KiB,
 
+  /** Hits of one page of a search, and entries on each side of a hit. */
+  searchHitsDefault: 10,
+  searchHitsMax: 100,
+  searchAroundMax: 5,
+  /** Entries that one search reads and checks, and their bytes. */
+  searchCandidatesMax: 5000,
+  searchReadBytesMax: 64 * MiB,
+  /** An answer has an entry whole up to this size, and so many bytes of whole entries. */
+  searchEntryBytesMax: 64 * KiB,
+  searchAnswerBytesMax: 1 * MiB,
+  /** In UTF-16 units. */
+  searchExcerptLengthMax: 500,
+  /** Searches under way on one server. */
+  searchesMax: 128,
+  /** The parameters of a plain route as a JSON body. */
+  parametersBodyBytesMax: 64 * KiB,
+
   /** Nodes that keep one context. */
   holdersMax: 255,
   /** Forks of one context that are remembered: the newest. */

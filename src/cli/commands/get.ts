@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { parseTime, timeAdvice } from "../../core/time-text.ts";
+import { parseTime } from "../../core/time-text.ts";
 import { sequenceBefore } from "../../core/windows-from-end.ts";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
@@ -7,6 +7,7 @@ import { latestSequence, notify } from "../notices.ts";
 import { count, sequence } from "../options.ts";
 import { exactOption, type ExactOptions, refusePattern } from "../patterns.ts";
 import { addEntryOptions, chosenFormat, type EntryOptions, printRange } from "../print.ts";
+import { pointInTime } from "../selection-options.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText } from "../text.ts";
 
@@ -36,12 +37,6 @@ function sequenceNotTime(text: string): bigint {
   return sequence(text);
 }
 
-function since(text: string): bigint {
-  const time = parseTime(text, Date.now());
-  if (time === undefined) throw new UsageError(`${JSON.stringify(text)} is no time; ${timeAdvice}`);
-  return time;
-}
-
 /** `get CTX`: prints entries in order, or the newest first. */
 export function getCommand(io: CliIo): Command {
   const command = new Command("get")
@@ -61,7 +56,7 @@ export function getCommand(io: CliIo): Command {
     .option(
       "--since <TIME>",
       "only entries of the last 30m, 1h or 2d, or since a time like 2026-12-24T18:30, in UTC unless it names an offset",
-      since,
+      pointInTime,
     )
     .option("-n, --limit <N>", "at most this many entries", count)
     .option("--newest-first", "begin with the newest entry")

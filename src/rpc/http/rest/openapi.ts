@@ -56,7 +56,7 @@ function operationOf({ name, template, summary, description, parameters, body, a
     operationId: name,
     summary,
     ...(description === undefined ? {} : { description }),
-    parameters: [...inPath, ...inQuery, ...(body === undefined ? [] : ofAppends)],
+    parameters: [...inPath, ...inQuery, ...(name === "append" ? ofAppends : [])],
     // Without a body the payload is empty.
     ...(body === undefined ? {} : { requestBody: { required: false, content: contentOf(body) } }),
     responses: {
@@ -141,12 +141,20 @@ const narrowed: Readonly<Record<string, Json>> = {
   "readEntries after": { schema: cursor },
   "readEntries since": { schema: pastTime },
   "readEntries key": { schema: { ...text, maxLength: limits.keyBytesMax } },
+  "search since": { schema: pastTime },
+  "search until": { schema: pastTime },
   "saveConsumer cursor": { required: true, allowEmptyValue: true },
   // OpenAPI cannot say that lines with keys of their own do without it.
   "append key": { required: true, schema: { ...printable, minLength: 1, maxLength: limits.keyBytesMax } },
 };
 
-function queryParameter(operation: string, { name, schema, description }: QueryParameter): Json {
+function queryParameter(operation: string, parameter: QueryParameter): Json {
+  const { name, description, isList, isFamily } = parameter;
+  if (isFamily === true) {
+    const schema = { type: "object", additionalProperties: parameter.schema };
+    return { name, in: "query", style: "deepObject", explode: true, schema, description };
+  }
+  const schema = isList === true ? { type: "array", items: parameter.schema } : parameter.schema;
   return { name, in: "query", schema, description, ...narrowed[`${operation} ${name}`] };
 }
 

@@ -21,16 +21,24 @@ type ValueSchema =
 export interface QueryParameter extends Parameter {
   readonly schema: ValueSchema;
   readonly description: string;
+  /** True if it may be given several times. */
+  readonly isList?: boolean;
+  /** True if it stands for all names that continue with a dot, such as `json.role`. */
+  readonly isFamily?: boolean;
 }
 
 /** Begins the names of metadata in a query. */
 export const metadataPrefix = "meta.";
 
+export type Pair = readonly [name: string, value: string];
+
 export interface QueryValues {
   readonly text: (name: string) => string | undefined;
   readonly number: (name: string) => number | undefined;
   /** What was given as `meta.NAME=`. */
-  readonly metadata: readonly (readonly [string, string])[];
+  readonly metadata: readonly Pair[];
+  /** All parameters, in their order. */
+  readonly pairs: readonly Pair[];
 }
 
 /** Reads the query of a URL. Throws INVALID_ARGUMENT for what is not in the table. */
@@ -39,21 +47,37 @@ export function readParameters(
   parameters: readonly QueryParameter[],
   takesMetadata = false,
 ): QueryValues {
-  const texts = new Map<string, string>();
-  const metadata: [string, string][] = [];
+  const pairs: Pair[] = [];
   const start = url.indexOf("?");
   const query = start === -1 ? "" : (url.slice(start + 1).split("#", 1)[0] ?? "");
+  const hasFamilies = takesMetadata || parameters.some(({ isFamily }) => isFamily);
   for (const pair of query === "" ? [] : query.split("&")) {
     if (pair === "") continue;
     const end = pair.indexOf("=");
     const written = decoded(end === -1 ? pair : pair.slice(0, end), "the name of a parameter");
     // Generated clients write the members of an object so.
-    const name = takesMetadata ? written.replace(/^meta\[(.*)\]$/s, `${metadataPrefix}$1`) : written;
-    const value = end === -1 ? "" : decoded(pair.slice(end + 1), name);
+    const name = hasFamilies ? written.replace(/^(\w+)\[(.*)\]$/s, "$1.$2") : written;
+    pairs.push([name, end === -1 ? "" : decoded(pair.slice(end + 1), name)]);
+  }
+  return checkParameters(pairs, parameters, takesMetadata);
+}
+
+/** Throws INVALID_ARGUMENT for a pair that is not in the table. */
+export function checkParameters(
+  pairs: readonly Pair[],
+  parameters: readonly QueryParameter[],
+  takesMetadata = false,
+): QueryValues {
+  const texts = new Map<string, string>();
+  const metadata: Pair[] = [];
+  for (const [name, value] of pairs) {
     const isMetadata = takesMetadata && name.startsWith(metadataPrefix);
-    const parameter = parameters.find((known) => known.name === name);
+    const parameter = parameters.find((known) =>
+      known.isFamily === true ? name.startsWith(`${known.name}.`) : known.name === name,
+    );
     if (parameter === undefined && !isMetadata) throw unknown(name, parameters, takesMetadata);
-    if (texts.has(name)) throw wrongParameter(name, value, "is given twice", "give it once");
+    if (texts.has(name) && parameter?.isList !== true)
+      throw wrongParameter(name, value, "is given twice", "give it once");
     if (parameter !== undefined) check(parameter, value);
     texts.set(name, value);
     if (isMetadata) metadata.push([name.slice(metadataPrefix.length), value]);
@@ -61,7 +85,7 @@ export function readParameters(
   const text = (name: string): string | undefined => texts.get(name);
   const number = (name: string): number | undefined =>
     texts.has(name) ? Number(texts.get(name)) : undefined;
-  return { text, number, metadata };
+  return { text, number, metadata, pairs };
 }
 
 function check({ name, schema }: QueryParameter, value: string): void {
@@ -90,9 +114,10 @@ function decoded(text: string, name: string): string {
 
 function unknown(name: string, parameters: readonly QueryParameter[], takesMetadata: boolean): LedgerError {
   const isMetadata = takesMetadata && /^(?:meta|metadata|labels?|tags?)\b/i.test(name);
-  const meant = isMetadata ? { name: `${metadataPrefix}NAME=VALUE` } : meantBy(name, parameters);
+  const written = parameters.map((each) => (each.isFamily === true ? { name: `${each.name}.NAME` } : each));
+  const meant = isMetadata ? { name: `${metadataPrefix}NAME=VALUE` } : meantBy(name, written);
   const names = [
-    ...parameters.map((parameter) => parameter.name),
+    ...written.map((parameter) => parameter.name),
     ...(takesMetadata ? [`${metadataPrefix}NAME`] : []),
   ].join(", ");
   const known = names === "" ? "leave it out" : `use one of: ${names}`;

@@ -1,0 +1,73 @@
+/**
+ * The options with which commands select entries.
+ *
+ * @module
+ */
+
+import type { Command } from "commander";
+import type { SelectionOptions } from "../client/selection.ts";
+import { parseTime, timeAdvice } from "../core/time-text.ts";
+import { UsageError } from "./errors.ts";
+import { collect } from "./options.ts";
+import type { Session } from "./session.ts";
+
+type Filter = readonly [field: string, value: string];
+
+export interface SelectionFlags {
+  readonly key?: readonly string[];
+  readonly by?: readonly string[];
+  readonly where?: readonly Filter[];
+  readonly since?: bigint;
+  readonly until?: bigint;
+  readonly timeField?: string;
+}
+
+/** Adds the filters. The contexts and the text are arguments of each command. */
+export function addSelectionOptions(command: Command): Command {
+  return command
+    .option("--key <KEY>", "only entries with this key; repeat it for any of several", collect)
+    .option("--by <AUTHOR>", "only entries of this author; repeat it for any of several", collect)
+    .option(
+      "--where <FIELD=VALUE>",
+      "only entries with this meta.NAME, json.PATH or span.NAME; repeat a field for any of several values",
+      addFilter,
+    )
+    .option(
+      "--since <TIME>",
+      "only entries of the last 30m, 1h or 2d, or since a time like 2026-12-24T18:30, in UTC unless it names an offset",
+      pointInTime,
+    )
+    .option("--until <TIME>", "only entries before this time", pointInTime)
+    .option("--time-field <FIELD>", "take times from a field such as meta.time, not from the appends");
+}
+
+/** `contexts` is an id, or a pattern such as `agents/*` unless a context has that very id. */
+export async function selectionOf(
+  session: Session,
+  contexts: string,
+  text: string,
+  { key, by, where = [], since, until, timeField }: SelectionFlags,
+): Promise<SelectionOptions> {
+  const { matchedPrefix } = await import("../client/context-pattern.ts");
+  const prefix = contexts === "*" ? "" : await matchedPrefix(session, contexts);
+  const fields = Array.from(
+    Map.groupBy(where, ([field]) => field),
+    ([field, filters]) => [field, filters.map(([, value]) => value)] as const,
+  );
+  const context = prefix === undefined ? contexts : undefined;
+  return { context, prefix, text, key, by, where: Object.fromEntries(fields), since, until, timeField };
+}
+
+function addFilter(text: string, before: readonly Filter[] | undefined): readonly Filter[] {
+  const separator = text.indexOf("=");
+  if (separator < 1)
+    throw new UsageError(`${JSON.stringify(text)} is not FIELD=VALUE, such as json.status=failed`);
+  return [...(before ?? []), [text.slice(0, separator), text.slice(separator + 1)]];
+}
+
+/** Returns nanoseconds since 1970. */
+export function pointInTime(text: string): bigint {
+  const time = parseTime(text, Date.now());
+  if (time === undefined) throw new UsageError(`${JSON.stringify(text)} is no time; ${timeAdvice}`);
+  return time;
+}

@@ -1,0 +1,96 @@
+/**
+ * The parameters with which the plain routes select entries.
+ *
+ * @module
+ */
+
+import { patternPrefix } from "../../../core/context-pattern.ts";
+import { parseTime, timeAdvice } from "../../../core/time-text.ts";
+import type { LedgerApi } from "../../../ledger/ledger-api.ts";
+import type { ContextPart, Selection } from "../../../search/selection.ts";
+import { contextPartOf } from "../../selection-message.ts";
+import { listedPrefix, patternAdvice } from "../context-pattern.ts";
+import { type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
+
+const text = { type: "string" } as const;
+const timeForms = "30m, 1h or 2d ago, or a time like 2026-12-24T18:30, in UTC unless it names an offset";
+
+export const selectionParameters: readonly QueryParameter[] = [
+  { name: "context", schema: text, guesses: ["context_id", "contextId"], description: "only this context" },
+  { name: "prefix", schema: text, description: "only contexts whose ids begin with this" },
+  {
+    name: "q",
+    schema: text,
+    guesses: ["query", "text", "search", "words"],
+    description: 'plain text: any word may occur, and a "quoted phrase" must',
+  },
+  { name: "key", schema: text, isList: true, description: "only entries with this key" },
+  {
+    name: "by",
+    schema: text,
+    isList: true,
+    guesses: ["author", "user"],
+    description: "only entries of this author",
+  },
+  {
+    name: "meta",
+    schema: text,
+    isFamily: true,
+    isList: true,
+    description: "meta.NAME=VALUE filters by metadata",
+  },
+  {
+    name: "json",
+    schema: text,
+    isFamily: true,
+    isList: true,
+    description: "json.PATH=VALUE filters by a field of the payload",
+  },
+  {
+    name: "span",
+    schema: text,
+    isFamily: true,
+    isList: true,
+    description: "span.NAME=VALUE filters OpenTelemetry spans",
+  },
+  { name: "since", schema: text, guesses: ["from", "start"], description: `only entries from ${timeForms}` },
+  { name: "until", schema: text, guesses: ["to", "end"], description: `only entries before ${timeForms}` },
+  {
+    name: "time",
+    schema: text,
+    guesses: ["time_field"],
+    description: "the field that has an entry's time, such as meta.time, in place of the time of the append",
+  },
+];
+
+/** A filter that is given several times matches any of its values. Rejects with INVALID_ARGUMENT. */
+export async function readSelection(ledger: LedgerApi, query: QueryValues): Promise<Selection> {
+  const fields = query.pairs.filter(([name]) => /^(?:key$|by$|(?:meta|json|span)\.)/.test(name));
+  return {
+    contexts: await contextsOf(ledger, query),
+    text: query.text("q") ?? "",
+    filters: Array.from(
+      Map.groupBy(fields, ([name]) => name),
+      ([field, pairs]) => ({ field, values: pairs.map(([, value]) => value) }),
+    ),
+    sinceNs: timeOf(query, "since"),
+    untilNs: timeOf(query, "until"),
+    timeField: query.text("time") ?? "",
+  };
+}
+
+/** `agents/*` is a prefix in both parameters, unless ids have that very text. */
+async function contextsOf(ledger: LedgerApi, query: QueryValues): Promise<ContextPart> {
+  const { id, isPrefix } = contextPartOf(query.text("context") ?? "", query.text("prefix") ?? "");
+  if (isPrefix) return { id: await listedPrefix(ledger, id), isPrefix };
+  const prefix = (await patternAdvice(ledger, id)) === undefined ? undefined : patternPrefix(id);
+  return { id: prefix ?? id, isPrefix: prefix !== undefined };
+}
+
+function timeOf(query: QueryValues, name: string): bigint | undefined {
+  const value = query.text(name);
+  if (value === undefined) return undefined;
+  const timeNs = parseTime(value, Date.now());
+  if (timeNs !== undefined) return timeNs;
+  throw wrongParameter(name, value, "is no time", `${timeAdvice}; in a URL, + is written %2B`);
+}

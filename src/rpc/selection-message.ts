@@ -1,0 +1,28 @@
+import { refused } from "../core/reasons.ts";
+import type { Selection as SelectionMessage } from "../gen/converge/ledger/v1/search_pb.ts";
+import type { ContextPart, Selection } from "../search/selection.ts";
+
+/** A request without a selection is about all entries. Throws INVALID_ARGUMENT. */
+export function selectionOf(message: SelectionMessage | undefined): Selection {
+  const { contextId = "", prefix = "", text = "", filters = [], timeField = "" } = message ?? {};
+  const { sinceNs = 0n, untilNs = 0n } = message ?? {};
+  return {
+    contexts: contextPartOf(contextId, prefix),
+    text,
+    filters: filters.map(({ field, values }) => ({ field, values })),
+    sinceNs: sinceNs === 0n ? undefined : sinceNs,
+    untilNs: untilNs === 0n ? undefined : untilNs,
+    timeField,
+  };
+}
+
+/** Throws INVALID_ARGUMENT if both are given. */
+export function contextPartOf(contextId: string, prefix: string): ContextPart {
+  if (contextId === "") return { id: prefix, isPrefix: true };
+  if (prefix === "") return { id: contextId, isPrefix: false };
+  throw refused("PARAMETER_INVALID", "both a context and a prefix are given", {
+    field: "prefix",
+    value: prefix.slice(0, 64),
+    remedy: "give one of them",
+  });
+}
