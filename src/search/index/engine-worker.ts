@@ -1,0 +1,103 @@
+/**
+ * An IndexEngine on a thread of its own. Every method of the port is forwarded, so a new one needs no line here.
+ *
+ * @module
+ */
+
+import { StoreError } from "../../ledger/store-port.ts";
+import type { IndexEngine, ReadRows } from "./engine-port.ts";
+import { Channel, type ChannelMessage } from "./engine-worker-channel.ts";
+
+/** Set by the bundler, which puts this module into the root folder and leaves entry files where they are. */
+declare const BUILD_VERSION: string | undefined;
+
+const entryFolder = typeof BUILD_VERSION === "string" ? "./search/index" : ".";
+const entryUrl = new URL(`${entryFolder}/engine-worker-entry.ts`, import.meta.url);
+
+export interface EngineWorker extends IndexEngine {
+  /** Ends the thread. Open and later calls reject with StoreError `closed`. */
+  close(): Promise<void>;
+}
+
+/** The thread has ended by itself. Its caches and unstored segments are lost; the next call starts another. */
+export class EngineCrashError extends Error {
+  override readonly name = "EngineCrashError";
+}
+
+/** The thread starts with the first call, and keeps the process alive only while a call is open. */
+export function startEngineWorker(readRows: ReadRows, url: URL = entryUrl): EngineWorker {
+  let thread: EngineThread | undefined;
+  let isClosed = false;
+  const close = async (): Promise<void> => {
+    isClosed = true;
+    await thread?.end(closedError());
+  };
+  const call = async (method: string, args: readonly unknown[]): Promise<unknown> => {
+    if (thread?.hasEnded === true) thread = undefined;
+    if (thread === undefined && method === "release") return undefined;
+    if (isClosed) throw closedError();
+    thread ??= new EngineThread(url, readRows);
+    return await thread.call(method, args);
+  };
+  return new Proxy({} as EngineWorker, {
+    get(_, name) {
+      // With a `then`, whoever awaits the engine itself would wait for ever.
+      if (typeof name !== "string" || name === "then") return undefined;
+      return name === "close" ? close : (...args: unknown[]) => call(name, args);
+    },
+  });
+}
+
+function closedError(): StoreError {
+  return new StoreError("closed", "the search index is closed");
+}
+
+class EngineThread {
+  hasEnded = false;
+  readonly #worker: Worker;
+  readonly #channel: Channel;
+  readonly #gone: Promise<void>;
+
+  constructor(url: URL, readRows: ReadRows) {
+    const worker = new Worker(url);
+    this.#worker = worker;
+    this.#channel = new Channel({
+      post: (message, transfer) => worker.postMessage(message, transfer),
+      serve: (_, args) => readRows(...(args as Parameters<ReadRows>)),
+      copiesResults: false,
+    });
+    this.#gone = new Promise((resolve) => worker.addEventListener("close", () => resolve()));
+    const crashed = (reason: string): void => {
+      this.end(new EngineCrashError(`the thread of the search index has ended: ${reason}`)).catch(
+        reportError,
+      );
+    };
+    worker.addEventListener("message", ({ data }: MessageEvent<ChannelMessage>) =>
+      this.#channel.receive(data),
+    );
+    // Bun puts the program's text before the error.
+    worker.addEventListener("error", ({ message }) =>
+      crashed(/^\w*error: (.*)/im.exec(message)?.[1] ?? message),
+    );
+    worker.addEventListener("close", () => crashed("it exited"));
+  }
+
+  async call(method: string, args: readonly unknown[]): Promise<unknown> {
+    this.#worker.ref();
+    try {
+      return await this.#channel.call(method, args);
+    } finally {
+      if (this.#channel.openCalls === 0 && !this.hasEnded) this.#worker.unref();
+    }
+  }
+
+  async end(reason: Error): Promise<void> {
+    if (!this.hasEnded) {
+      this.hasEnded = true;
+      this.#channel.end(reason);
+      this.#worker.ref();
+      this.#worker.terminate();
+    }
+    await this.#gone;
+  }
+}
