@@ -7,6 +7,8 @@
 import type { LedgerEntry } from "../client/entry.ts";
 import { readFailure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
+import { limits } from "../core/limits.ts";
+import { RowHeap } from "../core/row-heap.ts";
 import type { ContextInfo } from "../gen/converge/ledger/v1/ledger_pb.ts";
 
 export interface ContextEntry {
@@ -21,32 +23,79 @@ interface Wanted {
   readonly signal: AbortSignal;
 }
 
-/** Returns the last entries by time, the newest last. Reads only contexts that may have one of them. */
+/** A context whose entries are read from its end, in pages that double. */
+interface Source {
+  readonly contextId: string;
+  /** Read and not taken, the newest last. */
+  entries: LedgerEntry[];
+  pageEntries: number;
+  /** Exclusive bound of the next page; undefined if there is none. */
+  before: bigint | undefined;
+}
+
+const firstPageEntries = 4;
+const pageEntriesMax = 1024;
+/** Contexts whose first pages are read at the same time. */
+const lanes = 16;
+
+/** Returns the last entries by time, the newest last. It merges the contexts from their ends, so its cost is linear in `limit`. */
 export async function findLastOfContexts(
   client: LedgerClient,
   { prefix, key, limit, signal }: Wanted,
 ): Promise<{ readonly last: ContextEntry[]; readonly hasContexts: boolean }> {
-  let newest: ContextEntry[] = [];
-  let hasContexts = false;
-  const isTooOld = (appendedAtNs: bigint): boolean => {
-    const oldest = newest[limit - 1];
-    return oldest !== undefined && appendedAtNs <= oldest.entry.appendedAtNs;
+  const newest: ContextEntry[] = [];
+  const sources: Source[] = [];
+  const timeOf = (row: number | undefined): bigint => sources[row ?? -1]?.entries.at(-1)?.appendedAtNs ?? -1n;
+  const heap = new RowHeap((a, b) => Number(timeOf(b) - timeOf(a)) || a - b);
+  const readPage = async (source: Source): Promise<void> => {
+    const { contextId, before } = source;
+    if (before === undefined) return;
+    const wanted = Math.min(source.pageEntries, limit - newest.length);
+    const entries = await client.last(contextId, { key, before, limit: wanted, signal });
+    source.entries = entries;
+    source.pageEntries = Math.min(2 * wanted, pageEntriesMax);
+    source.before = entries.length < wanted || entries[0]?.sequence === 1n ? undefined : entries[0]?.sequence;
   };
-  for await (const { contextId, lastAppendedAtNs } of byLastChange(client, prefix, signal)) {
-    hasContexts = true;
-    if (limit === 0 || isTooOld(lastAppendedAtNs)) break;
-    // A cluster may list a context twice.
-    if (newest.some((known) => known.contextId === contextId)) continue;
-    const found: ContextEntry[] = [];
-    for await (const entry of client.get(contextId, { key, limit, signal, newestFirst: true })) {
-      if (isTooOld(entry.appendedAtNs)) break;
-      found.push({ contextId, entry });
+  const contexts = distinct(byLastChange(client, prefix, signal));
+  let listed = await contexts.next();
+  const hasContexts = listed.done !== true;
+  while (newest.length < limit) {
+    const row = heap.peek();
+    if (listed.done !== true && listed.value.lastAppendedAtNs > timeOf(row)) {
+      const first = sources.length;
+      for (
+        const end = first + Math.min(lanes, limit - newest.length);
+        listed.done !== true && sources.length < end;
+      ) {
+        sources.push({
+          contextId: listed.value.contextId,
+          entries: [],
+          pageEntries: firstPageEntries,
+          before: 0n,
+        });
+        listed = await contexts.next();
+      }
+      await Promise.all(sources.slice(first).map(readPage));
+      for (let added = first; added < sources.length; added += 1) if (timeOf(added) >= 0n) heap.push(added);
+      continue;
     }
-    newest = [...newest, ...found]
-      .sort((a, b) => Number(b.entry.appendedAtNs - a.entry.appendedAtNs))
-      .slice(0, limit);
+    const source = sources[row ?? -1];
+    if (row === undefined || source === undefined) break;
+    heap.pop();
+    for (const entry of source.entries.splice(-1)) newest.push({ contextId: source.contextId, entry });
+    if (source.entries.length === 0 && newest.length < limit) await readPage(source);
+    if (source.entries.length > 0) heap.push(row);
   }
-  return { last: newest.toReversed(), hasContexts };
+  return { last: newest.reverse(), hasContexts };
+}
+
+/** A cluster may list a context twice. */
+async function* distinct(contexts: AsyncIterable<ContextInfo>): AsyncGenerator<ContextInfo, void> {
+  const seen = new Set<string>();
+  for await (const context of contexts) {
+    if (!seen.has(context.contextId)) yield context;
+    seen.add(context.contextId);
+  }
 }
 
 /** Yields the contexts by last change, the newest first. Where an older server or node cannot list so, all are listed and sorted here. */
@@ -64,7 +113,12 @@ async function* byLastChange(
   }
   yield* page.contexts;
   while (page.nextPageToken !== "") {
-    page = await client.listRecent({ prefix, signal, pageToken: page.nextPageToken });
+    page = await client.listRecent({
+      prefix,
+      signal,
+      pageToken: page.nextPageToken,
+      limit: limits.listContextsMax,
+    });
     yield* page.contexts;
   }
 }

@@ -1,7 +1,8 @@
 /** `tail 'PREFIX*'`: the last entries of many contexts, and those to come. */
 
-import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
+import type { GetResult } from "../../src/ledger/reader.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { append } from "../support/ledger-world.ts";
 import { type MemoryIo, memoryIo } from "../support/memory-io.ts";
@@ -56,6 +57,16 @@ describe("tail 'PREFIX*'", () => {
     const { out } = await tail("agents/*", "-n", "1", "--json");
     expect(JSON.parse(out)).toMatchObject({ contextId: "agents/c", sequence: "1", key: "k" });
     expect(await tail("nothing/*")).toMatchObject({ code: 0, err: "no context begins with nothing/\n" });
+  });
+
+  test("reads about as many entries as it prints, however the contexts interleave", async () => {
+    for (let number = 0; number < 2000; number += 1) await add(`agents/${(number * 7) % 20}`, `${number},`);
+    const get = spyOn(server.ledger, "get");
+    const { out } = await tail("agents/*", "-n", "200", "--format", "raw");
+    expect(out).toBe(Array.from({ length: 200 }, (_, index) => `${1800 + index},`).join(""));
+    const pages = await Promise.all(get.mock.results.map(({ value }) => value as Promise<GetResult>));
+    expect(pages.flatMap(({ entries }) => entries).length).toBeWithin(200, 400);
+    expect((await tail("agents/*", "-n", "5000", "--format", "raw")).out.split(",")).toHaveLength(2001);
   });
 
   test("means a context whose own name ends with a * if there is one", async () => {
