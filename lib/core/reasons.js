@@ -196,6 +196,7 @@ export const reasons = {
         PEER_LOST: [null, 100],
         PEER_STARTING: [null, 100],
         REPLICATION_RESTARTING: ["try again", 200],
+        SCAN_INCOMPLETE: [null, 1000],
         SHUTTING_DOWN: ["connect again and resume from your cursor", 1000],
         STORAGE_FAILED: ["tell the operator, and retry later", 5000],
         STORAGE_RESTARTING: ["retry", 100],

@@ -74,6 +74,29 @@ export const limits = {
   /** All requests to /mcp that are under way, with the entries that they have read. */
   mcpHeldBytesMax: 128 * MiB,
 
+  /** Scans and counts that run at one time, and the memory that they hold together. */
+  scansMax: 32,
+  scansBytesMax: 256 * MiB,
+  /** The cursors of one scan: 56 bytes and the id for each context. More contexts take several passes. */
+  scanTableBytesMax: 128 * MiB,
+  /** Entries that one scan has read ahead. */
+  scanBufferBytesMax: 16 * MiB,
+  /** A larger split value is not joined. */
+  scanValueBytesMax: 16 * MiB,
+  /** Gaps that one call lists. */
+  scanGapsMax: 100,
+  countGroupByMax: 4,
+  countSumsMax: 8,
+  /** The groups that one entry with lists may be in. */
+  countEntryGroupsMax: 1000,
+  /** One answer is cut at this much work, or at this many groups or characters of their values. */
+  countEntriesMax: 250_000,
+  countBytesMax: 256 * MiB,
+  countGroupsMax: 10_000,
+  countValuesLengthMax: MiB,
+  /** Groups of all answers that a client adds up. */
+  countAllGroupsMax: 1_000_000,
+
   sequenceMax: Number.MAX_SAFE_INTEGER,
   lamportMax: 2n ** 62n,
   /** How far received_lamport may be above a context's clock. */

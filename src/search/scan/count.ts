@@ -1,0 +1,207 @@
+/**
+ * Counts the entries of a selection and sums their fields, context by context, without the index. Work is counted in the
+ * caller's own contexts, entries and bytes, so other tenants do not change where an answer is cut.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { limits } from "../../core/limits.ts";
+import { Tally, totalsOf } from "../../core/tally.ts";
+import type { ContextInfo } from "../../ledger/ledger-api.ts";
+import { checkFieldName, checkSelection, fieldValues, Matcher } from "../documents/matcher.ts";
+import { isPart } from "../documents/split-values.ts";
+import type { Selection } from "../selection.ts";
+import { findStart } from "./find-start.ts";
+import { Gaps } from "./gaps.ts";
+import { checkNames, Grouping } from "./grouping.ts";
+import { mayBeSplit, wholeValue } from "./joined-values.ts";
+import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanCall } from "./scan.ts";
+import {
+  appendTimes,
+  lanes,
+  type Page,
+  pageBytesMax,
+  pageEntriesMax,
+  type ScannedLedger,
+  SelectionReader,
+  type Unread,
+} from "./selection-reader.ts";
+import { formatCountToken, parseCountToken } from "./tokens.ts";
+
+export interface CountRequest {
+  readonly selection: Selection;
+  readonly groupBy: readonly string[];
+  /** Fields. */
+  readonly sums: readonly string[];
+  /** Empty for UTC. */
+  readonly timeZone: string;
+  readonly allowGaps: boolean;
+  readonly pageToken: string;
+}
+
+export interface CountPage {
+  readonly tally: Tally;
+  readonly gaps: readonly string[];
+  /** Empty unless the answer was cut. */
+  readonly nextPageToken: string;
+}
+
+export type CountBounds = Readonly<Record<"countEntriesMax" | "countBytesMax" | "countGroupsMax", number>>;
+
+/** Finding a context and its first entry takes about as long as this many entries. */
+const contextWork = 4;
+/** Looking for words takes about this many times as long as parsing. */
+const textWork = 4;
+
+/** Rejects with LedgerError, or the reason of the signal. */
+export async function countEntries(
+  call: ScanCall,
+  request: CountRequest,
+  bounds: CountBounds = limits,
+): Promise<CountPage> {
+  checkSelection(request.selection);
+  checkNames("sums", request.sums, limits.countSumsMax);
+  for (const field of request.sums) checkFieldName(field, "sums");
+  const token =
+    request.pageToken === "" ? undefined : parseCountToken(request.pageToken, request.selection.contexts);
+  const { sinceNs, untilNs } = token ?? request.selection;
+  const selection = { ...request.selection, sinceNs, untilNs };
+  using slot = call.pool.open(call.holder, call.signal);
+  const count = new Count(call.ledger, slot, { ...request, selection }, bounds);
+  const unread = await count.run(token?.unread);
+  const nextPageToken = unread === undefined ? "" : formatCountToken({ sinceNs, untilNs, unread });
+  return { tally: count.tally, gaps: count.gaps.take(), nextPageToken };
+}
+
+/** A context with its first page; without one if none of its entries can match. */
+interface Opened {
+  readonly unread: Unread;
+  readonly page: Page | undefined;
+}
+
+class Count {
+  readonly tally: Tally;
+  readonly gaps: Gaps;
+  readonly #request: CountRequest;
+  readonly #bounds: CountBounds;
+  readonly #slot: ScanSlot;
+  readonly #reader: SelectionReader;
+  readonly #matcher: Matcher;
+  readonly #grouping: Grouping;
+  readonly #times: ReturnType<typeof appendTimes>;
+  readonly #readsPayloads: boolean;
+  #entries = 0;
+  #bytes = 0;
+
+  constructor(ledger: ScannedLedger, slot: ScanSlot, request: CountRequest, bounds: CountBounds) {
+    const { selection, groupBy, sums } = request;
+    this.tally = new Tally(sums.length);
+    this.gaps = new Gaps(request.allowGaps);
+    this.#request = request;
+    this.#bounds = bounds;
+    this.#slot = slot;
+    this.#reader = new SelectionReader(ledger, selection, slot, this.gaps);
+    this.#matcher = new Matcher(selection);
+    this.#grouping = new Grouping(groupBy, request.timeZone, this.#matcher);
+    this.#times = appendTimes(selection);
+    const fields = [...groupBy, ...sums, selection.timeField, ...selection.filters.map(({ field }) => field)];
+    this.#readsPayloads =
+      selection.text !== "" || fields.some((field) => /^(?:json\.|span\.|meta\.content-type$)/.test(field));
+  }
+
+  /** Counts from a place on. Returns the place at which it was cut, or undefined at the end. */
+  async run(from: Unread | undefined): Promise<Unread | undefined> {
+    if (from !== undefined && from.after < from.through) {
+      const cut = await this.#countContext({
+        unread: from,
+        page: await this.#reader.page(from, pageEntriesMax),
+      });
+      if (cut !== undefined) return cut;
+    }
+    for await (const contexts of this.#reader.contexts(from?.contextId))
+      for (const group of inRounds(contexts, this.#times.fromNs)) {
+        if (this.#slot.mustPause) await this.#slot.pause();
+        for (const opened of await Promise.all(group.map((context) => this.#open(context)))) {
+          const isSpent = this.#isSpent;
+          this.#entries += opened.page === undefined ? 1 : contextWork;
+          const cut = isSpent ? opened.unread : await this.#countContext(opened);
+          if (cut !== undefined) return cut;
+        }
+      }
+    return undefined;
+  }
+
+  get #isSpent(): boolean {
+    const [{ countEntriesMax, countBytesMax, countGroupsMax }, tally] = [this.#bounds, this.tally];
+    const isFull = tally.size >= countGroupsMax || tally.valueLength >= limits.countValuesLengthMax;
+    return isFull || this.#entries >= countEntriesMax || this.#bytes >= countBytesMax;
+  }
+
+  async #open(context: ContextInfo): Promise<Opened> {
+    const { contextId, head } = context;
+    const { fromNs, untilNs } = this.#times;
+    const all: Unread = { contextId, after: 0, afterHash: undefined, through: head.latest };
+    const start =
+      fromNs === 0n
+        ? { unread: all, timeNs: 0n }
+        : await findStart(this.#reader, context, (entry) => entry.appendedAtNs < fromNs);
+    if (start === undefined || start.timeNs >= untilNs)
+      return { unread: { ...all, after: head.latest }, page: undefined };
+    return { unread: start.unread, page: await this.#reader.page(start.unread, pageEntriesMax) };
+  }
+
+  /** Returns the rest of the context if the count is cut in it. One entry at least is counted, so that every call gets further. */
+  async #countContext({ unread, page: first }: Opened): Promise<Unread | undefined> {
+    const [slot, reader, { contextId }] = [this.#slot, this.#reader, unread];
+    for (
+      let page = first;
+      page !== undefined;
+      page = page.rest && (await reader.page(page.rest, pageEntriesMax))
+    ) {
+      for (const { entry, stored } of page.entries) {
+        if (entry.appendedAtNs >= this.#times.untilNs) return undefined;
+        if (slot.mustPause) await slot.pause();
+        const whole = mayBeSplit(entry) ? await this.#whole(contextId, entry) : entry;
+        if (whole !== undefined && this.#matcher.matches(whole)) this.#add(contextId, whole);
+        this.#entries += 1;
+        this.#bytes +=
+          Math.max(stored.wire.length, whole?.payload.length ?? 0) *
+          (this.#request.selection.text === "" ? 1 : textWork);
+        if (this.#isSpent && stored.sequence < unread.through)
+          return { ...unread, after: stored.sequence, afterHash: stored.contentHash };
+      }
+      if (slot.mustPause) await slot.pause();
+    }
+    return undefined;
+  }
+
+  async #whole(contextId: string, entry: Entry): Promise<Entry | undefined> {
+    if (!this.#readsPayloads && !isPart(entry)) return entry;
+    return await wholeValue({ reader: this.#reader, slot: this.#slot }, contextId, entry);
+  }
+
+  #add(contextId: string, entry: Entry): void {
+    const totals = totalsOf(this.#request.sums.map((field) => fieldValues(entry, field)));
+    this.tally.addTotal(totals);
+    if (this.#request.groupBy.length === 0) return;
+    for (const values of this.#grouping.groupsOf(contextId, entry)) this.tally.addGroup(values, totals);
+  }
+}
+
+/** Yields the contexts whose first pages are read together: `lanes` of them, or about a mebibyte. */
+function* inRounds(contexts: readonly ContextInfo[], fromNs: bigint): Generator<ContextInfo[], void> {
+  let round: ContextInfo[] = [];
+  let [reads, bytes] = [0, 0];
+  for (const context of contexts) {
+    round.push(context);
+    if (context.head.appendedAtNs < fromNs) continue;
+    reads += 1;
+    bytes += Math.min(context.head.bytes, pageBytesMax);
+    if (reads < lanes && bytes < 4 * pageBytesMax) continue;
+    yield round;
+    [round, reads, bytes] = [[], 0, 0];
+  }
+  yield round;
+}

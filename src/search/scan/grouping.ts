@@ -1,0 +1,90 @@
+/**
+ * The groups of a count that an entry belongs to.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import type { GroupValues } from "../../core/tally.ts";
+import { checkFieldName, fieldValues, type Matcher } from "../documents/matcher.ts";
+import { timeUnits, TimeZone } from "./time-buckets.ts";
+
+type Dimension = (contextId: string, entry: Entry) => GroupValues;
+
+export class Grouping {
+  readonly #dimensions: readonly Dimension[];
+
+  /** Throws INVALID_ARGUMENT. */
+  constructor(groupBy: readonly string[], timeZone: string, matcher: Matcher) {
+    checkNames("group_by", groupBy, limits.countGroupByMax);
+    const zone = new TimeZone(timeZone);
+    this.#dimensions = groupBy.map((name) => dimensionOf(name, zone, matcher));
+  }
+
+  /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
+  groupsOf(contextId: string, entry: Entry): GroupValues[] {
+    let groups: GroupValues[] = [[]];
+    for (const dimension of this.#dimensions) {
+      const values = dimension(contextId, entry);
+      const [value, limit] = [groups.length * values.length, limits.countEntryGroupsMax];
+      if (value > limit)
+        throw refused(
+          "PARAMETER_INVALID",
+          `entry ${entry.sequence} of context ${quote(contextId)} is in more than ${limit} groups`,
+          {
+            field: "group_by",
+            value,
+            limit,
+            remedy: "group by fields that are not in long lists",
+          },
+        );
+      groups = groups.flatMap((group) => values.map((next) => [...group, next]));
+    }
+    return groups;
+  }
+}
+
+/** Throws INVALID_ARGUMENT if there are too many names, or one is there twice. */
+export function checkNames(field: string, names: readonly string[], limit: number): void {
+  if (names.length > limit)
+    throw refused("PARAMETER_INVALID", `${field} has ${names.length} names, more than ${limit}`, {
+      field,
+      value: names.length,
+      limit,
+      remedy: `give at most ${limit}`,
+    });
+  const twice = names.find((name, index) => names.indexOf(name) < index);
+  if (twice !== undefined)
+    throw refused("PARAMETER_INVALID", `${field} has ${quote(twice)} twice`, {
+      field,
+      value: twice.slice(0, 64),
+      remedy: "give it once",
+    });
+}
+
+function dimensionOf(name: string, zone: TimeZone, matcher: Matcher): Dimension {
+  const unit = timeUnits.find((known) => known === name);
+  if (unit !== undefined)
+    return (_, entry) => {
+      const timeNs = matcher.timeOf(entry);
+      return [(timeNs === undefined ? undefined : zone.label(unit, timeNs)) ?? null];
+    };
+  if (name === "context") return (contextId) => [contextId];
+  const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
+  if (segments !== undefined) return (contextId) => [contextId.split("/", Number(segments)).join("/")];
+  if (!/^(?:key$|by$|(?:meta|json|span)\.)/.test(name))
+    throw refused("PARAMETER_INVALID", `entries cannot be grouped by ${quote(name)}`, {
+      field: "group_by",
+      value: name.slice(0, 64),
+      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, meta.NAME, json.PATH or span.NAME`,
+    });
+  checkFieldName(name, "group_by");
+  return (_, entry) => {
+    // JSON can escape half a character, which no answer can carry.
+    const values = fieldValues(entry, name).map((value) => value.toWellFormed());
+    return values.length === 0 ? [null] : [...new Set(values)];
+  };
+}

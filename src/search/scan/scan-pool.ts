@@ -1,0 +1,134 @@
+/**
+ * What all scans and counts of a server share: a number of places, memory, and the time of the main thread.
+ *
+ * @module
+ */
+
+import type { LedgerError } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import type { Clock } from "../../core/ports.ts";
+import { refused } from "../../core/reasons.ts";
+import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
+import { Turns } from "../../ledger/answer-pages.ts";
+
+type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
+
+/** One running scan or count. */
+export interface ScanSlot extends Disposable {
+  /** True if its time slice is used up, or it has been ended: await `pause` then. */
+  readonly mustPause: boolean;
+  /** True if its client has been sent nothing for a second. */
+  readonly isSilent: boolean;
+  /** Resolves with the next time slice. Throws why the scan has been ended. */
+  pause(): Promise<void>;
+  /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
+  hold(use: "contexts" | "value", bytes: number): void;
+  /** Notes that it waits for its client, until the next `pause`. */
+  waitForClient(): void;
+  /** Calls `release` if the scan is ended while it waits, since its client may never ask again. */
+  onEndWhileWaiting(release: () => void): void;
+}
+
+/** An append needs several turns of the event loop, and waits for one slice in each. */
+const sliceMs = 1;
+const silenceMs = 1000;
+
+export class ScanPool {
+  readonly #clock: ScanClock;
+  readonly #turns: Turns;
+  readonly #places: SharedPool;
+  readonly #memory: SharedPool;
+  /** How to end each scan that waits for its client, and since when it waits. */
+  readonly #waiting = new Map<(reason: unknown) => void, number>();
+
+  constructor(clock: ScanClock, scansMax: number = limits.scansMax, bytesMax: number = limits.scansBytesMax) {
+    this.#clock = clock;
+    this.#turns = new Turns(clock);
+    this.#places = new SharedPool(scansMax);
+    this.#memory = new SharedPool(bytesMax);
+  }
+
+  /** Returns a slot that ends with `signal`. Throws UNAVAILABLE if the caller has no room. */
+  open(holder: Holder | undefined, signal: AbortSignal): ScanSlot {
+    signal.throwIfAborted();
+    const [clock, turns, waiting] = [this.#clock, this.#turns, this.#waiting];
+    const place = this.#places.open(holder);
+    const memory = this.#memory.open(holder);
+    const ended = new AbortController();
+    let release: (() => void) | undefined;
+    const abort = (): void => end(signal.reason);
+    const end = (reason: unknown): void => {
+      signal.removeEventListener("abort", abort);
+      if (waiting.delete(end)) release?.();
+      place.close();
+      memory.close();
+      ended.abort(reason);
+    };
+    const take = (pool: SharedPool, share: Share, amount: number): void => {
+      ended.signal.throwIfAborted();
+      if (amount > 0 && pool.held + amount > pool.capacity) this.#endStalled();
+      if (!share.add(amount))
+        end(overloaded(pool === this.#places ? "scans and counts" : "bytes of scans", pool));
+      ended.signal.throwIfAborted();
+    };
+    signal.addEventListener("abort", abort);
+    take(this.#places, place, 1);
+    for (const share of [place, memory]) share.onCut(() => end(displaced()));
+    const held = { contexts: 0, value: 0 };
+    let sentMs = clock.monotonicMs();
+    let sliceEndMs = sentMs + sliceMs;
+    return {
+      get mustPause() {
+        return ended.signal.aborted || clock.monotonicMs() >= sliceEndMs;
+      },
+      get isSilent() {
+        return clock.monotonicMs() - sentMs >= silenceMs;
+      },
+      async pause() {
+        if (waiting.delete(end)) sentMs = clock.monotonicMs();
+        await turns.next();
+        ended.signal.throwIfAborted();
+        sliceEndMs = clock.monotonicMs() + sliceMs;
+      },
+      hold: (use, bytes) => {
+        held[use] = bytes;
+        take(this.#memory, memory, held.contexts + held.value - memory.amount);
+      },
+      waitForClient() {
+        ended.signal.throwIfAborted();
+        waiting.set(end, clock.monotonicMs());
+      },
+      onEndWhileWaiting(callback) {
+        release = callback;
+      },
+      [Symbol.dispose]: () => end(undefined),
+    };
+  }
+
+  #endStalled(): void {
+    const beforeMs = this.#clock.monotonicMs() - limits.answerStalledMs;
+    for (const [end, sinceMs] of this.#waiting) if (sinceMs < beforeMs) end(stalled());
+  }
+}
+
+function overloaded(things: string, { capacity }: SharedPool): LedgerError {
+  return refused("OVERLOADED", `the server has reached its limit of ${capacity} ${things}`, {
+    limit: capacity,
+    remedy: "retry later",
+    retryAfterMs: 500,
+  });
+}
+
+function displaced(): LedgerError {
+  return refused("OVERLOADED", "this caller has the most scans and counts, and another needs the room", {
+    remedy: "run fewer at once",
+    retryAfterMs: 500,
+  });
+}
+
+function stalled(): LedgerError {
+  const limit = limits.answerStalledMs;
+  return refused("ANSWER_NOT_TAKEN", `the client took nothing for ${limit} ms, and others need the room`, {
+    limit,
+  });
+}

@@ -1,0 +1,174 @@
+/**
+ * The reads of one scan or count, all through the caller's ledger.
+ *
+ * @module
+ */
+
+import { encodeResumeToken } from "../../core/cursor.ts";
+import type { Entry } from "../../core/entry.ts";
+import { LedgerError, quote } from "../../core/errors.ts";
+import { isOwnContext, reservedPrefix } from "../../core/own-contexts.ts";
+import { refused } from "../../core/reasons.ts";
+import { checkKeyFilter } from "../../core/validate.ts";
+import { decodeStored } from "../../ledger/data-loss.ts";
+import type { ContextInfo, LedgerApi } from "../../ledger/ledger-api.ts";
+import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { Selection } from "../selection.ts";
+import { type Gaps, gapsRemedy } from "./gaps.ts";
+import type { ScanSlot } from "./scan-pool.ts";
+
+export type ScannedLedger = Pick<LedgerApi, "get" | "list" | "describe">;
+
+/** The unread entries of a context. */
+export interface Unread {
+  readonly contextId: string;
+  /** Exclusive. */
+  readonly after: number;
+  /** The hash of entry `after`, or its first 8 bytes. It shows that the history has not been replaced. */
+  readonly afterHash: Uint8Array | undefined;
+  readonly through: number;
+}
+
+export interface ReadEntry {
+  readonly entry: Entry;
+  readonly stored: StoredEntry;
+}
+
+export interface Page {
+  readonly entries: readonly ReadEntry[];
+  /** Undefined if the page is the last. */
+  readonly rest: Unread | undefined;
+  /** The failure of the entry that was passed over in place of a page. */
+  readonly damage?: LedgerError;
+}
+
+/** Contexts that are read at the same time, so that a remote store or node is not waited for once for each. */
+export const lanes = 16;
+export const pageEntriesMax = 512;
+export const pageBytesMax = 256 * 1024;
+const listedContexts = 500;
+const noToken = new Uint8Array(0);
+
+export class SelectionReader {
+  readonly #ledger: ScannedLedger;
+  readonly #selection: Selection;
+  readonly #slot: ScanSlot;
+  readonly #gaps: Gaps;
+  /** The one key that the selection asks for, which the store has an index of; otherwise empty. */
+  readonly #key: string;
+
+  constructor(ledger: ScannedLedger, selection: Selection, slot: ScanSlot, gaps: Gaps) {
+    this.#ledger = ledger;
+    this.#selection = selection;
+    this.#slot = slot;
+    this.#gaps = gaps;
+    const filter = selection.filters.find(({ field, values }) => field === "key" && values.length === 1);
+    this.#key = keyToRead(filter?.values[0] ?? "");
+  }
+
+  /** Yields the selected contexts after `startAfter`, in pages and in the byte order of their ids. */
+  async *contexts(startAfter: string = ""): AsyncGenerator<readonly ContextInfo[], void> {
+    const { id, isPrefix } = this.#selection.contexts;
+    if (!isPrefix) return yield startAfter === "" ? await this.#described(id) : [];
+    const isOwnNamed = id.startsWith(reservedPrefix);
+    for (let last: string | undefined = startAfter; last !== undefined;) {
+      if (this.#slot.mustPause) await this.#slot.pause();
+      const page = await this.#ledger.list({ prefix: id, startAfter: last, limit: listedContexts });
+      for (const node of page.unanswered ?? []) {
+        const text = `node ${node} did not answer, so contexts stored only there are missing`;
+        this.#gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
+      }
+      yield page.contexts.filter(({ contextId }) => isOwnNamed || !isOwnContext(contextId));
+      last = page.more ? page.contexts.at(-1)?.contextId : undefined;
+    }
+  }
+
+  /** Reads the next entries of a context that can match. A damaged entry is a gap. */
+  async page(unread: Unread, entriesMax: number, key: string = this.#key): Promise<Page> {
+    const page = await this.read(unread, key, entriesMax);
+    if (page.damage === undefined) return page;
+    const { code, facts } = page.damage;
+    const text = `entry ${facts.sequence} of context ${quote(unread.contextId)} is damaged in the server's storage`;
+    this.#gaps.add(
+      text,
+      new LedgerError(code, text, { ...facts, remedy: `tell the operator, and ${gapsRemedy}` }),
+    );
+    return page;
+  }
+
+  /** Reads the next entries that have `key`, or any key if it is empty. */
+  async read(unread: Unread, key: string, entriesMax: number): Promise<Page> {
+    const { contextId, after, afterHash, through } = unread;
+    const restAfter = (sequence: number, hash?: Uint8Array): Unread | undefined =>
+      sequence < through ? { contextId, after: sequence, afterHash: hash, through } : undefined;
+    const entries: ReadEntry[] = [];
+    let isLast = false;
+    try {
+      const result = await this.#ledger.get({
+        contextId,
+        key,
+        afterSequence: BigInt(after),
+        resumeToken: afterHash === undefined ? noToken : encodeResumeToken(after, afterHash),
+        beforeSequence: BigInt(through) + 1n,
+        limit: entriesMax,
+        maxBytes: pageBytesMax,
+        minSequence: 0n,
+      });
+      if (result.latestSequence < through) throw historyReplaced(contextId);
+      for (const stored of result.entries) entries.push({ entry: decodeStored(stored), stored });
+      isLast = !result.more && entries.length < entriesMax;
+    } catch (error) {
+      if (!(error instanceof LedgerError)) throw error;
+      const { reason, sequence = 0 } = error.facts;
+      if (reason === "HISTORY_REPLACED") throw historyReplaced(contextId);
+      if (error.code !== "DATA_LOSS" || sequence < after) throw error;
+      // The entry that was read last has been damaged since: its hash cannot be compared.
+      if (sequence === after && afterHash === undefined) throw error;
+      if (sequence === after) return { entries, rest: restAfter(after) };
+      if (entries.length === 0) return { entries, rest: restAfter(sequence), damage: error };
+    }
+    const last = entries.at(-1)?.stored;
+    return {
+      entries,
+      rest: isLast || last === undefined ? undefined : restAfter(last.sequence, last.contentHash),
+    };
+  }
+
+  async #described(contextId: string): Promise<readonly ContextInfo[]> {
+    try {
+      return [await this.#ledger.describe(contextId)];
+    } catch (error) {
+      if (error instanceof LedgerError && error.code === "NOT_FOUND") return [];
+      throw error;
+    }
+  }
+}
+
+/** A text that no key can be is left to the matcher, because a read would refuse it. */
+function keyToRead(key: string): string {
+  try {
+    checkKeyFilter(key);
+    return key;
+  } catch {
+    return "";
+  }
+}
+
+function historyReplaced(contextId: string): LedgerError {
+  return refused(
+    "HISTORY_REPLACED",
+    `the history of context ${quote(contextId)} was replaced while it was read`,
+    {
+      remedy: "start again from the beginning",
+    },
+  );
+}
+
+/** Returns the range of append times that can match, from inclusive to exclusive. */
+export function appendTimes({ sinceNs, untilNs, timeField }: Selection): { fromNs: bigint; untilNs: bigint } {
+  const isBounded = timeField === "";
+  return {
+    fromNs: (isBounded ? sinceNs : undefined) ?? 0n,
+    untilNs: (isBounded ? untilNs : undefined) ?? 2n ** 63n,
+  };
+}

@@ -1,0 +1,82 @@
+/**
+ * The minutes, hours, days, weeks and months of a time zone.
+ *
+ * @module
+ */
+
+import { quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import { dayMs } from "../../core/time-text.ts";
+
+export const timeUnits = ["minute", "hour", "day", "week", "month"] as const;
+export type TimeUnit = (typeof timeUnits)[number];
+
+const hourMs = 3_600_000;
+const cachedHoursMax = 10_000;
+/** Labels have years of four digits. */
+const timeMsMax = Date.UTC(9999, 11, 30);
+const timeMsMin = Date.parse("0001-01-09T00:00:00Z");
+
+export class TimeZone {
+  readonly #format: Intl.DateTimeFormat | undefined;
+  /** The offset at the beginning of each hour: asking `Intl` takes microseconds. */
+  readonly #hourOffsets = new Map<number, number>();
+
+  /** `name` is such as Europe/Berlin or +05:30; empty for UTC. Throws INVALID_ARGUMENT. */
+  constructor(name: string) {
+    try {
+      this.#format =
+        name === ""
+          ? undefined
+          : new Intl.DateTimeFormat("en-US", { timeZone: name, timeZoneName: "longOffset" });
+    } catch {
+      throw refused("PARAMETER_INVALID", `there is no time zone ${quote(name)}`, {
+        field: "time_zone",
+        value: name.slice(0, 64),
+        remedy:
+          "give a name such as Europe/Berlin or UTC, or an offset such as +05:30; in a URL, + is written %2B",
+      });
+    }
+  }
+
+  /**
+   * Returns the beginning of the unit that has a time: `2026-12`, `2026-12-24` (for a week, its Monday) or `2026-12-24T18:00+01:00`.
+   * The offset tells apart the hour that is repeated in autumn.
+   */
+  label(unit: TimeUnit, timeNs: bigint): string | undefined {
+    const timeMs = Number(timeNs / 1_000_000n);
+    if (timeMs > timeMsMax || timeMs < timeMsMin) return undefined;
+    const offsetMs = this.#offsetMs(timeMs);
+    const local = new Date(timeMs + offsetMs);
+    if (unit === "week") local.setTime(local.getTime() - ((local.getUTCDay() + 6) % 7) * dayMs);
+    const text = local.toISOString();
+    if (unit === "minute") return `${text.slice(0, 16)}${offsetText(offsetMs)}`;
+    if (unit === "hour") return `${text.slice(0, 13)}:00${offsetText(offsetMs)}`;
+    return text.slice(0, unit === "month" ? 7 : 10);
+  }
+
+  #offsetMs(timeMs: number): number {
+    if (this.#format === undefined) return 0;
+    const hour = Math.floor(timeMs / hourMs);
+    const offsetMs = this.#hourOffset(hour);
+    return offsetMs === this.#hourOffset(hour + 1) ? offsetMs : this.#exactOffset(timeMs);
+  }
+
+  #hourOffset(hour: number): number {
+    if (this.#hourOffsets.size >= cachedHoursMax) this.#hourOffsets.clear();
+    let offsetMs = this.#hourOffsets.get(hour);
+    if (offsetMs === undefined) this.#hourOffsets.set(hour, (offsetMs = this.#exactOffset(hour * hourMs)));
+    return offsetMs;
+  }
+
+  #exactOffset(timeMs: number): number {
+    const [, sign, hours = 0, minutes = 0] =
+      /GMT([+-])(\d\d):(\d\d)/.exec(this.#format?.format(timeMs) ?? "") ?? [];
+    return (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+  }
+}
+
+function offsetText(offsetMs: number): string {
+  if (offsetMs === 0) return "Z";
+  return `${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+}

@@ -1,0 +1,102 @@
+/**
+ * The tokens with which a scan or a count continues. They grant nothing: every read is checked as the caller's.
+ *
+ * @module
+ */
+
+import { type LedgerError, quote } from "../../core/errors.ts";
+import { hex, unhex } from "../../core/hex.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
+import type { ContextPart } from "../selection.ts";
+import type { Unread } from "./selection-reader.ts";
+
+/** A place in the order of a scan: by time, then by context, then by sequence. */
+export interface Position {
+  readonly timeNs: bigint;
+  readonly contextId: string;
+  readonly sequence: number;
+}
+
+export interface ScanToken {
+  /** The time of the newest entry when the scan began. */
+  readonly horizonNs: bigint;
+  /** The last entry that was sent. */
+  readonly last: Position;
+}
+
+export interface CountToken {
+  /** The bounds of the first call, so that "an hour ago" does not move. */
+  readonly sinceNs: bigint | undefined;
+  readonly untilNs: bigint | undefined;
+  /** The rest of the context at which the count was cut, which may be empty. */
+  readonly unread: Unread;
+}
+
+export function formatScanToken({ horizonNs, last }: ScanToken): string {
+  return ["s", horizonNs, last.timeNs, last.sequence, idText(last.contextId)].join(".");
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function parseScanToken(token: string): ScanToken {
+  const [, horizon, time, sequence, id] =
+    /^s\.(\d{1,19})\.(\d{1,19})\.(\d{1,16})\.([\da-f]+)$/.exec(token) ?? [];
+  const contextId = idOf(id);
+  if (horizon === undefined || time === undefined || contextId === undefined)
+    throw invalid("resume_token", token);
+  return {
+    horizonNs: BigInt(horizon),
+    last: { timeNs: BigInt(time), contextId, sequence: Number(sequence) },
+  };
+}
+
+export function formatCountToken({ sinceNs, untilNs, unread }: CountToken): string {
+  const hash = unread.afterHash === undefined ? "" : hex(unread.afterHash.subarray(0, 8));
+  return [
+    "c",
+    sinceNs ?? "",
+    untilNs ?? "",
+    unread.after,
+    hash,
+    unread.through,
+    idText(unread.contextId),
+  ].join(".");
+}
+
+const countToken = /^c\.(-?\d{1,32})?\.(-?\d{1,32})?\.(\d{1,16})\.([\da-f]{16})?\.(\d{1,16})\.([\da-f]+)$/;
+
+/** Throws INVALID_ARGUMENT, also for the token of other contexts. */
+export function parseCountToken(token: string, { id, isPrefix }: ContextPart): CountToken {
+  const [, since, until, afterText, hash, throughText, contextText] = countToken.exec(token) ?? [];
+  const [contextId, after, through] = [idOf(contextText), Number(afterText), Number(throughText)];
+  const isSelected = contextId !== undefined && (isPrefix ? contextId.startsWith(id) : contextId === id);
+  if (!isSelected || after > through || through > limits.sequenceMax) throw invalid("page_token", token);
+  return {
+    sinceNs: since === undefined ? undefined : BigInt(since),
+    untilNs: until === undefined ? undefined : BigInt(until),
+    unread: { contextId, after, afterHash: hash === undefined ? undefined : unhex(hash), through },
+  };
+}
+
+function idText(contextId: string): string {
+  return hex(encodeUtf8(contextId));
+}
+
+function idOf(text: string | undefined): string | undefined {
+  const bytes = text === undefined || text.length > 2 * limits.contextIdBytesMax ? undefined : unhex(text);
+  try {
+    return bytes && decodeUtf8(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+function invalid(field: string, token: string): LedgerError {
+  return refused("PAGE_TOKEN_INVALID", `${field} ${quote(token)} is not from this call`, {
+    field,
+    value: token.slice(0, 64),
+    remedy:
+      "pass back the last value that the server sent, with the same selection, or leave it out to begin",
+  });
+}
