@@ -1,0 +1,163 @@
+/**
+ * Builds, merges and searches segments. Its memory is one cache, a table for each running search, and the segment being written.
+ *
+ * @module
+ */
+
+import { randomInt } from "node:crypto";
+import { encodeUtf8 } from "../../core/utf8.ts";
+import type { Candidate, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type {
+  BuiltSegment,
+  IndexEngine,
+  ReadRows,
+  SegmentInfo,
+  SegmentSet,
+  SequenceRange,
+  SourceEntry,
+} from "../index/engine-port.ts";
+import { termHash } from "./format/hashes.ts";
+import { Lanes } from "./lanes.ts";
+import { Pace } from "./pace.ts";
+import { BestEntries } from "./query/best-entries.ts";
+import { Filters } from "./query/filters.ts";
+import { rankNewest } from "./query/newest.ts";
+import { PostingTable } from "./query/posting-table.ts";
+import { entriesInScope } from "./query/scope.ts";
+import { countScope } from "./query/statistics.ts";
+import { rankWords, type WordScratch } from "./query/words.ts";
+import { inBatches } from "./read/batches.ts";
+import { heldRanges } from "./read/held-ranges.ts";
+import { contextRange, sequenceAt } from "./read/ordinals.ts";
+import { RowLoader } from "./read/row-loader.ts";
+import { SegmentCache } from "./read/segment-cache.ts";
+import { type ReadRow, Segment } from "./read/segment.ts";
+import { buildSegment } from "./write/build.ts";
+import { mergeSegments } from "./write/merge.ts";
+
+/** Results do not depend on these sizes. */
+export interface EngineSizes {
+  readonly cacheBytes: number;
+  /** The postings that a search scores at a time. Each takes about 80 bytes. */
+  readonly windowPostings: number;
+}
+
+const defaultSizes: EngineSizes = { cacheBytes: 24 * 1024 * 1024, windowPostings: 65_536 };
+/** Searches that run at a time. */
+const searchesMax = 4;
+
+export function createEngine(readRows: ReadRows, sizes: EngineSizes = defaultSizes): IndexEngine {
+  return new SegmentEngine(readRows, sizes);
+}
+
+class SegmentEngine implements IndexEngine {
+  readonly #readRows: ReadRows;
+  readonly #cache: SegmentCache;
+  readonly #searches: Lanes<WordScratch>;
+  /** The rows of segments that are in no store, by segment and row number. */
+  readonly #unstored = new Map<number, ReadonlyMap<number, Uint8Array>>();
+
+  constructor(readRows: ReadRows, { cacheBytes, windowPostings }: EngineSizes) {
+    this.#readRows = readRows;
+    this.#cache = new SegmentCache(cacheBytes);
+    this.#searches = new Lanes(
+      Array.from({ length: searchesMax }, () => ({ table: new PostingTable(), postingsMax: windowPostings })),
+    );
+  }
+
+  build(seed: number, entries: readonly SourceEntry[]): Promise<BuiltSegment | undefined> {
+    return buildSegment(seed, entries);
+  }
+
+  async buildUnstored(seed: number, entries: readonly SourceEntry[]): Promise<SegmentInfo | undefined> {
+    const built = await buildSegment(seed, entries);
+    if (built === undefined) return undefined;
+    const id = randomInt(1, 2 ** 48);
+    this.#unstored.set(id, new Map(built.rows.map(({ number, bytes }) => [number, bytes])));
+    return { id, entries: built.entries, bytes: built.bytes, firstMs: built.firstMs, lastMs: built.lastMs };
+  }
+
+  async merge(set: SegmentSet, without: readonly SequenceRange[]): Promise<BuiltSegment | undefined> {
+    const pace = new Pace();
+    return mergeSegments(set.seed, await this.#opener(set)(pace), without, pace);
+  }
+
+  async holders(set: SegmentSet, ranges: readonly SequenceRange[]): Promise<readonly number[]> {
+    const pace = new Pace();
+    const held = await heldRanges(await this.#opener(set)(pace), ranges, pace);
+    return set.segments.filter((_, i) => held[i]?.length !== 0).map(({ id }) => id);
+  }
+
+  async lastSequence(set: SegmentSet, contextId: string): Promise<number> {
+    const pace = new Pace();
+    const id = encodeUtf8(contextId);
+    const sequences = await inBatches(
+      await this.#opener(set)(pace),
+      pace,
+      () => 1,
+      async (segment) => {
+        const { from, to } = await contextRange(segment, id);
+        return from === to ? 0 : sequenceAt(segment, to - 1);
+      },
+    );
+    return Math.max(0, ...sequences);
+  }
+
+  statistics(set: SegmentSet, scope: IndexScope, words: readonly string[]): Promise<WordStatistics> {
+    const open = this.#opener(set);
+    return this.#searches.run(async () => {
+      const pace = new Pace();
+      const entries = await entriesInScope(await open(pace), scope, pace);
+      const hashes = words.map((word) => termHash(set.seed, word));
+      return (await countScope(entries, hashes, pace)).statistics;
+    });
+  }
+
+  async find(set: SegmentSet, query: IndexQuery): Promise<readonly Candidate[]> {
+    if (query.limit < 1) return [];
+    const { ranking } = query;
+    const filters = new Filters(set.seed, query);
+    const open = this.#opener(ranking.kind === "words" ? set : withinTimes(set, filters));
+    return this.#searches.run(async (scratch) => {
+      const pace = new Pace();
+      const scope = await entriesInScope(await open(pace), query, pace);
+      const best = new BestEntries(query.limit);
+      if (ranking.kind === "words") await rankWords(set.seed, scope, filters, ranking, best, scratch, pace);
+      else await rankNewest(scope, filters, ranking.before, best, pace);
+      return best.candidates(pace);
+    });
+  }
+
+  async release(segments: readonly number[]): Promise<void> {
+    for (const id of segments) {
+      this.#unstored.delete(id);
+      this.#cache.release(id);
+    }
+  }
+
+  /** Returns a function that opens the segments. It holds on to unstored rows, so a `release` cannot fail a search that waits. */
+  #opener({ index, segments }: SegmentSet): (pace: Pace) => Promise<Segment[]> {
+    const loader = new RowLoader(this.#readRows, index);
+    const sources = segments.map((info) => {
+      const rows = this.#unstored.get(info.id);
+      const readRow: ReadRow = (number) =>
+        rows === undefined ? loader.read(info.id, number) : Promise.resolve(rows.get(number));
+      return { info, readRow };
+    });
+    return (pace) =>
+      inBatches(
+        sources,
+        pace,
+        () => 2,
+        ({ info, readRow }) => Segment.open(info, readRow, this.#cache),
+      );
+  }
+}
+
+/** Leaves out the segments whose times rule out all their entries. */
+function withinTimes(set: SegmentSet, filters: Filters): SegmentSet {
+  return {
+    ...set,
+    segments: set.segments.filter(({ firstMs, lastMs }) => filters.overlaps(firstMs, lastMs)),
+  };
+}

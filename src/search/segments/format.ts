@@ -1,0 +1,30 @@
+/**
+ * The sizes and row numbers of a segment. Its entries are ordered by context id and sequence; an entry's position in that order is
+ * its ordinal. Row 0 is the header, and every other row is one page of a section. docs/storage.md describes the pages.
+ *
+ * @module
+ */
+
+/** Raised when rows change their meaning. An index of another version must be built again. */
+export const segmentFormatVersion: number = 1;
+
+/** The inputs of one merge should have at most this many entries together. An erasure rewrites a whole segment. */
+export const segmentEntriesMax: number = 131_072;
+/** The inputs of one merge should have at most this many bytes together. Its result is in memory as a whole. */
+export const segmentBytesMax: number = 16 * 1024 * 1024;
+
+/** The kinds of pages. The values are positions in the header, and part of row numbers. */
+export const sections = { contexts: 0, entries: 1, terms: 2 } as const;
+export type SectionKind = (typeof sections)[keyof typeof sections];
+
+export const headerRow: number = 0;
+
+export function rowNumber(kind: SectionKind, page: number): number {
+  return ((kind + 1) << 20) + page;
+}
+
+/** The pages of one kind, and the bytes in the header that say which page to read. */
+export interface Section {
+  readonly pages: readonly Uint8Array[];
+  readonly directory: Uint8Array;
+}

@@ -1,0 +1,84 @@
+/**
+ * Translates between the ordinals of a segment and context ids with sequences.
+ *
+ * @module
+ */
+
+import { decodeUtf8 } from "../../../core/utf8.ts";
+import { ContextCursor } from "../format/context-pages.ts";
+import { entryPageShift } from "../format/entry-pages.ts";
+import type { Segment } from "./segment.ts";
+
+/** The ordinals `from` to before `to`. */
+export interface OrdinalRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Shared by all tasks: no function here awaits while it uses the cursor. */
+const cursor = new ContextCursor();
+
+/** Returns the entries of the context with this UTF-8 id. If it has none, the empty range is where they would be. */
+export async function contextRange(segment: Segment, id: Uint8Array): Promise<OrdinalRange> {
+  const directory = segment.header.contextDirectory;
+  const page = directory.pageOfId(id);
+  const bytes = await segment.contextPage(page);
+  cursor.open(bytes, directory.firstOrdinals[page] ?? 0);
+  const isFound = cursor.seekId(id);
+  return { from: cursor.from, to: isFound ? cursor.to : cursor.from };
+}
+
+/** Returns the first ordinal in the range of one context whose sequence is at least `sequence`, or the end of the range. */
+export async function ordinalInContext(
+  segment: Segment,
+  context: OrdinalRange,
+  sequence: number,
+): Promise<number> {
+  let { from, to } = context;
+  while (from < to) {
+    const pageNumber = ((from + to) >> 1) >> entryPageShift;
+    const page = await segment.entryPage(pageNumber);
+    for (
+      let middle = (from + to) >> 1;
+      from < to && middle >> entryPageShift === pageNumber;
+      middle = (from + to) >> 1
+    ) {
+      if (page.sequence(middle) < sequence) from = middle + 1;
+      else to = middle;
+    }
+  }
+  return from;
+}
+
+/** Returns the number of entries that come before this context and sequence. */
+export async function ordinalOf(segment: Segment, id: Uint8Array, sequence: number): Promise<number> {
+  return ordinalInContext(segment, await contextRange(segment, id), sequence);
+}
+
+/** Returns the entries of a context with the sequences `from` to `through`. */
+export async function sequenceRange(
+  segment: Segment,
+  id: Uint8Array,
+  from: number,
+  through: number,
+): Promise<OrdinalRange> {
+  const context = await contextRange(segment, id);
+  const first = await ordinalInContext(segment, context, from);
+  return { from: first, to: await ordinalInContext(segment, { from: first, to: context.to }, through + 1) };
+}
+
+export async function sequenceAt(segment: Segment, ordinal: number): Promise<number> {
+  return (await segment.entryPage(ordinal >> entryPageShift)).sequence(ordinal);
+}
+
+export async function entryAt(
+  segment: Segment,
+  ordinal: number,
+): Promise<{ contextId: string; sequence: number }> {
+  const directory = segment.header.contextDirectory;
+  const page = directory.pageOfOrdinal(ordinal);
+  const [bytes, sequence] = await Promise.all([segment.contextPage(page), sequenceAt(segment, ordinal)]);
+  cursor.open(bytes, directory.firstOrdinals[page] ?? 0);
+  cursor.seekOrdinal(ordinal);
+  return { contextId: decodeUtf8(cursor.id.subarray(0, cursor.idLength)), sequence };
+}

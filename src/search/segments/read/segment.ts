@@ -1,0 +1,85 @@
+import { SegmentError, type SegmentInfo } from "../../index/engine-port.ts";
+import { headerRow, rowNumber, type SectionKind, sections } from "../format.ts";
+import { EntryPage } from "../format/entry-pages.ts";
+import { Header } from "../format/header.ts";
+import { runsOfTerm } from "../format/term-pages.ts";
+import type { CacheKey, SegmentCache } from "./segment-cache.ts";
+
+/** Returns a row of one segment; undefined if it is missing. */
+export type ReadRow = (number: number) => Promise<Uint8Array | undefined>;
+
+/** The memory of an `EntryPage` beside its bytes. */
+const entryPageObjectBytes = 512;
+
+/** One task's access to the pages of a segment. Methods reject with SegmentError if a row is missing or damaged. */
+export class Segment {
+  readonly info: SegmentInfo;
+  readonly header: Header;
+  readonly #readRow: ReadRow;
+  readonly #cache: SegmentCache;
+
+  static async open(info: SegmentInfo, readRow: ReadRow, cache: SegmentCache): Promise<Segment> {
+    let header = cache.get(info.id, headerRow) as Header | undefined;
+    if (header === undefined) {
+      const row = await readRow(headerRow);
+      header = row === undefined ? undefined : Header.parse(withOwnBuffer(row));
+      if (header === undefined || header.entries !== info.entries) throw new SegmentError(info.id);
+      cache.set(info.id, headerRow, header, header.memoryBytes);
+    }
+    return new Segment(info, header, readRow, cache);
+  }
+
+  private constructor(info: SegmentInfo, header: Header, readRow: ReadRow, cache: SegmentCache) {
+    this.info = info;
+    this.header = header;
+    this.#readRow = readRow;
+    this.#cache = cache;
+  }
+
+  /** Reads a page without the cache. */
+  async readPage(kind: SectionKind, page: number): Promise<Uint8Array> {
+    const inline = this.header.inlinePage(kind, page);
+    if (inline !== undefined) return inline;
+    const row = await this.#readRow(rowNumber(kind, page));
+    if (row === undefined || !this.header.isSound(kind, page, row)) throw new SegmentError(this.info.id);
+    return row;
+  }
+
+  contextPage(page: number): Promise<Uint8Array> {
+    return this.cached(rowNumber(sections.contexts, page), async () => {
+      const bytes = withOwnBuffer(await this.readPage(sections.contexts, page));
+      return [bytes, bytes.length];
+    });
+  }
+
+  entryPage(page: number): Promise<EntryPage> {
+    return this.cached(rowNumber(sections.entries, page), async () => {
+      const bytes = withOwnBuffer(await this.readPage(sections.entries, page));
+      return [new EntryPage(bytes), bytes.length + entryPageObjectBytes];
+    });
+  }
+
+  /** Returns the runs of one term on a page. Only they are kept, because the page's other terms are seldom asked for. */
+  termRuns(hash: number, page: number): Promise<Uint8Array> {
+    return this.cached(-1 - (page * 2 ** 32 + (hash >>> 0)), async () => {
+      const firstHash = this.header.termDirectory.firstHashes[page] ?? 0;
+      const runs = runsOfTerm(await this.readPage(sections.terms, page), firstHash, hash);
+      return [runs, runs.length];
+    });
+  }
+
+  /** Returns the value that the cache has for this segment and `key`, or makes it. Row numbers and negative keys are taken. */
+  cached<Value>(key: CacheKey, make: () => Promise<readonly [value: Value, bytes: number]>): Promise<Value> {
+    const known = this.#cache.get(this.info.id, key) as Value | undefined;
+    if (known !== undefined) return Promise.resolve(known);
+    return make().then(([value, bytes]) => {
+      this.#cache.set(this.info.id, key, value, bytes);
+      return value;
+    });
+  }
+}
+
+/** A view would keep its whole buffer in memory, beyond the bytes that the cache counts. */
+function withOwnBuffer(bytes: Uint8Array): Uint8Array {
+  return bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
+}

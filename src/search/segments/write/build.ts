@@ -1,0 +1,67 @@
+import { decodeEntry } from "../../../core/entry-wire.ts";
+import { compareCodePoints, type Entry } from "../../../core/entry.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
+import { documentOf } from "../../documents/read-document.ts";
+import { termsOf } from "../../documents/terms.ts";
+import type { BuiltSegment, SourceEntry } from "../../index/engine-port.ts";
+import { termHash } from "../format/hashes.ts";
+import { Pace } from "../pace.ts";
+import { Occurrences } from "./occurrences.ts";
+import { SegmentWriter } from "./segment-writer.ts";
+
+/** Makes a segment of entries in any order. Tombstones, erasure records and damaged entries are left out. */
+export async function buildSegment(
+  seed: number,
+  sources: readonly SourceEntry[],
+): Promise<BuiltSegment | undefined> {
+  const pace = new Pace();
+  const contexts = await decodedByContext(sources, pace);
+  const writer = new SegmentWriter(seed);
+  const occurrences = new Occurrences();
+  for (const contextId of [...contexts.keys()].sort(compareCodePoints)) {
+    let lastSequence: number | undefined;
+    for (const entry of contexts.get(contextId)?.sort((a, b) => a.sequence - b.sequence) ?? []) {
+      const document = entry.sequence === lastSequence ? undefined : documentOf(entry);
+      if (document === undefined) continue;
+      if (lastSequence === undefined) {
+        const id = encodeUtf8(contextId);
+        writer.beginContext(id, id.length);
+      }
+      lastSequence = entry.sequence;
+      const { words, length, fieldTerms } = termsOf(document);
+      writer.addEntry(entry.sequence, Number(entry.appendedAtNs / 1_000_000n), length);
+      addTerms(occurrences, seed, words);
+      addTerms(occurrences, seed, fieldTerms);
+      occurrences.endEntry();
+      if (pace.isDue) await pace.pause();
+    }
+  }
+  await occurrences.writeTo(writer.terms, pace);
+  return writer.finish();
+}
+
+function addTerms(occurrences: Occurrences, seed: number, terms: readonly string[]): void {
+  for (const term of terms) occurrences.add(termHash(seed, term));
+}
+
+async function decodedByContext(sources: readonly SourceEntry[], pace: Pace): Promise<Map<string, Entry[]>> {
+  const contexts = new Map<string, Entry[]>();
+  for (const { contextId, wire } of sources) {
+    const entry = decoded(wire);
+    if (entry === undefined) continue;
+    const entries = contexts.get(contextId);
+    if (entries === undefined) contexts.set(contextId, [entry]);
+    else entries.push(entry);
+    if (pace.isDue) await pace.pause();
+  }
+  return contexts;
+}
+
+function decoded(wire: Uint8Array): Entry | undefined {
+  try {
+    const entry = decodeEntry(wire);
+    return entry.sequence >= 1 && Number.isSafeInteger(entry.sequence) ? entry : undefined;
+  } catch {
+    return undefined;
+  }
+}

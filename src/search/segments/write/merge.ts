@@ -1,0 +1,27 @@
+import type { BuiltSegment, SequenceRange } from "../../index/engine-port.ts";
+import type { Pace } from "../pace.ts";
+import { heldRanges } from "../read/held-ranges.ts";
+import type { Segment } from "../read/segment.ts";
+import { mergeEntries } from "./merge-entries.ts";
+import { leftOut, type MergeInput } from "./merge-input.ts";
+import { mergeTerms } from "./merge-terms.ts";
+import { SegmentWriter } from "./segment-writer.ts";
+
+/** Joins segments, reading a few pages at a time. A context or term that only entries in `without` had is not in the result. */
+export async function mergeSegments(
+  seed: number,
+  segments: readonly Segment[],
+  without: readonly SequenceRange[],
+  pace: Pace,
+): Promise<BuiltSegment | undefined> {
+  const removed = await heldRanges(segments, without, pace);
+  const inputs = segments.map((segment, i): MergeInput => {
+    const newOrdinals = new Int32Array(segment.header.entries);
+    for (const { from, to } of removed[i] ?? []) newOrdinals.fill(leftOut, from, to);
+    return { segment, newOrdinals };
+  });
+  const writer = new SegmentWriter(seed);
+  await mergeEntries(inputs, writer, pace);
+  if (writer.entries > 0) await mergeTerms(inputs, writer, pace);
+  return writer.finish();
+}

@@ -1,0 +1,48 @@
+import type { BuiltSegment } from "../../index/engine-port.ts";
+import { type Section, sections } from "../format.ts";
+import { ContextPagesWriter } from "../format/context-pages.ts";
+import { EntryPagesWriter } from "../format/entry-pages.ts";
+import { rowsOf } from "../format/header.ts";
+import { TermPagesWriter } from "../format/term-pages.ts";
+
+/** Makes the rows of a segment from entries in the order of context id and sequence, and from their terms. */
+export class SegmentWriter {
+  readonly terms: TermPagesWriter = new TermPagesWriter();
+  /** The number of entries so far, which is the ordinal of the next one. */
+  entries: number = 0;
+  readonly #contextPages = new ContextPagesWriter();
+  readonly #entryPages: EntryPagesWriter;
+  #firstMs = Infinity;
+  #lastMs = 0;
+
+  constructor(seed: number) {
+    this.#entryPages = new EntryPagesWriter(seed);
+  }
+
+  /** Begins the context whose id is the first `length` bytes of `id`. At least one entry must follow. */
+  beginContext(id: Uint8Array, length: number): void {
+    if (this.entries > 0) this.#contextPages.end(this.entries);
+    this.#contextPages.begin(id, length);
+    this.#entryPages.beginContext(id, length);
+  }
+
+  addEntry(sequence: number, timeMs: number, length: number): void {
+    this.#entryPages.add(sequence, timeMs, length);
+    this.#firstMs = Math.min(this.#firstMs, timeMs);
+    this.#lastMs = Math.max(this.#lastMs, timeMs);
+    this.entries += 1;
+  }
+
+  /** Returns undefined if no entry was added. */
+  finish(): BuiltSegment | undefined {
+    if (this.entries === 0) return undefined;
+    this.#contextPages.end(this.entries);
+    const contents: Section[] = [];
+    contents[sections.contexts] = this.#contextPages.finish();
+    contents[sections.entries] = this.#entryPages.finish();
+    contents[sections.terms] = this.terms.finish();
+    const rows = rowsOf(this.entries, contents);
+    const bytes = rows.reduce((sum, row) => sum + row.bytes.length, 0);
+    return { entries: this.entries, bytes, firstMs: this.#firstMs, lastMs: this.#lastMs, rows };
+  }
+}

@@ -1,0 +1,141 @@
+/**
+ * The answers that an index must give, from a scan of all entries. It shares only the words and fields of entries with the index.
+ *
+ * @module
+ */
+
+import { decodeEntry } from "../../src/core/entry-wire.ts";
+import { compareCodePoints, type Entry } from "../../src/core/entry.ts";
+import type { DocumentTerms } from "../../src/search/documents/document.ts";
+import { documentOf } from "../../src/search/documents/read-document.ts";
+import { termsOf } from "../../src/search/documents/terms.ts";
+import type {
+  Candidate,
+  EntryPlace,
+  IndexQuery,
+  IndexScope,
+  WordStatistics,
+} from "../../src/search/index-port.ts";
+import type { SourceEntry } from "../../src/search/index/engine-port.ts";
+
+interface Scanned extends EntryPlace, DocumentTerms {}
+
+/** By the distance of a neighbour, the share of its score that an entry gets. */
+const shares: readonly (readonly [distance: number, share: number])[] = [
+  [-2, 0.5],
+  [-1, 0.7],
+  [1, 0.5],
+  [2, 0.5],
+];
+
+export class PlainScan {
+  readonly #entries: Scanned[] = [];
+
+  /** Tombstones and erasure records are left out. */
+  constructor(entries: readonly (SourceEntry | { readonly contextId: string; readonly entry: Entry })[]) {
+    for (const source of entries) {
+      const entry = "wire" in source ? decodeEntry(source.wire) : source.entry;
+      const document = documentOf(entry);
+      if (document === undefined) continue;
+      const timeMs = Number(entry.appendedAtNs / 1_000_000n);
+      this.#entries.push({
+        ...termsOf(document),
+        contextId: source.contextId,
+        sequence: entry.sequence,
+        timeMs,
+      });
+    }
+  }
+
+  async statistics(scope: IndexScope, words: readonly string[]): Promise<WordStatistics> {
+    return statisticsOf(await this.#inScope(scope), words);
+  }
+
+  async find(query: IndexQuery): Promise<Candidate[]> {
+    const { ranking } = query;
+    const scope = await this.#inScope(query);
+    const passing = scope.filter((entry) => passes(entry, query));
+    let candidates: Candidate[];
+    if (ranking.kind === "words") {
+      const score = scorerOf(
+        scope,
+        ranking.words,
+        ranking.near,
+        ranking.statistics ?? statisticsOf(scope, ranking.words),
+      );
+      candidates = passing
+        .filter((entry) => ranking.words.some((word) => entry.words.includes(word)))
+        .map((entry) => candidateOf(entry, score(entry)));
+    } else {
+      candidates = passing
+        .filter((entry) => ranking.before === undefined || comparePlaces(entry, ranking.before) < 0)
+        .map((entry) => candidateOf(entry, 0));
+    }
+    return candidates.sort((a, b) => b.score - a.score || comparePlaces(b, a)).slice(0, query.limit);
+  }
+
+  async #inScope({ contexts, share }: IndexScope): Promise<Scanned[]> {
+    const named = this.#entries.filter(({ contextId }) =>
+      contexts.some(({ id, isPrefix }) => (isPrefix ? contextId.startsWith(id) : contextId === id)),
+    );
+    const selected = await share?.select(named.map(({ contextId }) => contextId));
+    return named.filter((_, i) => selected?.[i] ?? true);
+  }
+}
+
+function statisticsOf(entries: readonly Scanned[], words: readonly string[]): WordStatistics {
+  return {
+    entries: entries.length,
+    length: entries.reduce((sum, { length }) => sum + length, 0),
+    frequencies: words.map((word) => entries.filter((entry) => entry.words.includes(word)).length),
+  };
+}
+
+function passes(
+  { timeMs, words, fieldTerms }: Scanned,
+  { required, fromMs, throughMs }: IndexQuery,
+): boolean {
+  if (timeMs < (fromMs ?? timeMs) || timeMs > (throughMs ?? timeMs)) return false;
+  return required.every((group) => group.some((term) => words.includes(term) || fieldTerms.includes(term)));
+}
+
+function scorerOf(
+  scope: readonly Scanned[],
+  words: readonly string[],
+  near: boolean,
+  statistics: WordStatistics,
+): (entry: Scanned) => number {
+  const byPlace = new Map(scope.map((entry) => [`${entry.sequence} ${entry.contextId}`, entry]));
+  return (entry) => {
+    let sum = 0;
+    for (const [i, word] of words.entries()) {
+      const holders = statistics.frequencies[i] ?? 0;
+      let best = bm25(entry, word, holders, statistics);
+      for (const [distance, share] of near ? shares : []) {
+        const neighbour = byPlace.get(`${entry.sequence + distance} ${entry.contextId}`);
+        if (neighbour !== undefined)
+          best = Math.max(best, share * bm25(neighbour, word, holders, statistics));
+      }
+      sum += best;
+    }
+    return sum;
+  };
+}
+
+function bm25(entry: Scanned, word: string, holders: number, { entries, length }: WordStatistics): number {
+  const [k1, b] = [0.9, 0.4];
+  const frequency = entry.words.filter((other) => other === word).length;
+  if (frequency === 0) return 0;
+  const rarity = Math.log(1 + (entries - holders + 0.5) / (holders + 0.5));
+  return (
+    (rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * entry.length) / (length / entries)))
+  );
+}
+
+function comparePlaces(a: EntryPlace, b: EntryPlace): number {
+  return a.timeMs - b.timeMs || compareCodePoints(a.contextId, b.contextId) || a.sequence - b.sequence;
+}
+
+function candidateOf({ timeMs, contextId, sequence }: Scanned, score: number): Candidate {
+  return { timeMs, contextId, sequence, score };
+}

@@ -1,0 +1,110 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import type { SegmentInfo, SequenceRange } from "../../../src/search/index/engine-port.ts";
+import { createEngine, type EngineSizes } from "../../../src/search/segments/engine.ts";
+import { PlainScan } from "../plain-scan.ts";
+import { type PlacedEntry, RandomLedger } from "./random-ledger.ts";
+import { seed, setOf, StoredSegments } from "./stored-segments.ts";
+
+interface Held {
+  readonly info: SegmentInfo;
+  readonly entries: readonly PlacedEntry[];
+}
+
+const long = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
+
+test("small segments answer as a plain scan does, however they are built and merged", async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      fc.integer(),
+      fc.integer({ min: 1, max: 40 }),
+      fc.integer({ min: 1, max: 150 }),
+      async (start, contexts, entries) => {
+        const ledger = new RandomLedger(start, contexts, entries);
+        await compareWithScan(
+          ledger,
+          { cacheBytes: ledger.pick([0, 1e6]), windowPostings: ledger.pick([16, 65_536]) },
+          10,
+        );
+      },
+    ),
+    { numRuns: long ? 300 : 40 },
+  );
+});
+
+test("segments of many pages do too", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.noShrink(fc.integer()), async (start) => {
+      await compareWithScan(
+        new RandomLedger(start, 4000, 14_000),
+        { cacheBytes: 200_000, windowPostings: 2048 },
+        24,
+      );
+    }),
+    { numRuns: long ? 4 : 1 },
+  );
+});
+
+async function compareWithScan(ledger: RandomLedger, sizes: EngineSizes, queryCount: number): Promise<void> {
+  const stored = new StoredSegments();
+  const engine = createEngine(stored.readRows, sizes);
+  let held: Held[] = [];
+  for (const entries of divided(ledger)) {
+    const [info] =
+      ledger.below(4) === 0
+        ? [await engine.buildUnstored(seed, entries)]
+        : stored.store(await engine.build(seed, entries));
+    if (info !== undefined) held.push({ info, entries });
+  }
+
+  for (let round = 0; round < 2; round += 1) {
+    const ranges = Array.from({ length: ledger.below(4) }, () => ledger.range());
+    const holders = held.filter(({ entries }) => entries.some((entry) => isIn(ranges, entry)));
+    expect(await engine.holders(setOf(infosOf(held)), ranges)).toEqual(holders.map(({ info }) => info.id));
+    const inputs = held.filter(() => ledger.below(2) === 0);
+    const entries = inputs.flatMap((input) => input.entries).filter((entry) => !isIn(ranges, entry));
+    const merged = await engine.merge(setOf(infosOf(inputs)), ranges);
+    // Equal rows show that nothing of the removed entries is left.
+    expect(merged).toEqual(await engine.build(seed, entries));
+    await engine.release(inputs.map(({ info }) => info.id));
+    held = [
+      ...held.filter((segment) => !inputs.includes(segment)),
+      ...stored.store(merged).map((info) => ({ info, entries })),
+    ];
+  }
+
+  const set = setOf(infosOf(held));
+  const left = held.flatMap(({ entries }) => entries);
+  const scan = new PlainScan(left);
+  const queries = Array.from({ length: queryCount }, () => ledger.query());
+  const answers = await Promise.all(queries.map((query) => engine.find(set, query)));
+  for (const [i, query] of queries.entries()) {
+    expect(answers[i]).toEqual(await scan.find(query));
+    const words = [ledger.word(), ledger.word()];
+    expect(await engine.statistics(set, query, words)).toEqual(await scan.statistics(query, words));
+    const { contextId } = ledger.pick(ledger.entries);
+    const sequences = left.filter((entry) => entry.contextId === contextId).map(({ sequence }) => sequence);
+    expect(await engine.lastSequence(set, contextId)).toBe(Math.max(0, ...sequences));
+  }
+}
+
+/** Divides the entries by their order of appending, or at random. */
+function divided(ledger: RandomLedger): PlacedEntry[][] {
+  const parts = Array.from({ length: 1 + ledger.below(7) }, (): PlacedEntry[] => []);
+  const isRandom = ledger.below(2) === 0;
+  for (const [i, entry] of ledger.entries.entries())
+    parts[
+      isRandom ? ledger.below(parts.length) : Math.floor((i * parts.length) / ledger.entries.length)
+    ]?.push(entry);
+  return parts;
+}
+
+function infosOf(held: readonly Held[]): SegmentInfo[] {
+  return held.map(({ info }) => info);
+}
+
+function isIn(ranges: readonly SequenceRange[], { contextId, sequence }: PlacedEntry): boolean {
+  return ranges.some(
+    (range) => range.contextId === contextId && range.from <= sequence && sequence <= range.through,
+  );
+}
