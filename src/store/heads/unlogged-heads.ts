@@ -39,7 +39,7 @@ export class UnloggedHeads {
   /** `afterLog` is undefined for the first page. */
   page(limit: number, afterLog: number | undefined): UnloggedContext[] {
     if (afterLog === undefined) this.#inTail = undefined;
-    const inTail = (this.#inTail ??= Float64Array.from(this.#tail.grownLogs()).sort());
+    const inTail = (this.#inTail ??= this.#tail.grownLogs());
     const page: UnloggedContext[] = [];
     for (let after = afterLog ?? -1; page.length < limit;) {
       const start = countThrough(inTail, after);

@@ -8,9 +8,9 @@
 import { hashBytes } from "../../core/hasher.ts";
 import { field, type HeadValues, recordBytes } from "./digest.ts";
 import { idHashAt, keyHashAt, pointerBytes, type PointerSpan } from "./pointers.ts";
+import { TailIndex } from "./tail-index.ts";
 
 const initialBytes = 16 * 1024;
-const noRecords: readonly number[] = [];
 
 /** How far a tail was, for {@link Tail.cutBack}. */
 export interface TailSize {
@@ -30,10 +30,8 @@ export class Tail {
   /** The position of each digest, and the offset after its records. */
   #positions: number[] = [];
   #ends: number[] = [];
-  /** The blocks of each log, ascending. Most logs have one, which then takes no array. */
-  #blocks = new Map<number, number | number[]>();
-  /** The mark of each log that came after its newest block. */
-  #marks = new Map<number, number>();
+  /** The blocks of each log, ascending, and the mark that came after its newest block. */
+  #byLog = new TailIndex();
 
   get size(): TailSize {
     return { end: this.end, digests: this.#ends.length };
@@ -63,8 +61,8 @@ export class Tail {
     else this.#bytes.copyWithin(0, start, start + left);
     this.#positions = this.#positions.slice(digests);
     this.#ends = this.#ends.slice(digests).map((end) => end - start);
-    this.#blocks = new Map();
-    this.#marks = new Map();
+    if (left === 0) this.#byLog = new TailIndex();
+    else this.#byLog.clear();
     this.entries = 0;
     this.#index(0, left);
   }
@@ -78,42 +76,40 @@ export class Tail {
     for (let record = this.#used; record < used; record += recordBytes(this.countOf(record))) {
       const log = this.#view.getFloat64(record + field.log, true);
       this.entries -= Math.max(1, this.countOf(record));
-      this.#marks.delete(log);
-      if (this.countOf(record) === 0) continue;
-      const blocks = this.#blocks.get(log);
-      if (Array.isArray(blocks) && blocks.length > 1) blocks.pop();
-      else this.#blocks.delete(log);
+      this.#byLog.setMark(log, undefined);
+      if (this.countOf(record) > 0) this.#byLog.popBlock(log);
     }
   }
 
-  /** Returns the logs that have blocks here, in no order. */
-  grownLogs(): MapIterator<number> {
-    return this.#blocks.keys();
+  /** Returns the logs that have blocks here, ascending. */
+  grownLogs(): Float64Array {
+    return this.#byLog.logs(false);
   }
 
   /** Returns the logs that have blocks or a mark here, ascending. */
   sortedLogs(): Float64Array {
-    const logs = Array.from(this.#blocks.keys());
-    for (const log of this.#marks.keys()) if (!this.#blocks.has(log)) logs.push(log);
-    return Float64Array.from(logs).sort();
+    return this.#byLog.logs(true);
   }
 
   blocksOf(log: number): readonly number[] {
-    const blocks = this.#blocks.get(log) ?? noRecords;
-    return typeof blocks === "number" ? [blocks] : blocks;
+    return this.#byLog.blocksOf(log);
   }
 
   /** Returns the newest block of a log, unless the merge up to position `merged` had it. */
   newestOf(log: number, merged: number): number | undefined {
-    const blocks = this.#blocks.get(log);
-    const record = Array.isArray(blocks) ? blocks[blocks.length - 1] : blocks;
+    const record = this.#byLog.newestOf(log);
     return record !== undefined && this.positionOf(record) > merged ? record : undefined;
   }
 
   /** Returns the size in a mark that came after the newest block of a log, and after position `merged`. */
   markedSize(log: number, merged: number): number | undefined {
-    const record = this.#marks.get(log);
+    const record = this.#byLog.markOf(log);
     return record !== undefined && this.positionOf(record) > merged ? this.lastOf(record) : undefined;
+  }
+
+  /** Returns the mark of a log that has no block here. */
+  loneMarkOf(log: number): number | undefined {
+    return this.#byLog.newestOf(log) === undefined ? this.#byLog.markOf(log) : undefined;
   }
 
   positionOf(record: number): number {
@@ -193,25 +189,16 @@ export class Tail {
     for (let record = start; record < end; record += recordBytes(this.countOf(record))) {
       const log = this.#view.getFloat64(record + field.log, true);
       this.entries += Math.max(1, this.countOf(record));
-      if (this.countOf(record) === 0) this.#marks.set(log, record);
+      if (this.countOf(record) === 0) this.#byLog.setMark(log, record);
       else this.#indexBlock(log, record);
     }
   }
 
   #indexBlock(log: number, record: number): void {
-    this.#marks.delete(log);
-    const known = this.#blocks.get(log);
-    if (known === undefined) {
-      this.#blocks.set(log, record);
-      return;
-    }
-    const blocks = Array.isArray(known) ? known : [known];
-    if (blocks !== known) this.#blocks.set(log, blocks);
     // The blocks of a log that could not be merged come again in a later digest.
-    const position = this.positionOf(record);
-    while (blocks.length > 0 && this.positionOf(blocks[blocks.length - 1] as number) >= position)
-      blocks.pop();
-    blocks.push(record);
+    const before = this.positionOf(record) - 1;
+    while (this.newestOf(log, before) !== undefined) this.#byLog.popBlock(log);
+    this.#byLog.pushBlock(log, record);
   }
 
   /** Returns the offset after the copy. A loop is faster than making a view of a few bytes. */
