@@ -31,7 +31,7 @@ const leavesPerQueued = 3;
 /** The pages of an update that is spread out, and the rest after each. */
 const spreadPage = { leaves: 48, restMs: 8 } as const;
 
-/** For so long, or until the signal fires, an update rests between small pages, so that appends do not wait behind it. */
+/** For so long, or until the signal fires, an update rests between small pages, so that appends do not wait behind it. After that time its pages grow with the queue. */
 export interface Spread {
   readonly ms: number;
   readonly signal: AbortSignal;
@@ -168,18 +168,16 @@ export class NodeLog {
     // One pass: a context that grows again meanwhile waits for the next update.
     let after: UnloggedContext | undefined;
     do {
-      const isSpread =
-        this.#spread?.signal.aborted === false && clock.monotonicMs() < this.#updatedMs + this.#spread.ms;
+      const spread = this.#spread?.signal.aborted === false ? this.#spread : undefined;
+      const isResting = spread !== undefined && clock.monotonicMs() < this.#updatedMs + spread.ms;
       if (after !== undefined)
-        await (isSpread
+        await (isResting
           ? new Promise<void>((resolve) => clock.after(spreadPage.restMs, resolve))
           : clock.yield());
-      const limit = isSpread
-        ? spreadPage.leaves
-        : Math.min(
-            limits.loggedContextsMax,
-            Math.max(leavesPerCommit, leavesPerQueued * committer.queued.entries),
-          );
+      const least = spread === undefined ? leavesPerCommit : spreadPage.leaves;
+      const limit = isResting
+        ? least
+        : Math.min(limits.loggedContextsMax, Math.max(least, leavesPerQueued * committer.queued.entries));
       const grown = await this.#add(state, () => store.unlogged(limit, after));
       after = grown[limit - 1];
     } while (after !== undefined);

@@ -105,7 +105,7 @@ export class CommitWriter {
    * Writes one commit; `nextLog` is the first log number not given out yet. Throws StoreError;
    * after `unknown` this writer must not be used again.
    */
-  commit({ blocks, heads }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
+  commit({ blocks, heads, marks }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
     const { removals = [], logged = [], also = [] } = extras;
     const { entries: entriesBefore } = this.heap.view.tail;
     try {
@@ -125,6 +125,7 @@ export class CommitWriter {
       for (const { id, from, to } of heads) this.#order.add(id, from?.latest ?? 0, to.latest);
       for (const block of blocks) this.#erasures.written(block);
       this.#writeStaged([...runs.values()].flat(), plan);
+      for (const { log, size } of marks) this.heap.writer.mark(log, size);
       for (const { contextId, size, log = this.#heads.logOf(encodeUtf8(contextId)) } of logged) {
         if (log !== undefined) this.heap.writer.mark(log, size);
       }
@@ -140,7 +141,7 @@ export class CommitWriter {
       this.#staged.apply(plan);
       this.#totals.apply(counted);
       this.heap.writer.committed();
-      this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore, heads.length);
+      this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore, heads.length, marks.length);
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();

@@ -1,8 +1,8 @@
 /**
- * Rows and heads of a commit as one array of bytes, so that they change threads without being copied.
- * Everything is little-endian: `u32 offset of the heads, u32 heads`, then blocks (`entries/packed-blocks.ts`), then heads
+ * Rows, heads and marks of a commit as one array of bytes, so that they change threads without being copied.
+ * Everything is little-endian: `u32 offset of the heads, u32 heads, u32 marks`, then blocks (`entries/packed-blocks.ts`), then heads
  * `u16 id, u8 has from, f64 log, f64 latest, f64 bytes` of the old head, then of the new one
- * `f64 log, f64 latest, f64 bytes, i64 lamport, i64 appendedAtNs, i64 createdAtNs`, and the id.
+ * `f64 log, f64 latest, f64 bytes, i64 lamport, i64 appendedAtNs, i64 createdAtNs`, and the id; then marks `f64 log, f64 size`.
  *
  * @module
  */
@@ -19,20 +19,28 @@ export interface PackedHeadChange {
   readonly to: Head;
 }
 
+/** The log of logs has a leaf of this size of a log. */
+export interface Mark {
+  readonly log: number;
+  readonly size: number;
+}
+
 export interface PackedCommit {
   readonly blocks: readonly Block[];
   readonly heads: readonly PackedHeadChange[];
+  readonly marks: readonly Mark[];
 }
 
-const countsBytes = 8;
+const countsBytes = 12;
 const headHeadBytes = 75;
+const markBytes = 16;
 
 /** Packs `commit` into `room` if it fits, else into a new buffer. */
 export function packCommit(
-  { rows, heads }: Pick<Commit, "rows" | "heads">,
+  { rows, heads, marks = [] }: Pick<Commit, "rows" | "heads"> & { readonly marks?: readonly Mark[] },
   room?: ArrayBufferLike,
 ): ArrayBufferLike {
-  const size = packedBytesMax(rows, heads);
+  const size = packedBytesMax(rows, heads) + markBytes * marks.length;
   const buffer = room !== undefined && room.byteLength >= size ? room : new ArrayBuffer(size);
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
@@ -40,6 +48,12 @@ export function packCommit(
   view.setUint32(0, at, true);
   view.setUint32(4, heads.length, true);
   for (const change of heads) at = packHead(bytes, view, at, change);
+  view.setUint32(8, marks.length, true);
+  for (const mark of marks) {
+    view.setFloat64(at, mark.log, true);
+    view.setFloat64(at + 8, mark.size, true);
+    at += markBytes;
+  }
   assert(at <= size, "a packed commit fits the size worked out for it");
   return buffer;
 }
@@ -51,7 +65,10 @@ export function unpackCommit(buffer: ArrayBufferLike): PackedCommit {
   let at = view.getUint32(0, true);
   const blocks = unpackBlocks(bytes, view, countsBytes, at);
   for (let left = view.getUint32(4, true); left > 0; left -= 1) at = unpackHead(bytes, view, at, heads);
-  return { blocks, heads };
+  const marks: Mark[] = [];
+  for (let left = view.getUint32(8, true); left > 0; left -= 1, at += markBytes)
+    marks.push({ log: view.getFloat64(at, true), size: view.getFloat64(at + 8, true) });
+  return { blocks, heads, marks };
 }
 
 /** UTF-8 takes at most 3 bytes for each unit of a string; counting exactly would cost a second walk. */

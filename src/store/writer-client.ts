@@ -6,6 +6,7 @@
 
 import {
   type Commit,
+  type CommitExtras,
   type CommitOutcome,
   type Compacted,
   type ErasureStep,
@@ -15,7 +16,7 @@ import type { DataPaths } from "./data-directory.ts";
 import type { DamagedPointer } from "./heap/pointers.ts";
 import { LoneClient } from "./lone-client.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
-import { packCommit } from "./packed-commit.ts";
+import { type Mark, packCommit } from "./packed-commit.ts";
 import { createSharedCommit, Signal, signalSender } from "./shared-commit.ts";
 import { StoreOpenError } from "./sqlite-failure.ts";
 import type { Descriptors } from "./wipe/page-file.ts";
@@ -87,10 +88,11 @@ export class WriterClient {
     throw new StoreError("closed", "The store is not open, or its writer has ended; open it again");
   }
 
-  async commit({ rows, heads, ...extras }: Commit, nextLog: number): Promise<CommitOutcome> {
+  async commit({ rows, heads, ...all }: Commit, nextLog: number): Promise<CommitOutcome> {
     this.requireOpen();
+    const { marks, extras } = takeMarks(all);
     const packed = packCommit(
-      { rows, heads },
+      { rows, heads, marks },
       this.#calls.has(this.#sharing) ? undefined : this.#shared.packed,
     );
     const own = packed instanceof ArrayBuffer ? packed : undefined;
@@ -219,6 +221,16 @@ export class WriterClient {
     this.#lastCall += 1;
     return this.#lastCall;
   }
+}
+
+/** Takes `logged` out of the extras if all its logs are known, so that a commit of leaves needs no message. */
+function takeMarks(all: CommitExtras): { marks: readonly Mark[]; extras: CommitExtras } {
+  const { logged, ...extras } = all;
+  return logged?.every(hasLog) === true ? { marks: logged, extras } : { marks: [], extras: all };
+}
+
+function hasLog<Logged extends Partial<Mark>>(logged: Logged): logged is Logged & Mark {
+  return logged.log !== undefined;
 }
 
 /** Returns a value whose arrays of bytes have a buffer of their own: a view takes all of its buffer along to another thread. */

@@ -22,6 +22,11 @@ const idleMs = { fewBytes: 1000, manyBytes: 10 };
 /** Quiet time after which the whole tail is merged, and the pause between those steps. */
 const mergeMs = { quiet: 3000, pause: 1 };
 const orphanPauseMs = 5;
+/**
+ * Commits write the same few pages again and again, but each page of a merge is another one to copy. So under a light load a checkpoint
+ * follows this many bytes of merges, and is short.
+ */
+const mergedBytesMax = limits.walBytesMax / 8;
 
 type Chore = "checkpoint" | "discard" | "merge";
 /** After a failure, such as a full disk. */
@@ -43,6 +48,9 @@ export function startUpkeep(
   let mergeTimer: ReturnType<typeof setTimeout> | undefined;
   /** Commits and other calls, without the steps of merges. */
   let calls = 0;
+  /** What waited in the WAL after the last write, and how much of that came with merges. */
+  let pendingBytes = 0;
+  let mergedBytes = 0;
   // A start on a full disk leaves a log that could not be copied.
   lookAgain(idleMs.manyBytes);
 
@@ -50,10 +58,10 @@ export function startUpkeep(
 
   function committed(): void {
     calls += 1;
-    merging(() => writer.heap.passes.runDue());
+    const hasMerged = merging(() => writer.heap.passes.runDue());
     mergeLater(mergeMs.quiet);
     repairSoon();
-    written();
+    written(hasMerged);
   }
 
   function repairSoon(): void {
@@ -71,7 +79,7 @@ export function startUpkeep(
     if (calls !== callsBefore && !writer.heap.needsRepair) return mergeLater(mergeMs.quiet);
     if (!merging(() => writer.heap.step())) return;
     mergeLater(mergeMs.pause);
-    written();
+    written(false);
   }
 
   /** Returns whether `steps` has done anything, and did not fail. */
@@ -91,11 +99,27 @@ export function startUpkeep(
     }
   }
 
-  function written(): void {
+  function written(hasMergedAfterCommit: boolean): void {
     commits += 1;
-    if (!problems.has("checkpoint") && wal.pendingBytes() >= limits.walBytesMax) {
-      tidy(() => wal.checkpoint() === 0 && !wal.isLong);
-    } else lookAgain(idleMs.manyBytes);
+    if (!problems.has("checkpoint") && isCheckpointDue(hasMergedAfterCommit))
+      tidy(() => checkpoint() && !wal.isLong);
+    else lookAgain(idleMs.manyBytes);
+  }
+
+  function isCheckpointDue(hasMerged: boolean): boolean {
+    const before = pendingBytes;
+    pendingBytes = wal.pendingBytes();
+    if (hasMerged) mergedBytes += Math.max(0, pendingBytes - before);
+    return (
+      pendingBytes >= limits.walBytesMax || (writer.heap.passes.load.isLight && mergedBytes >= mergedBytesMax)
+    );
+  }
+
+  /** Returns whether all of the WAL is copied. */
+  function checkpoint(): boolean {
+    pendingBytes = wal.checkpoint();
+    mergedBytes = 0;
+    return pendingBytes === 0;
   }
 
   function lookAgain(afterMs: number): void {
@@ -106,9 +130,11 @@ export function startUpkeep(
     checkpointTimer = undefined;
     const pending = wal.pendingBytes();
     const quietMs = pending >= limits.walBytesMax / 8 ? idleMs.manyBytes : idleMs.fewBytes;
-    const isQuiet = commits === commitsBefore && waitedMs >= quietMs;
-    if (pending === 0) tidy(() => wal.shrink());
-    else if (isQuiet || problems.has("checkpoint")) tidy(() => wal.checkpoint() === 0 && wal.shrink());
+    const quietForMs = commits === commitsBefore ? waitedMs : 0;
+    // After a short pause the next commits need the length of the file.
+    const mayShrink = quietForMs >= idleMs.fewBytes || problems.has("checkpoint");
+    if (mayShrink) tidy(() => (pending === 0 || checkpoint()) && wal.shrink());
+    else if (quietForMs >= quietMs) tidy(() => checkpoint() && !wal.isLong);
     else lookAgain(quietMs);
   }
 

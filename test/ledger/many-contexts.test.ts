@@ -112,3 +112,13 @@ test.each(["time", "signal", "caller"])(
     expect(leaves()).toBe(500);
   },
 );
+
+test("an update that outlasts its spread goes on without rests, in small pages", async () => {
+  const { ledger, store, clock } = ledgerWorld();
+  await Promise.all(Array.from({ length: 500 }, (_, index) => append(ledger, `c${index}`)));
+  const updating = ledger.updateNodeLog({ ms: 5, signal: new AbortController().signal });
+  await clock.advance(30);
+  await updating;
+  const pages = store.commits.flatMap((commit) => commit.logged?.length ?? []);
+  expect(pages).toEqual([...Array.from({ length: 10 }, () => 48), 20]);
+});

@@ -34,6 +34,7 @@ const headChange: fc.Arbitrary<HeadChange> = fc.record({
 const commit = fc.record({
   rows: fc.array(row, { maxLength: 20 }),
   heads: fc.array(headChange, { maxLength: 5 }),
+  marks: fc.array(fc.record({ log: safe, size: safe }), { maxLength: 5 }),
 });
 
 /** What unpacking must give, worked out without packing. */
@@ -54,7 +55,8 @@ describe("packCommit() and unpackCommit()", () => {
     fc.assert(
       fc.property(commit, (sample) => {
         spare = packCommit(sample, spare);
-        const { blocks, heads } = unpackCommit(spare);
+        const { blocks, heads, marks } = unpackCommit(spare);
+        expect(marks).toEqual(sample.marks);
         for (const block of blocks) seal(block.frame, lastOf(block));
         expect({ rows: blocks.flatMap(rowsOf), heads }).toEqual(unpacked(sample));
       }),

@@ -200,6 +200,16 @@ export function testStoreIntegrity(withStore: WithStore, hasOtherWriters: boolea
         expect(await idsOf(store)).toEqual(["b"]);
       }));
 
+    test("leaves out the contexts of leaves that come with their logs", () =>
+      withStore(async (store) => {
+        const leaves = [];
+        for (const contextId of ["a", "b", "c"])
+          leaves.push({ contextId, size: 2, log: (await append(store, contextId, 2)).log });
+        await append(store, "b", 1);
+        await store.commit({ rows: [], heads: [], logged: leaves });
+        expect(await idsOf(store)).toEqual(["b"]);
+      }));
+
     test("keeps a context that had grown when the log of logs caught up", () =>
       withStore(async (store) => {
         await append(store, "a", 2);

@@ -119,6 +119,14 @@ export class LogMerger {
     }
   }
 
+  /** Merges a log of which the tail has only a mark, without reading its row. Returns false for any other log. */
+  mergeLoneMark(log: number): boolean {
+    const { tail } = this.#heap;
+    const mark = tail.loneMarkOf(log);
+    if (mark !== undefined) this.#sql.setLoggedAt.run(log, tail.lastOf(mark), tail.positionOf(mark));
+    return mark !== undefined;
+  }
+
   /** Moves all pointers of a log to `stretch`, so that its head and its blocks can be changed in the tables alone. */
   settle(log: number): void {
     const unmerged = this.unmerged(log);
@@ -208,6 +216,9 @@ function prepareAll(db: Database) {
        WHERE log = ?`,
     ),
     setLogged: prepare("UPDATE head SET logged = 1 WHERE log = ? AND logged = 0"),
+    setLoggedAt: prepare(
+      "UPDATE head SET logged = 1 WHERE log = ? AND logged = 0 AND latest = ? AND merged < ?",
+    ),
     settle: prepare("UPDATE head SET pointers = NULL, merged = ? WHERE log = ?"),
     putSubtree: prepare("INSERT OR REPLACE INTO subtree (log, level, position, root) VALUES (?, ?, ?, ?)"),
   };

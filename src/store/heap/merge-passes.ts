@@ -9,6 +9,7 @@ import type { Database, Statement } from "bun:sqlite";
 import { StoreError } from "../../ledger/store-port.ts";
 import { queryOnce, sqliteCode } from "../sqlite-failure.ts";
 import type { Steps } from "../wipe/step-queue.ts";
+import { CommitLoad } from "./commit-load.ts";
 import { DigestBuilder } from "./digest.ts";
 import type { HeapView } from "./heap-view.ts";
 import type { LogMerger, Unmerged } from "./log-merger.ts";
@@ -20,8 +21,8 @@ export const tailEntriesDefault = 100_000;
 /** A large step takes about 5 ms, and writes fewer pages for an entry. A small one is for a light load, whose appends would wait for it. */
 const largeStep = { logs: 256, entries: 4096, finderRows: 2048, digestBytes: 512 * 1024 };
 const smallStep: typeof largeStep = { logs: 48, entries: 1024, finderRows: 384, digestBytes: 96 * 1024 };
-/** Of a commit. */
-const heavyLoad = { contexts: 16, entries: 256 } as const;
+/** Credit that a light load may leave to later commits, so that an append waits for one step only. */
+const deferredCreditMax = 4096;
 /** Each committed entry pays for merging this many, and for moving this many rows of `finder`. */
 const pace = { entries: 2, finderRows: 4 } as const;
 /** Level 0 of a log is moved when the log has grown by this factor, if it has so many entries for each one that a pass adds. */
@@ -43,6 +44,7 @@ type Pass = Generator<number, void>;
 export class MergePasses {
   /** Is called before each transaction, so that a wipe can note the pages of the one before. */
   beforeTransaction: (() => void) | undefined;
+  readonly load = new CommitLoad();
   readonly #db: Database;
   readonly #parts: MergeParts;
   readonly #sql: ReturnType<typeof prepareAll>;
@@ -70,9 +72,11 @@ export class MergePasses {
     return this.#stuck.has(log);
   }
 
-  /** Takes the entries and marks of a commit, and the number of its contexts. */
-  committed(entries: number, contexts: number): void {
-    this.#perStep = contexts >= heavyLoad.contexts || entries >= heavyLoad.entries ? largeStep : smallStep;
+  /** Takes the entries and marks of a commit, the number of its contexts, and how many leaves of the log of logs it has. */
+  committed(entries: number, contexts: number, leaves = 0): void {
+    // A leaf is an entry and a mark, and no client waits for it.
+    this.load.committed(entries - 2 * leaves, contexts);
+    this.#perStep = this.load.isHeavy ? largeStep : smallStep;
     const { heap, tailEntries } = this.#parts;
     if (heap.tail.entries >= tailEntries + this.#carriedEntries) this.#pass ??= this.#run();
     if (this.#pass !== undefined) this.#credit.entries += pace.entries * entries;
@@ -83,8 +87,9 @@ export class MergePasses {
   runDue(): boolean {
     const credit = this.#credit;
     let hasRun = false;
-    for (; this.#pass !== undefined && credit.entries > 0; hasRun = true) this.#stepPass();
-    for (; this.#promotions.size > 0 && credit.finderRows > 0; hasRun = true) this.#stepPromotion();
+    const isDue = (left: number): boolean => left > (hasRun && this.load.isLight ? deferredCreditMax : 0);
+    for (; this.#pass !== undefined && isDue(credit.entries); hasRun = true) this.#stepPass();
+    for (; this.#promotions.size > 0 && isDue(credit.finderRows); hasRun = true) this.#stepPromotion();
     return hasRun;
   }
 
@@ -171,7 +176,7 @@ export class MergePasses {
   #mergeBatch(logs: readonly number[], stuck: Set<number>): void {
     const { merger } = this.#parts;
     const isMerged = this.#unlessDamaged(() => {
-      const unmerged = logs.flatMap((log) => merger.unmerged(log) ?? []);
+      const unmerged = logs.flatMap((log) => (merger.mergeLoneMark(log) ? [] : (merger.unmerged(log) ?? [])));
       merger.merge(unmerged);
       for (const one of unmerged) this.#notePromotion(one);
     });
