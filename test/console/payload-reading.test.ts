@@ -9,6 +9,7 @@ import { rowsOf, spansMax, spansOf } from "../../console/payload/spans.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const jsonOf = (value: unknown, indent = 0): Json => encodeUtf8(JSON.stringify(value, null, indent));
 const read = (payload: Uint8Array): Reading => readingOf(create(EntrySchema, { payload }));
@@ -67,7 +68,7 @@ describe("JSON", () => {
 
   test("the parts of a text have whole characters, and make up the text", () => {
     fc.assert(
-      fc.property(fc.string({ unit: "binary" }), (text) => {
+      fc.property(fc.string({ unit: anyCodePoint }), (text) => {
         const parts = Array.from({ length: Math.ceil(text.length / 3) }, (_, at) =>
           partOf(text, 3 * at, 3 * at + 3),
         );

@@ -2,6 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 
 import { ByteWriter } from "../../src/core/byte-writer.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const uint64 = fc.bigInt(0n, 2n ** 64n - 1n);
 const step = fc.oneof(
@@ -9,7 +10,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("u32" as const), value: fc.nat(2 ** 32 - 1) }),
   fc.record({ kind: fc.constant("u64" as const), value: fc.oneof(fc.maxSafeNat(), uint64) }),
   fc.record({ kind: fc.constant("raw" as const), value: fc.uint8Array({ maxLength: 40 }) }),
-  fc.record({ kind: fc.constant("text" as const), value: fc.string({ unit: "binary", maxLength: 80 }) }),
+  fc.record({ kind: fc.constant("text" as const), value: fc.string({ unit: anyCodePoint, maxLength: 80 }) }),
 );
 
 describe("ByteWriter", () => {

@@ -13,12 +13,13 @@ import {
   writeVarint,
 } from "../../src/core/entry-wire.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 // protobuf-es keeps a map in a plain object, which has an order of its own for names like "1".
 const name = fc
-  .string({ unit: "binary", maxLength: 12 })
+  .string({ unit: anyCodePoint, maxLength: 12 })
   .filter((text) => !/^\d+$/.test(text) && text !== "__proto__");
-const text = fc.string({ unit: "binary", maxLength: 80 });
+const text = fc.string({ unit: anyCodePoint, maxLength: 80 });
 const entry: fc.Arbitrary<Entry> = fc.record({
   id: text,
   key: fc.oneof(text, fc.string({ minLength: 120, maxLength: 140 })),

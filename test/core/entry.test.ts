@@ -14,6 +14,7 @@ import { hex } from "../../src/core/hex.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { vectorEntries } from "./vector-entries.ts";
 import entryVectors from "../vectors/entry-v1.json";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const hasher = await loadHasher();
 
@@ -81,7 +82,7 @@ describe("contentHash()", () => {
 });
 
 // "binary" holds every code point, so also those whose order in UTF-16 is not that in UTF-8.
-const text = fc.string({ unit: "binary", maxLength: 6 });
+const text = fc.string({ unit: anyCodePoint, maxLength: 6 });
 
 test("compareCodePoints() orders as the UTF-8 bytes do", () => {
   fc.assert(

@@ -2,9 +2,10 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 
 import { decodeUtf8, encodeUtf8, utf8Length, writeUtf8 } from "../../src/core/utf8.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const text = fc.oneof(
-  fc.string({ unit: "binary", maxLength: 100 }),
+  fc.string({ unit: anyCodePoint, maxLength: 100 }),
   fc.string({ unit: "binary-ascii", minLength: 60, maxLength: 70 }),
 );
 

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { membersOf, scanJson } from "../../src/core/json-scan.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
 import { compactJson } from "../../src/json-lines/compact-json.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 function succeeds(action: () => unknown): boolean {
   try {
@@ -43,7 +44,7 @@ test("the scanner accepts what JSON.parse accepts", () => {
 
 test("values are counted, and compact JSON is that of JSON.stringify", () => {
   fc.assert(
-    fc.property(fc.json({ maxDepth: 3, stringUnit: "binary" }), (json) => {
+    fc.property(fc.json({ maxDepth: 3, stringUnit: anyCodePoint }), (json) => {
       const value: unknown = JSON.parse(json);
       const compact = JSON.stringify(value);
       const loose = JSON.stringify(value, undefined, "\t").replaceAll(

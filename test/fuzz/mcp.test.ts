@@ -4,11 +4,12 @@ import { sentBytes } from "../../src/mcp/answer-size.ts";
 import { excerptOf } from "../../src/mcp/excerpt.ts";
 import { readMessage } from "../../src/mcp/messages.ts";
 import { boundedLines } from "../../src/mcp/stdio.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 import { toolMessage } from "../support/mcp-call.ts";
 
 const piece = fc.oneof(
   fc.uint8Array(),
-  fc.string({ unit: "binary", size: "medium" }).map((text) => Buffer.from(text)),
+  fc.string({ unit: anyCodePoint, size: "medium" }).map((text) => Buffer.from(text)),
 );
 
 test("excerpts fit their room, and add up to the payload", () => {

@@ -18,9 +18,10 @@ import { FrameSplitter } from "../../src/rpc/fast/frame-splitter.ts";
 import { readAppend, readBatch, readGet, readWatch } from "../../src/rpc/fast/plain-requests.ts";
 import { watchRequest } from "../../src/rpc/http/sse.ts";
 import { appendInput } from "../../src/rpc/messages.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 import { callHttp, callHttp2, frame, startListeners } from "../support/ledger-listeners.ts";
 
-const text = fc.string({ unit: "binary", maxLength: 60 }).map((one) => one.toWellFormed());
+const text = fc.string({ unit: anyCodePoint, maxLength: 60 }).map((one) => one.toWellFormed());
 const metadata = fc.dictionary(text, text, { maxKeys: 4 });
 const uint64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const uint32 = fc.integer({ min: 0, max: 2 ** 32 - 1 });

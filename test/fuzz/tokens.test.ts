@@ -6,6 +6,7 @@ import { parseTicket, ticketKey, ticketText } from "../../src/access/ticket-text
 import { parseToken, tokenText } from "../../src/access/token-text.ts";
 import { authorMetadataName } from "../../src/core/entry.ts";
 import { LedgerError } from "../../src/core/errors.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const tokens = fc
   .tuple(fc.stringMatching(/^[a-z2-7]{10}$/), fc.stringMatching(/^[a-z2-7]{52}$/))
@@ -42,7 +43,7 @@ test("a ticket is read as it was made, and no changed one is genuine", () => {
   fc.assert(
     fc.property(
       tokens,
-      fc.string({ unit: "binary" }),
+      fc.string({ unit: anyCodePoint }),
       fc.nat(),
       typos,
       (token, contextId, expiresAtMs, typo) => {

@@ -12,6 +12,7 @@ import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
 import type { LastChangedRange, Store, StoredContext } from "../../src/ledger/store-port.ts";
 import { reasonOf } from "../access/token-world.ts";
 import { clientTools } from "../cli/client-tools.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 import { ClusterWorld } from "../cluster/support/cluster-world.ts";
 import { erase, request } from "../erasure/erasing.ts";
 import { startListeners } from "../support/ledger-listeners.ts";
@@ -142,7 +143,7 @@ test("a cluster merges the lists of its nodes, and names a node that gives none"
 test("a page token is read as it was written, and any other text is refused", async () => {
   const positions = fc.record({
     appendedAtNs: fc.bigInt(0n, limits.timeNsMax),
-    contextId: fc.string({ unit: "binary", minLength: 1 }),
+    contextId: fc.string({ unit: anyCodePoint, minLength: 1 }),
   });
   fc.assert(
     fc.property(positions, (position) => {

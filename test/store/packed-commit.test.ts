@@ -6,9 +6,10 @@ import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
 import { seal } from "../../src/store/checksum.ts";
 import { lastOf } from "../../src/store/entries/frame.ts";
 import { rowsOf } from "../../src/store/entries/stored-block.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 const safe = fc.maxSafeNat();
-const text = fc.string({ unit: "binary", maxLength: 200 });
+const text = fc.string({ unit: anyCodePoint, maxLength: 200 });
 const int64 = fc.bigInt({ min: 0n, max: 2n ** 63n - 1n });
 const head: fc.Arbitrary<Head> = fc.record({
   log: safe,

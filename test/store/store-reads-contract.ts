@@ -10,6 +10,7 @@ import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { compareBytes } from "../../src/store/facts.ts";
 import { append, sampleHead, sampleRows, wholeLog } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
+import { anyCodePoint } from "../support/any-code-point.ts";
 
 /** Runs the contract of reads against stores of one implementation. */
 export function testStoreReads(withStore: WithStore): void {
@@ -90,7 +91,7 @@ export function testStoreReads(withStore: WithStore): void {
 
     test("agrees with sorting for any ids, prefixes and pages", () =>
       withStore(async (store) => {
-        const idText = fc.string({ unit: "binary", minLength: 1, maxLength: 3 });
+        const idText = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 3 });
         const ids = [...new Set(fc.sample(idText, { numRuns: 60, seed: 1 }))];
         for (const id of ids) await append(store, id, 1);
         const sorted = ids.toSorted((left, right) => compareBytes(encodeUtf8(left), encodeUtf8(right)));

@@ -12,6 +12,7 @@ import { readingOf } from "../../../console/payload/reading.ts";
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { clientOf } from "../../access/guarded-server.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
@@ -110,7 +111,7 @@ test("a trace is one context, and retries add nothing, in any encoding and after
 test("both encodings store the same bytes, and any body as it was given", async () => {
   await using binary = await startServerProcess();
   await using json = await startServerProcess();
-  const text = fc.string({ unit: "binary" });
+  const text = fc.string({ unit: anyCodePoint });
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },

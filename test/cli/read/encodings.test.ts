@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { decodeTextFile } from "../../../src/core/text-file.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../src/core/utf8.ts";
 import { asUtf8 } from "../../../src/json-lines/lines.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 
 const mark = "\u{FEFF}";
 
@@ -17,7 +18,7 @@ const forms: readonly (readonly [name: string, save: (text: string) => Uint8Arra
 ];
 
 // Text that is read here begins with an ASCII character and has no zero: JSON, TOML, PEM, notes.
-const texts = fc.string({ unit: "binary" }).map((text) => `{${text.replaceAll("\0", "")}`);
+const texts = fc.string({ unit: anyCodePoint }).map((text) => `{${text.replaceAll("\0", "")}`);
 
 test.each(forms)("decodeTextFile() and asUtf8() read text in %s, however it is cut", async (_, save) => {
   await fc.assert(

@@ -13,8 +13,9 @@ import {
   unescapeContextId,
 } from "../../../src/proofs/tlog/origin.ts";
 import vectors from "../../vectors/entry-v1.json";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 
-const anyId = fc.string({ unit: "binary", minLength: 1, maxLength: 40 });
+const anyId = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 40 });
 
 describe("escapeContextId()", () => {
   test.each([

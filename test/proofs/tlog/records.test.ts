@@ -11,6 +11,7 @@ import { entryRecordBytes } from "./sample-log.ts";
 import { type HeadRecord, headRecord, parseHeadRecord } from "../../../src/proofs/tlog/records.ts";
 import vectors from "../../vectors/entry-v1.json";
 import { vectorEntry } from "./sample-log.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 
 const malformed = expect.objectContaining({
   constructor: LedgerError,
@@ -62,10 +63,10 @@ describe("parseEntryRecord()", () => {
   });
 
   test("gives back any record that a ledger can hold", () => {
-    const text = fc.string({ unit: "binary", maxLength: 20 });
+    const text = fc.string({ unit: anyCodePoint, maxLength: 20 });
     const record = fc.record({
-      contextId: fc.string({ unit: "binary", minLength: 1, maxLength: 20 }),
-      id: fc.string({ unit: "binary", minLength: 1, maxLength: 20 }),
+      contextId: fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 20 }),
+      id: fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 20 }),
       key: text,
       sequence: fc.integer({ min: 1, max: limits.sequenceMax }),
       appendedAtNs: fc.bigInt({ min: 0n, max: limits.timeNsMax }),
@@ -144,7 +145,7 @@ describe("parseHeadRecord()", () => {
 
   test("gives back what headRecord() was given", () => {
     const count = fc.integer({ min: 1, max: 2 ** 53 - 1 });
-    const contextId = fc.string({ unit: "binary", minLength: 1, maxLength: 100 });
+    const contextId = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 100 });
     fc.assert(
       fc.property(contextId, count, count, (contextId, generation, size) => {
         const record = { contextId, generation, size, root };

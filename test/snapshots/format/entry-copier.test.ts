@@ -2,11 +2,12 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { contentHash } from "../../../src/core/entry.ts";
 import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 import { copiedId } from "../../support/copied-id.ts";
 import { contextId, decoded, hasher, sampleEntry, write, zstd } from "./snapshot-fixtures.ts";
 
 test("entries of any shape get the ids and hashes of their target, and outlast the rest of their block", () => {
-  const text = fc.string({ unit: "binary", maxLength: 12 });
+  const text = fc.string({ unit: anyCodePoint, maxLength: 12 });
   const shape = fc.record({ id: text, key: text, payload: fc.uint8Array({ maxLength: 1200, size: "max" }) });
   const target = fc.constantFrom("c", contextId, "é".repeat(200));
   fc.assert(

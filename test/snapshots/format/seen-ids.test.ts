@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { createSeenIds, type SeenIds } from "../../../src/snapshots/format/seen-ids.ts";
 import { hasher } from "./snapshot-fixtures.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 
 describe("createSeenIds()", () => {
   test("knows which ids it was given before, whatever they look like", () => {
@@ -11,7 +12,7 @@ describe("createSeenIds()", () => {
     const id = fc.oneof(
       digits,
       fc.uuid(),
-      fc.string({ unit: "binary", maxLength: 40 }),
+      fc.string({ unit: anyCodePoint, maxLength: 40 }),
       fc.constant("0".repeat(32)),
     );
     fc.assert(

@@ -19,6 +19,7 @@ import {
   write,
   zstd,
 } from "./snapshot-fixtures.ts";
+import { anyCodePoint } from "../../support/any-code-point.ts";
 import { storedRows } from "../../support/ledger-snapshot.ts";
 import entryVectors from "../../vectors/entry-v1.json";
 
@@ -85,7 +86,7 @@ describe("a snapshot that was written and read", () => {
   });
 
   test("is the same for any well-formed entries", () => {
-    const string = fc.string({ unit: "binary", maxLength: 20 });
+    const string = fc.string({ unit: anyCodePoint, maxLength: 20 });
     const entry = fc.record({
       key: string,
       payload: fc.uint8Array({ maxLength: 100 }),
