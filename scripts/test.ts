@@ -4,7 +4,8 @@
  *   npm test                       the quick tier
  *   npm test -- --all              both tiers; the checks of scripts/check.ts are in the long one
  *   npm test -- rpc/proofs         the files of both tiers with that in their paths; builds only what they ask for
- *   npm test -- --without-peers    with only Node, git and basic commands on the PATH
+ *   npm test -- --without-peers    with only Node, git and basic commands on the PATH; unless a pattern is given,
+ *                                  the tier's files that can use a peer, and the manual's examples
  *
  * Other arguments go to `bun test`.
  *
@@ -14,10 +15,12 @@
 import { barePath } from "./steps/bare-path.ts";
 import { goCache, warmGoCache } from "./steps/go-cache.ts";
 import { installDependencies, installFrameworks } from "./steps/install.ts";
+import { peerDependent } from "./steps/peer-dependence.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun, run } from "./steps/run.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
-import { longTier, timingsFile } from "./steps/test-tiers.ts";
+import { isQuick, longTier, testFiles, timingsFile } from "./steps/test-tiers.ts";
+import { bundleTestWriter } from "./steps/test-writer.ts";
 
 /** More than there are cores in small machines: a test of servers mostly waits for them. */
 const workers = 6;
@@ -36,10 +39,22 @@ if (wantsAll && !hidesPeers) await warmGoCache();
 
 // Every file gets its own process state: files that share one have been seen to leak into each other.
 const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timingsFile}`];
-const leftOut = wantsAll || hasPattern ? [] : longTier.map((pattern) => `--path-ignore-patterns=${pattern}`);
 using environment = testEnvironment();
 using path = hidesPeers ? barePath() : undefined;
-const env = { ...environment.env, ...goCache, ...(path && { PATH: path.PATH }) };
+const env = {
+  ...environment.env,
+  ...goCache,
+  ...(await bundleTestWriter()),
+  ...(path && { PATH: path.PATH }),
+};
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
-process.exitCode = await run([bun, "test", ...settings, ...leftOut, ...options], { env });
+process.exitCode = await run([bun, "test", ...settings, ...selection(), ...options], { env });
+
+/** Returns the arguments of `bun test` that choose the files. */
+function selection(): string[] {
+  if (hasPattern) return [];
+  if (!hidesPeers) return wantsAll ? [] : longTier.map((pattern) => `--path-ignore-patterns=${pattern}`);
+  const tier = testFiles().filter((file) => wantsAll || isQuick(file));
+  return [...new Set([...peerDependent(tier), "test/docs/examples.test.ts"])].map((file) => `./${file}`);
+}

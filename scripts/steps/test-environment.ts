@@ -15,6 +15,10 @@ const shortLived = {
   BUN_GC_TIMER_DISABLE: "1",
   // The last tier of the compiler costs more than it saves, but for the hottest code.
   BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
+  // So does the tier before it for code that is merely warm: each test file compiles its code anew.
+  BUN_JSC_thresholdForOptimizeAfterWarmUp: "15000",
+  BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "15000",
+  BUN_JSC_thresholdForOptimizeSoon: "15000",
   // The linter, tsc, buf and the Go compiler.
   GOGC: "400",
 };

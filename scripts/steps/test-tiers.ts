@@ -23,8 +23,9 @@ const longFolders = [
   "trials",
 ];
 
-/** Files of other folders that take about 12 s or more. */
+/** Files of other folders that are slow because of the number or the size of their cases. */
 const longFiles = [
+  "access/every-door",
   "access/tokens",
   "adapters/ai-sdk/browser",
   "adapters/ai-sdk/edge",
@@ -44,17 +45,23 @@ const longFiles = [
   "client/short-path",
   "client/values",
   "client/verified-client",
+  "client/watch-all",
   "cluster/membership/gossip-cluster",
   "cluster/replication/repair",
   "damage/verification",
   "erasure/cluster",
+  "fuzz/gossip",
+  "fuzz/requests",
   "project/check",
   "project/start",
   "project/without-cluster",
+  "proofs/merkle/inclusion-proof",
   "quotas/servers",
   "rpc/contexts/contexts-stream.property",
   "rpc/contexts/watch-contexts",
   "rpc/fast-paths",
+  "rpc/hostile-bodies",
+  "rpc/large-answers",
   "snapshots/format/first-implementation-reader",
   "store/heap-model",
   "store/kill",
@@ -76,4 +83,9 @@ export const longTier: readonly string[] = [
 export function testFiles(): string[] {
   const paths = new Bun.Glob("test/**/*.test.{ts,tsx}").scanSync(projectRoot);
   return [...paths].filter((path) => !path.includes("/node_modules/")).toSorted();
+}
+
+/** Tells whether a test file, given by its path from the project's root, is in the quick tier. */
+export function isQuick(path: string): boolean {
+  return !longTier.some((pattern) => new Bun.Glob(pattern).match(path));
 }

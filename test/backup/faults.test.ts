@@ -16,6 +16,7 @@ import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-c
 import { ledgerTransport } from "../../src/client/transport.ts";
 import { BackupService } from "../../src/gen/converge/ledger/v1/backup_pb.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { filesWith } from "../support/file-contents.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
@@ -26,7 +27,7 @@ setDefaultTimeout(6 * patienceMs);
 
 const hasher = await loadHasher();
 const access = {
-  workerUrl: new URL("../../src/server/store-writer.ts", import.meta.url),
+  workerUrl,
   env: {},
   passwordFile: undefined,
 };

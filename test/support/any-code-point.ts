@@ -11,7 +11,8 @@ export const anyCodePoint: fc.Arbitrary<string> = fc.nat({ max: lastCodePoint - 
   // With the inverse, fast-check also tries its dangerous strings, such as "__proto__".
   (text) => {
     const codePoint = typeof text === "string" && text.isWellFormed() ? text.codePointAt(0) : undefined;
-    if (codePoint === undefined || String.fromCodePoint(codePoint) !== text) throw new Error("not one code point");
+    if (codePoint === undefined || String.fromCodePoint(codePoint) !== text)
+      throw new Error("not one code point");
     return codePoint < firstSurrogate ? codePoint : codePoint - surrogates;
   },
 );

@@ -5,6 +5,7 @@ import { migrate } from "../../src/store/migrations.ts";
 import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
 import { readsOf } from "../../src/store/sqlite-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { prepareLazily } from "./lazy-statements.ts";
 
 /** Short, so that every test meets merges. */
 const tailEntries = 48;
@@ -26,6 +27,7 @@ export function createMemoryStore(
   createTables?: (db: Database) => TablesWriter,
 ): LastingStore {
   const db = Database.deserialize(emptyLedger(), { safeIntegers: true, strict: true });
+  prepareLazily(db);
   db.run("PRAGMA synchronous = OFF");
   db.run("UPDATE node SET id = ?, order_id = randomblob(8)", [nodeId]);
   const writer = new CommitWriter(db, createTables, tailEntries);
