@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { type RetryPolicy, withRetries } from "../../src/client/retry.ts";
 
@@ -9,10 +9,17 @@ const unavailable = (): Promise<never> => Promise.reject(new ConnectError("not n
 
 test("withRetries() gives each attempt what is left of the time, and tells why the last one failed", async () => {
   const limits: number[] = [];
-  const calling = withRetries({ ...policy, timeoutMs: 100 }, undefined, async ({ timeoutMs = 0 }) => {
-    limits.push(timeoutMs);
-    return await unavailable();
-  });
+  let nowMs = 0;
+  using _ = spyOn(performance, "now").mockImplementation(() => nowMs);
+  const onRetry: RetryPolicy["onRetry"] = (_failure, delayMs) => void (nowMs += delayMs);
+  const calling = withRetries(
+    { ...policy, onRetry, timeoutMs: 100 },
+    undefined,
+    async ({ timeoutMs = 0 }) => {
+      limits.push(timeoutMs);
+      return await unavailable();
+    },
+  );
   await expect(calling).rejects.toThrow("not now");
   expect(limits.length).toBeWithin(2, 50);
   expect(limits).toEqual(limits.toSorted((a, b) => b - a));
@@ -30,9 +37,11 @@ test("withRetries() does without a limit unless one is given", async () => {
 
 test("withRetries() does not begin an attempt that would be cut off, if it takes as long as the one before", async () => {
   let attempts = 0;
+  let nowMs = 0;
+  using _ = spyOn(performance, "now").mockImplementation(() => nowMs);
   const calling = withRetries({ ...policy, timeoutMs: 250 }, undefined, async () => {
     attempts += 1;
-    await Bun.sleep(150);
+    nowMs += 150;
     return await unavailable();
   });
   await expect(calling).rejects.toThrow("not now");

@@ -27,10 +27,10 @@ test.each([
       ...{ incarnation: 7, state: nodeStates.alive },
     }));
     const bytes = encodePushPull({ join: false, userState: new Uint8Array() }, states);
-    const beganMs = performance.now();
+    const before = process.cpuUsage();
     node?.handle({ kind: "stream-opened", stream: -1, from: endpointOf(1) }, 1);
     node?.handle({ kind: "stream-data", stream: -1, bytes }, 1);
-    expect(performance.now() - beganMs).toBeLessThan(10_000);
+    expect(process.cpuUsage(before).user / 1000).toBeLessThan(10_000);
     expect((node?.members().length ?? 0) - 1).toBe(known);
   },
 );

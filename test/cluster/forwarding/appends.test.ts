@@ -4,6 +4,7 @@ import { fromStoreError } from "../../../src/ledger/store-failure.ts";
 import { StoreError } from "../../../src/ledger/store-port.ts";
 import { ClusterWorld, refusal } from "../support/cluster-world.ts";
 import { entriesOf, factsOf, failureOf, input } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 const own = { minCopies: 0 };
 const latestOf = async (world: ClusterWorld, number: number): Promise<number> =>
@@ -118,7 +119,7 @@ describe("an append", () => {
   test("waits for a new home", async () => {
     const world = new ClusterWorld({ nodes: 3, holders: 3 });
     world.kill(1);
-    setTimeout(() => world.moveHome(2), 30);
+    turnClock.after(30, () => world.moveHome(2));
     expect(await world.node(3).ledger.append("c", input(), own)).toMatchObject({ sequence: 1 });
     expect(await latestOf(world, 2)).toBe(1);
   });
@@ -176,7 +177,7 @@ describe("an append", () => {
   test("with an idempotency key is sent again whatever became of it, and is one entry", async () => {
     const world = new ClusterWorld({ nodes: 2, holders: 2 });
     world.lossy.add("n2>n1");
-    setTimeout(() => world.lossy.clear(), 20);
+    turnClock.after(20, () => world.lossy.clear());
     const appended = await world.node(2).ledger.append("c", input({ idempotencyKey: "k" }), own);
     expect(appended).toMatchObject({ sequence: 1, duplicate: true });
     expect(await latestOf(world, 1)).toBe(1);

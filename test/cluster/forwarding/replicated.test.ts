@@ -10,6 +10,7 @@ import { ReplicatedWorld } from "../support/replicated-world.ts";
 import { RecordingSink } from "../../support/ledger-sink.ts";
 import { pieces, snapshotOf } from "../../support/ledger-snapshot.ts";
 import { entriesOf, factsOf, input } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";
 
 const own = { minCopies: 0 };
@@ -61,6 +62,8 @@ describe("nodes that replicate", () => {
     expect((await other.ledger.get(reading)).latestSequence).toBe(8);
     await until("all entries", () => sink.received.length === 8);
     expect(sink.sequences).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+    // The last holder shows an entry only after its home has told it that the entry is committed.
+    await until("the commit is known", async () => (await third.local.get(reading)).latestSequence === 8);
     world.kill(second);
     const lonely = other.ledger.append("c", input(), { minCopies: 0, timeoutMs: 100 });
     expect(await factsOf(lonely)).toMatchObject({ code: "UNAVAILABLE", reason: "TOO_FEW_COPIES" });
@@ -116,14 +119,14 @@ describe("nodes that replicate", () => {
     for (const { replication } of world.nodes) {
       const { adopt } = replication.answers;
       spyOn(replication.answers, "adopt").mockImplementation(async (...asked) => {
-        await Bun.sleep(2 * replicationTiming.stallMs);
+        await turnClock.sleep(2 * replicationTiming.stallMs);
         return await adopt(...asked);
       });
     }
     const options = { failIfExists: true, expectedRoot: "", allowUnverified: false };
     const loaded = await home.ledger.load({ contextId: "copy", ...options }, chunks());
     expect(loaded).toMatchObject({ latestSequence: 1 });
-  }, 30_000);
+  });
 
   test("let appends wait until others have copied a long history, whoever is asked", async () => {
     using world = new ReplicatedWorld(majority);

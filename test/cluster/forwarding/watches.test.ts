@@ -8,6 +8,7 @@ import { ClusterWorld } from "../support/cluster-world.ts";
 import { append, appendMany, entriesOf, factsOf } from "../../support/ledger-world.ts";
 import { RecordingSink } from "../../support/ledger-sink.ts";
 import { SharedCopy } from "../support/shared-copy.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";
 
 function asking(parts: Partial<WatchRequest> = {}): WatchRequest {
@@ -85,7 +86,7 @@ describe("a watch", () => {
     await has(sink, 4);
     const rows = await (await SharedCopy.of(world.node(1).world)).rows(3);
     world.kill(1);
-    await Bun.sleep(30);
+    await turnClock.sleep(30);
     await behind.extend(rows);
     await behind.append(["5"]);
     world.moveHome(2);
@@ -133,7 +134,7 @@ describe("a watch", () => {
     sink.room = 1;
     const { watch } = await watching(world, 2, {}, sink);
     await has(sink, 1);
-    await Bun.sleep(30);
+    await turnClock.sleep(30);
     expect(sink.spans).toHaveLength(1);
     expect(world.node(1).local.watchCounts().lagging).toBe(1);
     sink.room = Number.POSITIVE_INFINITY;

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { asError } from "../../../src/core/errors.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { GroupGuest, GroupWorld, send } from "../support/group-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { patienceMs, until } from "../../support/until.ts";
 
 const all = [1, 2, 3, 4];
@@ -60,7 +61,7 @@ async function story(seed: number): Promise<void> {
   for (let step = 0; step < 60; step += 1) {
     if (guests.size === 0) joins();
     pick(steps)();
-    await Bun.sleep(random.fraction() * 20);
+    await turnClock.sleep(random.fraction() * 20);
   }
   for (const number of all) if (!up.has(number)) world.start(number);
   world.cut.clear();
@@ -76,7 +77,7 @@ async function story(seed: number): Promise<void> {
       texts += 1;
       const text = `last ${texts}`;
       await send(world.at(pick(all)), text, "last");
-      await Bun.sleep(10);
+      await turnClock.sleep(10);
       for (const guest of everybody)
         if ((await isHere(guest)) && !guest.messages.includes(text)) return false;
       return last.messages.includes(text);

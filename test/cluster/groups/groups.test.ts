@@ -2,6 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
 import { failure, GroupGuest, GroupWorld, nodeId, send } from "../support/group-world.ts";
 import { factsOf } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";
 
 const never = new AbortController().signal;
@@ -108,8 +109,8 @@ describe("when the home dies", () => {
     using _ = world;
     world.crash(1);
     world.see([3], [2, 3]);
-    await Bun.sleep(30);
-    expect(await Promise.race([send(world.at(3), "early"), Bun.sleep(10)])).toBeUndefined();
+    await turnClock.sleep(30);
+    expect(await Promise.race([send(world.at(3), "early"), turnClock.sleep(10)])).toBeUndefined();
     world.see([2], [2, 3]);
     for (const guest of guests.slice(1)) await guest.hears("message early");
     expect(await membersAt(world, 3)).toBe("m2@2 m3@3");
@@ -182,10 +183,10 @@ describe("when a node dies", () => {
     using _ = world;
     world.silent.add("1>3");
     world.silent.add("3>1");
-    const beganMs = performance.now();
+    const beganMs = turnClock.monotonicMs();
     for (let n = 0; n < 50; n += 1) await send(world.at(2), `${n}`);
     await guests[1]?.hears("message 49");
-    expect(performance.now() - beganMs).toBeLessThan(2000);
+    expect(turnClock.monotonicMs() - beganMs).toBeLessThan(2000);
   });
 
   test("and joins again with the same member, there is one of it", async () => {

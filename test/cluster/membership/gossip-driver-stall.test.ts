@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { lines } from "../../support/lines.ts";
@@ -14,6 +15,7 @@ interface Line {
 }
 
 test("GossipDriver in a process that is stopped reads what came meanwhile before its timers ring", async () => {
+  const beganMs = performance.now();
   const child = Bun.spawn([process.execPath, join(import.meta.dir, "stalling-child.ts")], {
     stdin: "pipe",
     stdout: "pipe",
@@ -29,20 +31,23 @@ test("GossipDriver in a process that is stopped reads what came meanwhile before
     // A stream that is open before the stop, with a second to live, and one that is opened in it.
     const stream = connect(port, "127.0.0.1");
     stream.on("error", () => undefined);
-    await until("the stream", () => seen.some(({ kind }) => kind === "stream-opened"));
     const ticks = (): number => seen.filter(({ kind }) => kind === "timer").length;
-    await until("a tick", () => ticks() >= 1);
-    child.kill("SIGSTOP");
-    for (let index = 0; index < 20; index += 1) sender.send("x", port, "127.0.0.1");
-    stream.write("x");
+    await until("the stop", () => seen.some(({ kind }) => kind === "stopping"));
+    for (let index = 0; index < 20; index += 1)
+      await new Promise((sent) => sender.send("x", port, "127.0.0.1", sent));
+    await new Promise((sent) => stream.write("x", sent));
     const late = connect(port, "127.0.0.1");
     late.on("error", () => undefined);
+    await once(late, "connect");
     // This is the stall.
     await Bun.sleep(1600);
     const before = seen.length;
     const ticksBefore = ticks();
-    child.kill("SIGCONT");
-    await until("more ticks", () => ticks() >= ticksBefore + 2);
+    await until("more ticks", () => {
+      // Repeated, because a child that is delayed may stop only after the first signal.
+      child.kill("SIGCONT");
+      return ticks() >= ticksBefore + 2;
+    });
     await child.stdin.end();
     await Promise.all([reading, child.exited]);
 
@@ -53,7 +58,7 @@ test("GossipDriver in a process that is stopped reads what came meanwhile before
     expect(after.slice(0, firstTick)).toContain("stream-data");
     expect(after.slice(0, firstTick)).toContain("stream-opened");
     expect(after.slice(0, firstTick)).not.toContain("stream-ended");
-    expect(seen[before]?.forMs).toBeWithin(1600 - 300 - 200, 1600 + 3000);
+    expect(seen[before]?.forMs).toBeWithin(1600 - 300 - 200, performance.now() - beganMs);
     // The clock stood still: no tick came much later than it should by it.
     const times = seen.filter(({ kind }) => kind === "timer").map(({ nowMs }) => nowMs);
     const waits = times.slice(1).map((atMs, index) => atMs - (times[index] ?? 0));

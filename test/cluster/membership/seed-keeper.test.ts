@@ -68,11 +68,15 @@ describe("SeedKeeper", () => {
     const { keeper, joins } = world({ retryMsMin: 20, retryMsMax: 80, refreshMs: 5 });
     keeper.set(["10.0.0.1"]);
     await until("tries", () => joins.length >= 6);
-    const waits = joins.slice(1).map(({ atMs }, index) => atMs - (joins[index]?.atMs ?? 0));
+    const waits = (): number[] => joins.slice(1).map(({ atMs }, index) => atMs - (joins[index]?.atMs ?? 0));
     for (const [index, full] of [20, 40, 80, 80, 80].entries())
-      expect(waits[index]).toBeGreaterThan(0.75 * full - 2);
-    // It would be 240 ms at least without the bound.
-    expect(waits[4]).toBeLessThan(240);
+      expect(waits()[index]).toBeGreaterThan(0.75 * full - 2);
+    // Without the bound, the fifth wait and all later ones would be 240 ms at least. A delay lengthens only some.
+    await until("a bounded wait", () =>
+      waits()
+        .slice(4)
+        .some((waitMs) => waitMs < 200),
+    );
   });
 
   test("has joined if a seed is a member already, because it came first", async () => {

@@ -4,8 +4,8 @@ import { GossipCounts } from "../../../src/cluster/membership/cluster.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { formatEndpoint } from "../../../src/cluster/membership/addresses.ts";
 import { type OnPeerConnection, TcpStreams } from "../../../src/cluster/membership/tcp-streams.ts";
-import { StallClock, Timers } from "../../../src/cluster/membership/timers.ts";
 import type { Endpoint } from "../../../src/cluster/swim/endpoint.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";
 import { endpoint, hasIpv6 } from "./loopback.ts";
 
@@ -26,7 +26,6 @@ interface Behaviour {
   readonly onBytes?: (tcp: TcpStreams, stream: number, total: number, bytes: Uint8Array) => void;
 }
 
-const timers = new Timers(new StallClock(() => performance.now()));
 const closing: (() => Promise<void> | void)[] = [];
 
 async function open(
@@ -39,7 +38,7 @@ async function open(
   const tcp: TcpStreams = await TcpStreams.open({
     local: endpoint(host, 0),
     timeoutMs,
-    after: (afterMs, ring) => timers.after(afterMs, ring),
+    after: (afterMs, ring) => turnClock.after(afterMs, ring),
     counters,
     events: {
       onOpened: (stream, from) => {
@@ -231,11 +230,11 @@ describe("TcpStreams bound", () => {
   test("the time of an exchange that somebody draws out byte by byte", async () => {
     const server = await open("127.0.0.1", { timeoutMs: 300 });
     const socket = dial(server);
-    const startMs = performance.now();
+    const startMs = turnClock.monotonicMs();
     const drip = setInterval(() => socket.write("x"), 20);
     socket.on("close", () => clearInterval(drip));
     await closed(socket);
-    expect(performance.now() - startMs).toBeWithin(290, 3000);
+    expect(turnClock.monotonicMs() - startMs).toBeWithin(290, 3000);
     expect(server.events[1]).toBe("-1 ended: the stream took longer than 300 ms");
     expect(server.received.get(-1)).toBeGreaterThan(2);
   });

@@ -3,7 +3,7 @@ import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { StoreError } from "../../../src/ledger/store-port.ts";
-import { failure, handlersOf, nodeId, startNode, testKey } from "./peer-pair.ts";
+import { failure, handlersOf, nodeId, startNode, steadyClock, testKey } from "./peer-pair.ts";
 import { sampleAnswers, sampleRequests } from "./sample-messages.ts";
 import { until, within } from "../../support/until.ts";
 
@@ -157,9 +157,9 @@ describe("Calls", () => {
   });
 
   test("that take too long reject, and the handler is told by then", async () => {
-    const a = await startNode(2);
+    const a = await startNode(2, { clock: steadyClock });
     const slow = endless();
-    const b = await startNode(3, { handlers: slow.handlers });
+    const b = await startNode(3, { handlers: slow.handlers, clock: steadyClock });
     const error = await failure(a.network.call(b.id, "forward", forward(), { timeoutMs: 100 }));
     expect(error).toMatchObject({ code: "DEADLINE_EXCEEDED", facts: { reason: "PEER_TIMEOUT", limit: 100 } });
     await until("the handler is told", () => slow.reasons.length === 1);

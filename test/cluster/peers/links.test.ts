@@ -5,7 +5,16 @@ import { addKey, keyringOf, removeKey, useKey } from "../../../src/cluster/swim/
 import { peerTiming } from "../../../src/cluster/peers/shared.ts";
 import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { until, within } from "../../support/until.ts";
-import { closeLater, failure, handlersOf, nodeId, startNode, type TestNode, testKey } from "./peer-pair.ts";
+import {
+  closeLater,
+  failure,
+  handlersOf,
+  nodeId,
+  startNode,
+  steadyClock,
+  type TestNode,
+  testKey,
+} from "./peer-pair.ts";
 
 type Forward = PeerCalls["forward"]["request"];
 const echo = handlersOf({ forward: ({ body }: Forward) => ({ body }) });
@@ -66,14 +75,14 @@ describe("A node that cannot be reached", () => {
 
   test("is told of at once while it is sought, and found when it is back", async () => {
     const b = await startNode(3, { handlers: echo });
-    const a = await startNode(2, { timing: quick });
+    const a = await startNode(2, { timing: quick, clock: steadyClock });
     await b.closeListener();
     const error = await failure(call(a, b.id));
     expect(error).toMatchObject({ code: "UNAVAILABLE", facts: { reason: "PEER_UNREACHABLE", value: b.id } });
     expect(error.message).toContain("ECONNREFUSED");
-    const startMs = performance.now();
+    const startMs = steadyClock.nowMs();
     await failure(call(a, b.id));
-    expect(performance.now() - startMs).toBeLessThan(1000);
+    expect(steadyClock.nowMs() - startMs).toBeLessThan(1000);
     await b.openListener();
     await until("it is found", () => call(a, b.id).then(() => true));
     expect(a.lines.map(({ message }) => message)).toEqual([
@@ -162,7 +171,7 @@ describe("A connection", () => {
     });
     const proxy = await proxyOf(b);
     const timing = { pingMs: 50, silentMs: 120 };
-    const a = await startNode(2, { addressOf: () => proxy.address, timing });
+    const a = await startNode(2, { addressOf: () => proxy.address, timing, clock: steadyClock });
     await call(a, b.id);
     const waiting = failure(a.network.call(b.id, "nudge", { contextId: "c" }, { timeoutMs: 60_000 }));
     // Both are silent but for pings, which are answered.
@@ -198,7 +207,7 @@ describe("A connection", () => {
 
   test("that nobody uses is closed, and made anew when somebody does", async () => {
     const b = await startNode(3, { handlers: echo });
-    const a = await startNode(2, { timing: { idleMs: 50 } });
+    const a = await startNode(2, { timing: { idleMs: 50 }, clock: steadyClock });
     await call(a, b.id);
     await until("the end", () => b.network.connections.in === 0 && a.network.connections.out === 0);
     await call(a, b.id);

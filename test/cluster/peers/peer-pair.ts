@@ -6,8 +6,10 @@ import { TcpStreams } from "../../../src/cluster/membership/tcp-streams.ts";
 import { StallClock, Timers } from "../../../src/cluster/membership/timers.ts";
 import { PeerNetwork, type PeerNetworkOptions } from "../../../src/cluster/peers/peer-network.ts";
 import type { PeerHandlers } from "../../../src/cluster/peers/peers.ts";
+import type { PeerClock } from "../../../src/cluster/peers/shared.ts";
 import { keyringOf } from "../../../src/cluster/swim/wire/keyring.ts";
 import { endpoint } from "../membership/loopback.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 /** A node of a test: its connections, and the port that it shares with gossip. */
 export interface TestNode {
@@ -32,6 +34,11 @@ export interface TestNodeOptions extends Partial<Omit<PeerNetworkOptions, "nodeI
 }
 
 export const testKey = new Uint8Array(32).fill(7);
+/** For a node with timeouts so short that a delay of the process would reach them. */
+export const steadyClock: PeerClock = {
+  nowMs: () => turnClock.monotonicMs(),
+  after: (afterMs, ring) => turnClock.after(afterMs, ring),
+};
 const closing: (() => Promise<void> | void)[] = [];
 
 afterEach(async () => {

@@ -1,7 +1,6 @@
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
 import type { Ledger } from "../../../src/ledger/ledger.ts";
-import { createSystemClock } from "../../../src/system/system-clock.ts";
 import { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
 import {
   type ClusterTiming,
@@ -14,6 +13,7 @@ import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { sharedWorld } from "./shared-world.ts";
 import { hasher, type LedgerWorld, seededRandom } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 const timing: ClusterTiming = {
   ...clusterTiming,
@@ -134,7 +134,8 @@ export class ClusterWorld {
       const ledger = new ClusterLedger({
         ...{ local: this.localOf(world.ledger), routing, hasher, timing },
         ...{ peers, relays: peers, view: this.#viewOf(nodeId, ids) },
-        ...{ clock: createSystemClock(), random: () => 0.5 },
+        clock: turnClock,
+        random: () => 0.5,
       });
       return { nodeId, world, local: world.ledger, routing, ledger };
     });

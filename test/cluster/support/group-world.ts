@@ -1,6 +1,5 @@
 import type { PeerAnswers } from "../../../src/cluster/replication/replication.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
-import { createSystemClock } from "../../../src/system/system-clock.ts";
 import { type GroupItem, groupStream } from "../../../src/groups/discovery-service.ts";
 import { ClusterGroups } from "../../../src/cluster/groups/cluster-groups.ts";
 import type { GroupTiming } from "../../../src/cluster/groups/group-answers.ts";
@@ -9,6 +8,7 @@ import type { Peers, PeerStreamKind } from "../../../src/cluster/peers/peers.ts"
 import { Relays } from "../../../src/cluster/peers/relays.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import { fakeCluster } from "./fake-cluster.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 import { patienceMs, until } from "../../support/until.ts";
 
 export const quickTiming: GroupTiming = {
@@ -86,7 +86,7 @@ export class GroupWorld {
       routing: { holdersOf, locate: holdersOf, relocate: async () => {} },
       peers: node.relays,
       view: this.#viewOf(node),
-      clock: createSystemClock(),
+      clock: turnClock,
       random: Math.random,
       cluster: fakeCluster({ members: [] }),
       roster: () => [],
@@ -171,7 +171,7 @@ export class GroupWorld {
         roster: () => this.nodes.map((other) => other.id),
         isAlive: (other) => this.#node(Number(id.slice(0, 1))).alive.has(other),
       },
-      clock: createSystemClock(),
+      clock: turnClock,
       handlers: () => ({
         call: async (from, kind, request, signal) =>
           (await answerOf(groups(), { from, kind, request: request as never, signal })) as never,
@@ -187,10 +187,14 @@ export class GroupWorld {
         const link = linkOf(from, to);
         this.calls.push(`${link} ${kind}`);
         if (this.silent.has(link)) {
-          await Bun.sleep(timeoutMs);
+          await turnClock.sleep(timeoutMs);
           throw failure("PEER_TIMEOUT");
         }
-        const signal = AbortSignal.timeout(timeoutMs);
+        const deadline = new AbortController();
+        const { signal } = deadline;
+        turnClock.after(timeoutMs, () =>
+          deadline.abort(new DOMException("The call timed out.", "TimeoutError")),
+        );
         const answer =
           kind === "relay"
             ? await this.#node(Number(to.slice(0, 1))).relays.handle(from, request as RelayRequest, signal)

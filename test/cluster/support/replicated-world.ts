@@ -7,11 +7,12 @@ import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import { createZstd, inflate } from "../../../src/system/decoders.ts";
-import { createSystemClock, systemRandom } from "../../../src/system/system-clock.ts";
+import { systemRandom } from "../../../src/system/system-clock.ts";
 import { createClusterStore } from "./shared-world.ts";
 import { FakeSigner } from "../../support/fake-signer.ts";
 import { hasher } from "../../support/ledger-world.ts";
 import { silentLog } from "../../support/silent-log.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 export interface ReplicatedNode {
   readonly nodeId: string;
@@ -32,7 +33,7 @@ export class ReplicatedWorld implements Disposable {
     const { replicas, writeCopies } = options;
     const ids = Array.from({ length: options.nodes }, (_, index) => String(index + 1).padStart(32, "0"));
     const zstd = createZstd();
-    const clock = createSystemClock();
+    const clock = turnClock;
     this.nodes = ids.map((nodeId) => {
       const local = new SharedLedger({
         ...{ store: createClusterStore(), clock, random: systemRandom, hasher, zstd, inflate, scrubRate: 0 },
