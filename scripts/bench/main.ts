@@ -33,7 +33,7 @@ import { consolePage } from "./rows/console.ts";
 import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
 import { hashing } from "./rows/hashing.ts";
-import { langgraph } from "./rows/langgraph.ts";
+import { langgraphRows } from "./rows/langgraph.ts";
 import { memory } from "./rows/memory.ts";
 import { postgresRows } from "./rows/postgres.ts";
 import { proofs } from "./rows/proofs.ts";
@@ -59,7 +59,7 @@ const rows: readonly Row[] = [
   appendHttp,
   otel,
   client,
-  langgraph,
+  ...langgraphRows,
   sequential,
   getTail,
   getNewest,

@@ -11,22 +11,26 @@ const turns = 1000;
 const tableBytes = "SELECT sum(pg_total_relation_size(relid)) FROM pg_stat_user_tables";
 
 /** `LedgerSaver` against LangGraph's `PostgresSaver`, under Node. */
-export const langgraph: Row = {
-  name: "langgraph",
-  needs: ["node", postgresProgram("initdb")],
-  onRequest: true,
-  run: async (bench): Promise<readonly Line[]> => {
-    await installFrameworks();
-    const program = `${bench.scratch}/turns.mjs`;
-    const entrypoints = [`${frameworksFolder}/langgraph/turns.ts`];
-    const { outputs } = await Bun.build({ entrypoints, target: "node" });
-    await Bun.write(program, outputs[0] ?? "");
-    return [
-      ...(await measure(bench, [program, "count"], "a small state")),
-      ...(await measure(bench, [program, "chat"], "a growing chat")),
-    ];
-  },
-};
+export const langgraphRows: readonly Row[] = [
+  graphRow("langgraph", "count", "a small state"),
+  graphRow("langgraph-chat", "chat", "a growing chat"),
+];
+
+function graphRow(name: string, kind: "count" | "chat", graph: string): Row {
+  return {
+    name,
+    needs: ["node", postgresProgram("initdb")],
+    onRequest: true,
+    run: async (bench): Promise<readonly Line[]> => {
+      await installFrameworks();
+      const program = `${bench.scratch}/turns.mjs`;
+      const entrypoints = [`${frameworksFolder}/langgraph/turns.ts`];
+      const { outputs } = await Bun.build({ entrypoints, target: "node" });
+      await Bun.write(program, outputs[0] ?? "");
+      return await measure(bench, [program, kind], graph);
+    },
+  };
+}
 
 async function measure(bench: Bench, program: readonly string[], graph: string): Promise<Line[]> {
   await using data = await scratchDirectory(bench, "langgraph");

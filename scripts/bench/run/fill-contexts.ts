@@ -1,13 +1,15 @@
+import { FillLeaves } from "./fill-leaves.ts";
 import { payload } from "./requests.ts";
 import { checkAppend } from "../../../src/core/validate.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { ContextState } from "../../../src/ledger/context-state.ts";
 import { IdSource, type Origin, planEntries } from "../../../src/ledger/plan-entries.ts";
-import type { HeadChange, NewRow, Store } from "../../../src/ledger/store-port.ts";
+import type { HeadChange, NewRow, OpenStore, Store } from "../../../src/ledger/store-port.ts";
 import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
 import { createSystemClock, systemRandom } from "../../../src/system/system-clock.ts";
 
-const contextsPerCommit = 800;
+/** Large commits write each page of an index of scattered ids less often. */
+const entriesPerCommit = 50_000;
 
 export interface Contexts {
   readonly directory: string;
@@ -15,11 +17,28 @@ export interface Contexts {
   readonly entriesEach: number;
 }
 
+interface Fill extends Omit<Contexts, "directory"> {
+  readonly idOf: (index: number) => string;
+  /** Only with one entry each. */
+  readonly leaves?: FillLeaves;
+}
+
 /** Fills a data directory with contexts as a server would have, without one: there are millions of entries. */
 export async function fillContexts({ directory, contexts, entriesEach }: Contexts): Promise<void> {
-  const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
-  const store = await openSqliteStore({ directory, workerUrl, onProblem: console.error });
+  const store = await openStore(directory);
   await fillStore(store, contexts, entriesEach);
+  await store.close();
+}
+
+/** As `fillContexts` with one entry each, and with all of them in the log of logs. */
+export async function fillLoggedContexts(
+  directory: string,
+  contexts: number,
+  idOf: Fill["idOf"],
+): Promise<void> {
+  const store = await openStore(directory);
+  const leaves = new FillLeaves(store.newLog(), await loadHasher());
+  await fill(store, { contexts, entriesEach: 1, idOf, leaves });
   await store.close();
 }
 
@@ -29,23 +48,36 @@ export function filledContextId(index: number): string {
 }
 
 export async function fillStore(store: Store, contexts: number, entriesEach: number): Promise<void> {
+  await fill(store, { contexts, entriesEach, idOf: filledContextId });
+}
+
+async function openStore(directory: string): Promise<OpenStore> {
+  const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
+  return await openSqliteStore({ directory, workerUrl, onProblem: console.error });
+}
+
+async function fill(store: Store, { contexts, entriesEach, idOf, leaves }: Fill): Promise<void> {
   const origin: Origin = {
     clock: createSystemClock(),
     ids: new IdSource(systemRandom),
     hasher: await loadHasher(),
     newLog: () => store.newLog(),
   };
+  const contextsPerCommit = Math.ceil(entriesPerCommit / entriesEach);
   // The next commit is planned while one is written.
   let writing: Promise<unknown> = Promise.resolve();
   for (let first = 0; first < contexts; first += contextsPerCommit) {
-    const planned = planContexts(origin, first, Math.min(contextsPerCommit, contexts - first), entriesEach);
+    const length = Math.min(contextsPerCommit, contexts - first);
+    const contextIds = Array.from({ length }, (_, index) => idOf(first + index));
+    const planned = planContexts(origin, contextIds, entriesEach);
+    const commit = leaves?.addTo(planned) ?? planned;
     await writing;
-    writing = store.commit(planned);
+    writing = store.commit(commit);
   }
   await writing;
 }
 
-function planContexts(origin: Origin, first: number, count: number, entriesEach: number) {
+function planContexts(origin: Origin, contextIds: readonly string[], entriesEach: number) {
   const input = checkAppend({
     key: "facts",
     payload: payload(),
@@ -56,8 +88,8 @@ function planContexts(origin: Origin, first: number, count: number, entriesEach:
   const inputs = Array.from({ length: entriesEach }, () => input);
   const rows: NewRow[] = [];
   const heads: HeadChange[] = [];
-  for (let index = first; index < first + count; index++) {
-    const state = new ContextState(filledContextId(index), undefined);
+  for (const contextId of contextIds) {
+    const state = new ContextState(contextId, undefined);
     const entries = planEntries(state, inputs, origin);
     const to = state.planned;
     if (to === undefined) throw new Error("a context with entries has a head");

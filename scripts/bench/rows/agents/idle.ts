@@ -1,25 +1,36 @@
 import type { Line } from "../../line.ts";
 import { cpuSeconds } from "../../measure/cpu-seconds.ts";
 import { type Ledger, startLedger } from "../../peers/ledger.ts";
-import type { Bench, Row } from "../../run/bench.ts";
+import { type Bench, type Row, scratchDirectory } from "../../run/bench.ts";
+import { fillLoggedContexts } from "../../run/fill-contexts.ts";
 import { cursorLines } from "./cursor.ts";
-import { fillLedger } from "./ledger-state.ts";
+import { updateLogOfLogs } from "./ledger-state.ts";
+import { contextPrefix } from "./templates.ts";
 
 /** A ledger with ten times the contexts of the load: its processor time without calls, and the cursor of a watch of all contexts. */
 export const agentsIdle: Row = {
   name: "agents-idle",
-  needs: ["gcc"],
+  needs: [],
   run: async (bench): Promise<readonly Line[]> => {
     const contexts = 10 * bench.agentContexts;
-    await using ledger = await startLedger(bench);
-    await fillLedger(bench, ledger, contexts);
+    await using data = await scratchDirectory(bench, "idle");
+    const beganMs = performance.now();
+    await fillLoggedContexts(data.path, contexts, scatteredId);
+    await using ledger = await startLedger(bench, data.path);
+    await updateLogOfLogs(ledger);
+    bench.log(`filled ${contexts} contexts in ${((performance.now() - beganMs) / 1000).toFixed(1)} s`);
     return [await idleLine(bench, ledger, contexts), ...(await cursorLines(ledger, contexts))];
   },
 };
 
+/** As with the ids of threads, neighbours in a list are far apart in the file. */
+function scatteredId(index: number): string {
+  return contextPrefix + Bun.MD5.hash(String(index), "hex");
+}
+
 async function idleLine({ agentSeconds, rounds }: Bench, ledger: Ledger, contexts: number): Promise<Line> {
-  // The server finishes the merges of the fill.
-  await Bun.sleep(agentSeconds * 1000);
+  // The server finishes the merges of the fill, and the JIT compiles the scrub.
+  await Bun.sleep(4 * agentSeconds * 1000);
   const scrubbedBefore = await scrubbedEntries(ledger);
   const [cpuBefore, beganMs] = [await cpuSeconds(ledger.pid), performance.now()];
   await Bun.sleep(rounds * agentSeconds * 1000);
