@@ -10,6 +10,7 @@ import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { isWellFormed, judgeRows, noHash, type Verdict } from "./verification-rows.ts";
+import { type MayReadTogether, readTogether } from "./read-together.ts";
 import { type Store, type StoredEntry, StoreError } from "../ledger/store-port.ts";
 
 export interface RawPage {
@@ -134,7 +135,7 @@ export function pageCost({ rows, through }: RawPage, after: number, { keys }: Ke
 
 /** Checks that entries that follow each other are found under their own key and no other of these. One read for each key. */
 export async function checkKeys(
-  store: Pick<Store, "read">,
+  store: Pick<Store, "read"> & MayReadTogether,
   log: number,
   verdicts: readonly Verdict[],
 ): Promise<KeyFindings> {
@@ -149,15 +150,22 @@ export async function checkKeys(
   }
   const keys = sequencesByKey.size;
   try {
-    for (const [key, expected] of sequencesByKey) {
-      const rows = await store.read({
+    const read = (key: string, lengthsOnly: boolean): Promise<StoredEntry[]> =>
+      store.read({
         log,
         after: first - 1,
         through,
         key,
+        lengthsOnly,
         entriesMax: verdicts.length,
         bytesMax: Number.MAX_SAFE_INTEGER,
       });
+    const pages = await readTogether(
+      store,
+      Array.from(sequencesByKey.keys(), (key) => () => read(key, true)),
+    );
+    for (const [index, expected] of [...sequencesByKey.values()].entries()) {
+      const rows = pages[index] ?? [];
       if (rows.length === expected.size && rows.every(({ sequence }) => expected.has(sequence))) continue;
       const found = new Set(rows.map(({ sequence }) => sequence));
       for (const sequence of found.difference(expected))
@@ -167,8 +175,7 @@ export async function checkKeys(
     }
     if (misplaced.size > 0) {
       // Entries that were erased since they were read have another key now.
-      const range = { log, after: first - 1, through, key: tombstoneKey, entriesMax: verdicts.length };
-      for (const row of await store.read({ ...range, bytesMax: Number.MAX_SAFE_INTEGER }))
+      for (const row of await read(tombstoneKey, false))
         if (isWellFormed(row) && isTombstone(row)) misplaced.delete(row.sequence);
     }
   } catch (error) {

@@ -12,9 +12,10 @@ import type { DamageList } from "./damage-list.ts";
 import { ErasureRecords } from "./erasure-records.ts";
 import { checkKeys, isDamage, judgePage, type PageCost, pageCost, readRawPage } from "./verification-page.ts";
 import { type Verdict, VerificationSums } from "./verification-rows.ts";
-import { checkShort } from "./verification-short.ts";
+import { checkShort, type ShortContext } from "./verification-short.ts";
 import { type FullSubtree, VerificationTree } from "./verification-tree.ts";
 import type { ContextTable } from "../ledger/context-state.ts";
+import { type MayReadTogether, readTogether } from "./read-together.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import {
   type Head,
@@ -28,7 +29,7 @@ import { subtreeWidth } from "../proofs/completed-subtrees.ts";
 import type { VerifyStep } from "../proofs/integrity.ts";
 
 export interface VerificationParts {
-  readonly store: Pick<Store, "head" | "read" | "subtreeRoots" | "signedHead">;
+  readonly store: Pick<Store, "head" | "read" | "subtreeRoots" | "signedHead"> & MayReadTogether;
   /** Undefined if only the store knows the heads. */
   readonly contexts: Pick<ContextTable, "peek"> | undefined;
   readonly clock: Pick<Clock, "yield">;
@@ -101,17 +102,17 @@ export class Verification {
    */
   async screen(listed: readonly StoredContext[]): Promise<(PageCost | undefined)[]> {
     const { store, contexts } = this.#parts;
-    // Asked together, so that a database answers with one statement.
-    const signedHeads = await Promise.allSettled(listed.map(({ contextId }) => store.signedHead(contextId)));
-    const costs: (PageCost | undefined)[] = [];
-    for (const [index, { contextId, head }] of listed.entries()) {
+    // Asked at once, so that a database answers with one statement.
+    const [signedHeads = []] = await readTogether(store, [
+      () => Promise.allSettled(listed.map(({ contextId }) => store.signedHead(contextId))),
+    ]);
+    const readable = listed.flatMap(({ contextId, head }, index): ShortContext[] => {
       const signed = signedHeads[index];
-      const context = { contextId, head: contexts?.peek(contextId)?.local ?? head };
-      costs.push(
-        signed?.status === "fulfilled" ? await checkShort(this.#parts, context, signed.value) : undefined,
-      );
-    }
-    return costs;
+      if (signed?.status !== "fulfilled") return [];
+      return [{ contextId, head: contexts?.peek(contextId)?.local ?? head, signed: signed.value }];
+    });
+    const costs = await checkShort(this.#parts, readable);
+    return listed.map(({ contextId }) => costs.get(contextId));
   }
 
   /** Does not put the context in memory: a walk over all contexts would drive out those in use. */

@@ -184,6 +184,9 @@ export interface ReadRange {
   readonly newestFirst?: boolean;
 }
 
+/** Starts a read of a store before its first `await`. */
+export type StoreRead<T> = () => Promise<T>;
+
 /** A context and its newest head on the disk. */
 export interface StoredContext {
   readonly contextId: string;
@@ -317,6 +320,11 @@ export type RepeatedId =
 export interface Store {
   head(contextId: string): Promise<Head | undefined>;
   read(range: ReadRange): Promise<StoredEntry[]>;
+  /**
+   * Runs many small reads in the way that is cheapest for the engine, and returns their results in order. Rejects if one does.
+   * They need not see the same commits.
+   */
+  readTogether<T>(reads: readonly StoreRead<T>[]): Promise<T[]>;
   /** Returns the entries of one log that have one of these findable ids, or the tombstones stored under their `erasedId`, by id. */
   findByIds(log: number, ids: readonly string[]): Promise<Map<string, StoredEntry>>;
   /** Returns contexts in the byte order of their ids. */

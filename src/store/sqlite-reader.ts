@@ -74,6 +74,11 @@ export class SqliteReader {
     );
   }
 
+  /** The reads that `work` makes before it returns share one transaction, whose locks cost as much as a small read. */
+  together<T>(work: () => T): T {
+    return this.#reading("read", () => this.#inTransaction(work));
+  }
+
   /** In one snapshot, so that an entry that is erased meanwhile is found in one form or the other. */
   findByIds(log: number, ids: readonly string[]): Map<string, StoredEntry> {
     return this.#inSnapshot(`find entries of log ${log} by id`, () =>
@@ -202,15 +207,22 @@ export class SqliteReader {
   }
 
   #inSnapshot<T>(action: string, work: () => T): T {
-    return this.#reading(action, () => {
-      this.#sql.begin.run();
-      try {
+    return this.#reading(action, () =>
+      this.#inTransaction(() => {
         this.#file.heap?.catchUp();
         return work();
-      } finally {
-        if (this.#db.inTransaction) this.#sql.end.run();
-      }
-    });
+      }),
+    );
+  }
+
+  #inTransaction<T>(work: () => T): T {
+    if (this.#db.inTransaction) return work();
+    this.#sql.begin.run();
+    try {
+      return work();
+    } finally {
+      if (this.#db.inTransaction) this.#sql.end.run();
+    }
   }
 
   #reading<T>(action: string, work: () => T): T {

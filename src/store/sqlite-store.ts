@@ -97,6 +97,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
 type Reads = Pick<
   Store,
   | "read"
+  | "readTogether"
   | "findByIds"
   | "list"
   | "lastChanged"
@@ -121,6 +122,8 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
   ]);
   return {
     read: (range) => read((reader) => reader.read(range)),
+    readTogether: async (reads) =>
+      await read((reader) => reader.together(() => Promise.all(reads.map((start) => start())))),
     findByIds: (log, ids) => read((reader) => reader.findByIds(log, ids)),
     contentHashes: (log, first, count) => read((reader) => reader.contentHashes(log, first, count)),
     repeatedId: (log, after) => read((reader) => reader.repeatedId(log, after)),

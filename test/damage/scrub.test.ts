@@ -289,7 +289,8 @@ describe("Scrubber", () => {
     const world = damageWorld();
     for (const contextId of ["a", "b"]) await fill(world, contextId, 3);
     const visited = visits(world);
-    let closed = 3;
+    // Three attempts, each with a read of both contexts.
+    let closed = 6;
     world.overrides.read = (range) => {
       closed -= 1;
       return closed >= 0 ? Promise.reject(new StoreError("closed", "restarting")) : world.intact.read(range);

@@ -121,6 +121,20 @@ test.each(["wires = substr(wires, 1, 40)", "plain_bytes = plain_bytes + 1", "fra
   },
 );
 
+test.each([false, true])(
+  "a read by key fails on the damaged frame of a lone entry, with lengthsOnly %p",
+  (lengthsOnly) => {
+    using model = new HeapModel(Infinity);
+    model.append(["a"], 1);
+    model.mergeAll();
+    model.db.run("UPDATE heap SET frame = x'00'");
+    const { log, rows } = model.context("a");
+    expect(() => model.reader.read({ ...wholeLog, log, key: rows[0]?.key, lengthsOnly })).toThrow(
+      "malformed",
+    );
+  },
+);
+
 test("a damaged page that the merge of one log needs keeps neither the others nor its own new entries", () => {
   using model = new HeapModel(Infinity);
   model.append(["a"], 3000);

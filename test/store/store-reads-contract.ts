@@ -53,6 +53,27 @@ export function testStoreReads(withStore: WithStore): void {
       }));
   });
 
+  describe("readTogether()", () => {
+    test("returns the results in order, also of nested calls", () =>
+      withStore(async (store) => {
+        const logs = [(await append(store, "a", 3)).log, (await append(store, "b", 1)).log];
+        const reads = logs.map((log) => async () => (await store.read({ ...wholeLog, log })).length);
+        const nested = async (): Promise<number> => (await store.readTogether(reads)).length;
+        expect(await store.readTogether([nested, ...reads])).toEqual([2, 3, 1]);
+        expect(await store.readTogether([])).toEqual([]);
+      }));
+
+    test("rejects with the error of a read, and later reads see later commits", () =>
+      withStore(async (store) => {
+        await append(store, "a", 1);
+        const failure = new Error("no answer");
+        const reads = [() => store.head("a"), () => Promise.reject(failure)];
+        expect(await store.readTogether(reads).catch((error: unknown) => error)).toBe(failure);
+        await append(store, "b", 2);
+        expect((await store.head("b"))?.latest).toBe(2);
+      }));
+  });
+
   describe("findByIds()", () => {
     test("returns the entries that have one of the ids, and no others", () =>
       withStore(async (store) => {

@@ -16,6 +16,7 @@ import {
   type StoredEntry,
   StoreError,
   type StoreFailure,
+  type StoreRead,
   type Totals,
   type UnloggedContext,
 } from "../../src/ledger/store-port.ts";
@@ -101,6 +102,10 @@ export class FaultyStore implements LastingStore {
     this.reads.push(range);
     this.#checkRead();
     return this.editPage(await this.#inner.read(range));
+  }
+
+  readTogether<T>(reads: readonly StoreRead<T>[]): Promise<T[]> {
+    return this.#inner.readTogether(reads);
   }
 
   async findByIds(log: number, ids: readonly string[]): Promise<Map<string, StoredEntry>> {

@@ -42,11 +42,10 @@ export class HeapReader {
     const page: StoredEntry[] = [];
     if (entriesMax <= 0 || range.after >= range.through) return page;
     const key = range.key === undefined ? undefined : encodeUtf8(range.key);
-    const statement = lengthsOnly
-      ? this.#sql.lengths
-      : key === undefined
-        ? this.#sql.entries
-        : this.#sql.block;
+    const statement =
+      key === undefined
+        ? this.#sql[lengthsOnly ? "lengths" : "entries"]
+        : this.#sql[lengthsOnly ? "blockLengths" : "block"];
     let bytesLeft = lengthsOnly ? Infinity : range.bytesMax;
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
@@ -202,14 +201,15 @@ function prepareAll(db: Database) {
     db.prepare(`SELECT ${columns} FROM heap WHERE position = ?`).safeIntegers(false);
   // Each BLOB costs an allocation, and an entry that is alone needs no frame.
   const frame = `iif(count = 1 AND length(hashes) = ${hashBytes}, NULL, frame) AS frame`;
+  const lengths = "length(hashes) AS hashes, coalesce(plain_bytes, length(wires)) AS wires";
   return {
     block: prepare(heapColumns),
     entries: prepare(
       `log, last, count, plain_bytes AS plainBytes, iif(count = 1, NULL, key) AS key, ${frame}, hashes, wires`,
     ),
-    lengths: prepare(
-      `log, last, count, key, ${frame}, length(hashes) AS hashes, coalesce(plain_bytes, length(wires)) AS wires`,
-    ),
+    lengths: prepare(`log, last, count, key, ${frame}, ${lengths}`),
+    // With every frame, as `block`: verification learns from it whether a read by key succeeds.
+    blockLengths: prepare(`log, last, count, key, frame, ${lengths}`),
     hashes: prepare("log, last, count, hashes"),
   };
 }

@@ -67,6 +67,8 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
     list,
     subtreeRoots,
     read: sharedPages(query, erasures),
+    // One after the other: at once they would take the connections from the calls of clients.
+    readTogether: (reads) => Array.fromAsync(reads, (read) => read()),
     contexts: (startAfter, limit) => list({ prefix: "", startAfter, limit }),
     contentHashes: (log, first, count) => subtreeRoots(log, 0, first, count),
     async head(contextId) {
