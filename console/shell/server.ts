@@ -23,7 +23,16 @@ export const tokenWanted = signal<string | undefined>(undefined);
 /** What src/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
   LedgerClient,
-  "consume" | "consumers" | "groups" | "erase" | "compact" | "watchAll" | "membership" | keyof ValueCalls
+  | "consume"
+  | "scan"
+  | "count"
+  | "consumers"
+  | "groups"
+  | "erase"
+  | "compact"
+  | "watchAll"
+  | "membership"
+  | keyof ValueCalls
 > & {
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };

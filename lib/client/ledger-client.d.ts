@@ -12,11 +12,13 @@
  */
 import { type Interceptor } from "@connectrpc/connect";
 import type { Backoff } from "../core/backoff.js";
+import type { Counts } from "../core/counts.js";
 import { type AppendResponse, type LoadResponse, type SnapshotResponse } from "../gen/converge/context/v1/context_pb.js";
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { type ClusterCalls } from "./cluster-calls.js";
 import { type ConsumeHandler, type ConsumeOptions } from "./consume.js";
 import { type ConsumerCalls } from "./consumer-calls.js";
+import { type CountOptions } from "./count.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
 import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
@@ -27,6 +29,7 @@ import { type ListRecentOptions, type RecentContexts } from "./list-recent.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
+import { type ScannedEntry, type ScanOptions } from "./scan.js";
 import type { Token } from "./token.js";
 import { type ValueCalls } from "./value-calls.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
@@ -136,6 +139,10 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
     /** Returns a page of the contexts by their last change, the newest first. */
     listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
+    /** Reads all selected entries that exist now, oldest first across contexts: each once, also across broken connections. */
+    scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
+    /** Counts the selected entries and adds up their fields, in groups. */
+    count(options?: CountOptions): Promise<Counts>;
     /** Describes one context; throws NOT_FOUND if it has no entries. */
     describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
     /** Copies a context of up to 64 MiB. */

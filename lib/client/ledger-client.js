@@ -17,6 +17,7 @@ import { defaultBackoff } from "./backoff.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
+import { count } from "./count.js";
 import { ledgerEntry, payloadOf } from "./entry.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
@@ -28,6 +29,7 @@ import { entryMessage } from "./new-entry.js";
 import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
+import { scan } from "./scan.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
 import { valueCalls } from "./value-calls.js";
@@ -108,6 +110,8 @@ export function createLedgerClient(options) {
         consume: (name, range, handler) => consume(calls, name, range, handler),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
+        scan: (selected = {}) => scan(ledger, selected, policy),
+        count: (selected = {}) => count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),
         describe: async (contextId, { signal } = {}) => {
             const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
             if (context === undefined)

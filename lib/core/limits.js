@@ -45,6 +45,7 @@ export const limits = {
     scanBufferBytesMax: 16 * MiB,
     scanValueBytesMax: 16 * MiB,
     scanGapsMax: 100,
+    scanColumnsMax: 64,
     countGroupByMax: 4,
     countSumsMax: 8,
     countEntryGroupsMax: 1000,

@@ -66,6 +66,8 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     GetContext: on("read"),
     WatchContexts: onEach("read"),
     FollowContexts: onEach("read"),
+    ScanEntries: onEach("read"),
+    CountEntries: onEach("read"),
   },
   "converge.ledger.v1.IntegrityService": {
     GetCheckpoint: onLog("hashes"),
@@ -126,6 +128,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/watch$/, onEach("read")],
+  [/^\/v1\/(?:entries|count)$/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // As the methods of ConsumerService.

@@ -35,5 +35,5 @@ async function patternAdvice(session: Session, contextId: string): Promise<strin
   const { matchedPrefix } = await import("../client/context-pattern.ts");
   const prefix = await matchedPrefix(session, contextId);
   if (prefix === undefined) return undefined;
-  return `ls '${prefix}' lists the contexts with that prefix, and tail '${prefix}*' prints their entries`;
+  return `ls '${prefix}' lists the contexts with that prefix, and tail '${prefix}*' prints their entries, or dump '${prefix}*' all of them`;
 }

@@ -28,3 +28,6 @@ export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";
 export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";
+export type { ScannedEntry, ScanOptions } from "./scan.ts";
+export type { CountOptions } from "./count.ts";
+export type { CountGroup, Counts, CountTotals } from "../core/counts.ts";

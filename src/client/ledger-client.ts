@@ -14,6 +14,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type CallOptions as ConnectOptions, createClient, type Interceptor } from "@connectrpc/connect";
 import type { Backoff } from "../core/backoff.ts";
+import type { Counts } from "../core/counts.ts";
 import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
@@ -43,6 +44,7 @@ import { defaultBackoff } from "./backoff.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
+import { count, type CountOptions } from "./count.ts";
 import { ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { type Failure, readFailure } from "./failure.ts";
@@ -55,6 +57,7 @@ import { entryMessage, type NewEntry } from "./new-entry.ts";
 import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
 import { type RetryPolicy, withRetries } from "./retry.ts";
+import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
@@ -179,6 +182,10 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
   /** Returns a page of the contexts by their last change, the newest first. */
   listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
+  /** Reads all selected entries that exist now, oldest first across contexts: each once, also across broken connections. */
+  scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
+  /** Counts the selected entries and adds up their fields, in groups. */
+  count(options?: CountOptions): Promise<Counts>;
   /** Describes one context; throws NOT_FOUND if it has no entries. */
   describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
   /** Copies a context of up to 64 MiB. */
@@ -280,6 +287,9 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
     listRecent: (range = {}) =>
       listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
+    scan: (selected = {}) => scan(ledger, selected, policy),
+    count: (selected = {}) =>
+      count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),
     describe: async (contextId, { signal } = {}) => {
       const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
       if (context === undefined) throw new Error(`the answer does not describe context ${quote(contextId)}`);

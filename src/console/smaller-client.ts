@@ -4,6 +4,9 @@
  * @module
  */
 
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
+
 const limitsFile = /src[\\/]core[\\/]limits\.ts$/;
 
 /** Their exports become functions that do nothing. The type of `ledger` in console/shell/server.ts keeps pages from using them. */
@@ -11,8 +14,11 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|consumer-calls|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|consumer-calls|count|scan|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
+
+/** Messages of the calls that only those files make. */
+const unusedMessages = /^(?:Scan|Count|Totals$|GroupValue$|FieldSum$|WatchContexts|Follow)/;
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
@@ -28,11 +34,21 @@ export const smallerClient: Bun.BunPlugin = {
       loader: "ts",
       contents: (await Bun.file(path).text()).replace(
         /(?<=fileDesc\()"([^"]+)"/,
-        (_, base64: string) => `/*@__PURE__*/ btoa(${JSON.stringify(atob(base64))})`,
+        (_, base64: string) => `/*@__PURE__*/ btoa(${JSON.stringify(withoutUnusedFields(base64))})`,
       ),
     }));
   },
 };
+
+/** Returns the bytes of a descriptor as text. Unused messages stay without their fields, because code finds messages by position. */
+function withoutUnusedFields(base64: string): string {
+  const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, "base64"));
+  for (const message of file.messageType.filter(({ name }) => unusedMessages.test(name))) {
+    message.field = [];
+    message.oneofDecl = [];
+  }
+  return Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString("latin1");
+}
 
 /** The server sends the remedies of its errors, so the table needs only the rows that code in the page names. */
 async function ownReasons(path: string): Promise<Bun.OnLoadResult> {

@@ -85,6 +85,8 @@ export const limits = {
   scanValueBytesMax: 16 * MiB,
   /** Gaps that one call lists. */
   scanGapsMax: 100,
+  /** Of CSV. */
+  scanColumnsMax: 64,
   countGroupByMax: 4,
   countSumsMax: 8,
   /** The groups that one entry with lists may be in. */

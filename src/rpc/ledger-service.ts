@@ -16,6 +16,7 @@ import {
   LoadStreamRequestSchema,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { ScanPool } from "../search/scan/scan-pool.ts";
 import { ContextsWatched } from "./contexts/contexts-watched.ts";
 import { followContexts } from "./contexts/follow-contexts.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
@@ -27,14 +28,18 @@ import { protocolOf } from "./protocol-of.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
 import { ledgerOf, passOf } from "./guard.ts";
+import { scanMethods } from "./scan-service.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
 export function createLedgerService(
   metrics: Metrics,
   draining: AbortSignal,
+  scans: ScanPool,
 ): ServiceImpl<typeof LedgerService> {
   const watched = new ContextsWatched();
   return {
+    ...scanMethods(scans, draining),
+
     appendBatch: (request, context) => appendBatch(ledgerOf(context), request, context),
 
     appendStream(requests, context) {

@@ -37,6 +37,7 @@ import type { ByteBudget } from "./byte-budget.ts";
 import type { Shutdown } from "./shutdown.ts";
 import { abortError, callCode, toConnectError, unlessAborted } from "./connect-error.ts";
 import type { Pass } from "../access/pass.ts";
+import type { ScanPool } from "../search/scan/scan-pool.ts";
 import type { Right } from "../access/rights.ts";
 import { guardCalls, rightOf, withPass } from "./guard.ts";
 
@@ -86,6 +87,7 @@ export interface RouterParts {
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
+  readonly scans: ScanPool;
   readonly compressAnswers: CompressAnswers;
   readonly log: Pick<Log, "warn">;
 }
@@ -105,7 +107,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
   const { draining, over } = parts.shutdown;
   const measured = [
     served(ContextService, createContextService()),
-    served(LedgerService, createLedgerService(parts.metrics, draining)),
+    served(LedgerService, createLedgerService(parts.metrics, draining, parts.scans)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
     ...parts.services,
   ];

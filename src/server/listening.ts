@@ -12,6 +12,8 @@ import type { WitnessDoors } from "../rpc/http/witness-routes.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
 import { metricsContentType, type PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
+import { ScanPool } from "../search/scan/scan-pool.ts";
+import { createSystemClock } from "../system/system-clock.ts";
 import type { Shutdown } from "../rpc/shutdown.ts";
 import type { Renewals } from "../system/renewals.ts";
 import { followTls } from "./certificate.ts";
@@ -52,7 +54,8 @@ export function listenerParts(parts: {
   const { config, log, gates, metrics, readiness, shutdown, answers, notices } = parts;
   const budget = requestBudget();
   const { compressAnswers } = config;
-  const handlers = createRpcHandlers({ ...parts, budget, compressAnswers });
+  const scans = new ScanPool(createSystemClock());
+  const handlers = createRpcHandlers({ ...parts, budget, scans, compressAnswers });
   const tls = followTls(parts, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
@@ -92,6 +95,7 @@ export function listenerParts(parts: {
           renderMetrics: () => metrics.render(),
           metricsContentType,
           consumers: parts.consumers,
+          scans,
           witnessDoors: parts.witnessDoors,
           version: parts.version,
         }),

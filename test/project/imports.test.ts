@@ -101,7 +101,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "ledger", "own-contexts", "proofs", "rpc/exposition.ts", "rpc/http/witness-routes.ts"],
     packages: ["node:"],
   },
-  console: { mayUse: none, packages: none },
+  console: { mayUse: none, packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/"] },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
@@ -151,6 +151,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "copy/copy-ledger.ts",
       "access/scopes.ts",
       "backup/backup-tools.ts",
+      "search/scan/output",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
       "tasks/or-aborted.ts",

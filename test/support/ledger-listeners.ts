@@ -17,6 +17,7 @@ import type { CompressAnswers } from "../../src/rpc/compression.ts";
 import type { Check } from "../../src/rpc/health-service.ts";
 import { answerBudget, type ByteBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/rpc/router.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { hostCheck } from "../../src/server/listening.ts";
 import { ledgerWorld, type LedgerWorld, seededRandom } from "./ledger-world.ts";
 import { Gate, type GateParts } from "../../src/access/gate.ts";
@@ -107,6 +108,7 @@ export async function startListeners(
   const { draining } = shutdown;
   const discovery = { groups, clock: world.clock, random: seededRandom(seed + 1), draining };
   const log = quietLog(failures);
+  const scans = new ScanPool(world.clock);
   const parts = {
     ledger,
     services: [...services(world.ledger, draining), discoveryOf(discovery)],
@@ -115,6 +117,7 @@ export async function startListeners(
     shutdown,
     budget,
     answers,
+    scans,
     compressAnswers,
     log,
   };
@@ -143,6 +146,7 @@ export async function startListeners(
     heartbeatMs: 1000,
     corsOrigins,
     otlpRequestMib: 64,
+    scans,
     consumers: new Consumers({
       store: new ConsumerStore(memoryTable(), world.clock),
       ledger: world.ledger,

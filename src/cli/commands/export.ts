@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
+import { refusePattern } from "../patterns.ts";
 import { serverCommand, type Session } from "../session.ts";
 import type { Tools } from "../tools.ts";
 
@@ -17,7 +18,9 @@ Examples:
 
 The check needs Go, OpenSSL and sha256sum, and neither this program nor a network. README.txt in the folder says what it proves.
 
-If the server has witnesses, the command waits until they have seen the newest entry.`;
+If the server has witnesses, the command waits until they have seen the newest entry.
+
+For the entries of one context or of many as JSON Lines or CSV, use "converge-ledger dump".`;
 
 /** `export CTX DIR`: writes the auditor's folder. */
 export function exportCommand(io: CliIo, tools: Tools): Command {
@@ -38,6 +41,7 @@ export function exportCommand(io: CliIo, tools: Tools): Command {
   ): Promise<void> => {
     if (directory === "" || directory === "-")
       throw new UsageError("an export is a folder: name a new or empty directory");
+    await refusePattern(session, contextId);
     const { unwitnessed = false, withNodeLog = false } = options;
     const { exportContext } = await import("../export/export-context.ts");
     await exportContext(session, await tools.loadHasher(), {

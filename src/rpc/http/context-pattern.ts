@@ -20,7 +20,7 @@ export async function patternAdvice(ledger: LedgerApi, contextId: string): Promi
     if (!(error instanceof LedgerError) || error.code !== "NOT_FOUND") return undefined;
   }
   if (!(await hasContexts(ledger, prefix))) return undefined;
-  return `list the contexts at /v1/contexts?prefix=${encodeURIComponent(prefix)} and read each, or follow them all at /v1/watch with that prefix`;
+  return `list the contexts at /v1/contexts?prefix=${encodeURIComponent(prefix)} and read each, or follow them all at /v1/watch with that prefix, or read them all at /v1/entries`;
 }
 
 /** Throws NOT_FOUND for a pattern that stands for other contexts. */

@@ -7,6 +7,7 @@
 
 import { limits } from "../../core/limits.ts";
 import type { Consumers } from "../../consumers/consumers.ts";
+import type { ScanPool } from "../../search/scan/scan-pool.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import type { MethodHandler } from "../router.ts";
@@ -40,6 +41,7 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly otlpRequestMib: number;
   readonly consumers: Consumers;
+  readonly scans: ScanPool;
   readonly log: Log;
   readonly notices: Notices;
 }
@@ -102,7 +104,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     if (options.handlers.get(path)?.isStream === true || watchPath.test(path))
       return answerStream(request, path, pass);
     // It may wait for an entry, and its answer may be long.
-    if (path.endsWith("/Get") || path.endsWith("/entries")) keepOpen(request);
+    if (path.endsWith("/Get") || path.endsWith("/entries") || path === "/v1/count") keepOpen(request);
     return answer(request, path, pass);
   };
 

@@ -10,6 +10,7 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
 import { checkFieldName, fieldValues, type Matcher } from "../documents/matcher.ts";
+import { checkNames } from "./check-names.ts";
 import { timeUnits, TimeZone } from "./time-buckets.ts";
 
 type Dimension = (contextId: string, entry: Entry) => GroupValues;
@@ -45,24 +46,6 @@ export class Grouping {
     }
     return groups;
   }
-}
-
-/** Throws INVALID_ARGUMENT if there are too many names, or one is there twice. */
-export function checkNames(field: string, names: readonly string[], limit: number): void {
-  if (names.length > limit)
-    throw refused("PARAMETER_INVALID", `${field} has ${names.length} names, more than ${limit}`, {
-      field,
-      value: names.length,
-      limit,
-      remedy: `give at most ${limit}`,
-    });
-  const twice = names.find((name, index) => names.indexOf(name) < index);
-  if (twice !== undefined)
-    throw refused("PARAMETER_INVALID", `${field} has ${quote(twice)} twice`, {
-      field,
-      value: twice.slice(0, 64),
-      remedy: "give it once",
-    });
 }
 
 function dimensionOf(name: string, zone: TimeZone, matcher: Matcher): Dimension {

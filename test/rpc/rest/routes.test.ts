@@ -327,7 +327,7 @@ describe("the other routes", () => {
   test("say which methods and paths there are", async () => {
     const wrong = await ask("/v1/contexts/c/entries", { method: "PUT" });
     expect([wrong.status, wrong.headers.get("allow")]).toEqual([405, "GET, POST"]);
-    expect((await ask("/v1/entries")).body).toMatchObject({ status: 404, reason: "PATH_UNKNOWN" });
+    expect((await ask("/v1/entry")).body).toMatchObject({ status: 404, reason: "PATH_UNKNOWN" });
   });
 
   test.each([

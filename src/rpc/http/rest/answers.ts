@@ -1,10 +1,7 @@
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
-import { type Entry, withoutSalt } from "../../../core/entry.ts";
-import { readableMark } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
-import { hex } from "../../../core/hex.ts";
-import { readPayload, typeOf } from "../../../core/readable-payload.ts";
 import { withoutControls } from "../../../core/utf8.ts";
+import { readableLine } from "../../../json-lines/readable-line.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { callCode, challenge, toConnectError } from "../../connect-error.ts";
@@ -72,34 +69,7 @@ function titleOf(code: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/**
- * Returns an entry as people read it, as one line of JSON that does nothing else on a terminal: its payload is `json`, `text` or,
- * in base64, `payload`. These are the lines that `append --json-lines` takes.
- */
+/** Returns an entry as people read it, as one line of JSON. */
 export function entryJson(stored: StoredEntry): string {
-  const entry = decodeStored(stored);
-  const { id, key } = entry;
-  const metadata = withoutSalt(entry.metadata);
-  const pairs = metadata.length === 0 ? "" : `,"metadata":${JSON.stringify(Object.fromEntries(metadata))}`;
-  const begin = `{"sequence":${entry.sequence},"time":"${timeText(entry.appendedAtNs)}","key":${JSON.stringify(key)}`;
-  const end = `,"id":${JSON.stringify(id)},"hash":"${hex(stored.contentHash)}"}`;
-  return withoutControls(`${begin},${payloadField(entry)}${pairs}${end}`);
-}
-
-function payloadField({ payload, metadata, erased }: Entry): string {
-  if (erased !== undefined) return `"erased":${JSON.stringify(readableMark(erased))}`;
-  const readable = readPayload(payload, typeOf(metadata));
-  switch (readable.kind) {
-    case "json":
-      return `"json":${readable.text}`;
-    case "text":
-      return `"text":${JSON.stringify(readable.text)}`;
-    case "bytes":
-      return `"payload":"${payload.toBase64()}"`;
-  }
-}
-
-/** Returns a time as people read it, in milliseconds. */
-export function timeText(ns: bigint): string {
-  return new Date(Number(ns / 1_000_000n)).toISOString();
+  return readableLine(decodeStored(stored), stored.contentHash);
 }

@@ -11,7 +11,8 @@ import type { Receipt } from "../../../ledger/append-unit.ts";
 import type { ByteAccount } from "../../byte-budget.ts";
 import { nextTurn } from "../../large/large-message.ts";
 import { allOf, announcedLength } from "../received-body.ts";
-import { jsonAnswer, PartlyDone, timeText } from "./answers.ts";
+import { timeText } from "../../../json-lines/readable-line.ts";
+import { jsonAnswer, PartlyDone } from "./answers.ts";
 import { metadataPrefix, type QueryParameter, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 

@@ -6,7 +6,8 @@
 
 import type { ConsumerInfo } from "../../../consumers/consumers.ts";
 import { limits } from "../../../core/limits.ts";
-import { jsonAnswer, timeText } from "./answers.ts";
+import { timeText } from "../../../json-lines/readable-line.ts";
+import { jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";

@@ -47,6 +47,7 @@ const time = { type: "string", format: "date-time" };
 const sha256 = { type: "string", pattern: "^[0-9a-f]{64}$" };
 const next = { type: "string", description: "Path of the next page; missing on the last one." };
 const pairs = { type: "object", additionalProperties: text };
+const sums = { type: "object", additionalProperties: { type: "number" } };
 const anyObject = { type: "object", additionalProperties: true };
 
 function exportRequest(resources: string): Json {
@@ -73,6 +74,33 @@ export const schemas = {
       metadata: pairs,
       id: text,
       hash: sha256,
+    },
+  },
+  Counts: {
+    type: "object",
+    description: "If next is there, the answer was cut: add the answers up.",
+    required: ["count", "sums", "skipped", "groups", "complete", "gaps"],
+    properties: {
+      count: whole,
+      sums,
+      skipped: {
+        type: "object",
+        additionalProperties: whole,
+        description: "Values that are no numbers, by field.",
+      },
+      groups: { type: "array", items: ref("CountGroup") },
+      complete: { type: "boolean" },
+      gaps: { type: "array", items: text },
+      next,
+    },
+  },
+  CountGroup: {
+    type: "object",
+    required: ["group", "count", "sums"],
+    properties: {
+      group: { type: "object", additionalProperties: { type: ["string", "null"] } },
+      count: whole,
+      sums,
     },
   },
   Erased: {

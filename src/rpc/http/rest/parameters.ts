@@ -88,6 +88,13 @@ export function checkParameters(
   return { text, number, metadata, pairs };
 }
 
+/** Returns the names that a parameter lists, with commas between them or by being repeated. */
+export function listValues({ pairs }: QueryValues, parameter: string): string[] {
+  return pairs.flatMap(([name, value]) =>
+    name === parameter ? value.split(",").map((item) => item.trim()) : [],
+  );
+}
+
 function check({ name, schema }: QueryParameter, value: string): void {
   if (schema.type === "integer") {
     const { minimum, maximum } = schema;

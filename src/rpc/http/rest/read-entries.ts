@@ -12,7 +12,8 @@ import type { ContextInfo, GetRequest, LedgerApi } from "../../../ledger/ledger-
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
-import { entryJson, isKnown, jsonAnswer, timeText } from "./answers.ts";
+import { timeText } from "../../../json-lines/readable-line.ts";
+import { entryJson, isKnown, jsonAnswer } from "./answers.ts";
 import { acceptsLines, type QueryParameter, wrongParameter } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";

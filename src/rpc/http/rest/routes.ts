@@ -14,6 +14,7 @@ import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { Receiver } from "../../../otel/receive.ts";
+import type { ScanPool } from "../../../search/scan/scan-pool.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
@@ -28,6 +29,7 @@ import {
   readParameters,
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
+import { scanRoutes } from "./scan-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
 import { otlpPath, otlpRefusal } from "./otlp.ts";
@@ -46,6 +48,7 @@ import { onContext } from "../../../access/scopes.ts";
 interface RestParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
+  readonly scans: ScanPool;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
   readonly answers: ByteBudget;
@@ -59,7 +62,7 @@ interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins" | "consumers"> {
+export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins" | "consumers" | "scans"> {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
   readonly holder: Holder;
@@ -171,6 +174,7 @@ export const routes: readonly Route[] = [
     answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
     answer: describeContext,
   },
+  ...scanRoutes,
   ...consumerRoutes,
 ];
 
@@ -197,7 +201,12 @@ export type Rest = (request: Request, path: string, pass: Pass) => Promise<Respo
 
 export function createRest(parts: RestParts): Rest {
   const { budget, answers, corsOrigins } = parts;
-  const shared = { corsOrigins, consumers: parts.consumers, bodies: new BodyReader(budget) };
+  const shared = {
+    corsOrigins,
+    consumers: parts.consumers,
+    scans: parts.scans,
+    bodies: new BodyReader(budget),
+  };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {

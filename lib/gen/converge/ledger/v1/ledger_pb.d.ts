@@ -1,5 +1,6 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import type { AppendRequest, AppendResponse, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
+import type { CountEntriesRequestSchema, CountEntriesResponseSchema, ScanEntriesRequestSchema, ScanEntriesResponseSchema } from "./search_pb.js";
 import type { Status } from "../../../google/rpc/status_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -1102,5 +1103,26 @@ export declare const LedgerService: GenService<{
         methodKind: "server_streaming";
         input: typeof FollowContextsRequestSchema;
         output: typeof FollowContextsResponseSchema;
+    };
+    /**
+     * Streams the selected entries that exist when it begins, in the order of their appends' times, then of their contexts' ids.
+     * It is whole if it ends with OK. Servers of commit 5327396 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.ScanEntries
+     */
+    scanEntries: {
+        methodKind: "server_streaming";
+        input: typeof ScanEntriesRequestSchema;
+        output: typeof ScanEntriesResponseSchema;
+    };
+    /**
+     * Counts the selected entries and adds up their fields, in groups. Servers of commit 5327396 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.CountEntries
+     */
+    countEntries: {
+        methodKind: "unary";
+        input: typeof CountEntriesRequestSchema;
+        output: typeof CountEntriesResponseSchema;
     };
 }>;

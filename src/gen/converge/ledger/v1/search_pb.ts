@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/search.proto.
  */
 export const file_converge_ledger_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSIsCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAkioAEKDVNlYXJjaFJlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhINCgVsaW1pdBgCIAEoDRIOCgZhcm91bmQYAyABKA0SDgoGbmV3ZXN0GAQgASgIEhoKEndpdGhvdXRfbmVpZ2hib3VycxgFIAEoCBISCgpwYWdlX3Rva2VuGAYgASgJImQKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJIrwBCglTZWFyY2hIaXQSEgoKY29udGV4dF9pZBgBIAEoCRItCgVmb3VuZBgCIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Eg0KBXNjb3JlGAMgASgBEi4KBmJlZm9yZRgEIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Ei0KBWFmdGVyGAUgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkiYQoKRm91bmRFbnRyeRIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSDwoHZXhjZXJwdBgCIAEoCRIXCg9wYXlsb2FkX29taXR0ZWQYAyABKAhiBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSIsCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAkioAEKDVNlYXJjaFJlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhINCgVsaW1pdBgCIAEoDRIOCgZhcm91bmQYAyABKA0SDgoGbmV3ZXN0GAQgASgIEhoKEndpdGhvdXRfbmVpZ2hib3VycxgFIAEoCBISCgpwYWdlX3Rva2VuGAYgASgJImQKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJIrwBCglTZWFyY2hIaXQSEgoKY29udGV4dF9pZBgBIAEoCRItCgVmb3VuZBgCIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Eg0KBXNjb3JlGAMgASgBEi4KBmJlZm9yZRgEIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Ei0KBWFmdGVyGAUgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkiYQoKRm91bmRFbnRyeRIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSDwoHZXhjZXJwdBgCIAEoCRIXCg9wYXlsb2FkX29taXR0ZWQYAyABKAgihAEKElNjYW5FbnRyaWVzUmVxdWVzdBIwCglzZWxlY3Rpb24YASABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VsZWN0aW9uEhIKCmtlZXBfcGFydHMYAiABKAgSEgoKYWxsb3dfZ2FwcxgDIAEoCBIUCgxyZXN1bWVfdG9rZW4YBCABKAkibAoTU2NhbkVudHJpZXNSZXNwb25zZRIxCgdlbnRyaWVzGAEgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLlNjYW5uZWRFbnRyeRIMCgRnYXBzGAIgAygJEhQKDHJlc3VtZV90b2tlbhgDIAEoCSJNCgxTY2FubmVkRW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIpCgVlbnRyeRgCIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkiogEKE0NvdW50RW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhIQCghncm91cF9ieRgCIAMoCRIMCgRzdW1zGAMgAygJEhEKCXRpbWVfem9uZRgEIAEoCRISCgphbGxvd19nYXBzGAUgASgIEhIKCnBhZ2VfdG9rZW4YBiABKAkimQEKFENvdW50RW50cmllc1Jlc3BvbnNlEioKBnRvdGFscxgBIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5Ub3RhbHMSLgoGZ3JvdXBzGAIgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50R3JvdXASDAoEZ2FwcxgDIAMoCRIXCg9uZXh0X3BhZ2VfdG9rZW4YBCABKAkiaAoKQ291bnRHcm91cBIuCgZ2YWx1ZXMYASADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuR3JvdXBWYWx1ZRIqCgZ0b3RhbHMYAiABKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuVG90YWxzIigKCkdyb3VwVmFsdWUSEQoEdGV4dBgBIAEoCUgAiAEBQgcKBV90ZXh0IkMKBlRvdGFscxINCgVjb3VudBgBIAEoBBIqCgRzdW1zGAIgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZpZWxkU3VtIjgKCEZpZWxkU3VtEgsKA3N1bRgBIAEoCRIOCgZ2YWx1ZXMYAiABKAQSDwoHc2tpcHBlZBgDIAEoBGIGcHJvdG8z", [file_converge_context_v1_context]);
 
 /**
  * The entries that a call is about. Erased entries and erasure records are never among them.
@@ -261,4 +261,286 @@ export type FoundEntry = Message<"converge.ledger.v1.FoundEntry"> & {
  */
 export const FoundEntrySchema: GenMessage<FoundEntry> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_search, 5);
+
+/**
+ * @generated from message converge.ledger.v1.ScanEntriesRequest
+ */
+export type ScanEntriesRequest = Message<"converge.ledger.v1.ScanEntriesRequest"> & {
+  /**
+   * @generated from field: converge.ledger.v1.Selection selection = 1;
+   */
+  selection?: Selection | undefined;
+
+  /**
+   * Send split values as they are stored, part by part. Otherwise parts are left out, and a value of up to 16 MiB is the
+   * payload of the entry that lists its parts. content_hash is that of the stored entry.
+   *
+   * @generated from field: bool keep_parts = 2;
+   */
+  keepParts: boolean;
+
+  /**
+   * Name damaged entries and nodes that do not answer in gaps, in place of failing.
+   *
+   * @generated from field: bool allow_gaps = 3;
+   */
+  allowGaps: boolean;
+
+  /**
+   * The resume_token of the last response to a call with the same other fields.
+   *
+   * @generated from field: string resume_token = 4;
+   */
+  resumeToken: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ScanEntriesRequest.
+ * Use `create(ScanEntriesRequestSchema)` to create a new message.
+ */
+export const ScanEntriesRequestSchema: GenMessage<ScanEntriesRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 6);
+
+/**
+ * A response may have no entries: one comes about every second.
+ *
+ * @generated from message converge.ledger.v1.ScanEntriesResponse
+ */
+export type ScanEntriesResponse = Message<"converge.ledger.v1.ScanEntriesResponse"> & {
+  /**
+   * @generated from field: repeated converge.ledger.v1.ScannedEntry entries = 1;
+   */
+  entries: ScannedEntry[];
+
+  /**
+   * @generated from field: repeated string gaps = 2;
+   */
+  gaps: string[];
+
+  /**
+   * Continues after these entries, on any server of the ledger.
+   *
+   * @generated from field: string resume_token = 3;
+   */
+  resumeToken: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ScanEntriesResponse.
+ * Use `create(ScanEntriesResponseSchema)` to create a new message.
+ */
+export const ScanEntriesResponseSchema: GenMessage<ScanEntriesResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 7);
+
+/**
+ * @generated from message converge.ledger.v1.ScannedEntry
+ */
+export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: converge.context.v1.Entry entry = 2;
+   */
+  entry?: Entry | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ScannedEntry.
+ * Use `create(ScannedEntrySchema)` to create a new message.
+ */
+export const ScannedEntrySchema: GenMessage<ScannedEntry> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 8);
+
+/**
+ * @generated from message converge.ledger.v1.CountEntriesRequest
+ */
+export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesRequest"> & {
+  /**
+   * @generated from field: converge.ledger.v1.Selection selection = 1;
+   */
+  selection?: Selection | undefined;
+
+  /**
+   * Up to 4 of: minute, hour, day, week, month, context, context:N for the first N segments of its id, and any field.
+   *
+   * @generated from field: repeated string group_by = 2;
+   */
+  groupBy: string[];
+
+  /**
+   * Up to 8 fields to add up.
+   *
+   * @generated from field: repeated string sums = 3;
+   */
+  sums: string[];
+
+  /**
+   * Of the groups by time, such as Europe/Berlin or +05:30. Empty means UTC.
+   *
+   * @generated from field: string time_zone = 4;
+   */
+  timeZone: string;
+
+  /**
+   * Name damaged entries and nodes that do not answer in gaps, in place of failing.
+   *
+   * @generated from field: bool allow_gaps = 5;
+   */
+  allowGaps: boolean;
+
+  /**
+   * The next_page_token of a call with the same other fields.
+   *
+   * @generated from field: string page_token = 6;
+   */
+  pageToken: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.CountEntriesRequest.
+ * Use `create(CountEntriesRequestSchema)` to create a new message.
+ */
+export const CountEntriesRequestSchema: GenMessage<CountEntriesRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 9);
+
+/**
+ * @generated from message converge.ledger.v1.CountEntriesResponse
+ */
+export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesResponse"> & {
+  /**
+   * Each entry counts once here, also one that is in several groups because its field is in a list.
+   *
+   * @generated from field: converge.ledger.v1.Totals totals = 1;
+   */
+  totals?: Totals | undefined;
+
+  /**
+   * In the order of their values.
+   *
+   * @generated from field: repeated converge.ledger.v1.CountGroup groups = 2;
+   */
+  groups: CountGroup[];
+
+  /**
+   * @generated from field: repeated string gaps = 3;
+   */
+  gaps: string[];
+
+  /**
+   * Set if the answer was cut: call again with it, and add the answers up.
+   *
+   * @generated from field: string next_page_token = 4;
+   */
+  nextPageToken: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.CountEntriesResponse.
+ * Use `create(CountEntriesResponseSchema)` to create a new message.
+ */
+export const CountEntriesResponseSchema: GenMessage<CountEntriesResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 10);
+
+/**
+ * @generated from message converge.ledger.v1.CountGroup
+ */
+export type CountGroup = Message<"converge.ledger.v1.CountGroup"> & {
+  /**
+   * One for each name of group_by.
+   *
+   * @generated from field: repeated converge.ledger.v1.GroupValue values = 1;
+   */
+  values: GroupValue[];
+
+  /**
+   * @generated from field: converge.ledger.v1.Totals totals = 2;
+   */
+  totals?: Totals | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.CountGroup.
+ * Use `create(CountGroupSchema)` to create a new message.
+ */
+export const CountGroupSchema: GenMessage<CountGroup> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 11);
+
+/**
+ * @generated from message converge.ledger.v1.GroupValue
+ */
+export type GroupValue = Message<"converge.ledger.v1.GroupValue"> & {
+  /**
+   * Not set for entries without the field.
+   *
+   * @generated from field: optional string text = 1;
+   */
+  text?: string | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.GroupValue.
+ * Use `create(GroupValueSchema)` to create a new message.
+ */
+export const GroupValueSchema: GenMessage<GroupValue> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 12);
+
+/**
+ * @generated from message converge.ledger.v1.Totals
+ */
+export type Totals = Message<"converge.ledger.v1.Totals"> & {
+  /**
+   * @generated from field: uint64 count = 1;
+   */
+  count: bigint;
+
+  /**
+   * One for each field of sums.
+   *
+   * @generated from field: repeated converge.ledger.v1.FieldSum sums = 2;
+   */
+  sums: FieldSum[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.Totals.
+ * Use `create(TotalsSchema)` to create a new message.
+ */
+export const TotalsSchema: GenMessage<Totals> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 13);
+
+/**
+ * @generated from message converge.ledger.v1.FieldSum
+ */
+export type FieldSum = Message<"converge.ledger.v1.FieldSum"> & {
+  /**
+   * An exact decimal number.
+   *
+   * @generated from field: string sum = 1;
+   */
+  sum: string;
+
+  /**
+   * The numbers that were added, strings of digits included.
+   *
+   * @generated from field: uint64 values = 2;
+   */
+  values: bigint;
+
+  /**
+   * The values that are no numbers.
+   *
+   * @generated from field: uint64 skipped = 3;
+   */
+  skipped: bigint;
+};
+
+/**
+ * Describes the message converge.ledger.v1.FieldSum.
+ * Use `create(FieldSumSchema)` to create a new message.
+ */
+export const FieldSumSchema: GenMessage<FieldSum> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 14);
 

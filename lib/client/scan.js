@@ -1,0 +1,62 @@
+import { create } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
+import { ledgerEntry } from "./entry.js";
+import { readFailure } from "./failure.js";
+import { livelyStream } from "./lively-stream.js";
+import { isEnough, waitBefore } from "./retry.js";
+import { selectionMessage } from "./selection.js";
+const silenceMs = 60_000;
+export async function* scan(ledger, options, policy) {
+    const { signal, keepParts = false, onGap } = options;
+    const request = {
+        selection: selectionMessage(options),
+        keepParts,
+        allowGaps: onGap !== undefined,
+        resumeToken: "",
+    };
+    const tell = gapTeller(options);
+    let failingSinceMs = performance.now();
+    for (let attempts = 1;; attempts += 1) {
+        const { resumeToken: begunAt } = request;
+        try {
+            for await (const { entries, gaps, resumeToken } of livelyStream((cut) => ledger.scanEntries(request, { signal: cut }), silenceMs, signal)) {
+                tell(gaps);
+                for (const { contextId, entry = create(EntrySchema) } of entries)
+                    yield { contextId, entry: ledgerEntry(entry) };
+                request.resumeToken = resumeToken;
+            }
+            return;
+        }
+        catch (error) {
+            signal?.throwIfAborted();
+            if (!(error instanceof ConnectError))
+                throw error;
+            const failure = readFailure(error);
+            const gotFurther = request.resumeToken !== begunAt;
+            if (gotFurther)
+                [attempts, failingSinceMs] = [1, performance.now()];
+            const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
+            // A proxy may end a broken answer as if it were whole.
+            const isCutShort = failure.message.includes("incomplete envelope");
+            if (!(failure.transient || mayRenew || isCutShort) || isEnough(policy, attempts, failingSinceMs))
+                throw explained(error);
+            await waitBefore(policy, signal, failure, attempts);
+        }
+    }
+}
+export function gapTeller({ onGap }) {
+    const told = new Set();
+    return (gaps) => {
+        for (const gap of gaps) {
+            if (!told.has(gap))
+                onGap?.(gap);
+            told.add(gap);
+        }
+    };
+}
+export function explained(error) {
+    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
+        return error;
+    return new ConnectError("the server cannot scan or count entries: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
+}

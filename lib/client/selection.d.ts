@@ -1,0 +1,31 @@
+/**
+ * The options with which a program selects entries.
+ *
+ * @module
+ */
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import type { SelectionSchema } from "../gen/converge/ledger/v1/search_pb.js";
+export type FieldValue = string | number | bigint | boolean | null;
+/** A Date, nanoseconds since 1970, or a text such as `30m`, `2d` or `2026-12-24T18:30`, which is in UTC. */
+export type PointInTime = Date | bigint | string;
+export interface SelectionOptions {
+    /** One context. Without this and `prefix`: all contexts that the caller may read. */
+    readonly context?: string | undefined;
+    readonly prefix?: string | undefined;
+    /** Plain text: any word may occur, and a "quoted phrase" must. */
+    readonly text?: string | undefined;
+    /** Of a list, any value matches. */
+    readonly key?: string | readonly string[] | undefined;
+    /** The author. */
+    readonly by?: string | readonly string[] | undefined;
+    /** By field: `meta.NAME`, `json.PATH` or `span.NAME`. All must match. */
+    readonly where?: Readonly<Record<string, FieldValue | readonly FieldValue[]>> | undefined;
+    /** Inclusive. */
+    readonly since?: PointInTime | undefined;
+    /** Exclusive. */
+    readonly until?: PointInTime | undefined;
+    /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
+    readonly timeField?: string | undefined;
+}
+/** Throws RangeError for a time that cannot be read. */
+export declare function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema>;

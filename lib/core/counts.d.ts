@@ -1,0 +1,29 @@
+/**
+ * A tally with the names of its groups and fields.
+ *
+ * @module
+ */
+import type { Tally } from "./tally.js";
+/** The records are by field. */
+export interface CountTotals {
+    readonly count: number;
+    readonly sums: Readonly<Record<string, number>>;
+    /** The sums with all their digits. */
+    readonly exactSums: Readonly<Record<string, string>>;
+    /** The numbers that were added. */
+    readonly summed: Readonly<Record<string, number>>;
+    /** The values that are no numbers. */
+    readonly skipped: Readonly<Record<string, number>>;
+}
+export interface CountGroup extends CountTotals {
+    /** By the names of `groupBy`; null where the entries have no value. */
+    readonly group: Readonly<Record<string, string | null>>;
+}
+/** The totals count each entry once, also one that is in several groups because its field is in a list. */
+export interface Counts extends CountTotals {
+    /** In the order of their values. */
+    readonly groups: readonly CountGroup[];
+}
+export declare function countsOf(tally: Tally, groupBy: readonly string[], sums: readonly string[]): Counts;
+/** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
+export declare function countsJson(counts: Counts, gaps: readonly string[], next?: string): string;

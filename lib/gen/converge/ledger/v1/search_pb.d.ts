@@ -1,0 +1,452 @@
+import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import type { Entry } from "../../context/v1/context_pb.js";
+import type { Message } from "@bufbuild/protobuf";
+/**
+ * Describes the file converge/ledger/v1/search.proto.
+ */
+export declare const file_converge_ledger_v1_search: GenFile;
+/**
+ * The entries that a call is about. Erased entries and erasure records are never among them.
+ *
+ * @generated from message converge.ledger.v1.Selection
+ */
+export type Selection = Message<"converge.ledger.v1.Selection"> & {
+    /**
+     * One context. Give this or prefix.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * The contexts whose ids begin with this, as far as the caller may read them. Both empty: all contexts.
+     *
+     * @generated from field: string prefix = 2;
+     */
+    prefix: string;
+    /**
+     * Plain text of up to 64 words. Any word may occur; a "quoted phrase" must. No text is a syntax error.
+     *
+     * @generated from field: string text = 3;
+     */
+    text: string;
+    /**
+     * All must match.
+     *
+     * @generated from field: repeated converge.ledger.v1.FieldFilter filters = 4;
+     */
+    filters: FieldFilter[];
+    /**
+     * Inclusive; 0 for no bound.
+     *
+     * @generated from field: uint64 since_ns = 5;
+     */
+    sinceNs: bigint;
+    /**
+     * Exclusive; 0 for no bound.
+     *
+     * @generated from field: uint64 until_ns = 6;
+     */
+    untilNs: bigint;
+    /**
+     * The field that has an entry's time, such as meta.time of imported entries. Empty for the time of the append.
+     *
+     * @generated from field: string time_field = 7;
+     */
+    timeField: string;
+};
+/**
+ * Describes the message converge.ledger.v1.Selection.
+ * Use `create(SelectionSchema)` to create a new message.
+ */
+export declare const SelectionSchema: GenMessage<Selection>;
+/**
+ * Matches an entry in which the field has one of the values.
+ *
+ * @generated from message converge.ledger.v1.FieldFilter
+ */
+export type FieldFilter = Message<"converge.ledger.v1.FieldFilter"> & {
+    /**
+     * key, by, meta.NAME, json.PATH or span.NAME. A path has dots between names, and leaves out positions in lists.
+     *
+     * @generated from field: string field = 1;
+     */
+    field: string;
+    /**
+     * Strings as they are; numbers, true, false and null as JSON writes them.
+     *
+     * @generated from field: repeated string values = 2;
+     */
+    values: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.FieldFilter.
+ * Use `create(FieldFilterSchema)` to create a new message.
+ */
+export declare const FieldFilterSchema: GenMessage<FieldFilter>;
+/**
+ * @generated from message converge.ledger.v1.SearchRequest
+ */
+export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
+    /**
+     * @generated from field: converge.ledger.v1.Selection selection = 1;
+     */
+    selection?: Selection | undefined;
+    /**
+     * 1 to 100 hits; 0 means 10.
+     *
+     * @generated from field: uint32 limit = 2;
+     */
+    limit: number;
+    /**
+     * 0 to 5 entries on each side of every hit.
+     *
+     * @generated from field: uint32 around = 3;
+     */
+    around: number;
+    /**
+     * Only the newest entry of each key in a context.
+     *
+     * @generated from field: bool newest = 4;
+     */
+    newest: boolean;
+    /**
+     * Rank each entry by its own words alone. For contexts whose entries are unrelated, such as notes.
+     *
+     * @generated from field: bool without_neighbours = 5;
+     */
+    withoutNeighbours: boolean;
+    /**
+     * The next_page_token of a search with the same other fields.
+     *
+     * @generated from field: string page_token = 6;
+     */
+    pageToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.SearchRequest.
+ * Use `create(SearchRequestSchema)` to create a new message.
+ */
+export declare const SearchRequestSchema: GenMessage<SearchRequest>;
+/**
+ * @generated from message converge.ledger.v1.SearchResponse
+ */
+export type SearchResponse = Message<"converge.ledger.v1.SearchResponse"> & {
+    /**
+     * The best first; without text, the newest first.
+     *
+     * @generated from field: repeated converge.ledger.v1.SearchHit hits = 1;
+     */
+    hits: SearchHit[];
+    /**
+     * Why entries were not searched. Empty if the answer is complete.
+     *
+     * @generated from field: repeated string gaps = 2;
+     */
+    gaps: string[];
+    /**
+     * Empty on the last page.
+     *
+     * @generated from field: string next_page_token = 3;
+     */
+    nextPageToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.SearchResponse.
+ * Use `create(SearchResponseSchema)` to create a new message.
+ */
+export declare const SearchResponseSchema: GenMessage<SearchResponse>;
+/**
+ * @generated from message converge.ledger.v1.SearchHit
+ */
+export type SearchHit = Message<"converge.ledger.v1.SearchHit"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: converge.ledger.v1.FoundEntry found = 2;
+     */
+    found?: FoundEntry | undefined;
+    /**
+     * @generated from field: double score = 3;
+     */
+    score: number;
+    /**
+     * In the order of their sequences.
+     *
+     * @generated from field: repeated converge.ledger.v1.FoundEntry before = 4;
+     */
+    before: FoundEntry[];
+    /**
+     * @generated from field: repeated converge.ledger.v1.FoundEntry after = 5;
+     */
+    after: FoundEntry[];
+};
+/**
+ * Describes the message converge.ledger.v1.SearchHit.
+ * Use `create(SearchHitSchema)` to create a new message.
+ */
+export declare const SearchHitSchema: GenMessage<SearchHit>;
+/**
+ * @generated from message converge.ledger.v1.FoundEntry
+ */
+export type FoundEntry = Message<"converge.ledger.v1.FoundEntry"> & {
+    /**
+     * @generated from field: converge.context.v1.Entry entry = 1;
+     */
+    entry?: Entry | undefined;
+    /**
+     * Decoded text of the entry: around the words that matched, or from its beginning.
+     *
+     * @generated from field: string excerpt = 2;
+     */
+    excerpt: string;
+    /**
+     * True if the payload is left out because of its size. Get returns it.
+     *
+     * @generated from field: bool payload_omitted = 3;
+     */
+    payloadOmitted: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.FoundEntry.
+ * Use `create(FoundEntrySchema)` to create a new message.
+ */
+export declare const FoundEntrySchema: GenMessage<FoundEntry>;
+/**
+ * @generated from message converge.ledger.v1.ScanEntriesRequest
+ */
+export type ScanEntriesRequest = Message<"converge.ledger.v1.ScanEntriesRequest"> & {
+    /**
+     * @generated from field: converge.ledger.v1.Selection selection = 1;
+     */
+    selection?: Selection | undefined;
+    /**
+     * Send split values as they are stored, part by part. Otherwise parts are left out, and a value of up to 16 MiB is the
+     * payload of the entry that lists its parts. content_hash is that of the stored entry.
+     *
+     * @generated from field: bool keep_parts = 2;
+     */
+    keepParts: boolean;
+    /**
+     * Name damaged entries and nodes that do not answer in gaps, in place of failing.
+     *
+     * @generated from field: bool allow_gaps = 3;
+     */
+    allowGaps: boolean;
+    /**
+     * The resume_token of the last response to a call with the same other fields.
+     *
+     * @generated from field: string resume_token = 4;
+     */
+    resumeToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ScanEntriesRequest.
+ * Use `create(ScanEntriesRequestSchema)` to create a new message.
+ */
+export declare const ScanEntriesRequestSchema: GenMessage<ScanEntriesRequest>;
+/**
+ * A response may have no entries: one comes about every second.
+ *
+ * @generated from message converge.ledger.v1.ScanEntriesResponse
+ */
+export type ScanEntriesResponse = Message<"converge.ledger.v1.ScanEntriesResponse"> & {
+    /**
+     * @generated from field: repeated converge.ledger.v1.ScannedEntry entries = 1;
+     */
+    entries: ScannedEntry[];
+    /**
+     * @generated from field: repeated string gaps = 2;
+     */
+    gaps: string[];
+    /**
+     * Continues after these entries, on any server of the ledger.
+     *
+     * @generated from field: string resume_token = 3;
+     */
+    resumeToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ScanEntriesResponse.
+ * Use `create(ScanEntriesResponseSchema)` to create a new message.
+ */
+export declare const ScanEntriesResponseSchema: GenMessage<ScanEntriesResponse>;
+/**
+ * @generated from message converge.ledger.v1.ScannedEntry
+ */
+export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: converge.context.v1.Entry entry = 2;
+     */
+    entry?: Entry | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.ScannedEntry.
+ * Use `create(ScannedEntrySchema)` to create a new message.
+ */
+export declare const ScannedEntrySchema: GenMessage<ScannedEntry>;
+/**
+ * @generated from message converge.ledger.v1.CountEntriesRequest
+ */
+export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesRequest"> & {
+    /**
+     * @generated from field: converge.ledger.v1.Selection selection = 1;
+     */
+    selection?: Selection | undefined;
+    /**
+     * Up to 4 of: minute, hour, day, week, month, context, context:N for the first N segments of its id, and any field.
+     *
+     * @generated from field: repeated string group_by = 2;
+     */
+    groupBy: string[];
+    /**
+     * Up to 8 fields to add up.
+     *
+     * @generated from field: repeated string sums = 3;
+     */
+    sums: string[];
+    /**
+     * Of the groups by time, such as Europe/Berlin or +05:30. Empty means UTC.
+     *
+     * @generated from field: string time_zone = 4;
+     */
+    timeZone: string;
+    /**
+     * Name damaged entries and nodes that do not answer in gaps, in place of failing.
+     *
+     * @generated from field: bool allow_gaps = 5;
+     */
+    allowGaps: boolean;
+    /**
+     * The next_page_token of a call with the same other fields.
+     *
+     * @generated from field: string page_token = 6;
+     */
+    pageToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.CountEntriesRequest.
+ * Use `create(CountEntriesRequestSchema)` to create a new message.
+ */
+export declare const CountEntriesRequestSchema: GenMessage<CountEntriesRequest>;
+/**
+ * @generated from message converge.ledger.v1.CountEntriesResponse
+ */
+export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesResponse"> & {
+    /**
+     * Each entry counts once here, also one that is in several groups because its field is in a list.
+     *
+     * @generated from field: converge.ledger.v1.Totals totals = 1;
+     */
+    totals?: Totals | undefined;
+    /**
+     * In the order of their values.
+     *
+     * @generated from field: repeated converge.ledger.v1.CountGroup groups = 2;
+     */
+    groups: CountGroup[];
+    /**
+     * @generated from field: repeated string gaps = 3;
+     */
+    gaps: string[];
+    /**
+     * Set if the answer was cut: call again with it, and add the answers up.
+     *
+     * @generated from field: string next_page_token = 4;
+     */
+    nextPageToken: string;
+};
+/**
+ * Describes the message converge.ledger.v1.CountEntriesResponse.
+ * Use `create(CountEntriesResponseSchema)` to create a new message.
+ */
+export declare const CountEntriesResponseSchema: GenMessage<CountEntriesResponse>;
+/**
+ * @generated from message converge.ledger.v1.CountGroup
+ */
+export type CountGroup = Message<"converge.ledger.v1.CountGroup"> & {
+    /**
+     * One for each name of group_by.
+     *
+     * @generated from field: repeated converge.ledger.v1.GroupValue values = 1;
+     */
+    values: GroupValue[];
+    /**
+     * @generated from field: converge.ledger.v1.Totals totals = 2;
+     */
+    totals?: Totals | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.CountGroup.
+ * Use `create(CountGroupSchema)` to create a new message.
+ */
+export declare const CountGroupSchema: GenMessage<CountGroup>;
+/**
+ * @generated from message converge.ledger.v1.GroupValue
+ */
+export type GroupValue = Message<"converge.ledger.v1.GroupValue"> & {
+    /**
+     * Not set for entries without the field.
+     *
+     * @generated from field: optional string text = 1;
+     */
+    text?: string | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.GroupValue.
+ * Use `create(GroupValueSchema)` to create a new message.
+ */
+export declare const GroupValueSchema: GenMessage<GroupValue>;
+/**
+ * @generated from message converge.ledger.v1.Totals
+ */
+export type Totals = Message<"converge.ledger.v1.Totals"> & {
+    /**
+     * @generated from field: uint64 count = 1;
+     */
+    count: bigint;
+    /**
+     * One for each field of sums.
+     *
+     * @generated from field: repeated converge.ledger.v1.FieldSum sums = 2;
+     */
+    sums: FieldSum[];
+};
+/**
+ * Describes the message converge.ledger.v1.Totals.
+ * Use `create(TotalsSchema)` to create a new message.
+ */
+export declare const TotalsSchema: GenMessage<Totals>;
+/**
+ * @generated from message converge.ledger.v1.FieldSum
+ */
+export type FieldSum = Message<"converge.ledger.v1.FieldSum"> & {
+    /**
+     * An exact decimal number.
+     *
+     * @generated from field: string sum = 1;
+     */
+    sum: string;
+    /**
+     * The numbers that were added, strings of digits included.
+     *
+     * @generated from field: uint64 values = 2;
+     */
+    values: bigint;
+    /**
+     * The values that are no numbers.
+     *
+     * @generated from field: uint64 skipped = 3;
+     */
+    skipped: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.FieldSum.
+ * Use `create(FieldSumSchema)` to create a new message.
+ */
+export declare const FieldSumSchema: GenMessage<FieldSum>;

@@ -1,0 +1,105 @@
+import { Command, Option } from "commander";
+import { type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
+import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
+import type { CliIo } from "../cli-io.ts";
+import { notify } from "../notices.ts";
+import { addScanOptions, nameList, sayWhyNone, type ScanFlags, scanSelection } from "../scan-options.ts";
+import { serverCommand, type Session } from "../session.ts";
+import { countText, escapeText } from "../text.ts";
+
+interface CountOptions extends ScanFlags {
+  readonly groupBy?: readonly string[];
+  readonly sum?: readonly string[];
+  readonly timeZone?: string;
+  readonly format: "text" | "csv";
+}
+
+type Cells = readonly (string | null)[];
+
+const examples = `
+Examples:
+  converge-ledger count 'agents/*' --group-by day --sum json.usage.total_tokens
+  converge-ledger count --where json.status=failed --since 7d --group-by json.name
+  converge-ledger count --group-by hour,context:2 --time-zone Europe/Berlin --format csv
+
+Text columns, separated by tabs: the groups, the count, the sums. A - stands for entries without the field.
+Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`;
+
+/** `count [CTX]`: prints counts and sums. */
+export function countCommand(io: CliIo): Command {
+  const command = addScanOptions(new Command("count"))
+    .description("count entries and add up their fields, by time, context, key or any field")
+    .option(
+      "--group-by <NAMES>",
+      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, meta.NAME, json.PATH, span.NAME",
+      nameList,
+    )
+    .option("--sum <FIELDS>", "add up these fields, such as json.usage.total_tokens", nameList)
+    .option("--time-zone <ZONE>", "of the groups by time, such as Europe/Berlin or +05:30; UTC by default")
+    .addOption(
+      new Option("--format <FORMAT>", "how to print the table").choices(["text", "csv"]).default("text"),
+    );
+  return serverCommand(io, command, examples, count);
+}
+
+async function count(session: Session, contexts: string | undefined, options: CountOptions): Promise<void> {
+  const { io, client, signal } = session;
+  const { groupBy = [], sum = [], timeZone } = options;
+  const selection = await scanSelection(session, contexts, options);
+  const gaps: string[] = [];
+  const onGap = (gap: string): void => {
+    gaps.push(gap);
+    selection.onGap?.(gap);
+  };
+  const counts = await client.count({
+    ...selection,
+    groupBy,
+    sum,
+    timeZone,
+    signal,
+    onGap: selection.onGap && onGap,
+  });
+  const table = tableOf(counts, groupBy, sum);
+  if (session.json) await io.stdout.write(`${countsJson(counts, gaps)}\n`);
+  else if (options.format === "text") await io.stdout.write(table.map(textRow).join(""));
+  else if (io.stdout.isTerminal)
+    await io.stdout.write(
+      table.map((cells) => csvRecord(cells.map((cell) => cell && escapeText(cell)))).join(""),
+    );
+  else await io.stdout.write(`${byteOrderMark}${table.map((cells) => csvRecord(cells)).join("")}`);
+  if (counts.count === 0) await sayWhyNone(session, selection);
+  else for (const field of sum) await tellOfSum(session, counts, field);
+}
+
+/** The first row has the names. */
+function tableOf(counts: Counts, groupBy: readonly string[], fields: readonly string[]): Cells[] {
+  const totalsOf = (totals: CountTotals): Cells => [
+    String(totals.count),
+    ...fields.map((field) => totals.exactSums[field] ?? null),
+  ];
+  const groups = counts.groups.map((group) => [
+    ...groupBy.map((name) => group.group[name] ?? null),
+    ...totalsOf(group),
+  ]);
+  return [
+    [...groupBy, "count", ...fields.map((field) => `sum(${field})`)],
+    ...(groupBy.length === 0 ? [totalsOf(counts)] : groups),
+  ];
+}
+
+function textRow(cells: Cells): string {
+  return `${cells.map((cell) => (cell === null ? "-" : cell === "-" ? '"-"' : escapeText(cell))).join("\t")}\n`;
+}
+
+async function tellOfSum(session: Session, counts: Counts, field: string): Promise<void> {
+  const [skipped = 0, summed = 0] = [counts.skipped[field], counts.summed[field]];
+  const name = escapeText(field);
+  if (skipped > 0)
+    await notify(
+      session,
+      "skipped",
+      `skipped ${countText(skipped, "value", "values")} of ${name}: not a number`,
+      { field, skipped },
+    );
+  else if (summed === 0) await notify(session, "empty", `no selected entry has the field ${name}`);
+}

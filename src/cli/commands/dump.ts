@@ -1,0 +1,115 @@
+import { Command, Option } from "commander";
+import type { ScannedEntry } from "../../client/scan.ts";
+import { sortMetadata } from "../../core/entry.ts";
+import { LedgerError } from "../../core/errors.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import { encodeUtf8, withoutControls } from "../../core/utf8.ts";
+import { type DelimiterName, delimiterNames } from "../../search/scan/output/csv.ts";
+import type { EntryFormat } from "../../search/scan/output/entry-format.ts";
+import type { CliIo } from "../cli-io.ts";
+import { UsageError } from "../errors.ts";
+import { notify } from "../notices.ts";
+import { addOutputOptions, type OutputOptions } from "../options.ts";
+import { addScanOptions, nameList, sayWhyNone, type ScanFlags, scanSelection } from "../scan-options.ts";
+import { serverCommand, type Session } from "../session.ts";
+import { countText, escapeText } from "../text.ts";
+
+interface DumpOptions extends ScanFlags, OutputOptions {
+  readonly format?: "jsonl" | "csv";
+  readonly columns?: readonly string[];
+  readonly delimiter?: DelimiterName;
+  readonly keepParts?: boolean;
+}
+
+const examples = `
+Examples:
+  converge-ledger dump 'agents/*' -o entries.jsonl
+  converge-ledger dump agents/7 --since 2026-12-24T14:00 --until 2026-12-24T15:00
+  converge-ledger dump --key tool --where json.status=failed --columns time,context,json.name -o failed.csv
+
+It prints the entries that exist when it begins, oldest first, and continues after a lost connection. If it cannot finish, it exits with 1
+and writes no file. Erased entries are left out.
+
+For a folder with evidence for an auditor, see "converge-ledger help export".`;
+
+const writeLength = 64 * 1024;
+
+/** `dump [CTX]`: prints the selected entries of many contexts. */
+export function dumpCommand(io: CliIo): Command {
+  const command = addScanOptions(new Command("dump"))
+    .description("print all entries of a context or of many, oldest first, as JSON Lines or CSV")
+    .addOption(
+      new Option(
+        "--format <FORMAT>",
+        "jsonl, unless there are --columns or the file's name ends with .csv",
+      ).choices(["jsonl", "csv"]),
+    )
+    .option(
+      "--columns <NAMES>",
+      "of CSV: context, sequence, time, payload, metadata, id, hash, key, by, meta.NAME, json.PATH, span.NAME",
+      nameList,
+    )
+    .addOption(new Option("--delimiter <NAME>", "between the cells of CSV").choices(delimiterNames))
+    .option("--keep-parts", "print split values as they are stored, part by part");
+  return serverCommand(io, addOutputOptions(command), examples, dump);
+}
+
+async function dump(session: Session, contexts: string | undefined, options: DumpOptions): Promise<void> {
+  const { io, client, signal } = session;
+  const { output = "-", force = false, keepParts = false } = options;
+  const format = await formatOf(options);
+  const selection = await scanSelection(session, contexts, options);
+  const { openOutput, standardOutput } = await import("../output.ts");
+  const { partListType } = await import("../../client/split-value.ts");
+  await using file = standardOutput.has(output)
+    ? undefined
+    : await openOutput(output, { replace: force, binary: false, signal });
+  const isShown = file === undefined && io.stdout.isTerminal;
+  let [text, entries] = [format.header, 0];
+  const flush = async (): Promise<void> => {
+    const bytes = encodeUtf8(
+      isShown ? withoutControls(text.replace(/^\u{feff}/u, "").replaceAll("\r\n", "\n")) : text,
+    );
+    text = "";
+    await (file ?? io.stdout).write(bytes);
+  };
+  for await (const scanned of client.scan({ ...selection, keepParts, signal })) {
+    if (!keepParts && scanned.entry.metadata[typeName] === partListType) await tellUnjoined(session, scanned);
+    text += lineOf(format, scanned);
+    entries += 1;
+    if (text.length >= writeLength) await flush();
+  }
+  await flush();
+  await file?.publish();
+  if (entries === 0) await sayWhyNone(session, selection);
+  if (file === undefined) return;
+  await io.stdout.write(
+    `${session.json ? JSON.stringify({ file: output, entries }) : `wrote ${countText(entries)} to ${output}`}\n`,
+  );
+}
+
+async function formatOf({ format, columns = [], delimiter, output = "" }: DumpOptions): Promise<EntryFormat> {
+  const { csvFormat, jsonLinesFormat } = await import("../../search/scan/output/entry-format.ts");
+  const hasCsvOptions = columns.length > 0 || delimiter !== undefined;
+  if (format === "jsonl" && hasCsvOptions)
+    throw new UsageError("--columns and --delimiter need --format csv");
+  if ((format ?? (hasCsvOptions || /\.csv$/i.test(output) ? "csv" : "jsonl")) === "jsonl")
+    return jsonLinesFormat;
+  try {
+    return csvFormat(columns, delimiter);
+  } catch (error) {
+    throw error instanceof LedgerError ? new UsageError(error.message) : error;
+  }
+}
+
+function lineOf(format: EntryFormat, { contextId, entry: message }: ScannedEntry): string {
+  const { id, key, payload, appendedAtNs, lamport, contentHash } = message;
+  const metadata = sortMetadata(Object.entries(message.metadata));
+  const entry = { id, key, payload, sequence: Number(message.sequence), appendedAtNs, metadata, lamport };
+  return format.line({ contextId, entry, contentHash });
+}
+
+async function tellUnjoined(session: Session, { contextId, entry }: ScannedEntry): Promise<void> {
+  const message = `the value of ${escapeText(contextId)}@${entry.sequence} is too large to join, or partly erased, so its list of parts is printed; --keep-parts prints the parts`;
+  await notify(session, "split-value", message, { contextId });
+}

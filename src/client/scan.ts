@@ -1,0 +1,99 @@
+/**
+ * Reads all entries of a selection, across broken connections.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { type Client, Code, ConnectError } from "@connectrpc/connect";
+import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
+import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import { ledgerEntry, type LedgerEntry } from "./entry.ts";
+import { readFailure } from "./failure.ts";
+import { livelyStream } from "./lively-stream.ts";
+import { isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
+import { selectionMessage, type SelectionOptions } from "./selection.ts";
+
+export interface GapOptions {
+  /** Called once for each damaged entry and each node that does not answer. Without it, these fail the call. */
+  readonly onGap?: ((gap: string) => void) | undefined;
+}
+
+export interface ScanOptions extends SelectionOptions, GapOptions {
+  /** Yields split values as they are stored, part by part. Otherwise a value of up to 16 MiB is the payload of its entry. */
+  readonly keepParts?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ScannedEntry {
+  readonly contextId: string;
+  readonly entry: LedgerEntry;
+}
+
+/** The server sends a message every second, unless it waits for its storage or another node. */
+const silenceMs = 60_000;
+
+/** The policy bounds the attempts since the scan last got further. */
+export async function* scan(
+  ledger: Pick<Client<typeof LedgerService>, "scanEntries">,
+  options: ScanOptions,
+  policy: RetryPolicy,
+): AsyncGenerator<ScannedEntry, void> {
+  const { signal, keepParts = false, onGap } = options;
+  const request = {
+    selection: selectionMessage(options),
+    keepParts,
+    allowGaps: onGap !== undefined,
+    resumeToken: "",
+  };
+  const tell = gapTeller(options);
+  let failingSinceMs = performance.now();
+  for (let attempts = 1; ; attempts += 1) {
+    const { resumeToken: begunAt } = request;
+    try {
+      for await (const { entries, gaps, resumeToken } of livelyStream(
+        (cut) => ledger.scanEntries(request, { signal: cut }),
+        silenceMs,
+        signal,
+      )) {
+        tell(gaps);
+        for (const { contextId, entry = create(EntrySchema) } of entries)
+          yield { contextId, entry: ledgerEntry(entry) };
+        request.resumeToken = resumeToken;
+      }
+      return;
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!(error instanceof ConnectError)) throw error;
+      const failure = readFailure(error);
+      const gotFurther = request.resumeToken !== begunAt;
+      if (gotFurther) [attempts, failingSinceMs] = [1, performance.now()];
+      const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
+      // A proxy may end a broken answer as if it were whole.
+      const isCutShort = failure.message.includes("incomplete envelope");
+      if (!(failure.transient || mayRenew || isCutShort) || isEnough(policy, attempts, failingSinceMs))
+        throw explained(error);
+      await waitBefore(policy, signal, failure, attempts);
+    }
+  }
+}
+
+/** Returns a function that passes each gap on once, although later calls name it again. */
+export function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => void {
+  const told = new Set<string>();
+  return (gaps) => {
+    for (const gap of gaps) {
+      if (!told.has(gap)) onGap?.(gap);
+      told.add(gap);
+    }
+  };
+}
+
+/** Says what UNIMPLEMENTED means here. */
+export function explained(error: unknown): unknown {
+  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) return error;
+  return new ConnectError(
+    "the server cannot scan or count entries: it is of an older version, or no ledger; update it, or check the address",
+    Code.Unimplemented,
+  );
+}

@@ -1,0 +1,37 @@
+import { type Entry, withoutSalt } from "../core/entry.ts";
+import { readableMark } from "../core/erasure.ts";
+import { hex } from "../core/hex.ts";
+import { readPayload, typeOf } from "../core/readable-payload.ts";
+import { withoutControls } from "../core/utf8.ts";
+
+/**
+ * Returns an entry as people read it, as one line of JSON that does nothing else on a terminal: its payload is `json`, `text` or,
+ * in base64, `payload`. These are the lines that `append --json-lines` takes.
+ */
+export function readableLine(entry: Entry, contentHash: Uint8Array, contextId?: string): string {
+  const { id, key } = entry;
+  const metadata = withoutSalt(entry.metadata);
+  const pairs = metadata.length === 0 ? "" : `,"metadata":${JSON.stringify(Object.fromEntries(metadata))}`;
+  const context = contextId === undefined ? "" : `"contextId":${JSON.stringify(contextId)},`;
+  const begin = `{${context}"sequence":${entry.sequence},"time":"${timeText(entry.appendedAtNs)}","key":${JSON.stringify(key)}`;
+  const end = `,"id":${JSON.stringify(id)},"hash":"${hex(contentHash)}"}`;
+  return withoutControls(`${begin},${payloadField(entry)}${pairs}${end}`);
+}
+
+function payloadField({ payload, metadata, erased }: Entry): string {
+  if (erased !== undefined) return `"erased":${JSON.stringify(readableMark(erased))}`;
+  const readable = readPayload(payload, typeOf(metadata));
+  switch (readable.kind) {
+    case "json":
+      return `"json":${readable.text}`;
+    case "text":
+      return `"text":${JSON.stringify(readable.text)}`;
+    case "bytes":
+      return `"payload":"${payload.toBase64()}"`;
+  }
+}
+
+/** Returns a time as people read it, in milliseconds. */
+export function timeText(ns: bigint): string {
+  return new Date(Number(ns / 1_000_000n)).toISOString();
+}

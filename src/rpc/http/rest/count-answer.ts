@@ -1,0 +1,32 @@
+import { countsJson, countsOf } from "../../../core/counts.ts";
+import { withoutControls } from "../../../core/utf8.ts";
+import { countEntries } from "../../../search/scan/count.ts";
+import { listValues } from "./parameters.ts";
+import type { Asked } from "./routes.ts";
+import { readSelection } from "./selection-parameters.ts";
+
+/** Answers one part of a count, with the path of the next if it was cut. */
+export async function answerCount({ query, request, ledger, holder, scans, path }: Asked): Promise<Response> {
+  const [groupBy, sums] = [listValues(query, "group_by"), listValues(query, "sum")];
+  const { tally, gaps, nextPageToken } = await countEntries(
+    { pool: scans, ledger, holder, signal: request.signal },
+    {
+      selection: await readSelection(ledger, query),
+      groupBy,
+      sums,
+      timeZone: query.text("time_zone") ?? "",
+      allowGaps: query.text("allow_gaps") === "true",
+      pageToken: query.text("after") ?? "",
+    },
+  );
+  const pairs = [...query.pairs.filter(([name]) => name !== "after"), ["after", nextPageToken]];
+  const next =
+    nextPageToken === ""
+      ? undefined
+      : `${path}?${pairs.map((pair) => pair.map(encodeURIComponent).join("=")).join("&")}`;
+  const headers = new Headers({ "content-type": "application/json", "cache-control": "no-store" });
+  if (next !== undefined) headers.set("link", `<${next}>; rel="next"`);
+  return new Response(`${withoutControls(countsJson(countsOf(tally, groupBy, sums), gaps, next))}\n`, {
+    headers,
+  });
+}

@@ -1,0 +1,95 @@
+import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import { delimiterNames } from "../../../search/scan/output/csv.ts";
+import { csvFormat, type EntryFormat, jsonLinesFormat } from "../../../search/scan/output/entry-format.ts";
+import { type ScanBatch, scanEntries } from "../../../search/scan/scan.ts";
+import { callCode, toConnectError } from "../../connect-error.ts";
+import { streamOf } from "../../large/in-pieces.ts";
+import { listValues, wrongParameter } from "./parameters.ts";
+import type { Asked } from "./routes.ts";
+import { readSelection } from "./selection-parameters.ts";
+
+/** Streams the selected entries. A failure before the first batch is answered with its status. */
+export async function answerScan(asked: Asked): Promise<Response> {
+  const { query, request, ledger, holder, pass, scans } = asked;
+  const format = formatOf(asked);
+  const selection = await readSelection(ledger, query);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([request.signal, ended.signal]);
+  signal.throwIfAborted();
+  signal.addEventListener(
+    "abort",
+    pass.whileValid((refusal) => ended.abort(refusal)),
+  );
+  const [keepParts, allowGaps] = [query.text("keep_parts") === "true", query.text("allow_gaps") === "true"];
+  const batches = scanEntries(
+    { pool: scans, ledger, holder, signal },
+    { selection, keepParts, allowGaps, resumeToken: "" },
+  );
+  const headers = {
+    "content-type":
+      format === jsonLinesFormat ? "application/x-ndjson" : "text/csv; charset=utf-8; header=present",
+    "cache-control": "no-store",
+    "x-accel-buffering": "no",
+    "x-content-type-options": "nosniff",
+  };
+  const first = await batches.next().catch((error: unknown) => {
+    ended.abort();
+    throw error;
+  });
+  if (request.method !== "HEAD")
+    return new Response(streamOf(pieces(first, batches, format, ended)), { headers });
+  ended.abort();
+  return new Response(null, { headers });
+}
+
+function formatOf({ query, request }: Asked): EntryFormat {
+  const columns = listValues(query, "columns");
+  const delimiter = delimiterNames.find((name) => name === query.text("delimiter"));
+  const hasCsvOptions = columns.length > 0 || delimiter !== undefined;
+  const wantsCsv = hasCsvOptions || /^text\/csv\b/i.test(request.headers.get("accept") ?? "");
+  if ((query.text("format") ?? (wantsCsv ? "csv" : "jsonl")) === "jsonl") {
+    if (!hasCsvOptions) return jsonLinesFormat;
+    throw wrongParameter(
+      "format",
+      "jsonl",
+      "has no columns or delimiter",
+      "give format=csv, or leave them out",
+    );
+  }
+  if (query.text("allow_gaps") !== "true") return csvFormat(columns, delimiter);
+  throw wrongParameter(
+    "allow_gaps",
+    "true",
+    "needs JSON Lines, because CSV has no place to name a gap",
+    "give format=jsonl, or use converge-ledger dump",
+  );
+}
+
+async function* pieces(
+  first: IteratorResult<ScanBatch, void>,
+  batches: AsyncIterator<ScanBatch, void>,
+  format: EntryFormat,
+  ended: AbortController,
+): AsyncGenerator<Uint8Array, void> {
+  try {
+    let text = format.header;
+    for (let next = first; next.done !== true; next = await batches.next()) {
+      for (const gap of next.value.gaps) text += `${withoutControls(JSON.stringify({ gap }))}\n`;
+      for (const entry of next.value.entries) text += format.line(entry);
+      if (text !== "") yield encodeUtf8(text);
+      text = "";
+    }
+  } catch (error) {
+    yield encodeUtf8(failureLine(error, format));
+    throw error;
+  } finally {
+    ended.abort();
+  }
+}
+
+/** A proxy may hide that the connection was broken off. So the last line is unfinished, and parsers fail on it. */
+function failureLine(error: unknown, format: EntryFormat): string {
+  const told = toConnectError(error);
+  const text = withoutControls(`the answer is incomplete: ${callCode(told)}: ${told.rawMessage}`);
+  return format === jsonLinesFormat ? `{"error":${JSON.stringify(text)}` : `"${text.replaceAll('"', "'")}`;
+}

@@ -1,0 +1,106 @@
+/**
+ * `GET /v1/entries` and `GET /v1/count`.
+ *
+ * @module
+ */
+
+import { delimiterNames } from "../../../search/scan/output/csv.ts";
+import type { QueryParameter } from "./parameters.ts";
+import type { Route } from "./routes.ts";
+import { selectionParameters } from "./selection-parameters.ts";
+
+const text = { type: "string" } as const;
+const flag = { type: "string", enum: ["true", "false"] } as const;
+
+const allowGaps: QueryParameter = {
+  name: "allow_gaps",
+  schema: flag,
+  description: "true: name damaged entries and nodes that do not answer, in place of failing",
+};
+
+const entriesParameters: readonly QueryParameter[] = [
+  ...selectionParameters,
+  {
+    name: "format",
+    schema: { type: "string", enum: ["jsonl", "csv"] },
+    description: "JSON Lines, unless columns are given or Accept is text/csv",
+  },
+  {
+    name: "columns",
+    schema: text,
+    isList: true,
+    guesses: ["column", "fields", "select"],
+    description:
+      "of CSV, with commas between them: context, sequence, time, payload, metadata, id, hash, or any field",
+  },
+  {
+    name: "delimiter",
+    schema: { type: "string", enum: delimiterNames },
+    guesses: ["separator"],
+    description: "between the cells of CSV",
+  },
+  { name: "keep_parts", schema: flag, description: "true: split values as they are stored, part by part" },
+  allowGaps,
+];
+
+const countParameters: readonly QueryParameter[] = [
+  ...selectionParameters,
+  {
+    name: "group_by",
+    schema: text,
+    isList: true,
+    guesses: ["group", "groupBy", "per"],
+    description:
+      "with commas between them: minute, hour, day, week, month, context, context:N for its first N segments, or any field",
+  },
+  {
+    name: "sum",
+    schema: text,
+    isList: true,
+    guesses: ["sums"],
+    description: "fields to add up, with commas between them",
+  },
+  {
+    name: "time_zone",
+    schema: text,
+    guesses: ["tz", "timezone", "zone"],
+    description: "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
+  },
+  {
+    name: "after",
+    schema: text,
+    guesses: ["cursor", "page_token"],
+    description: "the value that `next` has",
+  },
+  allowGaps,
+];
+
+export const scanRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/entries",
+    operation: "ScanEntries",
+    name: "scanEntries",
+    summary: "Read all selected entries of many contexts, oldest first",
+    description:
+      "An answer that fails midway ends with a line about the error, and its connection is broken off.",
+    parameters: entriesParameters,
+    answers: {
+      200: {
+        description: "application/x-ndjson with one Entry and its contextId a line, or text/csv.",
+        content: { "*/*": undefined },
+      },
+    },
+    answer: async (asked) => await (await import("./scan-answer.ts")).answerScan(asked),
+  },
+  {
+    method: "GET",
+    template: "/v1/count",
+    operation: "CountEntries",
+    name: "countEntries",
+    summary: "Count the selected entries and add up their fields, in groups",
+    parameters: countParameters,
+    answers: { 200: { description: "Counts and sums.", content: { "application/json": "Counts" } } },
+    answer: async (asked) => await (await import("./count-answer.ts")).answerCount(asked),
+  },
+];

@@ -1,0 +1,20 @@
+import { quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+
+/** Throws INVALID_ARGUMENT if there are too many names, or one is there twice. */
+export function checkNames(field: string, names: readonly string[], limit: number): void {
+  if (names.length > limit)
+    throw refused("PARAMETER_INVALID", `${field} has ${names.length} names, more than ${limit}`, {
+      field,
+      value: names.length,
+      limit,
+      remedy: `give at most ${limit}`,
+    });
+  const twice = names.find((name, index) => names.indexOf(name) < index);
+  if (twice !== undefined)
+    throw refused("PARAMETER_INVALID", `${field} has ${quote(twice)} twice`, {
+      field,
+      value: twice.slice(0, 64),
+      remedy: "give it once",
+    });
+}

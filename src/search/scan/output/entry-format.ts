@@ -1,0 +1,83 @@
+/**
+ * The text of scanned entries, for plain HTTP and the command line alike.
+ *
+ * @module
+ */
+
+import { withoutSalt } from "../../../core/entry.ts";
+import { quote } from "../../../core/errors.ts";
+import { hex } from "../../../core/hex.ts";
+import { limits } from "../../../core/limits.ts";
+import { readPayload, typeOf } from "../../../core/readable-payload.ts";
+import { refused } from "../../../core/reasons.ts";
+import { readableLine, timeText } from "../../../json-lines/readable-line.ts";
+import { checkFieldName, fieldValues } from "../../documents/matcher.ts";
+import { checkNames } from "../check-names.ts";
+import type { ScannedEntry } from "../scan.ts";
+import { byteOrderMark, csvRecord, type DelimiterName } from "./csv.ts";
+
+export interface EntryFormat {
+  readonly header: string;
+  /** With its line break. */
+  line(scanned: ScannedEntry): string;
+}
+
+type Column = (scanned: ScannedEntry) => string | null;
+
+export const jsonLinesFormat: EntryFormat = {
+  header: "",
+  line: ({ contextId, entry, contentHash }) => `${readableLine(entry, contentHash, contextId)}\n`,
+};
+
+const defaultColumns = ["context", "sequence", "time", "key", "by", "payload", "metadata"];
+
+const entryColumns: ReadonlyMap<string, Column> = new Map<string, Column>([
+  ["context", ({ contextId }) => contextId],
+  ["sequence", ({ entry }) => String(entry.sequence)],
+  ["time", ({ entry }) => timeText(entry.appendedAtNs)],
+  ["payload", payloadCell],
+  ["metadata", metadataCell],
+  ["id", ({ entry }) => entry.id],
+  ["hash", ({ contentHash }) => hex(contentHash)],
+]);
+
+/** Without `columns` it has the usual ones. Throws INVALID_ARGUMENT. */
+export function csvFormat(columns: readonly string[], delimiter?: DelimiterName): EntryFormat {
+  checkNames("columns", columns, limits.scanColumnsMax);
+  const names = columns.length === 0 ? defaultColumns : columns;
+  const cells = names.map(columnOf);
+  return {
+    header: `${byteOrderMark}${csvRecord(names, delimiter)}`,
+    line: (scanned) =>
+      csvRecord(
+        cells.map((cell) => cell(scanned)),
+        delimiter,
+      ),
+  };
+}
+
+function columnOf(name: string): Column {
+  const column = entryColumns.get(name);
+  if (column !== undefined) return column;
+  if (!/^(?:key$|by$|(?:meta|json|span)\.)/.test(name))
+    throw refused("PARAMETER_INVALID", `there is no column ${quote(name)}`, {
+      field: "columns",
+      value: name.slice(0, 64),
+      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, meta.NAME, json.PATH or span.NAME`,
+    });
+  checkFieldName(name, "columns");
+  return ({ entry }) => {
+    const values = fieldValues(entry, name);
+    return values.length > 1 ? JSON.stringify(values) : (values[0] ?? null);
+  };
+}
+
+function payloadCell({ entry }: ScannedEntry): string {
+  const readable = readPayload(entry.payload, typeOf(entry.metadata));
+  return readable.kind === "bytes" ? `base64:${entry.payload.toBase64()}` : readable.text;
+}
+
+function metadataCell({ entry }: ScannedEntry): string | null {
+  const pairs = withoutSalt(entry.metadata);
+  return pairs.length === 0 ? null : JSON.stringify(Object.fromEntries(pairs));
+}
