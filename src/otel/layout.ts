@@ -6,6 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { quote } from "../core/errors.ts";
+import { conversationOf, genAiConversationAttribute } from "../core/span-conversation.ts";
 import { encodeUtf8, utf8Length } from "../core/utf8.ts";
 import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
@@ -39,12 +40,12 @@ interface Decoded {
 /** What the records of one scope share. */
 interface Source {
   readonly service: string;
-  readonly conversation: string | undefined;
+  /** Those of the resource. */
+  readonly attributes: Message | undefined;
   /** The last fields of each payload, and its closing brace. */
   readonly ending: string;
 }
 
-const conversationId = "gen_ai.conversation.id";
 const segmentBytesMax = 256;
 
 /** Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. */
@@ -70,9 +71,9 @@ export function* layOut(
       throw overSetting(storedBytesMax, "bytes as entries, each of which repeats its resource and scope");
 
     const service = prefix + source.service;
-    const conversation = segmentOf(record.attributes?.[conversationId]) ?? source.conversation;
-    const own = conversation === undefined ? service : `${service}/${conversation}`;
     const traceId = validId(record.traceId, 32);
+    const conversation = conversationSegment(record, source, traceId);
+    const own = conversation === undefined ? service : `${service}/${conversation}`;
     const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
     const destination: Destination = destinations.get(contextId) ?? {
       contextId,
@@ -115,13 +116,24 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
     const name = segmentOf(attributes?.["service.name"]) ?? "unknown_service";
     // Its conversations would be among the traces.
     const service = name === "traces" ? "%74races" : name;
-    const conversation = segmentOf(attributes?.[conversationId]);
     const resource = fieldWithSchema(ofResource, "resource");
     for (const ofScope of filled) {
-      const source = { service, conversation, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
+      const source = { service, attributes, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
       for (const record of ofScope[records] as Decoded[]) yield [record, source];
     }
   }
+}
+
+/**
+ * A log record without a trace is stored in the context of its conversation, and its retry must reach the same context at servers
+ * of every version. So only `gen_ai.conversation.id` counts for such a record.
+ */
+function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
+  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes));
+  return (
+    segmentOf(record.attributes?.[genAiConversationAttribute]) ??
+    segmentOf(source.attributes?.[genAiConversationAttribute])
+  );
 }
 
 function fieldWithSchema(parent: Message, name: string): string {

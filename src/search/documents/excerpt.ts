@@ -7,8 +7,9 @@
 import type { Entry } from "../../core/entry.ts";
 import { phraseStart } from "../text/phrase.ts";
 import type { QueryText } from "../text/query-text.ts";
-import { visitWords } from "../text/words.ts";
-import { labelledText, type Passage, passagesOf } from "./passages.ts";
+import { visitWords, wordsOf } from "../text/words.ts";
+import type { Passage } from "./passage-writer.ts";
+import { entryTextOf, labelledText } from "./passages.ts";
 
 const ellipsis = "…";
 /** A cut moves this far at most to fall between words. */
@@ -16,7 +17,7 @@ const wordSearchLength = 16;
 
 /** Returns at most `lengthMax` UTF-16 units of decoded text: around the best match, or from the beginning. */
 export function excerptOf(entry: Entry, query: QueryText | undefined, lengthMax: number): string {
-  return excerptOfPassages(passagesOf(entry), query, lengthMax);
+  return excerptOfPassages(entryTextOf(entry).passages, query, lengthMax);
 }
 
 export function excerptOfPassages(
@@ -24,16 +25,29 @@ export function excerptOfPassages(
   query: QueryText | undefined,
   lengthMax: number,
 ): string {
-  const text = passages
-    .filter(({ isPayload }) => isPayload)
-    .map(labelledText)
-    .join(" · ")
-    .replaceAll(/[\s\p{Cc}]+/gu, " ")
+  const joined = shownPassages(passages, query)
+    .map(
+      (passage, at, all) => (at === 0 ? "" : all[at - 1]?.text === "" ? " " : " · ") + labelledText(passage),
+    )
+    .join("");
+  const text = (query === undefined ? joined.trimStart().slice(0, 16 * lengthMax) : joined)
+    .replaceAll(/[\s\p{Cc}]{2,}|(?! )[\s\p{Cc}]/gu, " ")
     .trim();
   if (text.length <= lengthMax) return text.toWellFormed();
   const lead = Math.floor(lengthMax / 4);
   const match = query === undefined ? 0 : bestMatchStart(text, query, lengthMax - 2 * lead);
   return cut(text, Math.max(0, Math.min(match - lead, text.length - lengthMax + 1)), lengthMax);
+}
+
+function shownPassages(passages: readonly Passage[], query: QueryText | undefined): readonly Passage[] {
+  const wanted = new Set(query?.words);
+  const matches = ({ text }: Passage): boolean =>
+    wanted.size > 0 && wordsOf(text).some((word) => wanted.has(word));
+  const hasContent = passages.some(({ kind, text }) => kind === "content" && text !== "");
+  return passages.filter(
+    (passage) =>
+      passage.kind === "content" || (passage.kind === "detail" && (!hasContent || matches(passage))),
+  );
 }
 
 /** Returns where a phrase begins, or else the first stretch of `width` with the most different query words. */

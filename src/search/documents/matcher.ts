@@ -11,7 +11,7 @@ import { parseQueryText, type QueryText } from "../text/query-text.ts";
 import { wordsOf } from "../text/words.ts";
 import { fieldTimeNs } from "./field-time.ts";
 import { fieldValues, filteredValues } from "./fields.ts";
-import { labelledText, passagesOf } from "./passages.ts";
+import { entryTextOf, labelledText } from "./passages.ts";
 import { isSearchable } from "./read-document.ts";
 
 export { checkFieldName, checkSelection } from "./check-selection.ts";
@@ -69,7 +69,7 @@ export class Matcher {
 
   #hasText(entry: Entry): boolean {
     if (this.#words.size === 0) return true;
-    const texts = passagesOf(entry).map(labelledText);
+    const texts = entryTextOf(entry).passages.map(labelledText);
     const { phrases } = this.query;
     if (phrases.length > 0)
       return phrases.every((phrase) => texts.some((text) => phraseStart(text, phrase) >= 0));

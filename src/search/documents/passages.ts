@@ -6,59 +6,42 @@
 
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
-import { documentLimits } from "./document-limits.ts";
-import { decodedPayload, embeddedJson, isJsonObject, scalarText } from "./payload.ts";
+import type { FrameworkEntry } from "./formats/format.ts";
+import { frameworkEntryOf } from "./formats/formats.ts";
+import { type Passage, PassageWriter, plainMessage } from "./passage-writer.ts";
+import { decodedPayload } from "./payload.ts";
 import { isPart } from "./split-values.ts";
 
-export interface Passage {
-  /** The name of the JSON member, if that says something, as `invoice` does and `text` does not. */
-  readonly label: string;
-  readonly text: string;
-  /** False for the key and metadata values. */
-  readonly isPayload: boolean;
+export interface EntryText {
+  readonly passages: readonly Passage[];
+  /** Undefined for a plain entry. */
+  readonly source: FrameworkEntry | undefined;
 }
 
 const wordlessMetadata: ReadonlySet<string> = new Set(["content-type", "vector", "vector-model"]);
-const structuralNames: ReadonlySet<string> = new Set(
-  "args arguments body content data id input kwargs message messages output parts role text type value".split(
-    " ",
-  ),
-);
 
 export function labelledText({ label, text }: Passage): string {
   if (label === "") return text;
   return text === "" ? `${label}:` : `${label}: ${text}`;
 }
 
-export const passagesOf: (entry: Entry) => readonly Passage[] = lastResult((entry: Entry): Passage[] => {
-  const passages: Passage[] = [];
-  let room: number = documentLimits.textLengthMax;
-  const add = (label: string, text: string): void => {
-    if (room <= 0 || (label === "" && text === "")) return;
-    passages.push({ label: label.slice(0, room), text: text.slice(0, room), isPayload: true });
-    room -= label.length + text.length;
-  };
-  const walk = (value: unknown, label: string, embeddings: number): void => {
-    const text = scalarText(value);
-    if (text !== undefined) {
-      const embedded = embeddings < documentLimits.embeddingsMax ? embeddedJson(text) : undefined;
-      if (embedded !== undefined) walk(embedded, label, embeddings + 1);
-      else if (value !== null && text !== "") add(label, text);
-    } else if (Array.isArray(value)) {
-      if (value.length > 0) add(label, "");
-      for (const item of value) walk(item, "", embeddings);
-    } else if (isJsonObject(value)) {
-      add(label, "");
-      for (const name in value) walk(value[name], structuralNames.has(name) ? "" : name, embeddings);
-    }
-  };
-  const { json, text = "" } = decodedPayload(entry);
-  if (json === undefined) add("", text);
-  else walk(json, "", 0);
-  if (isPart(entry)) return passages;
-  passages.push({ label: "", text: entry.key, isPayload: false });
-  for (const [name, value] of entry.metadata)
-    if (!wordlessMetadata.has(name) && !name.startsWith(reservedMetadataPrefix))
-      passages.push({ label: "", text: value, isPayload: false });
-  return passages;
+export const entryTextOf: (entry: Entry) => EntryText = lastResult((entry: Entry): EntryText => {
+  const { json, text } = decodedPayload(entry);
+  const source = frameworkEntryOf(entry, json ?? text);
+  const writer = new PassageWriter(source?.framework);
+  if (source !== undefined) for (const content of source.contents) writer.addContent(content);
+  else if (json !== undefined) writer.addJson(json);
+  else writer.addText(text ?? "");
+  const { passages } = writer;
+  // These keys and metadata are ids of the adapter. The metadata of messages and transcripts may be the user's.
+  const hasOwnHeader = isPart(entry) || source?.framework === "langgraph" || source?.stream !== undefined;
+  if (!hasOwnHeader) passages.push(...headerPassages(entry));
+  return { passages, source };
 });
+
+function headerPassages({ key, metadata }: Entry): Passage[] {
+  const texts = [key];
+  for (const [name, value] of metadata)
+    if (!wordlessMetadata.has(name) && !name.startsWith(reservedMetadataPrefix)) texts.push(value);
+  return texts.map((text) => ({ label: "", text, kind: "header", message: plainMessage }));
+}

@@ -56,6 +56,12 @@ export function isJsonObject(value: unknown): value is JsonObject {
   );
 }
 
+/** Returns an empty object if the member is missing or is no object. */
+export function objectAt(parent: JsonObject, name: string): JsonObject {
+  const value = parent[name];
+  return isJsonObject(value) ? value : {};
+}
+
 /** Returns a string as it is, and any other scalar as JSON writes it; undefined for lists and objects. */
 export function scalarText(value: unknown): string | undefined {
   if (typeof value === "string") return value;

@@ -2,7 +2,7 @@ import type { Entry } from "../../core/entry.ts";
 import { erasureKey } from "../../core/erasure.ts";
 import type { EntryDocument } from "./document.ts";
 import { indexedFieldsOf } from "./fields.ts";
-import { labelledText, passagesOf } from "./passages.ts";
+import { entryTextOf, labelledText } from "./passages.ts";
 
 /** False for tombstones and erasure records. */
 export function isSearchable(entry: Entry): boolean {
@@ -12,5 +12,5 @@ export function isSearchable(entry: Entry): boolean {
 /** Returns undefined for tombstones and erasure records. */
 export function documentOf(entry: Entry): EntryDocument | undefined {
   if (!isSearchable(entry)) return undefined;
-  return { passages: passagesOf(entry).map(labelledText), fields: indexedFieldsOf(entry) };
+  return { passages: entryTextOf(entry).passages.map(labelledText), fields: indexedFieldsOf(entry) };
 }

@@ -1,28 +1,132 @@
 /**
- * Fields of stored spans that have one name whichever instrumentation wrote them.
+ * Fields of stored spans that have one name whichever instrumentation wrote them: OpenTelemetry's GenAI conventions,
+ * OpenInference, OpenLLMetry or the AI SDK. They are derived when an entry is read, so old spans have them too.
  *
  * @module
  */
 
 import type { Entry } from "../../core/entry.ts";
+import { lastResult } from "../../core/last-result.ts";
+import { conversationOf } from "../../core/span-conversation.ts";
 import type { Field } from "./document.ts";
-import { decodedPayload, isJsonObject } from "./payload.ts";
+import { type JsonObject, objectAt, scalarText } from "./payload.ts";
+import { type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
-export const spanFieldNames: readonly string[] = [
-  "span.conversation",
-  "span.status",
-  "span.name",
-  "span.kind",
-  "span.tool",
-  "span.model",
-  "span.service",
-  "span.input_tokens",
-  "span.output_tokens",
-  "span.total_tokens",
-  "span.duration_ms",
+const toolNames = ["gen_ai.tool.name", "tool.name", "ai.toolCall.name", "traceloop.entity.name"];
+const modelNames = [
+  "gen_ai.response.model",
+  "ai.response.model",
+  "llm.model_name",
+  "embedding.model_name",
+  "gen_ai.request.model",
+  "ai.model.id",
+];
+const inputTokenNames = [
+  "gen_ai.usage.input_tokens",
+  "gen_ai.usage.prompt_tokens",
+  "llm.token_count.prompt",
+  "ai.usage.inputTokens",
+  "ai.usage.promptTokens",
+  "ai.usage.tokens",
+];
+const outputTokenNames = [
+  "gen_ai.usage.output_tokens",
+  "gen_ai.usage.completion_tokens",
+  "llm.token_count.completion",
+  "ai.usage.outputTokens",
+  "ai.usage.completionTokens",
+];
+const totalTokenNames = [
+  "gen_ai.usage.total_tokens",
+  "llm.token_count.total",
+  "llm.usage.total_tokens",
+  "ai.usage.totalTokens",
 ];
 
-export function spanFieldsOf(entry: Entry): readonly Field[] {
-  const span = entry.key === "span" ? decodedPayload(entry).json : undefined;
-  return isJsonObject(span) && typeof span["name"] === "string" ? [["span.name", span["name"]]] : [];
+/** The first of these attributes with a known value tells the kind. */
+const kindNames = [
+  "ai.operationId",
+  "openinference.span.kind",
+  "traceloop.span.kind",
+  "gen_ai.operation.name",
+  "llm.request.type",
+];
+const kindPatterns: readonly (readonly [kind: string, values: RegExp])[] = [
+  ["llm", /^(?:llm|chat|completion|text_completion|generate_content|ai\.\w+\.do(?:generate|stream))$/],
+  ["embedding", /^(?:embeddings?|ai\.\w+\.doembed)$/],
+  ["tool", /^(?:tool|execute_tool|ai\.toolcall)$/],
+  ["agent", /^(?:agent|invoke_agent|create_agent|ai\.(?:generate|stream)(?:text|object))$/],
+  ["chain", /^(?:chain|workflow|task|invoke_workflow|agent_step|ai\.embed(?:many)?|ai\.rerank)$/],
+  ["retriever", /^(?:retriever|retrieval)$/],
+  ["reranker", /^(?:reranker|rerank|ai\.\w+\.dorerank)$/],
+];
+/** The usage on such a span is the sum of its children's. */
+const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
+const errorStatusCode = 2;
+
+const readers: Readonly<Record<string, (span: TelemetryRecord, kind: string) => string | undefined>> = {
+  "span.conversation": ({ attributes, resourceAttributes }) => conversationOf(attributes, resourceAttributes),
+  "span.service": ({ resourceAttributes }) => firstText(resourceAttributes, ["service.name"]),
+  "span.name": ({ record }) => scalarText(record["name"]),
+  "span.kind": (_, kind) => kind,
+  "span.status": ({ record }) => (objectAt(record, "status")["code"] === errorStatusCode ? "error" : "ok"),
+  "span.tool": ({ record, attributes }, kind) =>
+    kind === "tool" ? (firstText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
+  "span.model": ({ attributes }) => firstText(attributes, modelNames),
+  "span.input_tokens": (span, kind) => tokens(span, kind, inputTokenNames)?.toString(),
+  "span.output_tokens": (span, kind) => tokens(span, kind, outputTokenNames)?.toString(),
+  "span.total_tokens": (span, kind) => totalTokens(span, kind)?.toString(),
+  "span.duration_ms": ({ record }) => durationMs(record)?.toString(),
+};
+
+export const spanFieldNames: readonly string[] = Object.keys(readers);
+
+export const spanFieldsOf: (entry: Entry) => readonly Field[] = lastResult((entry: Entry): Field[] => {
+  const span = entry.key === "span" ? telemetryRecordOf(entry) : undefined;
+  if (span === undefined) return [];
+  const kind = spanKindOf(span.attributes);
+  return Object.entries(readers).flatMap(([name, read]): Field[] => {
+    const value = read(span, kind);
+    return value === undefined ? [] : [[name, value]];
+  });
+});
+
+export function spanKindOf(attributes: JsonObject): string {
+  const values = kindNames.flatMap((name) => firstText(attributes, [name])?.toLowerCase() ?? []);
+  for (const value of values) {
+    const known = kindPatterns.find(([, pattern]) => pattern.test(value));
+    if (known !== undefined) return known[0];
+  }
+  return values.length === 0 && firstText(attributes, modelNames) !== undefined ? "llm" : "other";
+}
+
+function firstText(attributes: JsonObject, names: readonly string[]): string | undefined {
+  return names
+    .map((name) => scalarText(attributes[name] ?? undefined))
+    .find((text) => text !== undefined && text !== "");
+}
+
+function tokens({ attributes }: TelemetryRecord, kind: string, names: readonly string[]): number | undefined {
+  if (enclosingKinds.has(kind)) return undefined;
+  const count = names
+    .map((name) => scalarText(attributes[name]) ?? "")
+    .find((text) => /^\d{1,15}$/.test(text));
+  return count === undefined ? undefined : Number(count);
+}
+
+function totalTokens(span: TelemetryRecord, kind: string): number | undefined {
+  const [input, output] = [tokens(span, kind, inputTokenNames), tokens(span, kind, outputTokenNames)];
+  const sum = input === undefined && output === undefined ? undefined : (input ?? 0) + (output ?? 0);
+  return tokens(span, kind, totalTokenNames) ?? sum;
+}
+
+/** To the microsecond. */
+function durationMs(record: JsonObject): number | undefined {
+  const [start = "", end = ""] = [
+    scalarText(record["startTimeUnixNano"]),
+    scalarText(record["endTimeUnixNano"]),
+  ];
+  if (!/^\d{1,20}$/.test(start) || !/^\d{1,20}$/.test(end)) return undefined;
+  const durationNs = BigInt(end) - BigInt(start);
+  return durationNs < 0n ? undefined : Number(durationNs / 1000n) / 1000;
 }

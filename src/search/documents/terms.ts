@@ -12,6 +12,8 @@ import { isIndexed } from "./fields.ts";
 
 /** The term of a document that has more fields than the index takes. */
 const overflowTerm = "\0";
+/** Among short entries the shorter is not the better: "Thanks, the deploy worked" would outrank the message that explains it. */
+const lengthMin = 100;
 
 export function termsOf({ passages, fields }: EntryDocument): DocumentTerms {
   const words: string[] = [];
@@ -23,7 +25,7 @@ export function termsOf({ passages, fields }: EntryDocument): DocumentTerms {
   for (const passage of passages) visitWords(passage, add);
   const fieldTerms = fields.map(([name, value]) => fieldTerm(name, value));
   if (fields.length > documentLimits.indexedFieldsMax) fieldTerms.push(overflowTerm);
-  return { words, length, fieldTerms };
+  return { words, length: Math.max(length, lengthMin), fieldTerms };
 }
 
 /** Returns terms of which every matching entry has one; undefined if the index cannot narrow by the filter. */

@@ -1,0 +1,32 @@
+/**
+ * The lines of Claude's transcripts, and the summaries of `adapters/claude-agent/`. Summaries and lines about the queue quote
+ * the user's prompts.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../../core/entry.ts";
+import { isJsonObject, objectAt } from "../payload.ts";
+import type { Content, FrameworkEntry } from "./format.ts";
+
+const bookkeeping: ReadonlySet<string> = new Set(
+  `type subtype operation timestamp createdAt cwd version gitBranch userType entrypoint slug permissionMode level
+  isSidechain isMeta`.split(/\s+/),
+);
+
+export function claudeEntry({ key }: Entry, json: unknown): FrameworkEntry | undefined {
+  if (!isJsonObject(json)) return undefined;
+  const isSummary = key === "summary" && typeof json["through"] === "number" && isJsonObject(json["data"]);
+  const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
+  if (!isSummary && !isLine) return undefined;
+  const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
+  const message = objectAt(json, "message")["content"];
+  if (message !== undefined) return { framework: "claude", contents: [{ value: message, messageId }] };
+  const contents = Object.entries(isSummary ? objectAt(json, "data") : json).flatMap(
+    ([name, value]): Content[] =>
+      bookkeeping.has(name) || /(?:Id|[Uu]uid)$/.test(name) || typeof value === "boolean"
+        ? []
+        : [{ value, messageId }],
+  );
+  return { framework: "claude", contents };
+}

@@ -1,0 +1,94 @@
+/**
+ * Spans and log records. The spans of one trace repeat its messages, and a call of a model also repeats those of earlier traces.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../../core/entry.ts";
+import { conversationOf } from "../../../core/span-conversation.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../payload.ts";
+import { spanKindOf } from "../span-fields.ts";
+import { telemetryRecordOf } from "../telemetry-record.ts";
+import type { Content, FrameworkEntry } from "./format.ts";
+
+/** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
+const settings = new RegExp(
+  [
+    String.raw`^gen_ai\.(?:request|response|usage|client|operation|provider|openai|execute_tool|system$|is_streaming|output\.type)`,
+    String.raw`^gen_ai\.tool\.(?:definitions|description|type)`,
+    String.raw`^llm\.(?!input_messages|output_messages|prompts|prompt_template|function_call)`,
+    String.raw`^ai\.(?:operationId|model|usage|request\.headers|schema|embedding|stream|prompt\.tool|settings\.(?!context\.))`,
+    String.raw`^ai\.response\.(?!text|object|toolCalls|reasoning)`,
+    String.raw`^(?:openinference\.|openai\.|tool\.(?:parameters|description)|traceloop\.(?:span|entity\.path)|operation\.name|resource\.name)`,
+    String.raw`\.(?:mime_type|finish_reason|embedding\.vector)$`,
+  ].join("|"),
+);
+const ofModels =
+  /^(?:gen_ai|llm|ai|traceloop|input|output|tool|retrieval|reranker|embedding|session|metadata)(?:\.|$)/;
+const property =
+  /^(?:traceloop\.association\.properties|ai\.telemetry\.metadata|ai\.settings\.context)\.(.+)/;
+/** One member of one message, where a list of messages is spread over attributes. */
+const messageMember =
+  /^(llm\.(?:in|out)put_messages|gen_ai\.(?:prompt|completion))\.(\d+)\.(?:message\.)?(.+)/;
+
+export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
+  const found = telemetryRecordOf(entry);
+  if (found === undefined) return undefined;
+  const { record, attributes, resourceAttributes } = found;
+  const messageId = scalarText(record["traceId"]) ?? "";
+  const isMessageEvent = (scalarText(record["eventName"] ?? attributes["event.name"]) ?? "").startsWith(
+    "gen_ai.",
+  );
+  const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
+  const kind = spanKindOf(attributes);
+  const contents: Content[] = [
+    { value: record["name"], messageId, isUnique: !/^(?:llm|agent|chain)$/.test(kind) },
+    { value: objectAt(record, "status")["message"], label: "error", messageId, isUnique: true },
+    { value: record["severityText"], messageId, isUnique: !isMessageEvent },
+    { value: record["body"], messageId: "", isUnique: !isMessageEvent },
+    ...attributeContents(attributes, messageId),
+    ...events.flatMap((event) => eventContents(event, messageId)),
+    ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
+  ];
+  return {
+    framework: "telemetry",
+    contents,
+    conversation: conversationOf(attributes, resourceAttributes),
+    isToolCall: kind === "tool",
+  };
+}
+
+function eventContents(event: JsonObject, messageId: string): Content[] {
+  const contents = attributeContents(objectAt(event, "attributes"), messageId);
+  if (!ofModels.test(scalarText(event["name"]) ?? ""))
+    return [{ value: event["name"], messageId, isUnique: true }, ...contents];
+  return contents.map(({ value }) => ({ value, messageId: "" }));
+}
+
+function attributeContents(attributes: JsonObject, messageId: string): Content[] {
+  const contents: Content[] = [];
+  const lists = new Map<string, Map<string, Map<string, unknown>>>();
+  for (const [name, value] of Object.entries(attributes)) {
+    if (settings.test(name)) continue;
+    const [, list, position = "", member = ""] = messageMember.exec(name) ?? [];
+    if (list !== undefined) {
+      const messages = lists.get(list) ?? new Map<string, Map<string, unknown>>();
+      lists.set(
+        list,
+        messages.set(position, (messages.get(position) ?? new Map<string, unknown>()).set(member, value)),
+      );
+    } else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
+    else if (ofModels.test(name)) contents.push({ value, label: property.exec(name)?.[1] ?? "", messageId });
+    else contents.push({ value, label: name, messageId, isUnique: true });
+  }
+  for (const messages of lists.values())
+    contents.push({ value: Array.from(messages.values(), joinedMessage), messageId });
+  return contents;
+}
+
+function joinedMessage(members: ReadonlyMap<string, unknown>): JsonObject {
+  const content = [...members].flatMap(([name, value]) =>
+    /(?:^|[._])(?:role|type|id)$/.test(name) ? [] : [value],
+  );
+  return { role: members.get("role") ?? "", content };
+}
