@@ -5,8 +5,12 @@ import type { Stamp } from "./stamp.ts";
 /** Bundles the program; `options` say where to. */
 export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): Promise<void> {
   await Bun.build({
-    // The first is where the program starts; the second is the file of a Worker.
-    entrypoints: [`${projectRoot}/src/main.ts`, `${projectRoot}/src/server/store-writer.ts`],
+    // The first is where the program starts; the others are the files of Workers.
+    entrypoints: [
+      `${projectRoot}/src/main.ts`,
+      `${projectRoot}/src/server/store-writer.ts`,
+      `${projectRoot}/src/search/index/engine-worker-entry.ts`,
+    ],
     root: `${projectRoot}/src`,
     format: "esm",
     minify: true,
