@@ -15,6 +15,7 @@ import erasureSql from "./migrations/0006-erasure.sql" with { type: "text" };
 import blocksSql from "./migrations/0007-blocks.sql" with { type: "text" };
 import heapSql from "./migrations/0008-heap.sql" with { type: "text" };
 import consumersSql from "./migrations/0009-consumers.sql" with { type: "text" };
+import indexesSql from "./migrations/0010-indexes.sql" with { type: "text" };
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 
 export interface Migration {
@@ -34,6 +35,7 @@ export const migrations: readonly Migration[] = [
   { version: 7, name: "blocks", sql: blocksSql },
   { version: 8, name: "heap", sql: heapSql },
   { version: 9, name: "consumers", sql: consumersSql },
+  { version: 10, name: "indexes", sql: indexesSql },
 ];
 
 /** Marks the file as a ledger: "CLgr". */

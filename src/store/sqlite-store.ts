@@ -12,6 +12,7 @@ import { requireServable } from "./copy-marks.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import { IdFilters } from "./id-filters.ts";
+import type { IndexWrite } from "./indexes/index-writer.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
 import { StoreAccess } from "./store-access.ts";
 
@@ -41,8 +42,13 @@ export interface TablesReader {
   query(action: string, sql: string, ...parameters: readonly SQLQueryBindings[]): Promise<unknown[][]>;
 }
 
+export interface IndexFile extends TablesReader {
+  /** Runs one unsynced transaction on the tables of indexes. May be called while commits are under way. */
+  writeIndex(write: IndexWrite): Promise<boolean>;
+}
+
 /** It has crashed if its writer dies: commits and `head` then fail, other reads go on. Closing empties the write-ahead log. */
-export type SqliteStore = OpenStore & TablesReader;
+export type SqliteStore = OpenStore & IndexFile;
 
 /**
  * Opens the ledger of a directory, or creates it. One that exists and cannot be written for want of space, or because its
@@ -87,6 +93,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
       for (const { log } of steps) filters.forget(log);
       return access.write((writer) => writer.erase(steps));
     },
+    writeIndex: (write) => access.write((writer) => writer.writeIndex(write)),
     wipe: singleFlight(() => access.wipe()),
     compact: singleFlight(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),

@@ -14,6 +14,7 @@ import {
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { DamagedPointer } from "./heap/pointers.ts";
+import type { IndexWrite } from "./indexes/index-writer.ts";
 import { LoneClient } from "./lone-client.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import { type Mark, packCommit } from "./packed-commit.ts";
@@ -139,6 +140,15 @@ export class WriterClient {
     return reply.sizes;
   }
 
+  async writeIndex(write: IndexWrite): Promise<boolean> {
+    this.requireOpen();
+    const call = this.#nextCall();
+    this.#post({ kind: "write-index", call, write }, write.kind === "stage" ? [write.rows.bytes.buffer] : []);
+    const reply = await this.#replyTo(call);
+    if (reply.kind !== "index-written") throw unexpected(reply);
+    return reply.answer;
+  }
+
   /** Has damaged pointers made anew, in the background. */
   repairPointers(pointer: DamagedPointer): void {
     if (this.#state === "open") this.#post({ kind: "repair-pointers", pointer });
@@ -184,6 +194,7 @@ export class WriterClient {
         break;
       case "committed":
       case "discarded":
+      case "index-written":
       case "done":
       case "compacted":
         this.#settle(reply.call)?.resolve(reply);

@@ -13,6 +13,7 @@ import type {
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { DamagedPointer } from "./heap/pointers.ts";
+import type { IndexWrite } from "./indexes/index-writer.ts";
 import type { OpenLedgerOptions } from "./open-ledger.ts";
 import type { SharedCommit } from "./shared-commit.ts";
 import type { StoreOpenFailure } from "./sqlite-failure.ts";
@@ -37,6 +38,7 @@ export type WriterRequest =
   | { readonly kind: "erase"; readonly call: number; readonly steps: readonly ErasureStep[] }
   | { readonly kind: "wipe"; readonly call: number; readonly descriptors: Descriptors }
   | { readonly kind: "compact"; readonly call: number }
+  | { readonly kind: "write-index"; readonly call: number; readonly write: IndexWrite }
   /** Has no reply. */
   | { readonly kind: "repair-pointers"; readonly pointer: DamagedPointer }
   /** Ends the Worker's work: nothing may follow. */
@@ -47,6 +49,7 @@ export type WriterReply =
   | { readonly kind: "open-failed"; readonly failure: StoreOpenFailure; readonly message: string }
   | { readonly kind: "committed"; readonly call: number; readonly outcome: CommitOutcome }
   | { readonly kind: "discarded"; readonly call: number; readonly more: boolean }
+  | { readonly kind: "index-written"; readonly call: number; readonly answer: boolean }
   | { readonly kind: "done"; readonly call: number }
   | { readonly kind: "compacted"; readonly call: number; readonly sizes: Compacted }
   | {

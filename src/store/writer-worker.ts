@@ -11,6 +11,7 @@ import { limits } from "../core/limits.ts";
 import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { nodesMerged } from "./heap/log-merger.ts";
+import { IndexWriter } from "./indexes/index-writer.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
 import { Signal, type SignalHandler, signalSender } from "./shared-commit.ts";
@@ -32,6 +33,7 @@ interface OpenWriter {
   readonly wal: WriteAheadLog;
   readonly upkeep: Upkeep;
   readonly wiper: Wiper;
+  readonly indexes: IndexWriter;
   readonly jobs: StepQueue;
   readonly fileWatch: ReturnType<typeof setInterval>;
   readonly packed: SharedArrayBuffer;
@@ -81,6 +83,7 @@ function open(
       wal,
       upkeep,
       wiper: new Wiper({ db, writer, wal }),
+      indexes: new IndexWriter(db, wal),
       jobs,
       fileWatch,
       packed: shared.packed,
@@ -116,6 +119,12 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
         wal.beforeDeletion();
         writer.erase(request.steps);
         reply({ kind: "done", call: request.call });
+        upkeep.committed();
+      });
+      break;
+    case "write-index":
+      answering(request.call, () => {
+        reply({ kind: "index-written", call: request.call, answer: parts.indexes.write(request.write) });
         upkeep.committed();
       });
       break;
@@ -170,7 +179,7 @@ function fail(call: number, error: StoreError): void {
   reply({ kind: "failed", call, failure: error.failure, message: error.message });
 }
 
-function close({ db, writer, wal, upkeep, jobs, fileWatch, requests }: OpenWriter): void {
+function close({ db, writer, wal, upkeep, indexes, jobs, fileWatch, requests }: OpenWriter): void {
   requests.stop();
   jobs.stop();
   clearInterval(fileWatch);
@@ -180,6 +189,7 @@ function close({ db, writer, wal, upkeep, jobs, fileWatch, requests }: OpenWrite
   } catch {
     // Nothing is lost: the digests stay, and the next start reads them.
   }
+  indexes.finalize();
   writer.finalize();
   wal.finalize();
   try {

@@ -16,7 +16,7 @@ import { openWriter } from "./open-writer.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
-import { readEveryWay, readOrderAndConsumers } from "./read-every-way.ts";
+import { readEveryWay, readOrderAndConsumers, useIndexes } from "./read-every-way.ts";
 
 /** Statements that may read everything of a table or a log, by how they begin. */
 const mayScan = new Map<string, string>([
@@ -109,6 +109,7 @@ async function useEverything(): Promise<void> {
       cluster.replicas("", 9),
     ]);
     await readOrderAndConsumers(reader);
+    await useIndexes(open.db, open.wal, reader);
     reader.inheritedAccess();
     reader.totals();
     reader.erased([1]);

@@ -1,8 +1,11 @@
 import type { Database } from "bun:sqlite";
 import { BlockReader } from "../../src/store/entries/block-reader.ts";
 import { RowReader } from "../../src/store/entries/row-reader.ts";
+import { IndexWriter } from "../../src/store/indexes/index-writer.ts";
+import { SqliteIndexes } from "../../src/store/indexes/sqlite-indexes.ts";
 import { sqliteConsumers } from "../../src/store/sqlite-consumers.ts";
 import type { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import type { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
 import { wholeLog } from "./sample-rows.ts";
 
 /** Prepares the statements that only some reads, or only older files, need. */
@@ -28,4 +31,16 @@ export async function readOrderAndConsumers(reader: SqliteReader): Promise<void>
   await consumers.find("a");
   await consumers.list({ startAfter: "", limit: 1 });
   await consumers.count("a");
+}
+
+export async function useIndexes(db: Database, wal: WriteAheadLog, reader: SqliteReader): Promise<void> {
+  const writer = new IndexWriter(db, wal);
+  const indexes = new SqliteIndexes({
+    query: async (...query) => reader.query(...query),
+    writeIndex: async (write) => writer.write(write),
+  });
+  await indexes.state("a");
+  await indexes.segments("a");
+  await indexes.read("a", [{ segment: 1, number: 0 }]);
+  writer.finalize();
 }

@@ -7,6 +7,7 @@
 import { randomBytes } from "node:crypto";
 import type { ConsumerTable } from "../../consumers/consumer-table.ts";
 import type { Notices } from "../../core/log.ts";
+import type { IndexStore } from "../../derived/index-store.ts";
 import {
   type Commit,
   type CommitOutcome,
@@ -28,6 +29,7 @@ import { Database, type Deadlines } from "./database.ts";
 import type { PostgresAddress } from "./endpoints.ts";
 import { compact, erase, erasureNews, olderServers, remnants, wipe } from "./erasure.ts";
 import { Hints } from "./hints.ts";
+import { postgresIndexes } from "./indexes.ts";
 import { PostgresJournal } from "./journal.ts";
 import { beginCopy, beginGeneration, keyList, markMoved } from "./offline-changes.ts";
 import { copyingText, Presence, type PresenceParts, theRow } from "./presence.ts";
@@ -76,6 +78,7 @@ export class Postgres implements OtherWriters {
   readonly remnants: typeof remnants = remnants;
   readonly journal: PostgresJournal;
   readonly consumers: ConsumerTable = postgresConsumers(this.#lane("read"), this.#lane("commit"));
+  readonly indexes: IndexStore = postgresIndexes(this.#lane("read"));
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;

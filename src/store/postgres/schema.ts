@@ -13,8 +13,19 @@ import groups from "./migrations/0005-groups.sql" with { type: "text" };
 import erasure from "./migrations/0006-erasure.sql" with { type: "text" };
 import order from "./migrations/0007-order.sql" with { type: "text" };
 import consumers from "./migrations/0008-consumers.sql" with { type: "text" };
+import indexes from "./migrations/0009-indexes.sql" with { type: "text" };
 
-export const steps: readonly string[] = [tables, writes, reads, processes, groups, erasure, order, consumers];
+export const steps: readonly string[] = [
+  tables,
+  writes,
+  reads,
+  processes,
+  groups,
+  erasure,
+  order,
+  consumers,
+  indexes,
+];
 
 /** "CLgr". */
 const lockNumber = 0x434c6772;
