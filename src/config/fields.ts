@@ -19,6 +19,7 @@ import {
   quotaRules,
   retentionRules,
   idleRetentionRules,
+  indexPatterns,
   serverUrl,
 } from "./kinds.ts";
 
@@ -289,6 +290,7 @@ const server = {
     [],
     "erase each of these contexts as a whole when nothing was appended to it for this long",
   ),
+  index: setting(indexPatterns, ["*"], "contexts that are indexed for search; none deletes the index"),
   logLevel: setting(
     oneOf("debug", "info", "warn", "error"),
     "info",

@@ -4,6 +4,7 @@ import { limits } from "../core/limits.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { parseQuotaRule } from "../core/quota.ts";
+import { indexPatternRemedy, noIndex } from "../core/index-patterns.ts";
 import { parseIdleRetention, parseRetention, retentionRemedy } from "../core/retention.ts";
 import { parseDuration } from "../core/time-text.ts";
 import { isLogName } from "../proofs/tlog/origin.ts";
@@ -133,6 +134,22 @@ export const idleRetentionRules: Kind<readonly string[]> = list(
       ? { remedy: retentionRemedy(value, parseIdleRetention) }
       : { value },
 );
+
+const patternList = list("PATTERN", `a context, a prefix with *, or ${noIndex}`, (value) => {
+  const remedy = indexPatternRemedy(value);
+  return remedy === undefined ? { value } : { remedy };
+});
+
+export const indexPatterns: Kind<readonly string[]> = {
+  ...patternList,
+  fromText: (texts) => noneAlone(patternList.fromText(texts)),
+  fromToml: (value) => noneAlone(patternList.fromToml(value)),
+};
+
+function noneAlone(reading: Reading<readonly string[]>): Reading<readonly string[]> {
+  const isMixed = "value" in reading && reading.value.length > 1 && reading.value.includes(noIndex);
+  return isMixed ? { remedy: `give either ${noIndex} or patterns` } : reading;
+}
 
 export const quotaRules: Kind<readonly string[]> = list("RULE", "a target and its limits", (value) => {
   try {

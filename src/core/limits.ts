@@ -203,6 +203,12 @@ export const limits = {
   walBytesMax: 8 * MiB,
   /** Contexts whose head is kept in memory. */
   contextsCachedMax: 131_072,
+  /** Entries of its scope that a search reads because the index lacks them, and their size. */
+  searchFreshEntriesMax: 5000,
+  searchFreshBytesMax: 8 * MiB,
+  /** Searches in the index of one server. */
+  searchesRunningMax: 4,
+  searchesWaitingMax: 256,
   /** Tiles of trees kept in memory, all logs together: 16 KiB each. */
   tilesCachedMax: 256,
   /** Calls that wait for a tree in the shape of the first implementation, which is computed from all entries. */

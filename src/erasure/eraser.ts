@@ -1,6 +1,7 @@
 /**
  * Carries out the erasure records of this node's copies, however they came here. The store remembers which are pending, and each
- * step can be repeated, so a crash loses nothing: rows are overwritten, files are wiped, and only then a record counts as done.
+ * step can be repeated, so a crash loses nothing: rows are overwritten, indexes forget them, files are wiped, and only then a
+ * record counts as done.
  *
  * @module
  */
@@ -13,6 +14,7 @@ import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
+import type { DerivedData, ErasedRange } from "./derived-data.ts";
 import { inTurns } from "./in-turns.ts";
 import { applies, RecordChains } from "./record-checks.ts";
 
@@ -25,6 +27,8 @@ export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "re
   /** Is given what `contexts` has returned. */
   readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
   readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
+  /** Undefined for a store that has no indexes. */
+  readonly derived?: DerivedData;
 }
 
 interface CarryOutOptions {
@@ -35,6 +39,8 @@ interface CarryOutOptions {
 /** A record whose entries were overwritten. */
 interface Pass {
   readonly done: ErasureStep;
+  /** Undefined if the record erases nothing. */
+  readonly erased?: ErasedRange;
   /** False once a repair, a fork or a load may have changed them. */
   holds(): boolean;
 }
@@ -98,6 +104,7 @@ export class Eraser {
       await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));
       await inTurns(clock, large, largeLanes, (pending) => carryOutOne(pending, false));
       signal.throwIfAborted();
+      if (passes.length > 0) await orAborted(this.#forget(passes), signal);
       // A wipe can take minutes; closing the store ends it.
       if (passes.length > 0 || failures.length > 0 || only !== undefined)
         await orAborted(store.wipe(), signal);
@@ -106,6 +113,12 @@ export class Eraser {
       if (page.length < pendingPage) break;
     }
     if (failures.length > 0) throw failures[0];
+  }
+
+  async #forget(passes: readonly Pass[]): Promise<void> {
+    await this.#parts.derived?.forget(() =>
+      passes.flatMap((pass) => (pass.holds() ? (pass.erased ?? []) : [])),
+    );
   }
 
   /** Takes the marks off. The record of a pass that no longer holds stays pending, and is carried out again. */
@@ -169,7 +182,7 @@ export class Eraser {
       damaged ??= page.left[0]?.sequence;
     }
     if (damaged !== undefined) throw entryDamaged(damaged);
-    return pass;
+    return { ...pass, erased: { contextId, from: erasure.from, through: erasure.to } };
   }
 
   /** Returns the tombstones of one page, and the damaged entries that cannot have one yet. */

@@ -6,6 +6,7 @@ import type { SequenceWaits } from "../ledger/sequence-waits.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
 import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
+import type { DerivedData } from "./derived-data.ts";
 import { Eraser } from "./eraser.ts";
 import { checkErase, type EraseInput, type EraseResult, type Erasures, type Recorded } from "./erasures.ts";
 import { relistHidden, relistingSpec } from "./hidden-contexts.ts";
@@ -28,13 +29,14 @@ export class LocalErasures implements Erasures {
   readonly #eraser: Eraser;
   readonly #expiry: RetentionParts;
   readonly #retentions = new Map<RetentionRule, Retention>();
+  readonly #derived: DerivedData[] = [];
   #relisting: ContextSchedule | undefined;
 
   constructor(parts: ErasureParts) {
     this.#parts = parts;
     this.#recorder = new Recorder(parts);
     const chains = new RecordChains(parts);
-    this.#eraser = new Eraser(parts, chains);
+    this.#eraser = new Eraser({ ...parts, derived: { forget: (erased) => this.#forget(erased) } }, chains);
     this.#expiry = {
       ...parts,
       chains,
@@ -48,6 +50,11 @@ export class LocalErasures implements Erasures {
   /** Entries that this process has erased. */
   get erased(): number {
     return this.#eraser.erased;
+  }
+
+  /** Makes every erasure wait until `data` has forgotten the erased entries. */
+  addDerived(data: DerivedData): void {
+    this.#derived.push(data);
   }
 
   async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
@@ -77,6 +84,9 @@ export class LocalErasures implements Erasures {
     const state = await contexts.load(contextId).catch(told);
     using _ = state.pin();
     await waits.until(state, BigInt(sequence), signal);
+    // An index may still have the entries of a replica that this node has given away.
+    if (state.head === undefined || sequence === 0)
+      await this.#forget(() => [{ contextId, from: 1, through: 0 }]).catch(told);
     if (state.head === undefined) return await store.wipe().catch(told);
     // A load may put another log in its place meanwhile, or a fork interrupt the work.
     for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
@@ -135,6 +145,10 @@ export class LocalErasures implements Erasures {
     const value = (await this.olderServers().catch(told)).join(", ");
     if (value !== "")
       throw refused("ERASURE_NEEDS_UPGRADE", `a version that cannot erase runs on ${value}`, { value });
+  }
+
+  async #forget(erased: Parameters<DerivedData["forget"]>[0]): Promise<void> {
+    await Promise.all(this.#derived.map((data) => data.forget(erased)));
   }
 }
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Holder } from "../core/shared-pool.ts";
 import type { ContextPart } from "./selection.ts";
 
 /** The contexts for which one node of a cluster answers. */
@@ -19,6 +20,8 @@ export interface IndexScope {
   /** In the order of their ids, without overlaps, and cut down to the caller's rights. */
   readonly contexts: readonly ContextPart[];
   readonly share?: ContextShare | undefined;
+  /** The caller. Callers whose searches wait take turns. */
+  readonly holder?: Holder | undefined;
 }
 
 /** Inputs of BM25. Those of several nodes add up. */

@@ -13,6 +13,7 @@ import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { groupsFeature } from "./groups.ts";
 import { postgresFeature } from "./on-postgres.ts";
+import { searchIndexFeature } from "./search-index.ts";
 import { quotasFeature } from "./tenant-limits.ts";
 
 export interface Features {
@@ -31,8 +32,11 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     quotas.charges,
   );
   const workers = consumersFeature(server);
+  const searchIndex = searchIndexFeature(server);
   const features = [
     postgresFeature(server),
+    // Before erasure, so that its thread ends after the last erasure has.
+    searchIndex,
     erasureFeature(server, quotas.charges),
     server.extension,
     groupsFeature(server),

@@ -53,6 +53,7 @@ const serverDefaults = {
   scrubRate: 1000,
   retain: [],
   retainIdle: [],
+  index: ["*"],
   logLevel: "info",
   logFormat: "auto",
 };
@@ -165,6 +166,7 @@ describe("resolveConfig()", () => {
       "scrub-rate": ["0", "0", "0"],
       retain: [["traces/*=30d"], "traces/*=30d", '["traces/*=30d"]'],
       "retain-idle": [["threads/*/**=30d"], "threads/*/**=30d", '["threads/*/**=30d"]'],
+      index: [["users/*"], "users/*", '["users/*"]'],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
@@ -216,6 +218,7 @@ describe("resolveConfig()", () => {
       scrubRate: 0,
       retain: ["traces/*=30d"],
       retainIdle: ["threads/*/**=30d"],
+      index: ["users/*"],
       logLevel: "debug",
       logFormat: "json",
     };
@@ -282,6 +285,9 @@ describe("resolveConfig()", () => {
     ["server", "drainMs", "1e3"],
     ["server", "drainMs", " 1"],
     ["server", "drainMs", "600001"],
+    ["server", "index", ["users/"]],
+    ["server", "index", ["a*b"]],
+    ["server", "index", ["none", "a"]],
     ["server", "scrubRate", "-1"],
     ["server", "scrubRate", "0.5"],
     ["server", "scrubRate", "10000001"],

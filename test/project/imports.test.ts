@@ -75,7 +75,17 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: [...connect, "aws4fetch", "node:"],
   },
-  derived: { mayUse: ["core", "ledger", "tasks"], packages: none },
+  derived: {
+    mayUse: [
+      "core",
+      "ledger",
+      "tasks",
+      "erasure/derived-data.ts",
+      "erasure/record-checks.ts",
+      "system/in-lanes.ts",
+    ],
+    packages: none,
+  },
   search: {
     mayUse: ["core", "access", "derived", "json-lines", "ledger", "tasks", "system/in-lanes.ts"],
     packages: ["node:"],

@@ -1,0 +1,188 @@
+/**
+ * The background job that keeps an index up to date. It sleeps while the ledger is idle, and otherwise adds a segment about every second.
+ *
+ * @module
+ */
+
+import { asError } from "../core/errors.ts";
+import { hex } from "../core/hex.ts";
+import type { Notices } from "../core/log.ts";
+import { nodeLogId } from "../ledger/store-port.ts";
+import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
+import type { DerivedIndex, IndexSnapshot } from "./derived-index.ts";
+import { Duty } from "./duty.ts";
+import type { LedgerEntry } from "./entry-reader.ts";
+import { type BatchBuilder, Indexer } from "./indexer.ts";
+import { type IndexDefinition, type Manifest, newManifest } from "./manifest.ts";
+import { planMerge } from "./merge-plan.ts";
+import { Pace, type PaceParts } from "./pace.ts";
+import { followsOrder } from "./position-mark.ts";
+import { Progress } from "./progress.ts";
+
+export interface IndexJobParts<Entry extends LedgerEntry> extends Omit<PaceParts, "clock"> {
+  readonly builder: BatchBuilder<Entry>;
+  /** As `LedgerApi.onChange`, for this node's store. */
+  readonly onChange: (listener: (contextId: string) => void) => () => void;
+  readonly notices: Notices;
+}
+
+/** `more`: the next step is due. `collecting`: new entries may gather first. `idle`: nothing is left. */
+export type StepOutcome = "more" | "collecting" | "idle" | "off-duty";
+
+const collectMs = 1000;
+/** The order is read after so long without news where not every change is announced: those of other servers, and removals. */
+const pollMs = 10_000;
+const batchBytes = { usual: 2 * 1024 * 1024, underFullLoad: 256 * 1024 } as const;
+const entriesUnderFullLoad = 512;
+const backoff = { firstMs: 1000, maxMs: 60_000 };
+
+export class IndexJob<Entry extends LedgerEntry> {
+  readonly progress: Progress;
+  readonly #index: DerivedIndex;
+  readonly #parts: IndexJobParts<Entry>;
+  readonly #indexer: Indexer<Entry>;
+  readonly #duty: Duty;
+  readonly #pace: Pace;
+  /** False at the start and after a failure, which may have left rows that no manifest names. */
+  #isSwept = false;
+  #isIdle = false;
+  #news = Promise.withResolvers<void>();
+  #hasNews = false;
+
+  constructor(index: DerivedIndex, parts: IndexJobParts<Entry>) {
+    this.#index = index;
+    this.#parts = parts;
+    this.#indexer = new Indexer(index, parts.builder);
+    this.#duty = new Duty(index.parts);
+    this.#pace = new Pace({ ...parts, clock: index.parts.clock });
+    this.progress = new Progress(index.parts);
+  }
+
+  start(): BackgroundJob {
+    const { name, clock } = this.#index.parts;
+    const { notices, onChange } = this.#parts;
+    const unsubscribes = [
+      onChange((contextId) => contextId !== nodeLogId && this.#wake()),
+      this.#index.onSetback(() => this.#wake()),
+    ];
+    this.#isIdle = false;
+    const detail = (error: unknown): string => `new entries are not indexed: ${asError(error).message}`;
+    const job = startJob({
+      clock,
+      firstDelayMs: collectMs,
+      run: (signal) => orAborted(this.#run(signal), signal),
+      retry: { backoff, notice: { notices, name: `${name}-indexing`, afterFailures: 3, detail } },
+    });
+    return {
+      crashed: job.crashed,
+      stop() {
+        for (const unsubscribe of unsubscribes) unsubscribe();
+        return job.stop();
+      },
+    };
+  }
+
+  /** Does the next piece of work, whatever the load is. Rejects like the methods of {@link Indexer}. */
+  async step(snapshot: IndexSnapshot, signal: AbortSignal): Promise<StepOutcome> {
+    const task = this.#duty.task(snapshot);
+    if (task === "wait") return "off-duty";
+    try {
+      const outcome = await this.#work(snapshot, task === "replace", signal);
+      if (outcome === "idle") return outcome;
+      const moved = await this.#index.snapshot();
+      this.#duty.moved(moved);
+      this.progress.note(moved);
+      return outcome;
+    } catch (error) {
+      this.#isSwept = false;
+      throw error;
+    }
+  }
+
+  async #run(signal: AbortSignal): Promise<number> {
+    const wasIdle = this.#isIdle;
+    if (wasIdle) await this.#sleep(signal);
+    this.#isIdle = false;
+    const isWoken = wasIdle && this.#hasNews;
+    this.#hasNews = false;
+    this.#news = Promise.withResolvers();
+    const snapshot = await this.#index.snapshot();
+    this.progress.note(snapshot);
+    this.#pace.observe(snapshot.order.end);
+    if (isWoken) return collectMs;
+    if (this.#pace.restMs > 0) return Math.min(collectMs, this.#pace.restMs);
+    const outcome = await this.step(snapshot, signal);
+    this.#isIdle = outcome === "idle";
+    return { more: 0, idle: 0, collecting: collectMs, "off-duty": pollMs }[outcome];
+  }
+
+  async #work(snapshot: IndexSnapshot, replaces: boolean, signal: AbortSignal): Promise<StepOutcome> {
+    const { parts, writer } = this.#index;
+    const { exists, stored, usable, order } = snapshot;
+    if (!exists && (parts.definition.patterns.length === 0 || order.end === 0)) return "idle";
+    if (replaces || stored === undefined) {
+      const reason =
+        stored === undefined ? "its manifest is missing or damaged" : "its settings or version have changed";
+      await this.#restart(snapshot, parts.definition, reason);
+      this.#duty.replaced();
+      return "more";
+    }
+    if (!this.#isSwept) await writer.edit((edit) => edit.sweep());
+    this.#isSwept = true;
+    if (stored.definition.patterns.length === 0) return "idle";
+    const isMergeDue = planMerge(stored.segments).length > 0;
+    if (usable?.position === order.end && !isMergeDue) return "idle";
+    if (usable === undefined || !(await followsOrder(parts, usable, order))) {
+      await this.#restart(snapshot, stored.definition, "the ledger was restored or has lost commits");
+      return "more";
+    }
+    if (!isMergeDue) return await this.#addBatch(usable, order.end, signal);
+    const beganMs = parts.clock.monotonicMs();
+    await this.#indexer.merge();
+    this.#pace.worked(beganMs, 0, 0);
+    return "more";
+  }
+
+  async #addBatch(manifest: Manifest, end: number, signal: AbortSignal): Promise<StepOutcome> {
+    const { isFull, entryBytes } = this.#pace;
+    const beganMs = this.#index.parts.clock.monotonicMs();
+    const bytes = isFull ? batchBytes.underFullLoad : batchBytes.usual;
+    const entriesMax = Math.min(isFull ? entriesUnderFullLoad : Infinity, Math.ceil(bytes / entryBytes));
+    const batch = await this.#indexer.addBatch(manifest, { entriesMax, bytesMax: 2 * bytes, end }, signal);
+    this.#pace.worked(beganMs, batch.entries.length, batch.bytes);
+    return batch.position < end ? "more" : "collecting";
+  }
+
+  /** Starts from nothing, unless another server has done so since `snapshot`. */
+  async #restart(
+    { exists, stored, order }: IndexSnapshot,
+    definition: IndexDefinition,
+    reason: string,
+  ): Promise<void> {
+    const { name: index, random, log } = this.#index.parts;
+    await this.#index.writer.edit(async (edit) => {
+      if (edit.manifest?.seed === stored?.seed) {
+        await edit.publish(newManifest(definition, hex(order.id), random));
+        if (exists)
+          log.info(definition.patterns.length === 0 ? "an index is deleted" : "an index is built again", {
+            index,
+            reason,
+          });
+      }
+      await edit.sweep();
+    });
+  }
+
+  #wake(): void {
+    if (this.#hasNews) return;
+    this.#hasNews = true;
+    this.#news.resolve();
+  }
+
+  async #sleep(signal: AbortSignal): Promise<void> {
+    const { clock, others, hasRemovals } = this.#index.parts;
+    const cancel = others !== undefined || hasRemovals ? clock.after(pollMs, this.#news.resolve) : undefined;
+    await orAborted(this.#news.promise, signal).finally(cancel);
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The steps that bring an index up to date: a batch, and a merge.
+ *
+ * @module
+ */
+
+import { type Batch, type BatchLimits, readBatch, stillStored } from "./batch.ts";
+import type { DerivedIndex } from "./derived-index.ts";
+import type { LedgerEntry } from "./entry-reader.ts";
+import type { IndexEdit } from "./manifest-writer.ts";
+import type { Manifest } from "./manifest.ts";
+import { planMerge } from "./merge-plan.ts";
+import { markAt } from "./position-mark.ts";
+import { inTime, removeEntries, rewrite } from "./segment-edits.ts";
+import { type BuiltSegment, type SegmentEngine, SegmentError } from "./segments.ts";
+
+/** Makes segments of entries. */
+export interface BatchBuilder<Entry extends LedgerEntry> extends Pick<SegmentEngine<Entry>, "build"> {
+  /** Adds to entries, or leaves some out. It may be slow, as with a call to another service: erasures do not wait for it. */
+  prepare(entries: readonly LedgerEntry[], signal: AbortSignal): Promise<readonly Entry[]>;
+  /** The most entries that `prepare` gets at once. */
+  readonly batchEntriesMax: number;
+}
+
+/** Methods reject with StoreError, with the errors of the builder and the engine, or with the reason of `signal`. */
+export class Indexer<Entry extends LedgerEntry> {
+  readonly #index: DerivedIndex;
+  readonly #builder: BatchBuilder<Entry>;
+
+  constructor(index: DerivedIndex, builder: BatchBuilder<Entry>) {
+    this.#index = index;
+    this.#builder = builder;
+  }
+
+  /** Indexes entries after the position of `base`, and returns them. Writes nothing if the index has moved meanwhile. */
+  async addBatch(base: Manifest, limits: BatchLimits, signal: AbortSignal): Promise<Batch> {
+    const { parts, writer } = this.#index;
+    const entriesMax = Math.min(limits.entriesMax, this.#builder.batchEntriesMax);
+    const batch = await readBatch(parts, base, { ...limits, entriesMax }, signal);
+    const mark = await markAt(parts, batch.position);
+    let entries = batch.entries.length === 0 ? [] : await this.#builder.prepare(batch.entries, signal);
+    let built = await this.#build(base, entries);
+    let { erasures } = base;
+    const current = ({ manifest }: IndexEdit): Manifest | undefined =>
+      manifest?.seed === base.seed && manifest.position === base.position ? manifest : undefined;
+    const hasRemoved = await writer.edit(async (edit) => {
+      signal.throwIfAborted();
+      if (current(edit) === undefined) return false;
+      const isRewritten = await removeEntries(edit, [...batch.removed, ...batch.erased]);
+      const manifest = current(edit);
+      if (manifest === undefined) return isRewritten;
+      if (manifest.erasures !== erasures) {
+        const kept = await stillStored(parts, batch, entries);
+        if (kept.length < entries.length) built = await this.#build(base, kept);
+        entries = kept;
+        erasures = manifest.erasures;
+      }
+      const staged = built === undefined ? [] : [await edit.stage(built, base.position)];
+      await edit.publish({
+        ...manifest,
+        position: batch.position,
+        mark,
+        segments: [...manifest.segments, ...staged],
+      });
+      return isRewritten;
+    });
+    // This node hears of no erasure in a replica that it has given away. An erasure that asks it wipes again, and tells why that fails.
+    if (hasRemoved && batch.removed.length > 0) parts.store.wipe().catch(() => {});
+    return batch;
+  }
+
+  /** Does the next merge, if one is due. */
+  async merge(): Promise<void> {
+    try {
+      await this.#index.writer.edit(async (edit) => {
+        const sources = planMerge(edit.manifest?.segments ?? []);
+        const isReadable = edit.manifest?.definition.format === edit.parts.definition.format;
+        if (sources.length > 0 && isReadable) await rewrite(edit, sources, []);
+      });
+    } catch (error) {
+      if (!(error instanceof SegmentError)) throw error;
+      await this.#index.unreadable(error.segment);
+    }
+  }
+
+  async #build({ seed }: Manifest, entries: readonly Entry[]): Promise<BuiltSegment | undefined> {
+    if (entries.length === 0) return undefined;
+    return await inTime(this.#index.parts.clock, this.#builder.build(seed, entries));
+  }
+}

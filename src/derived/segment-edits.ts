@@ -1,0 +1,86 @@
+/**
+ * Changes of the stored segments. The functions reject with VersionConflict, StoreError, SegmentError, or the error of the engine.
+ *
+ * @module
+ */
+
+import { assert } from "../core/assert.ts";
+import type { Clock } from "../core/ports.ts";
+import type { IndexEdit } from "./manifest-writer.ts";
+import { type Manifest, segmentSet, type StoredSegment } from "./manifest.ts";
+import { SegmentError, type SequenceRange } from "./segments.ts";
+
+/** Erasures wait behind these calls of the engine, so one that hangs must end. */
+const engineCallMsMax = 60_000;
+
+/** Replaces adjacent segments by one, without the entries in `without`. */
+export async function rewrite(
+  edit: IndexEdit,
+  sources: readonly StoredSegment[],
+  without: readonly SequenceRange[],
+): Promise<void> {
+  const { name, engine, clock } = edit.parts;
+  const manifest = manifestOf(edit);
+  const first = manifest.segments.findIndex(({ id }) => id === sources[0]?.id);
+  const after = manifest.segments[first]?.after;
+  assert(after !== undefined, "the manifest names the segments that are rewritten");
+  const set = segmentSet(name, { seed: manifest.seed, segments: sources });
+  const built = await inTime(clock, engine.merge(set, without));
+  const staged = built === undefined ? [] : [await edit.stage(built, after)];
+  await edit.publish({
+    ...manifest,
+    segments: manifest.segments.toSpliced(first, sources.length, ...staged),
+  });
+}
+
+/** Takes entries out of all segments, and returns whether there were any. A damaged segment is dropped as by {@link dropFrom}. */
+export async function removeEntries(edit: IndexEdit, ranges: readonly SequenceRange[]): Promise<boolean> {
+  const { name, engine, clock } = edit.parts;
+  for (let hasRemoved = false; ; hasRemoved = true) {
+    const manifest = manifestOf(edit);
+    if (ranges.length === 0 || manifest.segments.length === 0) return hasRemoved;
+    try {
+      const holders = new Set(await inTime(clock, engine.holders(segmentSet(name, manifest), ranges)));
+      for (const segment of manifest.segments)
+        if (holders.has(segment.id)) await rewrite(edit, [segment], ranges);
+      return hasRemoved || holders.size > 0;
+    } catch (error) {
+      if (!(error instanceof SegmentError && (await dropFrom(edit, error.segment)))) throw error;
+    }
+  }
+}
+
+/**
+ * Drops a damaged segment with all later ones, and moves the position back, so that their entries are indexed again. Returns false
+ * if the manifest does not name the segment.
+ */
+export async function dropFrom(edit: IndexEdit, damaged: number): Promise<boolean> {
+  const { manifest, parts } = edit;
+  const first = manifest?.segments.findIndex(({ id }) => id === damaged) ?? -1;
+  const position = manifest?.segments[first]?.after;
+  if (manifest === undefined || position === undefined) return false;
+  await edit.publish({ ...manifest, position, mark: undefined, segments: manifest.segments.slice(0, first) });
+  parts.log.warn("a damaged part of an index is built again", {
+    index: parts.name,
+    entries: manifest.position - position,
+  });
+  return true;
+}
+
+/** Settles like `work`, or rejects if that takes too long. */
+export async function inTime<Result>(clock: Clock, work: Promise<Result>): Promise<Result> {
+  const late = Promise.withResolvers<never>();
+  const cancel = clock.after(engineCallMsMax, () =>
+    late.reject(new Error(`the engine of an index has not answered within ${engineCallMsMax / 1000} s`)),
+  );
+  try {
+    return await Promise.race([work, late.promise]);
+  } finally {
+    cancel();
+  }
+}
+
+function manifestOf({ manifest }: IndexEdit): Manifest {
+  assert(manifest !== undefined, "segments are changed only under a manifest");
+  return manifest;
+}

@@ -1,0 +1,68 @@
+/**
+ * The segments of a derived index, and the work on them that keeps the index up to date.
+ *
+ * @module
+ */
+
+import type { SegmentRow } from "./index-store.ts";
+
+/** An entry as it is stored. Tombstones and erasure records are left out of segments. */
+export interface SourceEntry {
+  readonly contextId: string;
+  readonly wire: Uint8Array;
+}
+
+/** Entries `from` to `through` of a context, both inclusive. */
+export interface SequenceRange {
+  readonly contextId: string;
+  readonly from: number;
+  readonly through: number;
+}
+
+/** The manifest's line about a segment. It has nothing of any entry's contents. */
+export interface SegmentSummary {
+  readonly entries: number;
+  /** Of all rows. */
+  readonly bytes: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+export interface SegmentInfo extends SegmentSummary {
+  /** Random, and never used for other rows. */
+  readonly id: number;
+}
+
+export interface BuiltSegment extends SegmentSummary {
+  readonly rows: readonly SegmentRow[];
+}
+
+/** Segments of which no two have the same entry. */
+export interface SegmentSet {
+  /** The name of the index in the `IndexStore`. */
+  readonly index: string;
+  /** Of the hashes of terms; chosen at random for each build of an index. */
+  readonly seed: number;
+  readonly segments: readonly SegmentInfo[];
+}
+
+/** A row is missing or fails its checksum: the segment was dropped meanwhile, or is damaged. */
+export class SegmentError extends Error {
+  override readonly name = "SegmentError";
+
+  constructor(readonly segment: number) {
+    super(`segment ${segment} of the search index cannot be read`);
+  }
+}
+
+/** Methods reject with SegmentError, or with the error of a failed read. */
+export interface SegmentEngine<Entry extends SourceEntry = SourceEntry> {
+  /** Returns undefined if no entry is left. */
+  build(seed: number, entries: readonly Entry[]): Promise<BuiltSegment | undefined>;
+  /** Joins segments into one, without the entries in `without`. Returns undefined if no entry is left. */
+  merge(set: SegmentSet, without: readonly SequenceRange[]): Promise<BuiltSegment | undefined>;
+  /** Returns the ids of the segments that have an entry in one of the ranges. */
+  holders(set: SegmentSet, ranges: readonly SequenceRange[]): Promise<readonly number[]>;
+  /** Frees the memory of segments that no later set has. */
+  release(segments: readonly number[]): Promise<void>;
+}

@@ -1,0 +1,144 @@
+/**
+ * The search index of one store: its stored segments, together with the entries that they do not have yet.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import type { DerivedIndex } from "../../derived/derived-index.ts";
+import { randomId } from "../../derived/manifest.ts";
+import { SegmentError, type SegmentSet } from "../../derived/segments.ts";
+import { fromStoreError } from "../../ledger/store-failure.ts";
+import { StoreError } from "../../ledger/store-port.ts";
+import type { EntryIndex, IndexAnswer, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type { IndexEngine } from "./engine-port.ts";
+import { type FreshPlan, planFresh, type PlanParts, type StoredView } from "./fresh-plan.ts";
+import { FreshSegments } from "./fresh-segments.ts";
+import { SearchQueue } from "./search-queue.ts";
+
+/** Each merge or erasure that drops a segment during a search costs one attempt. */
+const attemptsMax = 12;
+
+const mebibytes = limits.searchFreshBytesMax / 2 ** 20;
+const gapTexts = {
+  uncovered:
+    "contexts that the server's --index leaves out were not searched; they can be searched one at a time",
+  cut: `some older entries were not searched: of entries that are not indexed, a search reads the newest ${limits.searchFreshEntriesMax} or ${mebibytes} MiB`,
+} as const;
+
+export class StoreIndex implements EntryIndex {
+  readonly #index: DerivedIndex;
+  readonly #engine: IndexEngine;
+  readonly #planParts: PlanParts;
+  readonly #fresh: FreshSegments;
+  readonly #queue = new SearchQueue();
+  /** For unstored segments while there is no index. */
+  readonly #ownSeed: number;
+
+  constructor(index: DerivedIndex, engine: IndexEngine) {
+    this.#index = index;
+    this.#engine = engine;
+    this.#planParts = { ...index.parts, engine };
+    this.#fresh = new FreshSegments({ ...index.parts, engine });
+    this.#ownSeed = randomId(index.parts.random) % 2 ** 32;
+  }
+
+  async statistics(
+    scope: IndexScope,
+    words: readonly string[],
+    signal: AbortSignal,
+  ): Promise<WordStatistics> {
+    const { contexts, share } = scope;
+    const ask = (set: SegmentSet): Promise<WordStatistics> =>
+      this.#engine.statistics(set, { contexts, share }, words);
+    return (await this.search(scope, signal, ask)).result;
+  }
+
+  async find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer> {
+    const ask = (set: SegmentSet): ReturnType<IndexEngine["find"]> =>
+      this.#engine.find(set, { ...query, holder: undefined });
+    const { result, gaps } = await this.search(query, signal, ask);
+    return { candidates: result, gaps };
+  }
+
+  /** Releases the unstored segments. */
+  close(): void {
+    this.#fresh.clear();
+  }
+
+  /** Calls `ask` with segments that have the entries of the scope, and again if one of them is dropped meanwhile. Rejects with LedgerError. */
+  search<Result>(
+    scope: IndexScope,
+    signal: AbortSignal,
+    ask: (set: SegmentSet) => Promise<Result>,
+  ): Promise<{ readonly result: Result; readonly gaps: readonly string[] }> {
+    return this.#queue.run(scope.holder, signal, async () => {
+      try {
+        for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+          signal.throwIfAborted();
+          const answer = await this.#attempt(scope, signal, ask).catch((error: unknown) =>
+            this.#recover(error),
+          );
+          if (answer !== undefined) return answer;
+        }
+      } catch (error) {
+        if (error instanceof LedgerError || error instanceof StoreError) throw fromStoreError(error);
+        if (signal.aborted) throw error;
+        this.#fresh.clear();
+        this.#index.parts.log.error("a search has failed in the index", { error });
+        throw unavailable("the search index has failed", error);
+      }
+      throw unavailable(`the search index has changed ${attemptsMax} times during the search`);
+    });
+  }
+
+  /** Returns undefined if the stored segments had to change first. */
+  async #attempt<Result>(
+    scope: IndexScope,
+    signal: AbortSignal,
+    ask: (set: SegmentSet) => Promise<Result>,
+  ): Promise<{ readonly result: Result; readonly gaps: readonly string[] } | undefined> {
+    const { name, definition } = this.#index.parts;
+    const { usable, order } = await this.#index.snapshot();
+    const seed = usable?.seed ?? this.#ownSeed;
+    const view: StoredView = {
+      set: { index: name, seed, segments: usable?.segments ?? [] },
+      patterns: (usable?.definition ?? definition).patterns,
+      position: usable?.position ?? 0,
+      end: order.end,
+    };
+    const plan = await planFresh(this.#planParts, view, scope.contexts, signal);
+    if (await this.#appliesRemovals(view, plan)) return undefined;
+    const countsErasures = usable !== undefined && view.patterns.length > 0 && plan.removed.length === 0;
+    const generation = countsErasures ? `${seed} ${usable.erasures}` : undefined;
+    const request = { scope: JSON.stringify(scope.contexts), generation, seed, ranges: plan.added };
+    using fresh = await this.#fresh.lease(request, signal);
+    const result = await ask({ ...view.set, segments: [...view.set.segments, ...fresh.segments] });
+    const gaps = [
+      ...(plan.hasUncovered ? [gapTexts.uncovered] : []),
+      ...(plan.isCut || fresh.isCut ? [gapTexts.cut] : []),
+    ];
+    return { result, gaps };
+  }
+
+  /** Stored segments must lose superseded entries before unstored ones can have the entries that took their sequences. */
+  async #appliesRemovals({ set }: StoredView, { removed }: FreshPlan): Promise<boolean> {
+    if (removed.length === 0 || set.segments.length === 0) return false;
+    if ((await this.#engine.holders(set, removed)).length === 0) return false;
+    await this.#index.forget(() => removed.map(({ contextId }) => ({ contextId, from: 1, through: 0 })));
+    return true;
+  }
+
+  async #recover(error: unknown): Promise<undefined> {
+    if (!(error instanceof SegmentError)) throw error;
+    this.#fresh.discard(error.segment);
+    await this.#index.unreadable(error.segment);
+    return undefined;
+  }
+}
+
+function unavailable(message: string, cause?: unknown): LedgerError {
+  return refused("INDEX_UNAVAILABLE", message, {}, { cause });
+}

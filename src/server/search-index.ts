@@ -1,0 +1,32 @@
+import { normalPatterns } from "../core/index-patterns.ts";
+import type { EntryIndex } from "../search/index-port.ts";
+import { startEngineWorker } from "../search/index/engine-worker.ts";
+import { searchIndexName, wordsBuilder, wordsDefinition } from "../search/index/word-index.ts";
+import { StoreIndex } from "../search/index/store-index.ts";
+import { derivedIndexFeature, type DerivedIndexFeature } from "./derived-indexes.ts";
+import type { Foundation } from "./foundation.ts";
+import { indexStoreOf } from "./index-store.ts";
+
+export interface SearchIndexFeature extends DerivedIndexFeature {
+  /** Answers for this node's store. */
+  readonly index: EntryIndex;
+}
+
+/** The index of words. With `--index none` it still takes part in erasures, and its thread starts only if a call needs it. */
+export function searchIndexFeature(server: Foundation): SearchIndexFeature {
+  const indexStore = indexStoreOf(server);
+  const engine = startEngineWorker((name, rows) => indexStore.read(name, rows));
+  const feature = derivedIndexFeature(server, {
+    name: searchIndexName,
+    definition: wordsDefinition(normalPatterns(server.config.index)),
+    indexStore,
+    engine,
+    builder: wordsBuilder(engine),
+    async close() {
+      index.close();
+      await engine.close();
+    },
+  });
+  const index: StoreIndex = new StoreIndex(feature.derived, engine);
+  return { ...feature, index };
+}
