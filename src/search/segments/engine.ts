@@ -38,7 +38,7 @@ import { mergeSegments } from "./write/merge.ts";
 /** Results do not depend on these sizes. */
 export interface EngineSizes {
   readonly cacheBytes: number;
-  /** The postings that a search scores at a time. Each takes about 80 bytes. */
+  /** The postings that a search scores at a time. Each takes about 64 bytes. */
   readonly windowPostings: number;
 }
 

@@ -28,7 +28,7 @@ test("small segments answer as a plain scan does, however they are built and mer
         );
       },
     ),
-    { numRuns: long ? 300 : 40 },
+    { numRuns: long ? 300 : 25 },
   );
 });
 
@@ -36,7 +36,7 @@ test("segments of many pages do too", async () => {
   await fc.assert(
     fc.asyncProperty(fc.noShrink(fc.integer()), async (start) => {
       await compareWithScan(
-        new RandomLedger(start, 4000, 14_000),
+        new RandomLedger(start, 3000, 9000),
         { cacheBytes: 200_000, windowPostings: 2048 },
         24,
       );

@@ -15,7 +15,7 @@ import { lastIndexWhere } from "./last-index.ts";
 import { VarintReader, VarintWriter } from "./varints.ts";
 
 const runPostings = 64;
-const pageBytes = 8192;
+const pageBytes = 4000;
 
 export const lowestHash: number = -(2 ** 31);
 

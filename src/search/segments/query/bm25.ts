@@ -19,6 +19,11 @@ export class WordScorer {
     this.#averageLength = entries > 0 && length > 0 ? length / entries : 1;
   }
 
+  /** No score reaches this, however frequent the word is in the entry. */
+  get scoreMax(): number {
+    return this.#rarity * (k1 + 1);
+  }
+
   score(frequency: number, length: number): number {
     return (
       (this.#rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * length) / this.#averageLength))

@@ -1,3 +1,4 @@
+import type { EntryPage } from "../format/entry-pages.ts";
 import { Postings } from "../format/term-pages.ts";
 import { nearbyShare, neighbourDistance, previousShare } from "./bm25.ts";
 
@@ -5,17 +6,17 @@ import { nearbyShare, neighbourDistance, previousShare } from "./bm25.ts";
 const boundMargin = 1.001;
 
 /**
- * The scored postings of one window, from all segments, in a hash table. An entry's slot is the hash of its context plus its
- * sequence, so its neighbours are in the slots beside it. The arrays are used again for the next window and the next search.
+ * The scored postings of one window, from all segments, in a hash table. An entry's slot follows from `EntryPage.position`, so its
+ * neighbours are in the slots beside it. The arrays are used again for the next window and the next search.
  */
 export class PostingTable {
-  /** Filled first. A posting's position in this list is its number in all methods. */
+  /** Filled first. A posting's index in this list is its number in all methods. */
   readonly postings: Postings = new Postings();
+  /** The entry pages of the postings. */
+  readonly pages: EntryPage[] = [];
   #scores = new Float64Array(0);
-  #sequences = new Float64Array(0);
-  #times = new Float64Array(0);
   #positions = new Int32Array(0);
-  #checks = new Uint16Array(0);
+  #pageIndexes = new Int32Array(0);
   #words = new Uint16Array(0);
   /** The posting before in the same slot, plus 1; 0 if there is none. */
   #earlier = new Int32Array(0);
@@ -23,44 +24,48 @@ export class PostingTable {
   #heads = new Int32Array(0);
   /** By slot, the sum of its scores. */
   #sums = new Float32Array(0);
+  /** One bit for each eight slots. */
+  #marks = new Int32Array(0);
   #slotMask = 0;
   #wordScores = new Float64Array(0);
 
-  /** Empties the slots, and makes room for all of `postings`. */
-  prepare(wordCount: number): void {
-    const { count } = this.postings;
-    const capacity = 2 ** Math.ceil(Math.log2(Math.max(count, 16)));
+  /** Empties the slots, and makes room for all of `postings`, of which about `expected` will be inserted. */
+  prepare(wordCount: number, expected: number): void {
+    const capacity = powerOfTwo(this.postings.count);
     if (capacity > this.#scores.length) this.#allocate(capacity);
-    this.#slotMask = (4 * capacity - 1) | 0;
-    this.#heads.fill(0, 0, 4 * capacity);
-    this.#sums.fill(0, 0, 4 * capacity);
+    const slots = Math.min(4 * capacity, 16 * powerOfTwo(expected));
+    this.#slotMask = slots - 1;
+    this.#heads.fill(0, 0, slots);
+    this.#sums.fill(0, 0, slots);
+    this.#marks.fill(0);
     if (this.#wordScores.length !== wordCount) this.#wordScores = new Float64Array(wordCount);
   }
 
-  insert(
-    posting: number,
-    word: number,
-    score: number,
-    contextHash: number,
-    contextCheck: number,
-    sequence: number,
-    timeMs: number,
-  ): void {
-    const position = (contextHash + (sequence | 0)) | 0;
+  insert(posting: number, word: number, score: number, position: number, pageIndex: number): void {
     const slot = position & this.#slotMask;
     this.#scores[posting] = score;
-    this.#sequences[posting] = sequence;
-    this.#times[posting] = timeMs;
     this.#positions[posting] = position;
-    this.#checks[posting] = contextCheck;
+    this.#pageIndexes[posting] = pageIndex;
     this.#words[posting] = word;
     this.#earlier[posting] = this.#heads[slot] ?? 0;
     this.#heads[slot] = posting + 1;
     this.#sums[slot] = (this.#sums[slot] ?? 0) + score;
   }
 
+  /** Makes `isMarked` true for the positions up to `distance` away, which is at most 4. */
+  mark(position: number, distance: number): void {
+    this.#setMark(position - distance);
+    this.#setMark(position + distance);
+  }
+
+  /** May also be true for a position that was not marked. */
+  isMarked(position: number): boolean {
+    const marks = this.#marks;
+    return ((marks[(position >> 8) & (marks.length - 1)] ?? 0) & (1 << (position >> 3))) !== 0;
+  }
+
   timeMs(posting: number): number {
-    return this.#times[posting] ?? 0;
+    return this.#pageOf(posting)?.timeMs(this.postings.ordinals[posting] ?? 0) ?? 0;
   }
 
   /** Returns a number that the score of the posting's entry does not exceed. It is much quicker than `score`. */
@@ -77,13 +82,24 @@ export class PostingTable {
 
   /** Returns true for exactly one posting of each entry. */
   standsForEntry(posting: number): boolean {
+    const { ordinals } = this.postings;
     for (let other = (this.#earlier[posting] ?? 0) - 1; other >= 0; other = (this.#earlier[other] ?? 0) - 1)
-      if (this.#isAtDistance(posting, other, 0)) return false;
+      if (ordinals[other] === ordinals[posting] && this.#pageIndexes[other] === this.#pageIndexes[posting])
+        return false;
     return true;
   }
 
-  /** Returns the score of the posting's entry. Words are added in the query's order, so the rounding is the same for all segments. */
-  score(posting: number, near: boolean): number {
+  /**
+   * Returns the score of the posting's entry, or a lower number than `scoreMin` if the score is lower. Words are added in the query's
+   * order, so the rounding is the same for all segments.
+   */
+  score(posting: number, near: boolean, scoreMin: number): number {
+    const bound = this.#sumOfWords(posting, near, false);
+    return bound < scoreMin ? bound : this.#sumOfWords(posting, near, true);
+  }
+
+  /** Unless `isExact`, an entry of another context may count, if 30 bits of its position are those of a neighbour. */
+  #sumOfWords(posting: number, near: boolean, isExact: boolean): number {
     const wordScores = this.#wordScores;
     const position = this.#positions[posting] ?? 0;
     const reach = near ? neighbourDistance : 0;
@@ -91,10 +107,11 @@ export class PostingTable {
       const share = distance === 0 ? 1 : distance === -1 ? previousShare : nearbyShare;
       const head = this.#heads[(position + distance) & this.#slotMask] ?? 0;
       for (let other = head - 1; other >= 0; other = (this.#earlier[other] ?? 0) - 1) {
-        if (!this.#isAtDistance(posting, other, distance)) continue;
+        if ((position + distance - (this.#positions[other] ?? 0)) << 2 !== 0) continue;
         const word = this.#words[other] ?? 0;
         const score = share * (this.#scores[other] ?? 0);
-        if (score > (wordScores[word] ?? 0)) wordScores[word] = score;
+        if (score <= (wordScores[word] ?? 0)) continue;
+        if (!isExact || this.#isAtDistance(posting, other, distance)) wordScores[word] = score;
       }
     }
     let sum = 0;
@@ -107,22 +124,40 @@ export class PostingTable {
 
   /** Returns true if the entry of `other` is in the same context, `distance` after that of `posting`. */
   #isAtDistance(posting: number, other: number, distance: number): boolean {
+    const page = this.#pageOf(posting);
+    const otherPage = this.#pageOf(other);
+    if (page === undefined || otherPage === undefined) return false;
+    const ordinal = this.postings.ordinals[posting] ?? 0;
+    const otherOrdinal = this.postings.ordinals[other] ?? 0;
     return (
-      this.#positions[other] === (((this.#positions[posting] ?? 0) + distance) | 0) &&
-      this.#checks[other] === this.#checks[posting] &&
-      this.#sequences[other] === (this.#sequences[posting] ?? 0) + distance
+      otherPage.sequence(otherOrdinal) === page.sequence(ordinal) + distance &&
+      otherPage.contextHash(otherOrdinal) === page.contextHash(ordinal)
     );
+  }
+
+  #pageOf(posting: number): EntryPage | undefined {
+    return this.pages[this.#pageIndexes[posting] ?? 0];
+  }
+
+  #setMark(position: number): void {
+    const marks = this.#marks;
+    const element = (position >> 8) & (marks.length - 1);
+    marks[element] = (marks[element] ?? 0) | (1 << (position >> 3));
   }
 
   #allocate(capacity: number): void {
     this.#scores = new Float64Array(capacity);
-    this.#sequences = new Float64Array(capacity);
-    this.#times = new Float64Array(capacity);
     this.#positions = new Int32Array(capacity);
-    this.#checks = new Uint16Array(capacity);
+    this.#pageIndexes = new Int32Array(capacity);
     this.#words = new Uint16Array(capacity);
     this.#earlier = new Int32Array(capacity);
     this.#heads = new Int32Array(4 * capacity);
     this.#sums = new Float32Array(4 * capacity);
+    this.#marks = new Int32Array(capacity >> 3);
   }
+}
+
+/** Returns the lowest power of two that is at least `count`, and at least 16. */
+function powerOfTwo(count: number): number {
+  return 1 << (32 - Math.clz32(Math.max(count, 16) - 1));
 }

@@ -18,13 +18,18 @@ interface Span {
   readonly word: number;
   readonly scorer: WordScorer;
   readonly start: number;
-  readonly end: number;
+  end: number;
 }
 
 interface PartPostings {
   readonly part: WindowPart;
   readonly spans: Span[];
+  /** By the number of an entry page, its index in the table's `pages`. */
+  readonly pageIndexes: Map<number, number>;
 }
+
+/** Bounds the memory of a window whose postings are far apart. */
+const windowPagesMax = 384;
 
 /** Scores the entries of windows for one query, and offers them. */
 export class WindowScorer {
@@ -37,28 +42,26 @@ export class WindowScorer {
     private readonly pace: Pace,
   ) {}
 
-  /** Returns false, and offers nothing, if the window has more than `postingsMax` postings. */
+  /** Returns false, and offers nothing, if the window has more than `postingsMax` postings or needs too many pages. */
   async score(window: Window, postingsMax: number): Promise<boolean> {
-    const parts = window.map((part): PartPostings => ({ part, spans: [] }));
+    const { table } = this;
+    const parts = window.map((part): PartPostings => ({ part, spans: [], pageIndexes: new Map() }));
     await this.#readPostings(parts, postingsMax);
-    if (this.table.postings.count > postingsMax) return false;
-    this.table.prepare(this.words.length);
-    const loads = parts.map(({ part, spans }) => ({
-      segment: part.source.scope.segment,
-      spans,
-      numbers: this.#pagesOf(spans),
-    }));
-    await inBatches(
-      loads,
+    if (table.postings.count > postingsMax) return false;
+    const pages = this.#pagesOf(parts);
+    // Each segment may need two pages however small the window is.
+    if (pages.length > windowPagesMax + 2 * parts.length) return false;
+    const loaded = await inBatches(
+      pages,
       this.pace,
-      ({ numbers }) => numbers.length,
-      async ({ segment, spans, numbers }) => {
-        const loaded = await Promise.all(numbers.map((number) => segment.entryPage(number)));
-        const pages = new Map(numbers.map((number, i) => [number, loaded[i]]));
-        for (const span of spans) this.#insert(span, pages);
-      },
+      () => 1,
+      ({ part, page }) => part.source.scope.segment.entryPage(page),
     );
+    table.pages.push(...loaded);
+    this.#insertAll(parts);
     for (const { part, spans } of parts) for (const span of spans) this.#offer(part, span);
+    table.pages.length = 0;
+    this.best.trim();
     return true;
   }
 
@@ -91,42 +94,91 @@ export class WindowScorer {
     );
   }
 
-  #pagesOf(spans: readonly Span[]): number[] {
+  /** Returns the entry pages that have a posting, and fills `pageIndexes`. */
+  #pagesOf(parts: readonly PartPostings[]): { part: WindowPart; page: number }[] {
     const { ordinals } = this.table.postings;
-    const pages = new Set<number>();
-    for (const { start, end } of spans) {
-      for (let posting = start, last = -1; posting < end; posting += 1) {
-        const page = (ordinals[posting] ?? 0) >> entryPageShift;
-        if (page !== last) pages.add(page);
-        last = page;
+    const pages: { part: WindowPart; page: number }[] = [];
+    for (const { part, spans, pageIndexes } of parts) {
+      for (const { start, end } of spans) {
+        for (let posting = start; posting < end; posting = endOfPage(ordinals, posting, end)) {
+          const page = (ordinals[posting] ?? 0) >> entryPageShift;
+          if (!pageIndexes.has(page)) pageIndexes.set(page, pages.push({ part, page }) - 1);
+        }
       }
     }
-    return [...pages];
+    return pages;
   }
 
-  #insert({ word, scorer, start, end }: Span, pages: ReadonlyMap<number, EntryPage | undefined>): void {
+  /**
+   * Weak words are those that together cannot lift an entry among the best. So one of the best has a strong word within the distance
+   * of neighbours, and postings of weak words matter only within twice that distance of a strong one.
+   */
+  #insertAll(parts: readonly PartPostings[]): void {
+    const isWeak = this.#weakWords();
+    let strongPostings = 0;
+    for (const { spans } of parts)
+      for (const { word, start, end } of spans) if (isWeak[word] !== true) strongPostings += end - start;
+    this.table.prepare(this.words.length, strongPostings);
+    for (const weak of [false, true])
+      for (const { spans, pageIndexes } of parts)
+        for (const span of spans) if (isWeak[span.word] === weak) this.#insertSpan(span, pageIndexes, weak);
+  }
+
+  #weakWords(): boolean[] {
+    const isWeak = this.words.map(() => false);
+    const ascending = this.words
+      .map(({ scorer }, word) => ({ word, scoreMax: scorer.scoreMax }))
+      .sort((a, b) => a.scoreMax - b.scoreMax);
+    let sum = 0;
+    for (const { word, scoreMax } of ascending) {
+      sum += scoreMax;
+      isWeak[word] = sum < this.best.scoreMin;
+    }
+    return isWeak;
+  }
+
+  /** Shortens the span to the postings that it inserts. */
+  #insertSpan(span: Span, pageIndexes: ReadonlyMap<number, number>, isWeak: boolean): void {
+    const { ordinals } = this.table.postings;
+    const { start, end } = span;
+    span.end = start;
+    for (let from = start; from < end;) {
+      const to = endOfPage(ordinals, from, end);
+      const pageIndex = pageIndexes.get((ordinals[from] ?? 0) >> entryPageShift) ?? 0;
+      const page = this.table.pages[pageIndex];
+      if (page !== undefined) this.#insertOfPage(span, from, to, page, pageIndex, isWeak);
+      from = to;
+    }
+  }
+
+  #insertOfPage(
+    span: Span,
+    from: number,
+    to: number,
+    page: EntryPage,
+    pageIndex: number,
+    isWeak: boolean,
+  ): void {
     const { table } = this;
     const { ordinals, frequencies } = table.postings;
-    let pageNumber = -1;
-    let page: EntryPage | undefined;
-    for (let posting = start; posting < end; posting += 1) {
+    const { word, scorer } = span;
+    const reach = this.near ? 2 * neighbourDistance : 0;
+    let kept = span.end;
+    for (let posting = from; posting < to; posting += 1) {
       const ordinal = ordinals[posting] ?? 0;
-      if (ordinal >> entryPageShift !== pageNumber) {
-        pageNumber = ordinal >> entryPageShift;
-        page = pages.get(pageNumber);
-      }
-      if (page === undefined) continue;
-      const score = scorer.score(frequencies[posting] ?? 0, page.length(ordinal));
+      const position = page.position(ordinal);
+      if (!isWeak) table.mark(position, reach);
+      else if (!table.isMarked(position)) continue;
+      ordinals[kept] = ordinal;
       table.insert(
-        posting,
+        kept++,
         word,
-        score,
-        page.contextHash(ordinal),
-        page.contextCheck(ordinal),
-        page.sequence(ordinal),
-        page.timeMs(ordinal),
+        scorer.score(frequencies[posting] ?? 0, page.length(ordinal)),
+        position,
+        pageIndex,
       );
     }
+    span.end = kept;
   }
 
   #offer({ source: { passing }, from, to }: WindowPart, { start, end }: Span): void {
@@ -136,10 +188,20 @@ export class WindowScorer {
     for (let posting = end - 1; posting >= start; posting -= 1) {
       if (table.scoreBound(posting, near) < best.scoreMin) continue;
       const ordinal = ordinals[posting] ?? 0;
-      if (ordinal < from || ordinal >= to || !passing.has(ordinal)) continue;
+      if (ordinal < from || ordinal >= to || !passing.has(ordinal) || !table.standsForEntry(posting))
+        continue;
+      const score = table.score(posting, near, best.scoreMin);
+      if (score < best.scoreMin) continue;
       const timeMs = table.timeMs(posting);
-      if (this.filters.overlaps(timeMs, timeMs) && table.standsForEntry(posting))
-        best.offer(table.score(posting, near), timeMs, passing.segment, ordinal);
+      if (this.filters.overlaps(timeMs, timeMs)) best.offer(score, timeMs, passing.segment, ordinal);
     }
   }
+}
+
+/** Returns the first posting after `start` whose entry is on a later page, or `end`. */
+function endOfPage(ordinals: Int32Array, start: number, end: number): number {
+  const page = (ordinals[start] ?? 0) >> entryPageShift;
+  let posting = start + 1;
+  while (posting < end && (ordinals[posting] ?? 0) >> entryPageShift === page) posting += 1;
+  return posting;
 }

@@ -10,11 +10,14 @@ interface Slot {
 
 /** The memory of a slot, its place in two collections, and the objects around a value's bytes. */
 const slotBytes = 256;
+const releasedMax = 1024;
 
 /** Keeps parts of segments up to a number of bytes. The oldest goes first, unless it was used since it was last passed over. */
 export class SegmentCache {
   readonly #segments = new Map<number, Map<CacheKey, Slot>>();
   readonly #byAge = new Set<Slot>();
+  /** The segments released last. Searches that were running then must not add their parts again. */
+  readonly #released = new Set<number>();
   readonly #bytesMax: number;
   #bytes = 0;
 
@@ -31,7 +34,7 @@ export class SegmentCache {
 
   set(segment: number, key: CacheKey, value: unknown, valueBytes: number): void {
     const slots = this.#segments.get(segment) ?? new Map<CacheKey, Slot>();
-    if (slots.has(key)) return;
+    if (slots.has(key) || this.#released.has(segment)) return;
     const slot: Slot = { segment, key, value, bytes: valueBytes + slotBytes, isUsed: false };
     this.#segments.set(segment, slots.set(key, slot));
     this.#byAge.add(slot);
@@ -41,6 +44,8 @@ export class SegmentCache {
 
   release(segment: number): void {
     for (const slot of this.#segments.get(segment)?.values() ?? []) this.#remove(slot);
+    const [oldest] = this.#released.add(segment);
+    if (oldest !== undefined && this.#released.size > releasedMax) this.#released.delete(oldest);
   }
 
   /** Frees more than is needed, because each walk of a set begins with the places of its deleted members. */

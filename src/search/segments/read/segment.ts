@@ -54,7 +54,7 @@ export class Segment {
 
   entryPage(page: number): Promise<EntryPage> {
     return this.cached(rowNumber(sections.entries, page), async () => {
-      const bytes = withOwnBuffer(await this.readPage(sections.entries, page));
+      const bytes = await this.readPage(sections.entries, page);
       return [new EntryPage(bytes), bytes.length + entryPageObjectBytes];
     });
   }
