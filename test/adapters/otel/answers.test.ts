@@ -181,3 +181,21 @@ test.each<[string, number, () => Promise<Response>]>([
 test("an empty request gets no warning", async () => {
   for (const body of ["{}", '{ "resourceLogs": [] }']) expect(await told("logs", body)).toEqual({});
 });
+
+test("a trace is listed once under the conversation that any instrumentation names, and logs without a trace stay", async () => {
+  const names = [
+    "gen_ai.conversation.id",
+    "session.id",
+    "traceloop.association.properties.session_id",
+    "ai.telemetry.metadata.threadId",
+    "ai.settings.context.chatId",
+  ];
+  const body = spansOf(
+    "listed",
+    names.map((name) => span(newId(), "a", attributes({ "ai.settings.context.chat_id": "", [name]: "c7" }))),
+  );
+  for (const _ of ["first", "retry"]) expect(await told("traces", body)).toEqual({});
+  expect(await stored(server.admin, "otel/listed/c7", "traceId")).toHaveLength(names.length);
+  await told("logs", logsOf("listed", [{ ...line("x"), ...attributes({ "session.id": "c7" }) }]));
+  expect(await stored(server.admin, "otel/listed", "body")).toEqual(["x"]);
+});
