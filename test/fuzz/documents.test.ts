@@ -12,7 +12,18 @@ import { entryWith, selectionOf } from "../search/documents/entries.ts";
 
 const names = `a a.b b __proto__ toString role content parts type delta id lc kwargs message messages events status attributes name
   checkpoint channel_values sessionId startTimeUnixNano session.id llm.input_messages.0.message.content gen_ai.usage.input_tokens`;
-const word = fc.constantFrom("tea", "green tea", "user", "text", "😀😀😀", "\ud83d", "\n", "", "7", "x".repeat(129));
+const word = fc.constantFrom(
+  "tea",
+  "green tea",
+  "user",
+  "text",
+  "😀😀😀",
+  "\ud83d",
+  "\n",
+  "",
+  "7",
+  "x".repeat(129),
+);
 const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },
@@ -24,19 +35,43 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
 }));
 const json = fc.oneof(
   value,
-  fc.record({ resource: fc.constant({}), scope: fc.constant({}), attributes: value, events: value, name: value }),
+  fc.record({
+    resource: fc.constant({}),
+    scope: fc.constant({}),
+    attributes: value,
+    events: value,
+    name: value,
+  }),
 );
 const payload = fc.oneof(
   { weight: 6, arbitrary: json.map((given) => JSON.stringify(given)) },
   fc.tuple(json, fc.nat(60)).map(([given, cut]) => JSON.stringify(given).slice(cut % 3, cut)),
   fc.uint8Array(),
 );
-const key = fc.constantFrom("note", "span", "log", "chunks", "message", "line:user", "checkpoint:", "write::1", "parts:a");
+const key = fc.constantFrom(
+  "note",
+  "span",
+  "log",
+  "chunks",
+  "message",
+  "line:user",
+  "checkpoint:",
+  "write::1",
+  "parts:a",
+);
 const metadata = { batch: "1", call: "a/1", channel: "messages", part: "1", producer: "1" };
 const entries = fc.tuple(payload, key).map(([given, name]) => entryWith(given, name, metadata));
 
 test("filters match the same entries with and without the index", () => {
-  const fields = ["json.a", "json.b", "json.a.b", "json.a.a", "json.__proto__", "json.attributes.a", ...spanFieldNames];
+  const fields = [
+    "json.a",
+    "json.b",
+    "json.a.b",
+    "json.a.a",
+    "json.__proto__",
+    "json.attributes.a",
+    ...spanFieldNames,
+  ];
   fc.assert(
     fc.property(entries, (entry) => {
       const document = documentOf(entry) ?? { passages: [], fields: [] };
@@ -44,7 +79,9 @@ test("filters match the same entries with and without the index", () => {
       for (const [field, text] of document.fields) expect(fieldValues(entry, field)).toContain(text);
       for (const field of fields)
         for (const text of fieldValues(entry, field))
-          expect(filterTerms({ field, values: [text] })?.some((term) => fieldTerms.includes(term))).not.toBe(false);
+          expect(filterTerms({ field, values: [text] })?.some((term) => fieldTerms.includes(term))).not.toBe(
+            false,
+          );
     }),
     { numRuns: 1500 },
   );
@@ -58,9 +95,14 @@ test("a match has the query's terms in the index, and a well-formed excerpt with
       const { query } = matcher;
       const { words } = termsOf(documentOf(entry) ?? { passages: [], fields: [] });
       const isCandidate =
-        query.words.some((term) => words.includes(term)) && query.phraseWords.every((term) => words.includes(term));
-      if (matcher.matches(entry) || query.phrases.length === 0) expect(isCandidate).toBe(matcher.matches(entry));
-      for (const excerpt of [excerptOf(entry, query, lengthMax), new Repeats(query).take("c", entry, lengthMax)])
+        query.words.some((term) => words.includes(term)) &&
+        query.phraseWords.every((term) => words.includes(term));
+      if (matcher.matches(entry) || query.phrases.length === 0)
+        expect(isCandidate).toBe(matcher.matches(entry));
+      for (const excerpt of [
+        excerptOf(entry, query, lengthMax),
+        new Repeats(query).take("c", entry, lengthMax),
+      ])
         expect(excerpt !== undefined && excerpt.isWellFormed() && excerpt.length <= lengthMax).toBe(true);
     }),
     { numRuns: 1500 },
@@ -71,7 +113,9 @@ test("an excerpt never cuts a surrogate pair", () => {
   fc.assert(
     fc.property(fc.nat(30), fc.nat(30), (before, lengthMax) => {
       const entry = entryWith(`${"😀".repeat(before)}tea${"😀".repeat(30)}`);
-      expect(excerptOf(entry, new Matcher(selectionOf({ text: "tea" })).query, lengthMax)).not.toContain("\ufffd");
+      expect(excerptOf(entry, new Matcher(selectionOf({ text: "tea" })).query, lengthMax)).not.toContain(
+        "\ufffd",
+      );
     }),
   );
 });

@@ -243,7 +243,7 @@ const turns = /\b(?:async|await|Promise)\b/;
 describe("pure folders", () => {
   test.each([
     ...["src/core", "src/proofs/merkle", "src/proofs/tlog", "src/snapshots/format", "src/groups/groups.ts"],
-    ...["src/cluster/rules", "src/cluster/swim"],
+    ...["src/cluster/rules", "src/cluster/swim", "src/search/text", "src/search/documents"],
   ])("%s is synchronous and takes its world as arguments", (folder) => {
     const found = sources.filter(
       // Where it is said what the world offers.

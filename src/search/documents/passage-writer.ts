@@ -6,7 +6,7 @@
 
 import { documentLimits } from "./document-limits.ts";
 import type { Content, FrameworkEntry } from "./formats/format.ts";
-import { embeddedJson, isJsonObject, type JsonObject, scalarText } from "./payload.ts";
+import { embeddedJson, isJsonObject, type JsonObject, readableText, scalarText } from "./payload.ts";
 
 export interface Passage {
   /** The name of the JSON member, if that says something, as `invoice` does and `text` does not. */
@@ -70,7 +70,7 @@ export class PassageWriter {
     if (text !== undefined) {
       const embedded = embeddings < documentLimits.embeddingsMax ? embeddedJson(text) : undefined;
       if (embedded !== undefined) this.#walk(embedded, name, message, embeddings + 1);
-      else if (text !== "") this.#add(name, text, message);
+      else if (text !== "") this.#add(name, readableText(text), message);
     } else if (Array.isArray(value)) this.#walkList(value, name, message, embeddings);
     else if (isJsonObject(value)) {
       if (message.mayRepeat) this.#walkFrameworkObject(value, name, message, embeddings);

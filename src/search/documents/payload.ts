@@ -40,7 +40,7 @@ export const decodedPayload: (entry: Entry) => DecodedPayload = lastResult((entr
   const json = isContainer || type !== undefined ? parsed(text) : undefined;
   if (json !== undefined) return { json };
   if (type === undefined && hasControls(text)) return {};
-  return { text: embeddedStart.test(text) ? unescaped(text) : text };
+  return { text: readableText(text) };
 });
 
 /** Returns the value of a string that is a JSON object or list, such as the arguments of a tool call. */
@@ -48,6 +48,17 @@ export function embeddedJson(text: string): unknown {
   const first = text.charCodeAt(0);
   if (first !== 0x7b && first !== 0x5b && first > 0x20) return undefined;
   return embeddedStart.test(text) && /[\]}]/.test(text.trimEnd().slice(-1)) ? parsed(text) : undefined;
+}
+
+/** Removes the escapes of a text that begins like JSON, for JSON that was cut off or is past a limit. */
+export function readableText(text: string): string {
+  return text.includes("\\") && embeddedStart.test(text) ? unescaped(text) : text;
+}
+
+/** Returns the string that a text in quotation marks is the JSON of; any other value as it is. */
+export function unquoted(value: unknown): unknown {
+  const isQuoted = typeof value === "string" && value.startsWith('"') && value.endsWith('"');
+  return (isQuoted ? parsed(value) : undefined) ?? value;
 }
 
 export function isJsonObject(value: unknown): value is JsonObject {

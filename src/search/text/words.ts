@@ -7,7 +7,7 @@
 import { foldedCharacter, singleTerm, type Word, wordOf } from "./word-forms.ts";
 
 /** Raise it with every change to the words or fields of an entry: indexes of another version are built again. */
-export const tokenizerVersion: number = 2;
+export const tokenizerVersion: number = 3;
 
 /** `start` and `end` are positions in the text as it was given. */
 export type WordVisitor = (word: Word, start: number, end: number) => void;

@@ -19,7 +19,10 @@ test("each message of a thread is one hit, in whichever order its copies rank", 
   expect(hitsOf("langchain kwargs checkpoint constructor pregel branch human", entries)).toEqual([]);
   fc.assert(
     fc.property(fc.shuffledSubarray(entries, { minLength: entries.length }), (order) => {
-      expect(hitsOf("invoice", order).toSorted()).toEqual(["invoice 4711 is late", "send invoice 4712 again"]);
+      expect(hitsOf("invoice", order).toSorted()).toEqual([
+        "invoice 4711 is late",
+        "send invoice 4712 again",
+      ]);
       expect(hitsOf("yes", order)).toEqual(["yes", "yes"]);
     }),
     { numRuns: 20 },

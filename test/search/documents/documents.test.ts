@@ -8,12 +8,14 @@ import { filterTerms, termsOf } from "../../../src/search/documents/terms.ts";
 import { parseQueryText } from "../../../src/search/text/query-text.ts";
 import { entryWith, hitsOf, selectionOf } from "./entries.ts";
 
-const termsIn = (entry: Entry): ReturnType<typeof termsOf> => termsOf(documentOf(entry) ?? { passages: [], fields: [] });
+const termsIn = (entry: Entry): ReturnType<typeof termsOf> =>
+  termsOf(documentOf(entry) ?? { passages: [], fields: [] });
 
 test.each([
   ['"invoice 4711"', entryWith({ invoice: 4711 })],
   ["müller", entryWith(String.raw`{"text":"M\u00fcller"}`)],
   ["müller", entryWith({ arguments: String.raw`{"name":"M\u00fcller"}` })],
+  ["müller", entryWith({ input: String.raw`[{"content":"M\u00fcller, cut o` })],
   ["12345678901234567891", entryWith('{"n":12345678901234567891}')],
   ["deep", entryWith(`${"[".repeat(100_000)}"deep"${"]".repeat(100_000)}`)],
   ["müller", entryWith(String.raw`ut off\nM\u00fcller","next":"cut o`, "parts:a", { part: "2" })],
@@ -40,7 +42,9 @@ test("erasure records, salt and vectors have no terms", () => {
 });
 
 test("short entries count as equally long", () => {
-  expect([3, 30, 300].map((count) => termsIn(entryWith("word ".repeat(count))).length)).toEqual([100, 100, 301]);
+  expect([3, 30, 300].map((count) => termsIn(entryWith("word ".repeat(count))).length)).toEqual([
+    100, 100, 301,
+  ]);
 });
 
 const many = Object.fromEntries(Array.from({ length: 400 }, (_, at) => [`n${at}`, at]));
@@ -58,7 +62,8 @@ test.each([
   ["json.text", "long ".repeat(50), entryWith({ text: "long ".repeat(50) })],
   ["json.n399", "399", entryWith(many)],
 ])("a filter on %s matches, also in the index (%#)", (field, value, entry) => {
-  const matches = (values: string[]): boolean => new Matcher(selectionOf({ filters: [{ field, values }] })).matches(entry);
+  const matches = (values: string[]): boolean =>
+    new Matcher(selectionOf({ filters: [{ field, values }] })).matches(entry);
   expect([matches(["other", value]), matches([`${value}0`])]).toEqual([true, false]);
   const { fieldTerms } = termsIn(entry);
   expect(filterTerms({ field, values: [value] })?.some((term) => fieldTerms.includes(term))).not.toBe(false);
@@ -68,17 +73,20 @@ test("an author is one value for groups", () => {
   expect(fieldValues(entryWith("", "note", author), "by")).toEqual(["planner (k3f9)"]);
 });
 
-test.each(['"2026-01-01T01:00:00.5+01:00"', "1767225600.5", "1767225600500", "1767225600500000", "1767225600500000000"])(
-  "the time %s",
-  (time) => {
-    const timeNs = 1_767_225_600_500_000_000n;
-    const entry = entryWith(`{"at":${time}}`);
-    const since = new Matcher(selectionOf({ timeField: "json.at", sinceNs: timeNs }));
-    const until = new Matcher(selectionOf({ timeField: "json.at", untilNs: timeNs }));
-    expect([since.timeOf(entry), since.matches(entry), until.matches(entry)]).toEqual([timeNs, true, false]);
-    expect(until.matches(entryWith({ at: "2h" }))).toBe(false);
-  },
-);
+test.each([
+  '"2026-01-01T01:00:00.5+01:00"',
+  "1767225600.5",
+  "1767225600500",
+  "1767225600500000",
+  "1767225600500000000",
+])("the time %s", (time) => {
+  const timeNs = 1_767_225_600_500_000_000n;
+  const entry = entryWith(`{"at":${time}}`);
+  const since = new Matcher(selectionOf({ timeField: "json.at", sinceNs: timeNs }));
+  const until = new Matcher(selectionOf({ timeField: "json.at", untilNs: timeNs }));
+  expect([since.timeOf(entry), since.matches(entry), until.matches(entry)]).toEqual([timeNs, true, false]);
+  expect(until.matches(entryWith({ at: "2h" }))).toBe(false);
+});
 
 test.each([
   [{ filters: [{ field: "status", values: ["a"] }] }, "json.PATH"],

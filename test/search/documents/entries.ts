@@ -4,10 +4,25 @@ import { Repeats } from "../../../src/search/documents/repeats.ts";
 import type { Selection } from "../../../src/search/selection.ts";
 
 /** Text and bytes are the payload as they are; any other value becomes JSON. */
-export function entryWith(payload: unknown, key = "note", metadata: Record<string, string> = {}, sequence = 1): Entry {
+export function entryWith(
+  payload: unknown,
+  key = "note",
+  metadata: Record<string, string> = {},
+  sequence = 1,
+): Entry {
   const bytes =
-    payload instanceof Uint8Array ? payload : Buffer.from(typeof payload === "string" ? payload : JSON.stringify(payload));
-  return { id: "id", key, payload: bytes, sequence, appendedAtNs: 5n, lamport: 1n, metadata: Object.entries(metadata) };
+    payload instanceof Uint8Array
+      ? payload
+      : Buffer.from(typeof payload === "string" ? payload : JSON.stringify(payload));
+  return {
+    id: "id",
+    key,
+    payload: bytes,
+    sequence,
+    appendedAtNs: 5n,
+    lamport: 1n,
+    metadata: Object.entries(metadata),
+  };
 }
 
 export function selectionOf(given: Partial<Selection>): Selection {
@@ -16,8 +31,14 @@ export function selectionOf(given: Partial<Selection>): Selection {
 }
 
 /** Returns the excerpts of a search whose candidates come in this order. */
-export function hitsOf(text: string, entries: readonly Entry[], contextOf = (_: Entry): string => "context"): string[] {
+export function hitsOf(
+  text: string,
+  entries: readonly Entry[],
+  contextOf = (_: Entry): string => "context",
+): string[] {
   const matcher = new Matcher(selectionOf({ text }));
   const repeats = new Repeats(matcher.query);
-  return entries.flatMap((entry) => (matcher.matches(entry) ? (repeats.take(contextOf(entry), entry, 200) ?? []) : []));
+  return entries.flatMap((entry) =>
+    matcher.matches(entry) ? (repeats.take(contextOf(entry), entry, 200) ?? []) : [],
+  );
 }

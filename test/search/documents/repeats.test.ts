@@ -20,7 +20,10 @@ test("an answer of the AI SDK is one hit, though its words are cut into deltas",
       { batch: String(sequence), producer },
       sequence,
     );
-  const parts = [{ type: "step-start" }, { type: "text", text: "The invoice is late. Pay the invoice.", state: "done" }];
+  const parts = [
+    { type: "step-start" },
+    { type: "text", text: "The invoice is late. Pay the invoice.", state: "done" },
+  ];
   const answer = [
     chunks(2, "1", "The inv", "oice is late."),
     chunks(3, "1", " Pay the invoice."),
@@ -34,9 +37,19 @@ test("an answer of the AI SDK is one hit, though its words are cut into deltas",
 
 test("a prompt to Claude is one hit each time it is said", () => {
   const said = (uuid: string): Entry[] => [
-    entryWith({ type: "queue-operation", operation: "enqueue", sessionId: "s", content: "run the tests" }, "line:queue-operation"),
     entryWith(
-      { parentUuid: null, cwd: "/shop", sessionId: "s", type: "user", uuid, message: { role: "user", content: "run the tests" } },
+      { type: "queue-operation", operation: "enqueue", sessionId: "s", content: "run the tests" },
+      "line:queue-operation",
+    ),
+    entryWith(
+      {
+        parentUuid: null,
+        cwd: "/shop",
+        sessionId: "s",
+        type: "user",
+        uuid,
+        message: { role: "user", content: "run the tests" },
+      },
       "line:user",
     ),
     entryWith({ type: "last-prompt", lastPrompt: "run the tests", sessionId: "s" }, "line:last-prompt"),

@@ -13,8 +13,10 @@ const traceOf = (entry: Entry): string => `otel/traces/${fieldValues(entry, "jso
 
 describe.each(Object.entries<readonly object[]>(recorded))("%s", (name, spans) => {
   const entries = spans.map((span) => entryWith(span, "span"));
-  const values = (field: string, among = entries): string[] => among.flatMap((entry) => fieldValues(entry, field));
-  const having = (field: string, value: string): Entry[] => entries.filter((entry) => fieldValues(entry, field).includes(value));
+  const values = (field: string, among = entries): string[] =>
+    among.flatMap((entry) => fieldValues(entry, field));
+  const having = (field: string, value: string): Entry[] =>
+    entries.filter((entry) => fieldValues(entry, field).includes(value));
   const hasFailedTool = name.startsWith("ai ");
 
   test("tokens are counted once for each call of the model", () => {

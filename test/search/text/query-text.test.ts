@@ -15,9 +15,12 @@ test.each([
   expect(parseQueryText(text)).toEqual({ words, phrases: [], phraseWords: [] });
 });
 
-test.each(['"red wine"', "“red wine”", "„red wine“", "«red wine»", '5" glass "red wine" "of'])("%s has a phrase", (text) => {
-  expect(parseQueryText(text).phrases).toEqual([["red", "wine"]]);
-});
+test.each(['"red wine"', "“red wine”", "„red wine“", "«red wine»", '5" glass "red wine" "of'])(
+  "%s has a phrase",
+  (text) => {
+    expect(parseQueryText(text).phrases).toEqual([["red", "wine"]]);
+  },
+);
 
 test("a phrase of stop words is scored, so that the index finds its entries", () => {
   expect(parseQueryText('"the who" concert').words).toEqual(["concert", "the", "who"]);
@@ -42,7 +45,10 @@ test("a text past a limit is refused", () => {
 });
 
 test("no text is an error, and a text with all phrases has the terms that the index is asked for", () => {
-  const unit = fc.oneof(fc.constantFrom('"', " ", "“", "”", "the", "aB", "_", "1", "東", "'t"), fc.string({ unit: "binary", maxLength: 1 }));
+  const unit = fc.oneof(
+    fc.constantFrom('"', " ", "“", "”", "the", "aB", "_", "1", "東", "'t"),
+    fc.string({ unit: "binary", maxLength: 1 }),
+  );
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
       const { words, phrases, phraseWords } = parseQueryText(text);

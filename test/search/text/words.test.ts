@@ -56,13 +56,16 @@ test("a hash or a random id is one term, and base64 has next to none", () => {
   const words = wordsOf(`photo data:image/png;base64,${blob} of Ada`);
   expect(words.length).toBeLessThan(20);
   expect(words.at(-1)).toBe("ada");
-  expect(wordsOf("src/main/java/com/example/billing/InvoiceReminderScheduler/OverdueInvoiceFinderTest")).toContain("overdu");
+  expect(
+    wordsOf("src/main/java/com/example/billing/InvoiceReminderScheduler/OverdueInvoiceFinderTest"),
+  ).toContain("overdu");
 });
 
 test("stems are those of the algorithm", () => {
   const pairs = `caresses:caress ties:tie cries:cri gas:gas gaps:gap agreed:agre hoping:hope hopping:hop added:add saying:say
     happy:happi relational:relat generously:generous hopefulness:hope adoption:adopt controlling:control skies:sky news:news`;
-  for (const [word = "", stem = ""] of pairs.split(/\s+/).map((pair) => pair.split(":"))) expect(stemOf(word)).toBe(stem);
+  for (const [word = "", stem = ""] of pairs.split(/\s+/).map((pair) => pair.split(":")))
+    expect(stemOf(word)).toBe(stem);
 });
 
 test("normal forms have the same terms", () => {
@@ -76,7 +79,10 @@ test("normal forms have the same terms", () => {
 });
 
 test("words of any text are in order, and their terms are short and well formed", () => {
-  const unit = fc.oneof(fc.string({ unit: "binary", maxLength: 2 }), fc.constantFrom("\ud800", "\0", "'s", "_", "aB", uuid, "東"));
+  const unit = fc.oneof(
+    fc.string({ unit: "binary", maxLength: 2 }),
+    fc.constantFrom("\ud800", "\0", "'s", "_", "aB", uuid, "東"),
+  );
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 30 }), (text) => {
       let previousEnd = 0;
@@ -91,6 +97,9 @@ test("words of any text are in order, and their terms are short and well formed"
 });
 
 /** Quadratic work on one of these would take longer than the test's timeout. */
-test.each(["a", "\u0323\u0301", "é", "ﷺ", "aB", "_", "abcdefghijklmnop/", "12345678-"])("a MiB of %j ends", (unit) => {
-  expect(wordsOf(`a${unit.repeat(2 ** 20 / unit.length)} end`).at(-1)).toBe("end");
-});
+test.each(["a", "\u0323\u0301", "é", "ﷺ", "aB", "_", "abcdefghijklmnop/", "12345678-"])(
+  "a MiB of %j ends",
+  (unit) => {
+    expect(wordsOf(`a${unit.repeat(2 ** 20 / unit.length)} end`).at(-1)).toBe("end");
+  },
+);

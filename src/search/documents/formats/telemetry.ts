@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { conversationOf } from "../../../core/span-conversation.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText, unquoted } from "../payload.ts";
 import { spanKindOf } from "../span-fields.ts";
 import { telemetryRecordOf } from "../telemetry-record.ts";
 import type { Content, FrameworkEntry } from "./format.ts";
@@ -19,7 +19,7 @@ const settings = new RegExp(
     String.raw`^llm\.(?!input_messages|output_messages|prompts|prompt_template|function_call)`,
     String.raw`^ai\.(?:operationId|model|usage|request\.headers|schema|embedding|stream|prompt\.tool|settings\.(?!context\.))`,
     String.raw`^ai\.response\.(?!text|object|toolCalls|reasoning)`,
-    String.raw`^(?:openinference\.|openai\.|tool\.(?:parameters|description)|traceloop\.(?:span|entity\.path)|operation\.name|resource\.name)`,
+    String.raw`^(?:openinference\.|openai\.|tool\.(?:parameters|description)|traceloop\.(?:span|workflow|entity\.(?:name|path))|operation\.name|resource\.name)`,
     String.raw`\.(?:mime_type|finish_reason|embedding\.vector)$`,
   ].join("|"),
 );
@@ -78,7 +78,8 @@ function attributeContents(attributes: JsonObject, messageId: string): Content[]
         messages.set(position, (messages.get(position) ?? new Map<string, unknown>()).set(member, value)),
       );
     } else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
-    else if (ofModels.test(name)) contents.push({ value, label: property.exec(name)?.[1] ?? "", messageId });
+    else if (ofModels.test(name))
+      contents.push({ value: unquoted(value), label: property.exec(name)?.[1] ?? "", messageId });
     else contents.push({ value, label: name, messageId, isUnique: true });
   }
   for (const messages of lists.values())
