@@ -28,6 +28,9 @@ export interface PassageMessage {
 
 export const plainMessage: PassageMessage = { id: "", mayRepeat: false };
 
+/** Every passage of a message is compared by its id. */
+const idLengthMax = 128;
+
 const namesOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 const structuralNames =
   namesOf(`args arguments body content data id input kwargs message messages output parts response role
@@ -61,7 +64,7 @@ export class PassageWriter {
   }
 
   addContent({ value, label = "", messageId, isUnique = false }: Content): void {
-    this.#walk(value, label, { id: messageId, mayRepeat: !isUnique }, 0);
+    this.#walk(value, label, { id: messageId.slice(0, idLengthMax), mayRepeat: !isUnique }, 0);
   }
 
   #walk(value: unknown, name: string, message: PassageMessage, embeddings: number): void {
@@ -103,7 +106,8 @@ export class PassageWriter {
     const isCall = this.#framework === "telemetry" && ("messages" in members || "choices" in members);
     const ownId =
       isMessage && this.#framework === "langgraph" ? scalarText(members["id"] ?? undefined) : undefined;
-    const message = isMessage || isPart ? { id: ownId ?? outer.id, mayRepeat: true } : outer;
+    const message =
+      isMessage || isPart ? { id: ownId?.slice(0, idLengthMax) ?? outer.id, mayRepeat: true } : outer;
     if (!isMessage && !isPart) this.#add(name, "", message);
     for (const member in members) {
       const isOfMessage =

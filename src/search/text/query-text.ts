@@ -21,7 +21,7 @@ export interface QueryText {
 }
 
 /** An identifier has several terms, and so has a run of Chinese, Japanese, Korean or Thai. */
-export const queryLimits = { charactersMax: 4096, wordsMax: 64, termsMax: 256 } as const;
+export const queryLimits = { charactersMax: 4096, wordsMax: 64, termsMax: 256, phrasesMax: 16 } as const;
 
 /** A mark directly after a letter or digit opens no phrase: it may stand for inches. */
 const quoted = /(?<![A-Za-z\d])["“”„‟＂]([^"“”„‟＂]*)["“”‟＂]|«([^«»]*)»|»([^«»]*)«|「([^「」]*)」/g;
@@ -45,6 +45,8 @@ export function parseQueryText(text: string): QueryText {
   const phrases = Array.from(text.matchAll(quoted), (match) => phraseOf(match.slice(1).join(""))).filter(
     (phrase) => phrase.length > 0,
   );
+  if (phrases.length > queryLimits.phrasesMax)
+    throw tooLong(phrases.length, queryLimits.phrasesMax, "phrases");
   const phraseTerms = phrases.flat();
   const termCount = Math.max(all.size, phraseTerms.length);
   if (termCount > queryLimits.termsMax) throw tooLong(termCount, queryLimits.termsMax, "parts of words");

@@ -40,6 +40,7 @@ test.each([
 test("a text past a limit is refused", () => {
   expect(parseQueryText("word ".repeat(64)).words).toEqual(["word"]);
   expect(() => parseQueryText("word ".repeat(65))).toThrow("65 words, more than 64");
+  expect(() => parseQueryText('"a" '.repeat(17))).toThrow("17 phrases, more than 16");
   expect(() => parseQueryText("?".repeat(4097))).toThrow("4097 characters, more than 4096");
   expect(() => parseQueryText(Array.from({ length: 257 }, (_, at) => at).join("-"))).toThrow("more than 256");
 });
