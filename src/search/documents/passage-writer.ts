@@ -33,7 +33,7 @@ const idLengthMax = 128;
 
 const namesOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 const structuralNames =
-  namesOf(`args arguments body content data id input kwargs message messages output parts response role
+  namesOf(`additional_kwargs args arguments body content data id input kwargs message messages output parts response role
   text type value`);
 const detailName = /^(?:id|uuid|ts|timestamp|signature)$|(?:[._]id|[a-z]I[dD]|Uuid|_at|[a-z]At)$/;
 /** Members of the messages of frameworks, and of the requests and answers of models. */
