@@ -15,6 +15,8 @@ import { copiesLeft, SoleCopies } from "./replication/placed-copies.ts";
 import { type PeerAnswers, Replication } from "./replication/replication.ts";
 import { epochStepOf } from "./rules/runs.ts";
 import type { CopyRules } from "./rules/view.ts";
+import { ClusterIndex } from "./search/cluster-index.ts";
+import { NodeIndex } from "./search/node-index.ts";
 import type { SharedLedger } from "./shared-ledger.ts";
 import type { Endpoint } from "./swim/endpoint.ts";
 import type { LedgerError } from "../core/errors.ts";
@@ -51,6 +53,7 @@ export class ClusterNode {
   readonly ledger: ClusterLedger;
   readonly erasures: ClusterErasures;
   readonly consumers: ClusterConsumers;
+  readonly index: ClusterIndex;
   readonly groups: Groups = {
     join: async (request, sink, signal) => await this.#current.groups.join(request, sink, signal),
     view: async (contextId, signal) => await this.#current.groups.view(contextId, signal),
@@ -98,7 +101,12 @@ export class ClusterNode {
     this.erasures = new ClusterErasures(parts, local);
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
     this.consumers = new ClusterConsumers(parts, ownRows, server.config.writeCopies);
-    this.ledger = new ClusterLedger(parts, [...this.erasures.answers, ...this.consumers.answers]);
+    this.index = new ClusterIndex(parts, new NodeIndex(parts, local.replicas), server.config);
+    this.ledger = new ClusterLedger(parts, [
+      ...this.erasures.answers,
+      ...this.consumers.answers,
+      ...this.index.answers,
+    ]);
     cluster.onChange(({ member }) => {
       this.#running?.view.changed();
       const { nodeId } = member.tags;

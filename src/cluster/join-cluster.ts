@@ -70,6 +70,7 @@ export function joinCluster(server: ServerInside): Extension {
     },
     groups: node?.groups,
     consumers: node?.consumers,
+    searchIndex: (ofStore) => node?.index.over(ofStore) ?? ofStore,
     peerKeys: node && peerKeysOf(cluster, node, ledgerParts.clock),
     services: clusterServices(cluster, replication, draining),
     // Before anybody is served it is known if this node belongs to a cluster.

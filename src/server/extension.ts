@@ -12,6 +12,7 @@ import type { Erasures } from "../erasure/erasures.ts";
 import type { Census } from "../ledger/census.ts";
 import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
 import type { Ledger, LedgerParts } from "../ledger/ledger.ts";
+import type { EntryIndex } from "../search/index-port.ts";
 import type { LastingStore } from "../store/replaceable-store.ts";
 import type { Groups } from "../groups/groups-port.ts";
 import type { Renewals } from "../system/renewals.ts";
@@ -56,6 +57,8 @@ export interface Extension extends Feature {
   readonly goodByeMs: number;
   /** Resolves if the server cannot go on with its settings, and why. */
   readonly misfit: Promise<ConfigError>;
+  /** Takes the search index of this node's store, and returns the one that answers clients. */
+  searchIndex(ofStore: EntryIndex): EntryIndex;
   /** Ends watches that did not begin at the ledger of this node. */
   endWatches(error: LedgerError): void;
 }

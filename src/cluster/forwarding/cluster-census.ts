@@ -49,7 +49,11 @@ export async function censusPages(
 }
 
 /** One node at most: a context may have only two replicas while it is being placed. */
-function canDoWithout([nodeId, ...more]: readonly string[], view: ClusterView, rules: CopyRules): boolean {
+export function canDoWithout(
+  [nodeId, ...more]: readonly string[],
+  view: ClusterView,
+  rules: CopyRules,
+): boolean {
   if (nodeId === undefined) return true;
   if (more.length > 0 || copiesRequired(rules.writeCopies, rules.replicas) < 2) return false;
   const wasHeard = view.placedAmong(nodeId) !== undefined;

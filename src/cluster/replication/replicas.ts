@@ -45,6 +45,7 @@ export class Replicas {
   readonly #kept: ClusterReader;
   readonly #sharedObserver: SharedContextObserver;
   #observer: ReplicasObserver = { stored: () => {}, replacing: () => {} };
+  #reassigned: SharedContextObserver["reassigned"] = () => {};
   /** Whether a fork of any context is recorded; undefined until somebody asks. Without one, asking costs no look at the store. */
   #hasForks: boolean | undefined;
   /** Likewise for replicas: a node that has always been alone has none. */
@@ -58,6 +59,7 @@ export class Replicas {
       stored: (state, rows) => this.#observer.stored(state, rows),
       visible: (state, rows) => ledger.advanced(state, rows),
       cut: (state, after) => ledger.watches.truncated(state, after),
+      reassigned: (before, after) => this.#reassigned(before, after),
     };
     this.repairs = new Repairs(ledger, (state, extras) => this.#amend(state, extras));
   }
@@ -65,6 +67,11 @@ export class Replicas {
   /** Learns what is stored of shared contexts from now on. */
   observe(observer: ReplicasObserver): void {
     this.#observer = observer;
+  }
+
+  /** Sets the one listener for changes of leaders and holders. */
+  onReassigned(listener: SharedContextObserver["reassigned"]): void {
+    this.#reassigned = listener;
   }
 
   /** Returns a context, which stays in memory until it is given back by {@link release}. */
@@ -282,6 +289,11 @@ export class Replicas {
 
   async replica(contextId: string): Promise<Replica | undefined> {
     return await asked(() => this.#kept.replica(contextId));
+  }
+
+  /** Like {@link replica}, but with changes that are still being written. Does not put the context in memory. */
+  async current(contextId: string): Promise<Replica | undefined> {
+    return sharedOf(this.#ledger.contexts.peek(contextId))?.replica ?? (await this.replica(contextId));
   }
 
   async replicas(startAfter: string, limit: number): Promise<readonly Replica[]> {

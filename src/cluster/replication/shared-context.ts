@@ -1,5 +1,6 @@
 import { sameEpoch } from "../rules/epoch.ts";
 import { ofContext } from "../rules/failures.ts";
+import { assignsAlike } from "../rules/search-share.ts";
 import type { Replica } from "../store/tables.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -27,6 +28,8 @@ export interface SharedContextObserver {
   visible(state: ContextState, rows: readonly StoredEntry[]): void;
   /** Entries after `after` that could be seen are gone. */
   cut(state: ContextState, after: number): void;
+  /** The context has another leader or other holders. `before` is undefined if it has just been read, or was not shared. */
+  reassigned(before: Replica | undefined, after: Replica): void;
 }
 
 interface Held {
@@ -39,8 +42,6 @@ interface Held {
  * holders have them. It decides nothing about that: replication tells it.
  */
 export class SharedContext implements SharedState {
-  /** What this node has promised and accepted, as it was written last or is being written. */
-  replica: Replica;
   /** True if this node gives new entries their place: it is the context's leader, under an epoch of its own. */
   isWritable = false;
   /** While somebody is in here, the leader lets nothing new in; what is queued goes on. */
@@ -49,6 +50,7 @@ export class SharedContext implements SharedState {
   counts: CopyCounts | undefined;
   readonly #state: ContextState;
   readonly #observer: SharedContextObserver;
+  #replica: Replica;
   readonly #held: Held[] = [];
   /** Entries that follow `state.head`, without gaps, if they are all known. */
   #fresh: StoredEntry[] | undefined = [];
@@ -59,10 +61,22 @@ export class SharedContext implements SharedState {
 
   constructor(state: ContextState, replica: Replica, observer: SharedContextObserver) {
     this.#state = state;
-    this.replica = replica;
+    this.#replica = replica;
     this.#observer = observer;
     state.head = committedHead(state.local, replica);
     if (state.head?.latest !== state.local?.latest) this.#fresh = undefined;
+    observer.reassigned(undefined, replica);
+  }
+
+  /** What this node has promised and accepted, as it was written last or is being written. */
+  get replica(): Replica {
+    return this.#replica;
+  }
+
+  set replica(replica: Replica) {
+    const before = this.#replica;
+    this.#replica = replica;
+    if (!assignsAlike(before, replica)) this.#observer.reassigned(before, replica);
   }
 
   /** Throws UNAVAILABLE unless this node decides what comes next. */

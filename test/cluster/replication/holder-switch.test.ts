@@ -175,7 +175,7 @@ test.each([
     const replicas = { save: async (_state: unknown, next: Replica) => void saved.push(next) };
     const replica = { ...terms(["a", "b", "c"]), contextId: "x", digestItem: undefined };
     const state = { id: "x", local: { latest: 5 } } as ContextState;
-    const observer = { stored: () => {}, visible: () => {}, cut: () => {} };
+    const observer = { stored: () => {}, visible: () => {}, cut: () => {}, reassigned: () => {} };
     state.shared = new SharedContext(state, replica, observer);
     const uses: Partial<ContextUses> = { holdersChanged: () => {} };
     const parts = { ...fake.parts, replicas: replicas as Partial<Replicas> as Replicas };

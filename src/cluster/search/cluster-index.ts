@@ -1,0 +1,201 @@
+/**
+ * The search index of a whole cluster. All nodes count the words in their share of the contexts, and then rank it by the sums, so
+ * that scores are those of one server. `rules/search-share.ts` decides the shares.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../../core/errors.ts";
+import type {
+  EntryIndex,
+  IndexAnswer,
+  IndexQuery,
+  IndexScope,
+  Ranking,
+  WordStatistics,
+} from "../../search/index-port.ts";
+import type { ForwardedCall } from "../forwarding/calls.ts";
+import { canDoWithout } from "../forwarding/cluster-census.ts";
+import { type Answer, on } from "../forwarding/cluster-ledger.ts";
+import type { ClusterParts } from "../forwarding/cluster-parts.ts";
+import { notExchanged } from "../replication/refusals.ts";
+import { hasReason } from "../rules/failures.ts";
+import { type CopyRules, othersAlive } from "../rules/view.ts";
+import { type CountAnswer, countCall, type FindAnswer, findCall, type FindQuestion } from "./index-calls.ts";
+import { bestCandidates, sumOfStatistics } from "./joined-answers.ts";
+import type { NodeIndex } from "./node-index.ts";
+
+type IndexParts = Pick<ClusterParts, "view" | "relays" | "routing" | "timing">;
+
+/** The state of one search. */
+interface Search {
+  readonly signal: AbortSignal;
+  /** The errors of nodes that are not asked again. */
+  readonly failed: Map<string, unknown>;
+}
+
+export class ClusterIndex implements EntryIndex {
+  /** To calls of other nodes. */
+  readonly answers: readonly [string, Answer][] = [
+    on(countCall, (question, { signal = new AbortController().signal }) =>
+      this.#here.count(question, signal),
+    ),
+    on(findCall, (question, { signal = new AbortController().signal }) => this.#here.find(question, signal)),
+  ];
+  readonly #parts: IndexParts;
+  readonly #here: NodeIndex;
+  readonly #rules: CopyRules;
+
+  constructor(parts: IndexParts, here: NodeIndex, rules: CopyRules) {
+    this.#parts = parts;
+    this.#here = here;
+    this.#rules = rules;
+  }
+
+  /** Takes the index of this node's store, and returns that of the cluster. */
+  over(local: EntryIndex): EntryIndex {
+    this.#here.local = local;
+    return this;
+  }
+
+  async statistics(
+    scope: IndexScope,
+    words: readonly string[],
+    signal: AbortSignal,
+  ): Promise<WordStatistics> {
+    const counts = await this.#count(scope, words, { signal, failed: new Map() });
+    return sumOfStatistics([...counts.values()], words);
+  }
+
+  async find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer> {
+    const search: Search = { signal, failed: new Map() };
+    const ofLeader = await this.#findAtLeader(query, search);
+    if (ofLeader !== undefined) return { candidates: ofLeader.candidates, gaps: ofLeader.gaps };
+    for (;;) {
+      const answers = await this.#findEverywhere(query, search);
+      if (answers === undefined) continue;
+      const found = [...answers.values()];
+      return {
+        candidates: bestCandidates(
+          found.flatMap(({ candidates }) => candidates),
+          query.limit,
+        ),
+        gaps: [...new Set(found.flatMap(({ gaps }) => gaps)), ...this.#gapsWithout(answers, search)],
+      };
+    }
+  }
+
+  /** Returns undefined unless the query is about one context, and its leader answers. */
+  async #findAtLeader(query: IndexQuery, search: Search): Promise<FindAnswer | undefined> {
+    const [part, ...others] = query.contexts;
+    if (part === undefined || part.isPrefix || others.length > 0) return undefined;
+    const { routing, view } = this.#parts;
+    let nodeId: string | undefined;
+    try {
+      const route = await routing.route(part.id);
+      nodeId = route.kind === "here" ? view.selfId : route.nodeId;
+      return await this.#findAt(nodeId, { ...query, nodes: [], asLeader: true }, search.signal);
+    } catch (error) {
+      if (search.signal.aborted || !(error instanceof LedgerError)) throw error;
+      if (nodeId !== undefined && hasReason(error, "PEER_TIMEOUT")) search.failed.set(nodeId, error);
+      return undefined;
+    }
+  }
+
+  /** Returns undefined if a node has failed: its contexts are to be assigned to others. */
+  async #findEverywhere(query: IndexQuery, search: Search): Promise<Map<string, FindAnswer> | undefined> {
+    const words =
+      query.ranking.kind === "words" && query.ranking.statistics === undefined ? query.ranking.words : [];
+    const counts = await this.#count(query, words, search);
+    const ranking = withStatistics(query.ranking, sumOfStatistics([...counts.values()], words));
+    const asked = [...counts.keys()];
+    const findAmong = (nodes: readonly string[]): Promise<Map<string, FindAnswer> | undefined> =>
+      this.#askAll(asked, search, (nodeId) =>
+        this.#findAt(nodeId, { ...query, ranking, nodes, asLeader: false }, search.signal),
+      );
+    const answers = await findAmong(asked);
+    if (answers === undefined) return undefined;
+    // A context that has moved meanwhile may have been in no share: one node was asked before the move, the other after it.
+    const hasMoved = asked.some(
+      (nodeId) => answers.get(nodeId)?.assignment !== counts.get(nodeId)?.assignment,
+    );
+    return hasMoved ? await findAmong([]) : answers;
+  }
+
+  /** Returns the counts of the nodes that take part, in the order of their ids. */
+  async #count(
+    scope: IndexScope,
+    words: readonly string[],
+    search: Search,
+  ): Promise<Map<string, CountAnswer>> {
+    for (;;) {
+      const { view } = this.#parts;
+      if (!view.hasExchanged && view.roster().every((nodeId) => nodeId === view.selfId)) throw notExchanged();
+      const nodes = [view.selfId, ...othersAlive(view)]
+        .filter((nodeId) => !search.failed.has(nodeId))
+        .toSorted();
+      const question = { ...scope, nodes, words };
+      const counts = await this.#askAll(nodes, search, (nodeId) =>
+        nodeId === view.selfId
+          ? this.#here.count(question, search.signal)
+          : this.#call(nodeId, countCall, question, search.signal),
+      );
+      if (counts !== undefined) return counts;
+    }
+  }
+
+  /** Returns undefined if other nodes have failed. Rejects if this one does. */
+  async #askAll<Output>(
+    nodes: readonly string[],
+    { failed, signal }: Search,
+    ask: (nodeId: string) => Promise<Output>,
+  ): Promise<Map<string, Output> | undefined> {
+    const { selfId } = this.#parts.view;
+    const answers = await Promise.all(
+      nodes.map(async (nodeId): Promise<[string, Output][]> => {
+        try {
+          return [[nodeId, await ask(nodeId)]];
+        } catch (error) {
+          if (nodeId === selfId || signal.aborted) throw error;
+          failed.set(nodeId, error);
+          return [];
+        }
+      }),
+    );
+    return nodes.some((nodeId) => failed.has(nodeId)) ? undefined : new Map(answers.flat());
+  }
+
+  #findAt(nodeId: string, question: FindQuestion, signal: AbortSignal): Promise<FindAnswer> {
+    if (nodeId === this.#parts.view.selfId) return this.#here.find(question, signal);
+    return this.#call(nodeId, findCall, question, signal);
+  }
+
+  async #call<Input, Output>(
+    nodeId: string,
+    call: ForwardedCall<Input, Output>,
+    input: Input,
+    signal: AbortSignal,
+  ): Promise<Output> {
+    const { relays, timing } = this.#parts;
+    const request = { hops: 1, method: call.method, body: call.encode(input) };
+    const { body } = await relays.call(nodeId, "forward", request, { timeoutMs: timing.listMs, signal });
+    return call.decodeAnswer(body);
+  }
+
+  #gapsWithout(answers: ReadonlyMap<string, FindAnswer>, { failed }: Search): string[] {
+    const { view } = this.#parts;
+    const missing = view.roster().filter((nodeId) => !answers.has(nodeId));
+    if (canDoWithout(missing, view, this.#rules)) return [];
+    return missing.map((nodeId) => {
+      const why = hasReason(failed.get(nodeId), "FORWARD_UNKNOWN")
+        ? "is of an older version"
+        : "does not answer";
+      return `node ${view.nameOf(nodeId)} ${why}, and may have entries that were not searched`;
+    });
+  }
+}
+
+/** Entries may have arrived since none were counted. Each node then ranks by its own statistics. */
+function withStatistics(ranking: Ranking, sums: WordStatistics): Ranking {
+  return ranking.kind === "words" && sums.entries > 0 ? { ...ranking, statistics: sums } : ranking;
+}

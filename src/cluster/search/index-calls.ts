@@ -1,0 +1,146 @@
+/**
+ * The two calls of a search between nodes. A further kind of ranking is a case in `search.proto` and in the two functions at the end.
+ *
+ * @module
+ */
+
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { refused } from "../../core/reasons.ts";
+import {
+  type IndexArea,
+  IndexCountAnswerSchema,
+  IndexCountQuestionSchema,
+  type IndexCounts,
+  IndexFindAnswerSchema,
+  type IndexFindQuestion,
+  IndexFindQuestionSchema,
+} from "../../gen/converge/peer/v1/search_pb.ts";
+import type {
+  IndexAnswer,
+  IndexQuery,
+  IndexScope,
+  Ranking,
+  WordStatistics,
+} from "../../search/index-port.ts";
+import { type ForwardedCall, messageCall } from "../forwarding/calls.ts";
+
+interface Area extends IndexScope {
+  /** The nodes among which each context is assigned; none to get an answer for all replicas of a node. */
+  readonly nodes: readonly string[];
+}
+
+export interface CountQuestion extends Area {
+  readonly words: readonly string[];
+}
+
+export interface FindQuestion extends Area, IndexQuery {
+  /** True if only the leader of the one context may answer. */
+  readonly asLeader: boolean;
+}
+
+export interface CountAnswer extends WordStatistics {
+  /** The version of the node's `ContextShares` before it began. */
+  readonly assignment: string;
+}
+
+export interface FindAnswer extends IndexAnswer {
+  /** That version after it has ended. */
+  readonly assignment: string;
+}
+
+export const countCall: ForwardedCall<CountQuestion, CountAnswer> = messageCall(
+  "index-count",
+  { question: IndexCountQuestionSchema, answer: IndexCountAnswerSchema },
+  {
+    toQuestion: (question: CountQuestion) => ({ area: areaMessage(question), words: [...question.words] }),
+    toInput: ({ area, words }) => ({ ...areaOf(area), words }),
+    toAnswer: (answer: CountAnswer) => ({ counts: countsMessage(answer), assignment: answer.assignment }),
+    toOutput: ({ counts, assignment }) => ({ ...statisticsOf(counts), assignment }),
+  },
+);
+
+export const findCall: ForwardedCall<FindQuestion, FindAnswer> = messageCall(
+  "index-find",
+  { question: IndexFindQuestionSchema, answer: IndexFindAnswerSchema },
+  {
+    toQuestion: (question: FindQuestion) => ({
+      area: areaMessage(question),
+      required: question.required.map((terms) => ({ terms: [...terms] })),
+      fromMs: question.fromMs,
+      throughMs: question.throughMs,
+      limit: question.limit,
+      asLeader: question.asLeader,
+      ranking: rankingMessage(question.ranking),
+    }),
+    toInput: ({ area, required, fromMs, throughMs, limit, asLeader, ranking }) => ({
+      ...areaOf(area),
+      required: required.map(({ terms }) => terms),
+      fromMs,
+      throughMs,
+      limit,
+      asLeader,
+      ranking: rankingOf(ranking),
+    }),
+    toAnswer: ({ candidates, gaps, assignment }: FindAnswer) => ({
+      candidates: [...candidates],
+      gaps: [...gaps],
+      assignment,
+    }),
+    toOutput: ({ candidates, gaps, assignment }) => ({
+      candidates: candidates.map(({ timeMs, contextId, sequence, score }) => ({
+        timeMs,
+        contextId,
+        sequence,
+        score,
+      })),
+      gaps,
+      assignment,
+    }),
+  },
+);
+
+function areaMessage({ contexts, nodes }: Area): { contexts: Area["contexts"][number][]; nodes: string[] } {
+  return { contexts: [...contexts], nodes: [...nodes] };
+}
+
+function areaOf(area: IndexArea | undefined): Area {
+  const contexts = area?.contexts.map(({ id, isPrefix }) => ({ id, isPrefix })) ?? [];
+  return { contexts, nodes: area?.nodes ?? [] };
+}
+
+function countsMessage({ entries, length, frequencies }: WordStatistics): Omit<IndexCounts, "$typeName"> {
+  return { entries, length, frequencies: [...frequencies] };
+}
+
+function statisticsOf(counts: IndexCounts | undefined): WordStatistics {
+  return {
+    entries: counts?.entries ?? 0,
+    length: counts?.length ?? 0,
+    frequencies: counts?.frequencies ?? [],
+  };
+}
+
+function rankingMessage(
+  ranking: Ranking,
+): NonNullable<MessageInitShape<typeof IndexFindQuestionSchema>["ranking"]> {
+  if (ranking.kind === "newest") return { case: "newest", value: { before: ranking.before } };
+  const { words, near, statistics } = ranking;
+  return {
+    case: "words",
+    value: { words: [...words], near, counts: statistics && countsMessage(statistics) },
+  };
+}
+
+function rankingOf(ranking: IndexFindQuestion["ranking"]): Ranking {
+  if (ranking.case === "words") {
+    const { words, near, counts } = ranking.value;
+    return { kind: "words", words, near, statistics: counts && statisticsOf(counts) };
+  }
+  if (ranking.case !== "newest")
+    throw refused("FORWARD_UNKNOWN", "this node does not know the ranking of the search");
+  const { before } = ranking.value;
+  return {
+    kind: "newest",
+    before: before && { timeMs: before.timeMs, contextId: before.contextId, sequence: before.sequence },
+  };
+}

@@ -1,0 +1,37 @@
+/**
+ * Makes one answer of those of several nodes.
+ *
+ * @module
+ */
+
+import { compareCodePoints } from "../../core/entry.ts";
+import type { Candidate, WordStatistics } from "../../search/index-port.ts";
+
+export function sumOfStatistics(parts: readonly WordStatistics[], words: readonly string[]): WordStatistics {
+  const sum = (valueOf: (part: WordStatistics) => number): number =>
+    parts.reduce((total, part) => total + valueOf(part), 0);
+  return {
+    entries: sum(({ entries }) => entries),
+    length: sum(({ length }) => length),
+    frequencies: words.map((_, at) => sum(({ frequencies }) => frequencies[at] ?? 0)),
+  };
+}
+
+/** An entry that several nodes name counts once, with its best score: a replica that is behind lacks some of its neighbours. */
+export function bestCandidates(candidates: readonly Candidate[], limit: number): Candidate[] {
+  const best = new Map<string, Candidate>();
+  for (const candidate of candidates.toSorted(compareCandidates)) {
+    if (best.size === limit) break;
+    best.getOrInsert(`${candidate.sequence} ${candidate.contextId}`, candidate);
+  }
+  return [...best.values()];
+}
+
+function compareCandidates(a: Candidate, b: Candidate): number {
+  return (
+    b.score - a.score ||
+    b.timeMs - a.timeMs ||
+    compareCodePoints(b.contextId, a.contextId) ||
+    b.sequence - a.sequence
+  );
+}
