@@ -89,7 +89,10 @@ class EntryReader implements ReadEntries {
       await this.#pause()
     ) {
       this.#signal?.throwIfAborted();
-      if (this.bytes >= this.#bytesMax) return void (this.isWhole = false);
+      if (this.bytes >= this.#bytesMax) {
+ this.isWhole = false;
+ return;
+ }
       const { log } = head;
       through = Math.min(through, head.latest);
       const after = Math.max(from - 1, through - entriesMax);

@@ -59,8 +59,10 @@ export class SearchQueue {
   #passOn(): void {
     const [[caller, waiters] = []] = this.#waiting;
     const [waiter] = waiters ?? [];
-    if (caller === undefined || waiters === undefined || waiter === undefined)
-      return void (this.#running -= 1);
+    if (caller === undefined || waiters === undefined || waiter === undefined) {
+ this.#running -= 1;
+ return;
+ }
     this.#waiting.delete(caller);
     waiters.delete(waiter);
     if (waiters.size > 0) this.#waiting.set(caller, waiters);
