@@ -49,6 +49,7 @@ const longFiles = [
   "cluster/membership/gossip-cluster",
   "cluster/replication/repair",
   "damage/verification",
+  "derived/index.property",
   "erasure/cluster",
   "fuzz/gossip",
   "fuzz/requests",

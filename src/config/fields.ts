@@ -291,6 +291,11 @@ const server = {
     "erase each of these contexts as a whole when nothing was appended to it for this long",
   ),
   index: setting(indexPatterns, ["*"], "contexts that are indexed for search; none deletes the index"),
+  indexGeneration: setting(
+    wholeNumber("generations", 0, 1_000_000),
+    0,
+    "change this number to have the search index built again",
+  ),
   logLevel: setting(
     oneOf("debug", "info", "warn", "error"),
     "info",

@@ -209,6 +209,7 @@ const units = {
   "entries/s": { placeholder: "N", what: "entries" },
   MiB: { placeholder: "MIB", what: "MiB" },
   nodes: { placeholder: "N", what: "nodes" },
+  generations: { placeholder: "N", what: "generations" },
 } as const;
 
 /** A whole number, both bounds inclusive. */

@@ -4,13 +4,12 @@
  * @module
  */
 
-import { hex } from "../core/hex.ts";
 import type { DerivedData } from "../erasure/derived-data.ts";
 import type { CommitOrder } from "../ledger/store-port.ts";
 import { Forgetter } from "./forgetter.ts";
 import type { IndexParts } from "./index-parts.ts";
 import { ManifestWriter } from "./manifest-writer.ts";
-import { isCompatible, type Manifest, newManifest } from "./manifest.ts";
+import { isCompatible, type Manifest } from "./manifest.ts";
 import { fitsOrder } from "./position-mark.ts";
 import { dropFrom } from "./segment-edits.ts";
 import type { SequenceRange } from "./segments.ts";
@@ -62,18 +61,6 @@ export class DerivedIndex implements DerivedData {
     const { manifest } = await this.writer.read();
     if (manifest?.segments.some(({ id }) => id === segment) === true)
       await this.#announced(this.writer.edit((edit) => dropFrom(edit, segment)));
-  }
-
-  /** Deletes all segments. The job builds the index again, with this server's definition. */
-  async rebuild(): Promise<void> {
-    const { store, definition, random } = this.parts;
-    const orderId = hex((await store.order()).id);
-    await this.#announced(
-      this.writer.edit(async (edit) => {
-        await edit.publish(newManifest(definition, orderId, random));
-        await edit.sweep();
-      }),
-    );
   }
 
   async #announced(work: Promise<unknown>): Promise<void> {

@@ -90,9 +90,9 @@ class EntryReader implements ReadEntries {
     ) {
       this.#signal?.throwIfAborted();
       if (this.bytes >= this.#bytesMax) {
- this.isWhole = false;
- return;
- }
+        this.isWhole = false;
+        return;
+      }
       const { log } = head;
       through = Math.min(through, head.latest);
       const after = Math.max(from - 1, through - entriesMax);

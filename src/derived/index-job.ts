@@ -113,8 +113,8 @@ export class IndexJob<Entry extends LedgerEntry> {
     if (isWoken) return collectMs;
     if (this.#pace.restMs > 0) return Math.min(collectMs, this.#pace.restMs);
     const outcome = await this.step(snapshot, signal);
-    this.#isIdle = outcome === "idle";
-    return { more: 0, idle: 0, collecting: collectMs, "off-duty": pollMs }[outcome];
+    this.#isIdle = outcome === "idle" || outcome === "off-duty";
+    return outcome === "collecting" ? collectMs : 0;
   }
 
   async #work(snapshot: IndexSnapshot, replaces: boolean, signal: AbortSignal): Promise<StepOutcome> {

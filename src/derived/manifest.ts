@@ -19,6 +19,8 @@ export interface IndexDefinition {
   readonly derivation: string;
   /** The result of `normalPatterns`; empty if the index is turned off. */
   readonly patterns: readonly string[];
+  /** The operator changes it to have the index built again. */
+  readonly generation?: number;
 }
 
 export interface StoredSegment extends SegmentInfo {
@@ -80,7 +82,11 @@ export function isCompatible(own: IndexDefinition, stored: IndexDefinition): boo
 }
 
 export function sameDefinition(a: IndexDefinition, b: IndexDefinition): boolean {
-  return isCompatible(a, b) && a.patterns.join("\n") === b.patterns.join("\n");
+  return (
+    isCompatible(a, b) &&
+    (a.generation ?? 0) === (b.generation ?? 0) &&
+    a.patterns.join("\n") === b.patterns.join("\n")
+  );
 }
 
 export function segmentSet(

@@ -104,21 +104,28 @@ export class Eraser {
       await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));
       await inTurns(clock, large, largeLanes, (pending) => carryOutOne(pending, false));
       signal.throwIfAborted();
-      if (passes.length > 0) await orAborted(this.#forget(passes), signal);
+      const isForgotten = passes.length > 0 && (await orAborted(this.#forget(passes, failures), signal));
       // A wipe can take minutes; closing the store ends it.
       if (passes.length > 0 || failures.length > 0 || only !== undefined)
         await orAborted(store.wipe(), signal);
-      if (passes.length > 0) await this.#finish(passes);
+      if (isForgotten) await this.#finish(passes);
       after = page.at(-1) ?? after;
       if (page.length < pendingPage) break;
     }
     if (failures.length > 0) throw failures[0];
   }
 
-  async #forget(passes: readonly Pass[]): Promise<void> {
-    await this.#parts.derived?.forget(() =>
-      passes.flatMap((pass) => (pass.holds() ? (pass.erased ?? []) : [])),
-    );
+  /** After a failure, which is added to `failures`, the files are wiped all the same and the records stay pending. */
+  async #forget(passes: readonly Pass[], failures: unknown[]): Promise<boolean> {
+    try {
+      await this.#parts.derived?.forget(() =>
+        passes.flatMap((pass) => (pass.holds() ? (pass.erased ?? []) : [])),
+      );
+      return true;
+    } catch (error) {
+      failures.push(error);
+      return false;
+    }
   }
 
   /** Takes the marks off. The record of a pass that no longer holds stays pending, and is carried out again. */

@@ -18,7 +18,10 @@ export function searchIndexFeature(server: Foundation): SearchIndexFeature {
   const engine = startEngineWorker((name, rows) => indexStore.read(name, rows));
   const feature = derivedIndexFeature(server, {
     name: searchIndexName,
-    definition: wordsDefinition(normalPatterns(server.config.index)),
+    definition: {
+      ...wordsDefinition(normalPatterns(server.config.index)),
+      generation: server.config.indexGeneration,
+    },
     indexStore,
     engine,
     builder: wordsBuilder(engine),

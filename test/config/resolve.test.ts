@@ -54,6 +54,7 @@ const serverDefaults = {
   retain: [],
   retainIdle: [],
   index: ["*"],
+  indexGeneration: 0,
   logLevel: "info",
   logFormat: "auto",
 };
@@ -167,6 +168,7 @@ describe("resolveConfig()", () => {
       retain: [["traces/*=30d"], "traces/*=30d", '["traces/*=30d"]'],
       "retain-idle": [["threads/*/**=30d"], "threads/*/**=30d", '["threads/*/**=30d"]'],
       index: [["users/*"], "users/*", '["users/*"]'],
+      "index-generation": ["2", "2", "2"],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
@@ -219,6 +221,7 @@ describe("resolveConfig()", () => {
       retain: ["traces/*=30d"],
       retainIdle: ["threads/*/**=30d"],
       index: ["users/*"],
+      indexGeneration: 2,
       logLevel: "debug",
       logFormat: "json",
     };

@@ -37,17 +37,22 @@ test("the index forgets before the wipe, and keeps the other entries", async () 
   await server.expectPlainAnswers("secret harmless");
 });
 
-test.each([false, true])("after a crash at any call, written or not (%p), the next start finishes", async (isWritten) => {
-  for (let calls = 0, hasCrashed = true; hasCrashed; calls += 1) {
-    const { world, server, holders } = await indexed();
-    server.crashAfter(calls, isWritten);
-    const { pending } = await erase(server.ledger, "c", 1);
-    hasCrashed = server.hasCrashed;
-    expect(pending.length).toBe(Number(hasCrashed));
-    await world.start({ definition: { patterns: [] } }).ledger.erasures.finishPending();
-    expect([await holders("secret"), await holders("harmless")]).toEqual([0, 1]);
-  }
-});
+test.each([false, true])(
+  "after a crash at any call, written or not (%p), the next start finishes",
+  async (isWritten) => {
+    for (let calls = 0, hasCrashed = true; hasCrashed; calls += 1) {
+      const { world, server, holders } = await indexed();
+      server.crashAfter(calls, isWritten);
+      const wipe = spyOn(world.store, "wipe");
+      const { pending } = await erase(server.ledger, "c", 1);
+      expect(wipe).toHaveBeenCalledTimes(1);
+      hasCrashed = server.hasCrashed;
+      expect(pending.length).toBe(Number(hasCrashed));
+      await world.start({ definition: { patterns: [] } }).ledger.erasures.finishPending();
+      expect([await holders("secret"), await holders("harmless")]).toEqual([0, 1]);
+    }
+  },
+);
 
 test("an erasure does not wait for a batch that is being prepared, and the batch loses the entry", async () => {
   const { world, holders } = await indexed();

@@ -37,22 +37,30 @@ test("small segments are merged, and replaced ones leave no rows", async () => {
   expect(await indexedEntries(server)).toBe(70);
 });
 
-test.each([1, 2000, 4096])("batches of %i entries leave few segments, and each entry is rewritten a few times", (batch) => {
-  let segments: readonly SegmentSummary[] = [];
-  const segmentOf = (entries: number): SegmentSummary => ({ entries, bytes: 90 * entries, firstMs: 0, lastMs: 0 });
-  let rewritten = 0;
-  for (let batches = 0; batches < 300; batches += 1) {
-    segments = [...segments, segmentOf(batch)];
-    for (let run = planMerge(segments); run[0] !== undefined; run = planMerge(segments)) {
-      const merged = segmentOf(run.reduce((sum, { entries }) => sum + entries, 0));
-      expect(merged.entries).toBeLessThanOrEqual(32_768);
-      rewritten += merged.entries;
-      segments = segments.toSpliced(segments.indexOf(run[0]), run.length, merged);
+test.each([1, 2000, 4096])(
+  "batches of %i entries leave few segments, and each entry is rewritten a few times",
+  (batch) => {
+    let segments: readonly SegmentSummary[] = [];
+    const segmentOf = (entries: number): SegmentSummary => ({
+      entries,
+      bytes: 90 * entries,
+      firstMs: 0,
+      lastMs: 0,
+    });
+    let rewritten = 0;
+    for (let batches = 0; batches < 300; batches += 1) {
+      segments = [...segments, segmentOf(batch)];
+      for (let run = planMerge(segments); run[0] !== undefined; run = planMerge(segments)) {
+        const merged = segmentOf(run.reduce((sum, { entries }) => sum + entries, 0));
+        expect(merged.entries).toBeLessThanOrEqual(32_768);
+        rewritten += merged.entries;
+        segments = segments.toSpliced(segments.indexOf(run[0]), run.length, merged);
+      }
     }
-  }
-  expect(segments.length).toBeLessThan(16 + (300 * batch) / 24_576);
-  expect(rewritten / (300 * batch)).toBeLessThan(6);
-});
+    expect(segments.length).toBeLessThan(16 + (300 * batch) / 24_576);
+    expect(rewritten / (300 * batch)).toBeLessThan(6);
+  },
+);
 
 test("a batch of large entries is cut down to its bytes", async () => {
   const server = new IndexWorld().start({ builder: { build: async () => undefined } });
@@ -62,16 +70,19 @@ test("a batch of large entries is cut down to its bytes", async () => {
   expect((await server.manifest())?.position).toBe(2);
 });
 
-test.each([[{ derivation: "another" }], [{ format: 0 }], [{ patterns: ["c"] }]])("a change of %o builds the index again", async (definition) => {
-  const world = new IndexWorld();
-  const before = world.start({ definition });
-  for (const id of ["c", "d"]) await append(before.ledger, id);
-  await before.catchUp();
-  const server = world.start();
-  await server.catchUp();
-  expect([server.logged, await indexedEntries(server)]).toEqual([["an index is built again"], 2]);
-  expect(await world.indexStore.segments(searchIndexName)).toHaveLength(1);
-});
+test.each([[{ derivation: "another" }], [{ format: 0 }], [{ generation: 1 }], [{ patterns: ["c"] }]])(
+  "a change of %o builds the index again",
+  async (definition) => {
+    const world = new IndexWorld();
+    const before = world.start({ definition });
+    for (const id of ["c", "d"]) await append(before.ledger, id);
+    await before.catchUp();
+    const server = world.start();
+    await server.catchUp();
+    expect([server.logged, await indexedEntries(server)]).toEqual([["an index is built again"], 2]);
+    expect(await world.indexStore.segments(searchIndexName)).toHaveLength(1);
+  },
+);
 
 test("no patterns delete the index, and write nothing where there is none", async () => {
   const world = new IndexWorld();
@@ -125,7 +136,11 @@ test("servers with different settings do not rebuild in turns", async () => {
     await append(earlier.ledger, "d");
     await server.catchUp();
   }
-  expect([earlier.logged, later.logged, await indexedEntries(later)]).toEqual([[], ["an index is built again"], 4]);
+  expect([earlier.logged, later.logged, await indexedEntries(later)]).toEqual([
+    [],
+    ["an index is built again"],
+    4,
+  ]);
 });
 
 test("a server without upkeep indexes only after the index has stood still, and until another server moves it", async () => {

@@ -184,7 +184,12 @@ export class IndexServer {
       if (crash.calls === -1 && crash.isWritten) await run();
       throw new StoreError("closed", "the server has crashed");
     };
-    return new Proxy(target, { get: (_, name: string) => (...args: unknown[]) => call(name, args) });
+    return new Proxy(target, {
+      get:
+        (_, name: string) =>
+        (...args: unknown[]) =>
+          call(name, args),
+    });
   }
 }
 
@@ -194,7 +199,10 @@ export function queryOf(text: string, contexts: readonly ContextPart[] = everyth
 }
 
 /** Holds the next call of this name to the storage. */
-export function holdCall(server: IndexServer, name: string): { reached: Promise<void>; release(): Promise<void> } {
+export function holdCall(
+  server: IndexServer,
+  name: string,
+): { reached: Promise<void>; release(): Promise<void> } {
   const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   server.beforeCall = (called) => {
     if (called !== name) return undefined;

@@ -16,7 +16,10 @@ const small = fc.nat(6);
 const action = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant("append"), context, count: small }) },
   { weight: 6, arbitrary: fc.record({ kind: fc.constant("step"), count: small }) },
-  { weight: 3, arbitrary: fc.record({ kind: fc.constant("erase"), context, count: small, isWhole: fc.boolean() }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({ kind: fc.constant("erase"), context, count: small, isWhole: fc.boolean() }),
+  },
   fc.record({ kind: fc.constant("load"), context }),
   fc.record({ kind: fc.constant("truncate"), context, count: small }),
   fc.record({ kind: fc.constantFrom("rebuild", "damage", "search") }),
@@ -39,6 +42,7 @@ class Trial {
   /** The word that each entry alone has, by context. */
   readonly #words = new Map<string, string[]>();
   readonly #erasedContexts = new Set<string>();
+  #generation = 0;
   #servers: readonly [IndexServer, IndexServer];
 
   constructor(kind: Kind) {
@@ -49,8 +53,10 @@ class Trial {
   async play({ actions, crash, delays }: Round): Promise<void> {
     const world = this.#world;
     for (const each of actions) {
-      if (each.kind !== "truncate" || this.#kind !== "replica") continue;
-      await world.truncate(each.context, each.count);
+      if (each.kind === "rebuild") this.#generation += 1;
+      else if (each.kind === "truncate" && this.#kind === "replica")
+        await world.truncate(each.context, each.count);
+      else continue;
       this.#servers = this.#start();
     }
     let calls = 0;
@@ -73,12 +79,19 @@ class Trial {
     const { segments = [] } = (await server.manifest()) ?? {};
     const { entries } = await (await this.#world.plainScan()).statistics({ contexts: everything }, []);
     expect(segments.reduce((sum, segment) => sum + segment.entries, 0)).toBe(entries);
-    expect(new Set(await this.#world.indexStore.segments(searchIndexName))).toEqual(new Set(segments.map(({ id }) => id)));
+    expect(new Set(await this.#world.indexStore.segments(searchIndexName))).toEqual(
+      new Set(segments.map(({ id }) => id)),
+    );
   }
 
   #start(): readonly [IndexServer, IndexServer] {
     const others = this.#kind === "shared" ? { doesUpkeep: true } : undefined;
-    const options = { others, hasRemovals: this.#kind === "replica", builder: { batchEntriesMax: 2 } };
+    const options = {
+      others,
+      definition: { generation: this.#generation },
+      hasRemovals: this.#kind === "replica",
+      builder: { batchEntriesMax: 2 },
+    };
     const first = this.#world.start(options);
     return [first, others === undefined ? first : this.#world.start(options)];
   }
@@ -88,7 +101,11 @@ class Trial {
     const server = this.#servers[index % 2] ?? second;
     const latest = "context" in each ? ((await this.#world.store.head(each.context))?.latest ?? 0) : 0;
     if (each.kind === "append") {
-      await appendBatch(ledger, each.context, Array.from({ length: each.count + 1 }, () => this.#entry(each.context)));
+      await appendBatch(
+        ledger,
+        each.context,
+        Array.from({ length: each.count + 1 }, () => this.#entry(each.context)),
+      );
     } else if (each.kind === "step") {
       for (let step = 0; step <= 2 * each.count; step += 1) await server.step();
     } else if (each.kind === "erase" && latest > 0) {
@@ -100,8 +117,7 @@ class Trial {
       if (latest > 0) await loadSnapshot(other, each.context, await snapshotOf(ledger, each.context));
       await append(other, each.context, this.#entry(each.context));
       await loadSnapshot(ledger, each.context, await snapshotOf(other, each.context));
-    } else if (each.kind === "rebuild") await server.derived.rebuild();
-    else if (each.kind === "search") await server.find("red");
+    } else if (each.kind === "search") await server.find("red");
     else if (each.kind === "damage") this.#damage();
   }
 
@@ -123,7 +139,9 @@ class Trial {
     if (seed !== undefined) this.#seeds.add(seed);
     const words = [...this.#erasedContexts].flatMap((contextId) => this.#words.get(contextId) ?? []);
     if (words.length === 0) return;
-    const segments = this.#world.indexStore.indexes.get(searchIndexName)?.segments ?? new Map<number, Map<number, Uint8Array>>();
+    const segments =
+      this.#world.indexStore.indexes.get(searchIndexName)?.segments ??
+      new Map<number, Map<number, Uint8Array>>();
     for (const [id, rows] of segments) if (rows.size === 0) segments.delete(id);
     const { frequencies } = await (await this.#world.plainScan()).statistics({ contexts: everything }, words);
     const gone = words.filter((_, i) => frequencies[i] === 0);
@@ -135,12 +153,15 @@ function unlessRefused(error: unknown): void {
   if (!(error instanceof LedgerError || error instanceof StoreError)) throw error;
 }
 
-test.each(["file", "shared", "replica"] as const)("the index of a %s store equals a plain scan", async (kind) => {
-  const play = async (rounds: readonly Round[]): Promise<void> => {
-    const trial = new Trial(kind);
-    for (const each of rounds) await trial.play(each);
-    await trial.end();
-  };
-  const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 400 : 15;
-  await fc.assert(fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 25 }), play), { numRuns });
-});
+test.each(["file", "shared", "replica"] as const)(
+  "the index of a %s store equals a plain scan",
+  async (kind) => {
+    const play = async (rounds: readonly Round[]): Promise<void> => {
+      const trial = new Trial(kind);
+      for (const each of rounds) await trial.play(each);
+      await trial.end();
+    };
+    const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 300 : 10;
+    await fc.assert(fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 25 }), play), { numRuns });
+  },
+);

@@ -54,6 +54,7 @@ for (const part of [
   "watch",
   "log",
   "scrub",
+  "search-index",
   "erasure",
   "replication",
   "servers/grpc",

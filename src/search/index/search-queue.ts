@@ -60,9 +60,9 @@ export class SearchQueue {
     const [[caller, waiters] = []] = this.#waiting;
     const [waiter] = waiters ?? [];
     if (caller === undefined || waiters === undefined || waiter === undefined) {
- this.#running -= 1;
- return;
- }
+      this.#running -= 1;
+      return;
+    }
     this.#waiting.delete(caller);
     waiters.delete(waiter);
     if (waiters.size > 0) this.#waiting.set(caller, waiters);

@@ -93,7 +93,11 @@ test("a damaged segment is built again, and earlier ones stay", async () => {
   await appendMany(server.ledger, "c", 3);
   await server.catchUp();
   const [first, second] = (await server.manifest())?.segments ?? [];
-  world.indexStore.indexes.get(searchIndexName)?.segments.get(second?.id ?? 0)?.get(0)?.fill(0, 0, 4);
+  world.indexStore.indexes
+    .get(searchIndexName)
+    ?.segments.get(second?.id ?? 0)
+    ?.get(0)
+    ?.fill(0, 0, 4);
   await server.expectPlainAnswers("p2 p3");
   expect(await server.manifest()).toMatchObject({ position: 1, segments: [first] });
   await server.catchUp();
@@ -103,7 +107,10 @@ test("a damaged segment is built again, and earlier ones stay", async () => {
 test("a failure of the engine is an error that callers may retry", async () => {
   const server = new IndexWorld().start();
   spyOn(server.engine, "find").mockRejectedValue(new Error("the thread has ended"));
-  expect(await factsOf(server.find("word"))).toMatchObject({ code: "UNAVAILABLE", reason: "INDEX_UNAVAILABLE" });
+  expect(await factsOf(server.find("word"))).toMatchObject({
+    code: "UNAVAILABLE",
+    reason: "INDEX_UNAVAILABLE",
+  });
 });
 
 test("callers take turns, and a full queue refuses the caller with the most searches", async () => {
@@ -112,7 +119,9 @@ test("callers take turns, and a full queue refuses the caller with the most sear
   const begun: string[] = [];
   const search = (id: string, signal = never): Promise<unknown> =>
     queue.run({ id }, signal, () => (begun.push(id), gate.promise)).catch((error: unknown) => error);
-  const flood = Array.from({ length: limits.searchesRunningMax + limits.searchesWaitingMax + 1 }, () => search("flood"));
+  const flood = Array.from({ length: limits.searchesRunningMax + limits.searchesWaitingMax + 1 }, () =>
+    search("flood"),
+  );
   const gone = new AbortController();
   const others = [search("other"), search("gone", gone.signal)];
   gone.abort("gone");
@@ -120,5 +129,8 @@ test("callers take turns, and a full queue refuses the caller with the most sear
   gate.resolve();
   const refusals = (await Promise.all(flood)).filter((outcome) => outcome !== undefined);
   expect(refusals).toMatchObject(Array.from({ length: 3 }, () => ({ facts: { reason: "OVERLOADED" } })));
-  expect([await Promise.all(others), begun.indexOf("other")]).toEqual([[undefined, "gone"], limits.searchesRunningMax + 1]);
+  expect([await Promise.all(others), begun.indexOf("other")]).toEqual([
+    [undefined, "gone"],
+    limits.searchesRunningMax + 1,
+  ]);
 });

@@ -1,0 +1,40 @@
+import { expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { decodeManifest } from "../../src/derived/manifest.ts";
+import { caughtUp, segmentsWithWord, storedRows } from "../derived/stored-words.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { hasher } from "../support/ledger-world.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { describePostgres } from "./with-postgres.ts";
+
+describePostgres("the search index of two servers", (database) => {
+  test("has the entries of both, and loses those that a server with --index none erases", async () => {
+    using folder = temporaryDirectory();
+    const url = await database().newDatabase();
+    const flags = ["--store", url, "--key-file", `${folder.path}/key`];
+    await using one = await startServerProcess({ flags });
+    const a = createLedgerClient({ url: one.url });
+    await a.append("c", "k", "zanzibar");
+    await caughtUp(one.url, 1);
+    await using two = await startServerProcess({ flags: [...flags, "--index", "none"] });
+    const b = createLedgerClient({ url: two.url });
+    await b.append("c", "k", "harmless");
+    await caughtUp(two.url, 2);
+    const holders = async (word: string): Promise<number> => {
+      const [[manifest] = []] = await database().sql(
+        "SELECT manifest FROM ledger.index_state WHERE name = 'search'",
+        url,
+      );
+      const rows = storedRows(
+        await database().sql("SELECT segment, number, bytes FROM ledger.index_row", url),
+      );
+      const seed = decodeManifest(manifest as Uint8Array, hasher)?.seed ?? 0;
+      return (await segmentsWithWord(rows, [seed], word)).length;
+    };
+    expect(await holders("zanzibar")).toBe(1);
+
+    expect((await b.erase("c", 1)).pending).toEqual([]);
+    expect([await holders("zanzibar"), await holders("harmless")]).toEqual([0, 1]);
+    await caughtUp(one.url, 1);
+  });
+});
