@@ -184,6 +184,7 @@ export const reasons = {
         MIN_COPIES_NOT_REACHED: ["try again with the same idempotency_key", 1000],
         NODE_KEY_BUSY: "wait for them to end and try again",
         NONE_JOINED: "check that the nodes there run with --gossip, with the same label and keys, and that UDP and TCP reach them",
+        INDEX_UNAVAILABLE: ["search again, and tell the operator if that fails too", 1000],
         NOT_HOME: "try again",
         NOT_JOINED: [
             "try again, at another node if there is one; /readyz of this one says whom it waits for",

@@ -80,7 +80,7 @@ export const limits = {
   /** The cursors of one scan: 56 bytes and the id for each context. More contexts take several passes. */
   scanTableBytesMax: 128 * MiB,
   /** Entries that one scan has read ahead. */
-  scanBufferBytesMax: 16 * MiB,
+  scanBufferBytesMax: 32 * MiB,
   /** A larger split value is not joined. */
   scanValueBytesMax: 16 * MiB,
   /** Gaps that one call lists. */

@@ -19,6 +19,8 @@ export interface ScanSlot extends Disposable {
   readonly mustPause: boolean;
   /** True if its client has been sent nothing for a second. */
   readonly isSilent: boolean;
+  /** The memory that no scan holds. */
+  readonly freeBytes: number;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
@@ -51,7 +53,7 @@ export class ScanPool {
   /** Returns a slot that ends with `signal`. Throws UNAVAILABLE if the caller has no room. */
   open(holder: Holder | undefined, signal: AbortSignal): ScanSlot {
     signal.throwIfAborted();
-    const [clock, turns, waiting] = [this.#clock, this.#turns, this.#waiting];
+    const [clock, turns, waiting, bytes] = [this.#clock, this.#turns, this.#waiting, this.#memory];
     const place = this.#places.open(holder);
     const memory = this.#memory.open(holder);
     const ended = new AbortController();
@@ -80,6 +82,9 @@ export class ScanPool {
     return {
       get mustPause() {
         return ended.signal.aborted || clock.monotonicMs() >= sliceEndMs;
+      },
+      get freeBytes() {
+        return bytes.capacity - bytes.held;
       },
       get isSilent() {
         return clock.monotonicMs() - sentMs >= silenceMs;

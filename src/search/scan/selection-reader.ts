@@ -12,6 +12,7 @@ import { refused } from "../../core/reasons.ts";
 import { checkKeyFilter } from "../../core/validate.ts";
 import { decodeStored } from "../../ledger/data-loss.ts";
 import type { ContextInfo, LedgerApi } from "../../ledger/ledger-api.ts";
+import type { GetResult } from "../../ledger/reader.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 import type { Selection } from "../selection.ts";
 import { type Gaps, gapsRemedy } from "./gaps.ts";
@@ -104,16 +105,7 @@ export class SelectionReader {
     const entries: ReadEntry[] = [];
     let isLast = false;
     try {
-      const result = await this.#ledger.get({
-        contextId,
-        key,
-        afterSequence: BigInt(after),
-        resumeToken: afterHash === undefined ? noToken : encodeResumeToken(after, afterHash),
-        beforeSequence: BigInt(through) + 1n,
-        limit: entriesMax,
-        maxBytes: pageBytesMax,
-        minSequence: 0n,
-      });
+      const result = await this.#get(unread, key, entriesMax);
       if (result.latestSequence < through) throw historyReplaced(contextId);
       for (const stored of result.entries) entries.push({ entry: decodeStored(stored), stored });
       isLast = !result.more && entries.length < entriesMax;
@@ -132,6 +124,39 @@ export class SelectionReader {
       entries,
       rest: isLast || last === undefined ? undefined : restAfter(last.sequence, last.contentHash),
     };
+  }
+
+  /**
+   * Checks the history on the way. A resume token costs the store a read of its own, so the last entry is read again with the
+   * next ones instead, unless it may have lost its key or fills the page.
+   */
+  async #get(
+    { contextId, after, afterHash, through }: Unread,
+    key: string,
+    limit: number,
+  ): Promise<GetResult> {
+    const request = {
+      contextId,
+      key,
+      limit,
+      afterSequence: BigInt(after),
+      beforeSequence: BigInt(through) + 1n,
+      resumeToken: noToken,
+      maxBytes: pageBytesMax,
+      minSequence: 0n,
+    };
+    if (afterHash === undefined || after === 0) return await this.#ledger.get(request);
+    if (key === "") {
+      const result = await this.#ledger.get({
+        ...request,
+        afterSequence: BigInt(after - 1),
+        limit: limit + 1,
+      });
+      const [last, ...entries] = result.entries;
+      const isSame = afterHash.every((byte, index) => byte === last?.contentHash[index]);
+      if (isSame && entries.length > 0) return { ...result, entries };
+    }
+    return await this.#ledger.get({ ...request, resumeToken: encodeResumeToken(after, afterHash) });
   }
 
   async #described(contextId: string): Promise<readonly ContextInfo[]> {

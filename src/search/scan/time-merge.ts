@@ -119,10 +119,13 @@ export class TimeMerge {
   }
 
   #plan(): PlannedRead[] {
-    const { table, bufferBytesMax } = this.#parts;
+    const { table, slot } = this.#parts;
+    // Other scans keep room.
+    const bufferBytesMax = Math.min(this.#parts.bufferBytesMax, (this.#bufferedBytes + slot.freeBytes) / 2);
     const reads: PlannedRead[] = [];
-    const freeBytes = Math.max(0, bufferBytesMax - this.#bufferedBytes);
-    const equalShare = freeBytes / (2 * (this.#begun + lanes));
+    let freeBytes = Math.max(0, bufferBytesMax - this.#bufferedBytes);
+    // Buffers are half empty on average.
+    const equalShare = (bufferBytesMax + freeBytes) / (this.#begun + lanes);
     let roundBytes = 0;
     for (let row = this.#waiting.peek(); row !== undefined; row = this.#waiting.peek()) {
       if (reads.length === lanes || roundBytes >= roundBytesMax) break;
@@ -144,6 +147,7 @@ export class TimeMerge {
       );
       const unread = table.unread(row);
       reads.push({ row, unread, entries, allowance });
+      freeBytes -= Math.min(allowance, (unread.through - unread.after) * entryBytes);
       roundBytes += Math.min(entries, unread.through - unread.after) * entryBytes;
     }
     return reads;
