@@ -7,8 +7,8 @@ import { openPageFolder, type PageFolder } from "./page-folder.ts";
 
 setDefaultTimeout(120_000);
 
-/** Languages of blocks that show something, and are nothing to run. */
-const shown = ["text", "json", "promql", "nginx"];
+/** Languages of blocks that show something, and are nothing to run. test/adapters/duckdb.test.ts runs the SQL. */
+const shown = ["text", "json", "sql", "promql", "nginx"];
 
 const pages: { readonly path: string; readonly blocks: readonly CodeBlock[] }[] = [];
 for (const path of documents().toSorted())
