@@ -100,12 +100,12 @@ describe("scores", () => {
   test("count two neighbours' words that are four entries apart, once other entries have raised the bar", async () => {
     const texts = ["fig", "x", "plum", "x", "pear"];
     const entries = Array.from({ length: 60 }, (_, context) =>
-      [...texts, "plum", "pear", "plum", "pear"].map((text, i) =>
+      [...texts, ...new Array<string>(12).fill("plum pear")].map((text, i) =>
         sourceEntry(`a/${context}`, i + 1 + (i > 4 ? 20 * i : 0), (context * 7) % 60, text),
       ),
     ).flat();
-    const engine = createEngine(stored.readRows, { cacheBytes: 1e6, windowPostings: 32 });
-    const query = queryOf(["fig", "plum", "pear"], { required: [["plum"]], limit: 5 });
+    const engine = createEngine(stored.readRows, { cacheBytes: 1e6, windowPostings: 128 });
+    const query = queryOf(["fig", "plum", "pear"], { required: [["plum"]], limit: 15 });
     expect(await engine.find(setOf(await segmentsOf(entries)), query)).toEqual(
       await new PlainScan(entries).find(query),
     );

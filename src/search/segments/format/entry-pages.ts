@@ -144,30 +144,30 @@ class Column {
   /** The offset of the next field, in bits. */
   readonly end: number;
   readonly #base: number;
-  readonly #lowBase: number;
-  readonly #offset: number;
-  readonly #lowMask: number;
+  readonly lowBase: number;
+  readonly offset: number;
+  readonly lowMask: number;
   readonly #highMask: number;
 
   constructor(reader: VarintReader, offset: number) {
     this.#base = reader.varint();
-    this.#lowBase = this.#base | 0;
+    this.lowBase = this.#base | 0;
     const bits = reader.varint();
-    this.#offset = offset;
+    this.offset = offset;
     this.end = offset + bits;
-    this.#lowMask = (1 << Math.min(bits, lowBits)) - 1;
+    this.lowMask = (1 << Math.min(bits, lowBits)) - 1;
     this.#highMask = (1 << Math.max(0, bits - lowBits)) - 1;
   }
 
   /** Returns the value modulo 2^30, without floating point. */
   low(elements: Int32Array, record: number): number {
-    return (this.#lowBase + (bitsAt(elements, record + this.#offset) & this.#lowMask)) & (lowLimit - 1);
+    return (this.lowBase + (bitsAt(elements, record + this.offset) & this.lowMask)) & (lowLimit - 1);
   }
 
   value(elements: Int32Array, record: number): number {
-    const value = this.#base + (bitsAt(elements, record + this.#offset) & this.#lowMask);
+    const value = this.#base + (bitsAt(elements, record + this.offset) & this.lowMask);
     if (this.#highMask === 0) return value;
-    return value + (bitsAt(elements, record + this.#offset + lowBits) & this.#highMask) * lowLimit;
+    return value + (bitsAt(elements, record + this.offset + lowBits) & this.#highMask) * lowLimit;
   }
 }
 
@@ -209,11 +209,21 @@ export class EntryPage {
     return this.#time.value(this.#elements, this.#record(ordinal));
   }
 
-  /** Returns 32 bits of the hash of the entry's context, plus its sequence modulo 2^30. */
-  position(ordinal: number): number {
-    const record = this.#record(ordinal);
-    const hash = this.#elements[this.#hashesStart + this.#context.low(this.#elements, record)] ?? 0;
-    return (hash + this.#sequence.low(this.#elements, record)) | 0;
+  /**
+   * Sets `positions[i]` for the entry `ordinals[i]`, from index `from` to before `to`. A position is 32 bits of the hash of the entry's
+   * context plus its sequence, and only its lower 30 bits count.
+   */
+  readPositions(ordinals: Int32Array, from: number, to: number, positions: Int32Array): void {
+    const elements = this.#elements;
+    const recordBits = this.#recordBits;
+    const hashesStart = this.#hashesStart;
+    const contextMask = this.#context.lowMask;
+    const { offset, lowMask, lowBase } = this.#sequence;
+    for (let i = from; i < to; i += 1) {
+      const record = Math.imul((ordinals[i] ?? 0) & (pageEntries - 1), recordBits);
+      const hash = elements[hashesStart + (bitsAt(elements, record) & contextMask)] ?? 0;
+      positions[i] = (((hash + lowBase) | 0) + (bitsAt(elements, record + offset) & lowMask)) | 0;
+    }
   }
 
   /** Returns the 48-bit hash of the entry's context. */

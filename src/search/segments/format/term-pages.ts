@@ -15,7 +15,9 @@ import { lastIndexWhere } from "./last-index.ts";
 import { VarintReader, VarintWriter } from "./varints.ts";
 
 const runPostings = 64;
-const pageBytes = 4000;
+/** With its key, a row of this size fills one page of SQLite, or half a page of PostgreSQL. */
+const pageBytesMax = 3990;
+const runHeadBytesMax = 16;
 
 export const lowestHash: number = -(2 ** 31);
 
@@ -58,6 +60,9 @@ export class TermPagesWriter {
   #addRun(hash: number, { ordinals, frequencies }: Postings, start: number, end: number): void {
     const page = this.#page;
     const first = ordinals[start] ?? 0;
+    for (let i = start + 1; i < end; i += 1)
+      writePosting(this.#body, (ordinals[i] ?? 0) - (ordinals[i - 1] ?? 0) - 1, frequencies[i] ?? 0);
+    if (page.length + runHeadBytesMax + this.#body.length > pageBytesMax) this.#pages.push(page.take());
     if (page.length === 0) {
       this.#directory.varint(hash - this.#pageHash);
       this.#directory.varint(start === 0 ? 0 : first);
@@ -69,13 +74,10 @@ export class TermPagesWriter {
     const hasMore = end - start > 1;
     writePosting(page, 2 * first + (hasMore ? 1 : 0), frequencies[start] ?? 0);
     if (hasMore) {
-      for (let i = start + 1; i < end; i += 1)
-        writePosting(this.#body, (ordinals[i] ?? 0) - (ordinals[i - 1] ?? 0) - 1, frequencies[i] ?? 0);
       page.varint(end - start - 1);
       page.varint(this.#body.length);
       page.drain(this.#body);
     }
-    if (page.length >= pageBytes) this.#pages.push(page.take());
   }
 }
 
@@ -146,6 +148,8 @@ export class RunCursor {
     target.reserve(this.count);
     const { ordinals, frequencies } = target;
     const reader = this.#reader;
+    const { bytes } = reader;
+    let { at } = reader;
     let { count } = target;
     let ordinal = this.first;
     let frequency = this.#firstFrequency;
@@ -155,9 +159,16 @@ export class RunCursor {
         frequencies[count++] = frequency;
       }
       if (left === 0) break;
-      const head = reader.varint();
+      let head = bytes[at++] ?? 0;
+      frequency = 1;
+      // Most postings are one byte, without a frequency.
+      if ((head & 0x81) !== 0) {
+        reader.at = at - 1;
+        head = reader.varint();
+        if ((head & 1) !== 0) frequency = reader.varint();
+        at = reader.at;
+      }
       ordinal += (head >> 1) + 1;
-      frequency = (head & 1) === 0 ? 1 : reader.varint();
     }
     target.count = count;
   }

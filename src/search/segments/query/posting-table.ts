@@ -6,7 +6,7 @@ import { nearbyShare, neighbourDistance, previousShare } from "./bm25.ts";
 const boundMargin = 1.001;
 
 /**
- * The scored postings of one window, from all segments, in a hash table. An entry's slot follows from `EntryPage.position`, so its
+ * The scored postings of one window, from all segments, in a hash table. An entry's slot follows from its position (see `EntryPage`), so its
  * neighbours are in the slots beside it. The arrays are used again for the next window and the next search.
  */
 export class PostingTable {
@@ -14,8 +14,9 @@ export class PostingTable {
   readonly postings: Postings = new Postings();
   /** The entry pages of the postings. */
   readonly pages: EntryPage[] = [];
+  /** Of each posting's entry. Valid after `prepare`. */
+  positions: Int32Array = new Int32Array(0);
   #scores = new Float64Array(0);
-  #positions = new Int32Array(0);
   #pageIndexes = new Int32Array(0);
   #words = new Uint16Array(0);
   /** The posting before in the same slot, plus 1; 0 if there is none. */
@@ -44,7 +45,7 @@ export class PostingTable {
   insert(posting: number, word: number, score: number, position: number, pageIndex: number): void {
     const slot = position & this.#slotMask;
     this.#scores[posting] = score;
-    this.#positions[posting] = position;
+    this.positions[posting] = position;
     this.#pageIndexes[posting] = pageIndex;
     this.#words[posting] = word;
     this.#earlier[posting] = this.#heads[slot] ?? 0;
@@ -52,16 +53,43 @@ export class PostingTable {
     this.#sums[slot] = (this.#sums[slot] ?? 0) + score;
   }
 
-  /** Makes `isMarked` true for the positions up to `distance` away, which is at most 4. */
-  mark(position: number, distance: number): void {
-    this.#setMark(position - distance);
-    this.#setMark(position + distance);
+  /**
+   * Marks all positions that add to the score of an entry whose score from the postings inserted so far may reach `scoreMin`, which is
+   * above 0. Such an entry is within the distance of neighbours from one of those postings; this call covers `from` to before `to`.
+   */
+  markAround(from: number, to: number, near: boolean, scoreMin: number): void {
+    const { positions } = this;
+    const sums = this.#sums;
+    const mask = this.#slotMask;
+    const reach = near ? 2 * neighbourDistance : 0;
+    for (let posting = from; posting < to; posting += 1) {
+      const position = positions[posting] ?? 0;
+      const slot = position & mask;
+      let around = 0;
+      for (let distance = 1; distance <= reach; distance += 1)
+        around += (sums[(slot - distance) & mask] ?? 0) + (sums[(slot + distance) & mask] ?? 0);
+      if (boundMargin * ((sums[slot] ?? 0) + previousShare * around) < scoreMin) continue;
+      // A mark covers eight slots, so those at both ends cover all nine.
+      this.#setMark((position - reach) | 0);
+      this.#setMark((position + reach) | 0);
+    }
   }
 
-  /** May also be true for a position that was not marked. */
-  isMarked(position: number): boolean {
+  /** Moves the postings `from` to before `to` whose position may be marked to the front of that range, and returns their end. */
+  keepMarked(from: number, to: number): number {
+    const { positions } = this;
+    const { ordinals, frequencies } = this.postings;
     const marks = this.#marks;
-    return ((marks[(position >> 8) & (marks.length - 1)] ?? 0) & (1 << (position >> 3))) !== 0;
+    const mask = marks.length - 1;
+    let kept = from;
+    for (let posting = from; posting < to; posting += 1) {
+      const position = positions[posting] ?? 0;
+      if (((marks[(position >> 8) & mask] ?? 0) & (1 << (position >> 3))) === 0) continue;
+      positions[kept] = position;
+      ordinals[kept] = ordinals[posting] ?? 0;
+      frequencies[kept++] = frequencies[posting] ?? 0;
+    }
+    return kept;
   }
 
   timeMs(posting: number): number {
@@ -72,7 +100,7 @@ export class PostingTable {
   scoreBound(posting: number, near: boolean): number {
     const sums = this.#sums;
     const mask = this.#slotMask;
-    const slot = (this.#positions[posting] ?? 0) & mask;
+    const slot = (this.positions[posting] ?? 0) & mask;
     const own = sums[slot] ?? 0;
     if (!near) return boundMargin * own;
     const nearby =
@@ -101,13 +129,13 @@ export class PostingTable {
   /** Unless `isExact`, an entry of another context may count, if 30 bits of its position are those of a neighbour. */
   #sumOfWords(posting: number, near: boolean, isExact: boolean): number {
     const wordScores = this.#wordScores;
-    const position = this.#positions[posting] ?? 0;
+    const position = this.positions[posting] ?? 0;
     const reach = near ? neighbourDistance : 0;
     for (let distance = 0 - reach; distance <= reach; distance += 1) {
       const share = distance === 0 ? 1 : distance === -1 ? previousShare : nearbyShare;
       const head = this.#heads[(position + distance) & this.#slotMask] ?? 0;
       for (let other = head - 1; other >= 0; other = (this.#earlier[other] ?? 0) - 1) {
-        if ((position + distance - (this.#positions[other] ?? 0)) << 2 !== 0) continue;
+        if ((position + distance - (this.positions[other] ?? 0)) << 2 !== 0) continue;
         const word = this.#words[other] ?? 0;
         const score = share * (this.#scores[other] ?? 0);
         if (score <= (wordScores[word] ?? 0)) continue;
@@ -147,7 +175,7 @@ export class PostingTable {
 
   #allocate(capacity: number): void {
     this.#scores = new Float64Array(capacity);
-    this.#positions = new Int32Array(capacity);
+    this.positions = new Int32Array(capacity);
     this.#pageIndexes = new Int32Array(capacity);
     this.#words = new Uint16Array(capacity);
     this.#earlier = new Int32Array(capacity);

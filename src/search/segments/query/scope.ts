@@ -1,5 +1,6 @@
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import type { ContextShare, IndexScope } from "../../index-port.ts";
+import { sections } from "../format.ts";
 import { ContextCursor } from "../format/context-pages.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches, numbersBetween } from "../read/batches.ts";
@@ -103,8 +104,15 @@ async function selectedBits(
   { from, to }: OrdinalRange,
   share: ContextShare,
 ): Promise<Uint8Array> {
+  const { contextDirectory, entries } = segment.header;
+  const firstOrdinal = contextDirectory.firstOrdinals[page] ?? 0;
+  // The ids of a wide scope would push the selections themselves out of the cache.
+  const isWholePage = from === firstOrdinal && to === (contextDirectory.firstOrdinals[page + 1] ?? entries);
   const cursor = new ContextCursor();
-  cursor.open(await segment.contextPage(page), segment.header.contextDirectory.firstOrdinals[page] ?? 0);
+  cursor.open(
+    await (isWholePage ? segment.readPage(sections.contexts, page) : segment.contextPage(page)),
+    firstOrdinal,
+  );
   cursor.seekOrdinal(from);
   const ids: string[] = [];
   const ends: number[] = [];

@@ -1,4 +1,5 @@
-import { type EntryPage, entryPageShift } from "../format/entry-pages.ts";
+import { type EntryPage, entryPageShift, pageEntries } from "../format/entry-pages.ts";
+import { lastIndexWhere } from "../format/last-index.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches } from "../read/batches.ts";
 import type { BestEntries } from "./best-entries.ts";
@@ -30,6 +31,8 @@ interface PartPostings {
 
 /** Bounds the memory of a window whose postings are far apart. */
 const windowPagesMax = 384;
+/** The share of the needed score that weak words may give. With more, too many places have the remainder. */
+const weakShareMax = 0.5;
 
 /** Scores the entries of windows for one query, and offers them. */
 export class WindowScorer {
@@ -110,31 +113,41 @@ export class WindowScorer {
   }
 
   /**
-   * Weak words are those that together cannot lift an entry among the best. So one of the best has a strong word within the distance
-   * of neighbours, and postings of weak words matter only within twice that distance of a strong one.
+   * Weak words are those that together give an entry only a part of the score that it needs; they have most of the postings. Their
+   * postings are inserted only where the strong words may give the remainder.
    */
   #insertAll(parts: readonly PartPostings[]): void {
-    const isWeak = this.#weakWords();
-    let strongPostings = 0;
-    for (const { spans } of parts)
-      for (const { word, start, end } of spans) if (isWeak[word] !== true) strongPostings += end - start;
-    this.table.prepare(this.words.length, strongPostings);
-    for (const weak of [false, true])
+    const { table } = this;
+    const { weakWords, weakScoreMax } = this.#weakWords();
+    const strongSpans = parts.flatMap(({ spans }) => spans.filter(({ word }) => !weakWords.has(word)));
+    const insert = (isWeak: boolean): void => {
       for (const { spans, pageIndexes } of parts)
-        for (const span of spans) if (isWeak[span.word] === weak) this.#insertSpan(span, pageIndexes, weak);
+        for (const span of spans)
+          if (weakWords.has(span.word) === isWeak) this.#insertSpan(span, pageIndexes, isWeak);
+    };
+    table.prepare(
+      this.words.length,
+      strongSpans.reduce((sum, { start, end }) => sum + end - start, 0),
+    );
+    insert(false);
+    if (weakWords.size === 0) return;
+    for (const { start, end } of strongSpans)
+      table.markAround(start, end, this.near, this.best.scoreMin - weakScoreMax);
+    insert(true);
   }
 
-  #weakWords(): boolean[] {
-    const isWeak = this.words.map(() => false);
+  #weakWords(): { weakWords: ReadonlySet<number>; weakScoreMax: number } {
     const ascending = this.words
       .map(({ scorer }, word) => ({ word, scoreMax: scorer.scoreMax }))
       .sort((a, b) => a.scoreMax - b.scoreMax);
-    let sum = 0;
+    const weakWords = new Set<number>();
+    let weakScoreMax = 0;
     for (const { word, scoreMax } of ascending) {
-      sum += scoreMax;
-      isWeak[word] = sum < this.best.scoreMin;
+      if (weakScoreMax + scoreMax >= weakShareMax * this.best.scoreMin) break;
+      weakWords.add(word);
+      weakScoreMax += scoreMax;
     }
-    return isWeak;
+    return { weakWords, weakScoreMax };
   }
 
   /** Shortens the span to the postings that it inserts. */
@@ -162,13 +175,12 @@ export class WindowScorer {
     const { table } = this;
     const { ordinals, frequencies } = table.postings;
     const { word, scorer } = span;
-    const reach = this.near ? 2 * neighbourDistance : 0;
+    page.readPositions(ordinals, from, to, table.positions);
+    const end = isWeak ? table.keepMarked(from, to) : to;
     let kept = span.end;
-    for (let posting = from; posting < to; posting += 1) {
+    for (let posting = from; posting < end; posting += 1) {
       const ordinal = ordinals[posting] ?? 0;
-      const position = page.position(ordinal);
-      if (!isWeak) table.mark(position, reach);
-      else if (!table.isMarked(position)) continue;
+      const position = table.positions[posting] ?? 0;
       ordinals[kept] = ordinal;
       table.insert(
         kept++,
@@ -201,7 +213,6 @@ export class WindowScorer {
 /** Returns the first posting after `start` whose entry is on a later page, or `end`. */
 function endOfPage(ordinals: Int32Array, start: number, end: number): number {
   const page = (ordinals[start] ?? 0) >> entryPageShift;
-  let posting = start + 1;
-  while (posting < end && (ordinals[posting] ?? 0) >> entryPageShift === page) posting += 1;
-  return posting;
+  const count = Math.min(end - start, pageEntries);
+  return start + 1 + lastIndexWhere(count, (i) => (ordinals[start + i] ?? 0) >> entryPageShift === page);
 }

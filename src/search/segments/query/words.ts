@@ -45,12 +45,15 @@ export async function rankWords(
   const waiting: Window[] = [
     sources.map((source) => ({ source, from: source.scope.from, to: source.scope.to })),
   ];
+  // The first windows are small, because postings can be skipped only once some scores are known.
+  let windowPostings = postingsMax / 16;
   for (let window = waiting.pop(); window !== undefined; window = waiting.pop()) {
     if (!window.some(({ source, from, to }) => source.passing !== undefined && from < to)) continue;
-    const limit = canSplit(window) ? postingsMax : Infinity;
+    const limit = canSplit(window) ? windowPostings : Infinity;
     const expected = window.reduce((sum, part) => sum + expectedPostings(part), 0);
     const isScored = expected <= 0.9 * limit && (await scorer.score(window, limit));
-    if (!isScored) waiting.push(...(await splitWindow(window, pace)));
+    if (isScored) windowPostings = Math.min(2 * windowPostings, postingsMax);
+    else waiting.push(...(await splitWindow(window, pace)));
   }
 }
 
