@@ -21,6 +21,12 @@ export async function expectSharedTokens(servers: readonly ServerProcess[]): Pro
       await fetch(`${issuer.url}/v1/contexts/${contextId}/entries`, { headers: bearer(token) })
     ).text();
     expect(stored.match(/"converge-ledger\/by":"agent /g)).toHaveLength(2 * servers.length);
+    for (const server of servers) {
+      const selected = { prefix: contextId, by: "agent" };
+      const scanned = await Array.fromAsync(clientOf(server, token).scan(selected));
+      expect(scanned.map(({ entry }) => entry.text())).toEqual(servers.flatMap(() => ["one", "two"]));
+      expect((await clientOf(server, token).count(selected)).count).toBe(2 * servers.length);
+    }
     const context = `${contextId}/mcp`;
     const follows = servers.map(({ url }) => callTool({ url, token }, "follow", { context, after: 0 }));
     await callTool({ url: issuer.url, token }, "remember", { context, text: "over MCP" });
