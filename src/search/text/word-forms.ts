@@ -19,11 +19,8 @@ export interface Word {
 const termLengthMax = 64;
 /** A longer word has no terms. */
 const wordLengthMax = 256;
-const cachedWordsMax = 32_768;
-const cachedLengthMax = 24;
 
 const noWord: Word = { parts: [], joined: undefined, terms: [] };
-const cache = new Map<string, Word>();
 
 const nonAscii = /[^\0-\x7f]/;
 const invisible = /[\p{Default_Ignorable_Code_Point}\u0640'’]/gu;
@@ -50,17 +47,8 @@ const arabicDigits = /[\u0660-\u0669\u06f0-\u06f9]/g;
 
 /** `spelling` is a run of letters, digits, marks and underscores. */
 export function wordOf(spelling: string): Word {
-  const cached = cache.get(spelling);
-  if (cached !== undefined) return cached;
   if (spelling.length > wordLengthMax) return noWord;
-  if (/^\d+$/.test(spelling)) return singleTerm(spelling.slice(0, termLengthMax));
-  if (spelling.length > cachedLengthMax || /\d.*\d.*\d/.test(spelling)) return analyzed(spelling);
-  if (cache.size >= cachedWordsMax) cache.clear();
-  // A substring would keep its whole text in memory.
-  const copy = spelling.split("").join("");
-  const word = analyzed(copy);
-  cache.set(copy, word);
-  return word;
+  return /^\d+$/.test(spelling) ? singleTerm(spelling.slice(0, termLengthMax)) : analyzed(spelling);
 }
 
 export function singleTerm(term: string): Word {

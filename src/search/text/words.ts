@@ -4,7 +4,8 @@
  * @module
  */
 
-import { foldedCharacter, singleTerm, type Word, wordOf } from "./word-forms.ts";
+import { cachedWord } from "./word-cache.ts";
+import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 
 /** Raise it with every change to the words or fields of an entry: indexes of another version are built again. */
 export const tokenizerVersion: number = 3;
@@ -81,7 +82,7 @@ function visitWord(text: string, start: number, end: number, visit: WordVisitor)
   const after = hasApostrophe ? Math.max(end, matchEnd(contraction, text, end)) : end;
   // "won't" is not "won".
   const isNegation = after > end && text[end + 1]?.toLowerCase() === "t";
-  const word = wordOf(text.slice(start, isNegation ? after : end));
+  const word = cachedWord(text, start, isNegation ? after : end);
   if (word.terms.length > 0) visit(word, start, after);
   return after;
 }

@@ -34,7 +34,7 @@ export function selectionOf(given: Partial<Selection>): Selection {
 export function hitsOf(
   text: string,
   entries: readonly Entry[],
-  contextOf = (_: Entry): string => "context",
+  contextOf: (entry: Entry) => string = () => "context",
 ): string[] {
   const matcher = new Matcher(selectionOf({ text }));
   const repeats = new Repeats(matcher.query);
