@@ -1,8 +1,8 @@
 import type { SegmentSummary } from "./segments.ts";
 
-/** An erasure rewrites whole segments, and a merge holds one in memory. */
-const segmentEntriesMax = 32_768;
-const segmentBytesMax = 6 * 1024 * 1024;
+/** A search reads a row for each word and segment. But an erasure rewrites whole segments, and a merge holds one in memory. */
+const segmentEntriesMax = 131_072;
+const segmentBytesMax = 12 * 1024 * 1024;
 /** A segment of this share of the maximum takes in no later ones. */
 const fullShare = 0.75;
 const segmentsPerMerge = 8;

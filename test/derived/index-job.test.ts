@@ -52,7 +52,7 @@ test.each([1, 2000, 4096])(
       segments = [...segments, segmentOf(batch)];
       for (let run = planMerge(segments); run[0] !== undefined; run = planMerge(segments)) {
         const merged = segmentOf(run.reduce((sum, { entries }) => sum + entries, 0));
-        expect(merged.entries).toBeLessThanOrEqual(32_768);
+        expect(merged.entries).toBeLessThanOrEqual(131_072);
         rewritten += merged.entries;
         segments = segments.toSpliced(segments.indexOf(run[0]), run.length, merged);
       }

@@ -17,6 +17,7 @@ import type {
   SourceEntry,
 } from "../index/engine-port.ts";
 import { termHash } from "./format/hashes.ts";
+import { GarbageMeter } from "./garbage-meter.ts";
 import { Lanes } from "./lanes.ts";
 import { Pace } from "./pace.ts";
 import { BestEntries } from "./query/best-entries.ts";
@@ -45,6 +46,8 @@ export interface EngineSizes {
 const defaultSizes: EngineSizes = { cacheBytes: 24 * 1024 * 1024, windowPostings: 65_536 };
 /** Searches that run at a time. */
 const searchesMax = 4;
+/** The garbage that building leaves for each byte of an entry, at least. */
+const garbagePerEntryByte = 4;
 
 export function createEngine(readRows: ReadRows, sizes: EngineSizes = defaultSizes): IndexEngine {
   return new SegmentEngine(readRows, sizes);
@@ -52,13 +55,18 @@ export function createEngine(readRows: ReadRows, sizes: EngineSizes = defaultSiz
 
 class SegmentEngine implements IndexEngine {
   readonly #readRows: ReadRows;
+  readonly #garbage = new GarbageMeter();
   readonly #cache: SegmentCache;
   readonly #searches: Lanes<WordScratch>;
   /** The rows of segments that are in no store, by segment and row number. */
   readonly #unstored = new Map<number, ReadonlyMap<number, Uint8Array>>();
 
   constructor(readRows: ReadRows, { cacheBytes, windowPostings }: EngineSizes) {
-    this.#readRows = readRows;
+    this.#readRows = async (index, addresses) => {
+      const rows = await readRows(index, addresses);
+      this.#garbage.add(rows.reduce((sum, row) => sum + (row?.length ?? 0), 0));
+      return rows;
+    };
     this.#cache = new SegmentCache(cacheBytes);
     this.#searches = new Lanes(
       Array.from({ length: searchesMax }, () => ({ table: new PostingTable(), postingsMax: windowPostings })),
@@ -66,11 +74,12 @@ class SegmentEngine implements IndexEngine {
   }
 
   build(seed: number, entries: readonly SourceEntry[]): Promise<BuiltSegment | undefined> {
+    this.#garbage.add(garbagePerEntryByte * entries.reduce((sum, { wire }) => sum + wire.length, 0));
     return buildSegment(seed, entries);
   }
 
   async buildUnstored(seed: number, entries: readonly SourceEntry[]): Promise<SegmentInfo | undefined> {
-    const built = await buildSegment(seed, entries);
+    const built = await this.build(seed, entries);
     if (built === undefined) return undefined;
     const id = randomInt(1, 2 ** 48);
     this.#unstored.set(id, new Map(built.rows.map(({ number, bytes }) => [number, bytes])));

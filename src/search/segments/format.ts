@@ -8,11 +8,6 @@
 /** Raised when rows change their meaning. An index of another version must be built again. */
 export const segmentFormatVersion: number = 1;
 
-/** The inputs of one merge should have at most this many entries together. An erasure rewrites a whole segment. */
-export const segmentEntriesMax: number = 131_072;
-/** The inputs of one merge should have at most this many bytes together. Its result is in memory as a whole. */
-export const segmentBytesMax: number = 16 * 1024 * 1024;
-
 /** The kinds of pages. The values are positions in the header, and part of row numbers. */
 export const sections = { contexts: 0, entries: 1, terms: 2 } as const;
 export type SectionKind = (typeof sections)[keyof typeof sections];
