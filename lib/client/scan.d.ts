@@ -21,7 +21,7 @@ export interface ScannedEntry {
     readonly contextId: string;
     readonly entry: LedgerEntry;
 }
-/** The policy bounds the attempts since the scan last got further. */
+/** A scan that has begun outlasts a restart of the server: it is given up by the time since it last got further, not by attempts. */
 export declare function scan(ledger: Pick<Client<typeof LedgerService>, "scanEntries">, options: ScanOptions, policy: RetryPolicy): AsyncGenerator<ScannedEntry, void>;
 /** Returns a function that passes each gap on once, although later calls name it again. */
 export declare function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => void;

@@ -7,6 +7,7 @@ import { livelyStream } from "./lively-stream.js";
 import { isEnough, waitBefore } from "./retry.js";
 import { selectionMessage } from "./selection.js";
 const silenceMs = 60_000;
+const resumeMs = 30_000;
 export async function* scan(ledger, options, policy) {
     const { signal, keepParts = false, onGap } = options;
     const request = {
@@ -16,6 +17,8 @@ export async function* scan(ledger, options, policy) {
         resumeToken: "",
     };
     const tell = gapTeller(options);
+    const resuming = { ...policy, attemptsMax: Infinity, retryMs: policy.retryMs ?? resumeMs };
+    let bounds = policy;
     let failingSinceMs = performance.now();
     for (let attempts = 1;; attempts += 1) {
         const { resumeToken: begunAt } = request;
@@ -35,11 +38,11 @@ export async function* scan(ledger, options, policy) {
             const failure = readFailure(error);
             const gotFurther = request.resumeToken !== begunAt;
             if (gotFurther)
-                [attempts, failingSinceMs] = [1, performance.now()];
+                [attempts, failingSinceMs, bounds] = [1, performance.now(), resuming];
             const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
             // A proxy may end a broken answer as if it were whole.
             const isCutShort = failure.message.includes("incomplete envelope");
-            if (!(failure.transient || mayRenew || isCutShort) || isEnough(policy, attempts, failingSinceMs))
+            if (!(failure.transient || mayRenew || isCutShort) || isEnough(bounds, attempts, failingSinceMs))
                 throw explained(error);
             await waitBefore(policy, signal, failure, attempts);
         }

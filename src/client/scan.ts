@@ -33,7 +33,10 @@ export interface ScannedEntry {
 /** The server sends a message every second, unless it waits for its storage or another node. */
 const silenceMs = 60_000;
 
-/** The policy bounds the attempts since the scan last got further. */
+/** For a policy that counts attempts alone. */
+const resumeMs = 30_000;
+
+/** A scan that has begun outlasts a restart of the server: it is given up by the time since it last got further, not by attempts. */
 export async function* scan(
   ledger: Pick<Client<typeof LedgerService>, "scanEntries">,
   options: ScanOptions,
@@ -47,6 +50,8 @@ export async function* scan(
     resumeToken: "",
   };
   const tell = gapTeller(options);
+  const resuming = { ...policy, attemptsMax: Infinity, retryMs: policy.retryMs ?? resumeMs };
+  let bounds = policy;
   let failingSinceMs = performance.now();
   for (let attempts = 1; ; attempts += 1) {
     const { resumeToken: begunAt } = request;
@@ -67,11 +72,11 @@ export async function* scan(
       if (!(error instanceof ConnectError)) throw error;
       const failure = readFailure(error);
       const gotFurther = request.resumeToken !== begunAt;
-      if (gotFurther) [attempts, failingSinceMs] = [1, performance.now()];
+      if (gotFurther) [attempts, failingSinceMs, bounds] = [1, performance.now(), resuming];
       const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
       // A proxy may end a broken answer as if it were whole.
       const isCutShort = failure.message.includes("incomplete envelope");
-      if (!(failure.transient || mayRenew || isCutShort) || isEnough(policy, attempts, failingSinceMs))
+      if (!(failure.transient || mayRenew || isCutShort) || isEnough(bounds, attempts, failingSinceMs))
         throw explained(error);
       await waitBefore(policy, signal, failure, attempts);
     }

@@ -143,7 +143,7 @@ describe("entries", () => {
     const client = createLedgerClient({
       url,
       fetch: breaking,
-      attemptsMax: 2,
+      attemptsMax: 1,
       backoff: { firstMs: 1, maxMs: 1 },
       onRetry() {},
     });

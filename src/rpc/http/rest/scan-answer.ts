@@ -8,6 +8,9 @@ import { listValues, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { readSelection } from "./selection-parameters.ts";
 
+/** Breaking an answer off discards what has not been sent. */
+const lastLineMs = 100;
+
 /** Streams the selected entries. A failure before the first batch is answered with its status. */
 export async function answerScan(asked: Asked): Promise<Response> {
   const { query, request, ledger, holder, pass, scans } = asked;
@@ -81,6 +84,7 @@ async function* pieces(
     }
   } catch (error) {
     yield encodeUtf8(failureLine(error, format));
+    await Bun.sleep(lastLineMs);
     throw error;
   } finally {
     ended.abort();
