@@ -32,6 +32,7 @@ type Client = Omit<
   | "compact"
   | "watchAll"
   | "membership"
+  | "search"
   | keyof ValueCalls
 > & {
   readonly membership: Pick<LedgerClient["membership"], "members">;

@@ -29,6 +29,7 @@ import { type ListRecentOptions, type RecentContexts } from "./list-recent.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
 import { type PageRange } from "./read-pages.js";
+import { type SearchOptions, type SearchResult } from "./search.js";
 import { type ScannedEntry, type ScanOptions } from "./scan.js";
 import type { Token } from "./token.js";
 import { type ValueCalls } from "./value-calls.js";
@@ -139,6 +140,9 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
     /** Returns a page of the contexts by their last change, the newest first. */
     listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
+    /** Finds entries by words, fields and time: the best first, or without text the newest first. */
+    search(text: string, options?: SearchOptions): Promise<SearchResult>;
+    search(options?: SearchOptions): Promise<SearchResult>;
     /** Reads all selected entries that exist now, oldest first across contexts: each once, also across broken connections. */
     scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
     /** Counts the selected entries and adds up their fields, in groups. */

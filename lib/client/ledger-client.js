@@ -29,6 +29,7 @@ import { entryMessage } from "./new-entry.js";
 import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
+import { search } from "./search.js";
 import { scan } from "./scan.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
@@ -110,6 +111,10 @@ export function createLedgerClient(options) {
         consume: (name, range, handler) => consume(calls, name, range, handler),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
+        search: (first, second) => {
+            const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
+            return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
+        },
         scan: (selected = {}) => scan(ledger, selected, policy),
         count: (selected = {}) => count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),
         describe: async (contextId, { signal } = {}) => {

@@ -66,6 +66,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     GetContext: on("read"),
     WatchContexts: onEach("read"),
     FollowContexts: onEach("read"),
+    Search: onEach("read"),
     ScanEntries: onEach("read"),
     CountEntries: onEach("read"),
   },
@@ -127,8 +128,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 };
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
-  [/^\/v1\/watch$/, onEach("read")],
-  [/^\/v1\/(?:entries|count)$/, onEach("read")],
+  [/^\/v1\/(?:watch|search|entries|count)$/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // As the methods of ConsumerService.

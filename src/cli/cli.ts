@@ -105,6 +105,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   get: async () => (await import("./commands/get.ts")).getCommand,
   tail: async () => (await import("./commands/tail.ts")).tailCommand,
   ls: async () => (await import("./commands/ls.ts")).lsCommand,
+  search: async () => (await import("./commands/search.ts")).searchCommand,
   dump: async () => (await import("./commands/dump.ts")).dumpCommand,
   count: async () => (await import("./commands/count.ts")).countCommand,
   consumers: async () => (await import("./commands/consumers.ts")).consumersCommand,

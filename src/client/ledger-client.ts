@@ -57,6 +57,7 @@ import { entryMessage, type NewEntry } from "./new-entry.ts";
 import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
 import { type RetryPolicy, withRetries } from "./retry.ts";
+import { search, type SearchOptions, type SearchResult } from "./search.ts";
 import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
@@ -182,6 +183,9 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   list(options?: ListOptions): AsyncGenerator<ContextInfo, void>;
   /** Returns a page of the contexts by their last change, the newest first. */
   listRecent(options?: ListRecentOptions): Promise<RecentContexts>;
+  /** Finds entries by words, fields and time: the best first, or without text the newest first. */
+  search(text: string, options?: SearchOptions): Promise<SearchResult>;
+  search(options?: SearchOptions): Promise<SearchResult>;
   /** Reads all selected entries that exist now, oldest first across contexts: each once, also across broken connections. */
   scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
   /** Counts the selected entries and adds up their fields, in groups. */
@@ -287,6 +291,10 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
     listRecent: (range = {}) =>
       listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
+    search: (first?: string | SearchOptions, second?: SearchOptions) => {
+      const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
+      return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
+    },
     scan: (selected = {}) => scan(ledger, selected, policy),
     count: (selected = {}) =>
       count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),

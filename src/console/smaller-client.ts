@@ -14,11 +14,12 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|consumer-calls|count|scan|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|consumer-calls|count|scan|search|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make. */
-const unusedMessages = /^(?:Scan|Count|Totals$|GroupValue$|FieldSum$|WatchContexts|Follow)/;
+const unusedMessages =
+  /^(?:Scan|Search|FoundEntry$|Selection$|FieldFilter$|Count|Totals$|GroupValue$|FieldSum$|WatchContexts|Follow)/;
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",

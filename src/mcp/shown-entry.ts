@@ -23,7 +23,7 @@ const characterBytesMax = 4;
 /** A long payload is shown from shortly before the byte `focus`. */
 export function listedEntry(context: string, entry: LedgerEntry, focus: number): object {
   const { payload, metadata } = entry;
-  const head = headOf(entry, previewBytes);
+  const head = listedHead(entry);
   const unread = { ...head, read_on: { context, sequence: head.sequence, offset: 0 } };
   if (metadata[typeName] === partListType) return unread;
   const first = excerptOf(payload, 0, previewBytes);
@@ -70,6 +70,11 @@ async function slice(value: AsyncIterable<Uint8Array>, from: number, to: number)
 interface Head {
   readonly sequence: number;
   readonly [field: string]: unknown;
+}
+
+/** Returns sequence, time, key and metadata of an entry in a list. */
+export function listedHead(entry: LedgerEntry): Head {
+  return headOf(entry, previewBytes);
 }
 
 function headOf({ sequence, time, key, metadata }: LedgerEntry, metadataRoom: number): Head {

@@ -14,6 +14,7 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
+import { ask, notesContext, notesKey } from "./ask.ts";
 import { follow } from "./follow.ts";
 import { listContexts } from "./list-contexts.ts";
 import { scan } from "./scan.ts";
@@ -26,7 +27,7 @@ export const dataNotice =
 const reads = { readOnlyHint: true, openWorldHint: false };
 const context = {
   type: "string",
-  default: "memory",
+  default: notesContext,
   description: "The name of a list of entries, such as projects/shop.",
 } as const;
 const key = { type: "string", description: "Only entries with exactly this key. Empty for all." } as const;
@@ -61,7 +62,7 @@ const remember = tool(
       context,
       key: {
         type: "string",
-        default: "note",
+        default: notesKey,
         description: "A short topic to find it by, such as deploy-day. Entries may share a key.",
       },
       idempotency_key: {
@@ -81,16 +82,37 @@ const remember = tool(
 export const recall = tool(
   {
     name: "recall",
-    description: `Read or search the entries of one context, newest first. For the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. ${dataNotice}`,
+    description: `Find or read what was stored. Give query, a question or keywords, to search all contexts for the best matches, each with the entries next to it. Without query, the entries of one context come newest first: for the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. ${dataNotice}`,
     annotations: reads,
     properties: {
-      context,
+      query: {
+        type: "string",
+        maxLength: 1000,
+        description:
+          'A question or keywords, with the names and words that the answer is likely to have. Any word may match; a "quoted phrase" must.',
+      },
+      context: {
+        type: "string",
+        description: `The name of a list of entries, such as projects/shop. Empty: all contexts with query, prefix, where, since or until, and otherwise ${notesContext}.`,
+      },
+      prefix: { type: "string", description: "Search the contexts whose names begin with this." },
+      where: {
+        type: "string",
+        maxLength: 1000,
+        description:
+          "One filter FIELD=VALUE, such as json.role=user, meta.source=mail, by=planner or span.status=error.",
+      },
+      since: {
+        type: "string",
+        description: "Only entries since a time: 2h or 7d ago, or 2026-12-24T14:00 in UTC.",
+      },
+      until: { type: "string", description: "Only entries before a time, written like since." },
       key,
       words: {
         type: "string",
         maxLength: 200,
         description:
-          "Only entries whose text or key contains ALL of these words, ignoring case. Matching is literal, so give one or two word stems, not a question. Empty for all.",
+          "Only entries whose text or key contains ALL of these words, ignoring case. Matching is literal; for a question use query. Empty for all.",
       },
       limit,
       before: { type: "integer", description: "Only entries below this sequence. 0 for no bound." },
@@ -109,15 +131,31 @@ export const recall = tool(
         default: 0,
         description: "With sequence: the byte to begin at.",
       },
+      page: { type: "string", maxLength: 4000, description: "The value from next." },
     },
     literalZeros: ["after"],
   },
-  async ({ sequence, offset, from_start: isFromStart, ...filters }, call) => {
+  async ({ sequence, offset, from_start: isFromStart, ...given }, call) => {
+    const { query, prefix, where, since, until, page, ...ofContext } = given;
+    if (sequence === undefined && (query ?? prefix ?? where ?? since ?? until ?? page) !== undefined) {
+      const { before, after, ...question } = given;
+      if ((before ?? 0) > 0 || (after ?? 0) > 0 || isFromStart)
+        throw wrongArgument(
+          "query",
+          "and its filters do not go with before, after or from_start",
+          "use since and until",
+        );
+      return await ask(call, question);
+    }
+    const filters = { ...ofContext, context: ofContext.context ?? notesContext };
     await refusePattern(call, filters.context);
     if (sequence !== undefined) {
       const entries = [await readEntry(call, filters.context, sequence, offset)];
-      if (filters.key === undefined && filters.words === undefined) return { entries };
-      return { entries, note: "With sequence, key and words are ignored. To search, give sequence 0." };
+      if ((filters.key ?? filters.words ?? query) === undefined) return { entries };
+      return {
+        entries,
+        note: "With sequence, query, key and words are ignored. To search, give sequence 0.",
+      };
     }
     if (offset > 0) throw wrongArgument("offset", "needs sequence", "give both, as read_on has them");
     const search = { ...filters, after: filters.after ?? (isFromStart ? 0 : undefined) };
@@ -129,7 +167,7 @@ export const recall = tool(
     if (entries.length > 0) return { entries };
     return {
       entries,
-      note: `No entries match${patternHint(search.context)}. Try fewer filters, or find another context with the tool contexts.`,
+      note: `No entries match${patternHint(search.context)}. Try fewer filters, or search all contexts with query.`,
     };
   },
 );

@@ -28,14 +28,15 @@ import { protocolOf } from "./protocol-of.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
 import { ledgerOf, passOf } from "./guard.ts";
+import { search, type SearchParts } from "./search-call.ts";
 import { scanMethods } from "./scan-service.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
 export function createLedgerService(
-  metrics: Metrics,
+  serviceParts: SearchParts & { readonly metrics: Metrics; readonly scans: ScanPool },
   draining: AbortSignal,
-  scans: ScanPool,
 ): ServiceImpl<typeof LedgerService> {
+  const { metrics, scans } = serviceParts;
   const watched = new ContextsWatched();
   return {
     ...scanMethods(scans, draining),
@@ -85,6 +86,8 @@ export function createLedgerService(
     async getContext({ contextId }, context) {
       return { context: contextInfoMessage(await ledgerOf(context).describe(contextId)) };
     },
+
+    search: (request, context) => search(serviceParts, request, context),
 
     followContexts: (request, context) =>
       followContexts(

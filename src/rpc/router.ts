@@ -17,6 +17,7 @@ import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
 import { ServerReflection as ReflectionV1Alpha } from "../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Searcher } from "../search/searcher.ts";
 import {
   acceptingOnlyIfCompressed,
   type CompressAnswers,
@@ -80,6 +81,7 @@ export function operationNames(services: readonly DescService[]): ReadonlyMap<De
 
 export interface RouterParts {
   readonly ledger: LedgerApi;
+  readonly searcher: Searcher;
   /** What is answered beside the services of the ledger itself. */
   readonly services: readonly Served[];
   readonly metrics: Metrics;
@@ -107,7 +109,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
   const { draining, over } = parts.shutdown;
   const measured = [
     served(ContextService, createContextService()),
-    served(LedgerService, createLedgerService(parts.metrics, draining, parts.scans)),
+    served(LedgerService, createLedgerService(parts, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
     ...parts.services,
   ];

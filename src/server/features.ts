@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Searcher } from "../search/searcher.ts";
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
 import { callerSources } from "./caller-sources.ts";
@@ -21,6 +22,7 @@ export interface Features {
   readonly features: readonly Feature[];
   readonly gates: Access["gates"];
   readonly consumers: ConsumersFeature["consumers"];
+  readonly searcher: Searcher;
 }
 
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -46,9 +48,11 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     quotas,
     access,
   ];
+  const index = server.extension?.searchIndex(searchIndex.index) ?? searchIndex.index;
   return {
     features: features.filter((feature) => feature !== undefined),
     gates: access.gates,
     consumers: workers.consumers,
+    searcher: new Searcher({ index, clock: server.clock }),
   };
 }

@@ -4,6 +4,7 @@ import { asError, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { Consumers } from "../consumers/consumers.ts";
+import type { Searcher } from "../search/searcher.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { type ByteBudget, requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
@@ -40,6 +41,7 @@ export function listenerParts(parts: {
   readonly ledger: LedgerApi;
   readonly gates: Access["gates"];
   readonly consumers: Consumers;
+  readonly searcher: Searcher;
   readonly services: RouterParts["services"];
   readonly metrics: PrometheusMetrics;
   readonly readiness: TreeReadiness;
@@ -95,6 +97,7 @@ export function listenerParts(parts: {
           renderMetrics: () => metrics.render(),
           metricsContentType,
           consumers: parts.consumers,
+          searcher: parts.searcher,
           scans,
           witnessDoors: parts.witnessDoors,
           version: parts.version,

@@ -32,7 +32,8 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
-  "read:*": /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(Scan|Count)Entries)$/,
+  "read:*":
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|Search|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -72,6 +73,8 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "PUT /v1/consumers/{consumer}": { "PUT /v1/consumers/c?prefix=followed/&cursor=": "append:c" },
   "GET /v1/consumers/{consumer}": { "GET /v1/consumers/c": "append:c" },
   "DELETE /v1/consumers/{consumer}": { "DELETE /v1/consumers/c": "append:c" },
+  "GET /v1/search": { "GET /v1/search?q=first": "read:*", "GET /v1/search?context=c": "read:c" },
+  "POST /v1/search": { "POST /v1/search": "read:*" },
   "GET /v1/entries": { "GET /v1/entries": "read:*", "GET /v1/entries?context=c": "read:c" },
   "GET /v1/count": { "GET /v1/count": "read:*", "GET /v1/count?context=c": "read:c" },
   "GET /v1/contexts": { "GET /v1/contexts": "read:*" },

@@ -2,6 +2,7 @@ import http2 from "node:http2";
 import type { Log } from "../../src/core/log.ts";
 import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
 import { Consumers } from "../../src/consumers/consumers.ts";
+import { Searcher } from "../../src/search/searcher.ts";
 import { memoryTable } from "../consumers/table-contract.ts";
 import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
@@ -108,9 +109,12 @@ export async function startListeners(
   const { draining } = shutdown;
   const discovery = { groups, clock: world.clock, random: seededRandom(seed + 1), draining };
   const log = quietLog(failures);
+  const noIndex = (): Promise<never> => Promise.reject(new Error("these listeners have no index"));
+  const searcher = new Searcher({ index: { find: noIndex, statistics: noIndex }, clock: world.clock });
   const scans = new ScanPool(world.clock);
   const parts = {
     ledger,
+    searcher,
     services: [...services(world.ledger, draining), discoveryOf(discovery)],
     metrics,
     readiness,
@@ -146,6 +150,7 @@ export async function startListeners(
     heartbeatMs: 1000,
     corsOrigins,
     otlpRequestMib: 64,
+    searcher,
     scans,
     consumers: new Consumers({
       store: new ConsumerStore(memoryTable(), world.clock),

@@ -7,6 +7,7 @@
 
 import { limits } from "../../core/limits.ts";
 import type { Consumers } from "../../consumers/consumers.ts";
+import type { Searcher } from "../../search/searcher.ts";
 import type { ScanPool } from "../../search/scan/scan-pool.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
@@ -41,6 +42,7 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly otlpRequestMib: number;
   readonly consumers: Consumers;
+  readonly searcher: Searcher;
   readonly scans: ScanPool;
   readonly log: Log;
   readonly notices: Notices;

@@ -133,6 +133,41 @@ export const schemas = {
     required: ["entries", "latest"],
     properties: { entries: { type: "array", items: ref("Entry") }, latest: whole, next },
   },
+  Parameters: {
+    ...anyObject,
+    description:
+      "The parameters of GET. A list repeats a parameter; the members of meta, json and span are filters.",
+  },
+  Hits: {
+    type: "object",
+    required: ["hits", "complete"],
+    properties: {
+      hits: { type: "array", items: ref("Hit") },
+      complete: { type: "boolean", description: "False if entries were not searched." },
+      gaps: { type: "array", items: text, description: "Why entries were not searched." },
+      next,
+    },
+  },
+  Hit: {
+    allOf: [ref("Found")],
+    type: "object",
+    required: ["context", "score"],
+    properties: {
+      context: text,
+      score: { type: "number" },
+      before: { type: "array", items: ref("Found") },
+      after: { type: "array", items: ref("Found") },
+    },
+  },
+  Found: {
+    allOf: [ref("Entry")],
+    type: "object",
+    required: ["excerpt"],
+    properties: {
+      excerpt: text,
+      shortened: { type: "boolean", description: "Payload and metadata are left out because of their size." },
+    },
+  },
   // One schema for both: programs that are made from this have trouble with answers of more than one kind.
   Receipt: {
     type: "object",

@@ -14,6 +14,7 @@ import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { Receiver } from "../../../otel/receive.ts";
+import type { Searcher } from "../../../search/searcher.ts";
 import type { ScanPool } from "../../../search/scan/scan-pool.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
@@ -29,6 +30,7 @@ import {
   readParameters,
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
+import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
@@ -48,6 +50,7 @@ import { onContext } from "../../../access/scopes.ts";
 interface RestParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
+  readonly searcher: Searcher;
   readonly scans: ScanPool;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
@@ -62,7 +65,10 @@ interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends Pick<RestParts, "budget" | "answers" | "corsOrigins" | "consumers" | "scans"> {
+export interface Asked extends Pick<
+  RestParts,
+  "budget" | "answers" | "corsOrigins" | "consumers" | "scans" | "searcher"
+> {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
   readonly holder: Holder;
@@ -174,6 +180,7 @@ export const routes: readonly Route[] = [
     answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
     answer: describeContext,
   },
+  ...searchRoutes,
   ...scanRoutes,
   ...consumerRoutes,
 ];
@@ -200,13 +207,8 @@ export function refusePacked({ headers }: Request, remedy?: string): void {
 export type Rest = (request: Request, path: string, pass: Pass) => Promise<Response> | undefined;
 
 export function createRest(parts: RestParts): Rest {
-  const { budget, answers, corsOrigins } = parts;
-  const shared = {
-    corsOrigins,
-    consumers: parts.consumers,
-    scans: parts.scans,
-    bodies: new BodyReader(budget),
-  };
+  const { budget, answers, corsOrigins, consumers, searcher, scans } = parts;
+  const shared = { corsOrigins, consumers, searcher, scans, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {
@@ -234,12 +236,13 @@ export function createRest(parts: RestParts): Rest {
       const startMs = performance.now();
       let code: CallCode = "OK";
       try {
-        const query = readParameters(request.url, route.parameters, route.method === "POST");
+        const isAppend = route.operation === "Append";
+        const query = readParameters(request.url, route.parameters, isAppend);
         const isOfConsumer = route.template.includes("{consumer}");
         const contextId = isOfConsumer ? "" : unescaped("context_id", id);
         if (contextId !== "") checkContextId(contextId);
         // Before the body is read.
-        if (route.method === "POST") pass.demand(onContext("append", contextId));
+        if (isAppend) pass.demand(onContext("append", contextId));
         return await route.answer({
           ...shared,
           pass,
@@ -329,6 +332,7 @@ function frontPage(request: Request): Response {
     "",
     `Append:    curl -d '{"any":"json"}' '${base}/v1/contexts/demo/entries?key=facts'`,
     `Read:      curl '${base}/v1/contexts/demo/entries?last=20'`,
+    `Search:    curl '${base}/v1/search?q=json'`,
     `Follow:    curl -N '${base}/v1/contexts/demo/watch?readable=true'`,
     "",
     `Console:   ${base}/console/`,

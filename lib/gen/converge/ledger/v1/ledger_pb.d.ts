@@ -1,6 +1,6 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import type { AppendRequest, AppendResponse, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
-import type { CountEntriesRequestSchema, CountEntriesResponseSchema, ScanEntriesRequestSchema, ScanEntriesResponseSchema } from "./search_pb.js";
+import type { CountEntriesRequestSchema, CountEntriesResponseSchema, ScanEntriesRequestSchema, ScanEntriesResponseSchema, SearchRequestSchema, SearchResponseSchema } from "./search_pb.js";
 import type { Status } from "../../../google/rpc/status_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -1103,6 +1103,17 @@ export declare const LedgerService: GenService<{
         methodKind: "server_streaming";
         input: typeof FollowContextsRequestSchema;
         output: typeof FollowContextsResponseSchema;
+    };
+    /**
+     * Finds entries by words, fields and time, in the contexts that the caller may read. It finds every entry that was
+     * acknowledged before the call, or names a gap. Servers of commit 5327396 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.Search
+     */
+    search: {
+        methodKind: "unary";
+        input: typeof SearchRequestSchema;
+        output: typeof SearchResponseSchema;
     };
     /**
      * Streams the selected entries that exist when it begins, in the order of their appends' times, then of their contexts' ids.

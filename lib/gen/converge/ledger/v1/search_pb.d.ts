@@ -202,11 +202,11 @@ export type FoundEntry = Message<"converge.ledger.v1.FoundEntry"> & {
      */
     excerpt: string;
     /**
-     * True if the payload is left out because of its size. Get returns it.
+     * True if payload and metadata are left out because of their size. Get returns them.
      *
-     * @generated from field: bool payload_omitted = 3;
+     * @generated from field: bool shortened = 3;
      */
-    payloadOmitted: boolean;
+    shortened: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.FoundEntry.

@@ -1,0 +1,41 @@
+import { type MessageInitShape } from "@bufbuild/protobuf";
+import type { SearchRequestSchema, SearchResponse } from "../gen/converge/ledger/v1/search_pb.js";
+import { type LedgerEntry } from "./entry.js";
+import { type SelectionOptions } from "./selection.js";
+export interface SearchOptions extends SelectionOptions {
+    /** 1 to 100 hits: 10 unless given. */
+    readonly limit?: number | undefined;
+    /** 0 to 5 entries on each side of every hit. */
+    readonly around?: number | undefined;
+    /** Only the newest entry of each key in a context. */
+    readonly newest?: boolean | undefined;
+    /** False to rank each entry by its own words alone, for contexts of unrelated entries such as notes. */
+    readonly near?: boolean | undefined;
+    /** `nextPageToken` of the previous page. */
+    readonly pageToken?: string | undefined;
+    readonly signal?: AbortSignal | undefined;
+}
+export interface FoundEntry {
+    readonly entry: LedgerEntry;
+    /** Decoded text of the entry: around the words that matched, or from its beginning. */
+    readonly excerpt: string;
+    /** True if `entry` lacks its payload and metadata because of their size. `get` returns them. */
+    readonly shortened: boolean;
+}
+export interface SearchHit extends FoundEntry {
+    readonly context: string;
+    readonly score: number;
+    /** In the order of their sequences. */
+    readonly before: FoundEntry[];
+    readonly after: FoundEntry[];
+}
+export interface SearchResult {
+    /** The best first; without text, the newest first. */
+    readonly hits: SearchHit[];
+    /** False if entries were not searched; `gaps` says why. */
+    readonly complete: boolean;
+    readonly gaps: string[];
+    /** Empty on the last page. */
+    readonly nextPageToken: string;
+}
+export declare function search(options: SearchOptions, send: (request: MessageInitShape<typeof SearchRequestSchema>) => Promise<SearchResponse>): Promise<SearchResult>;

@@ -1,0 +1,32 @@
+import { create } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
+import { ledgerEntry } from "./entry.js";
+import { selectionMessage } from "./selection.js";
+export async function search(options, send) {
+    const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
+    const selection = selectionMessage(options);
+    const request = { selection, limit, around, newest, withoutNeighbours: !near, pageToken };
+    const { hits, gaps, nextPageToken } = await send(request).catch(explain);
+    return {
+        hits: hits.map(({ contextId, score, found, before, after }) => ({
+            context: contextId,
+            score,
+            ...foundEntry(found),
+            before: before.map(foundEntry),
+            after: after.map(foundEntry),
+        })),
+        complete: gaps.length === 0,
+        gaps,
+        nextPageToken,
+    };
+}
+function foundEntry(found) {
+    const { excerpt = "", shortened = false, entry = create(EntrySchema) } = found ?? {};
+    return { excerpt, shortened, entry: ledgerEntry(entry) };
+}
+function explain(error) {
+    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
+        throw error;
+    throw new ConnectError("the server cannot search: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
+}

@@ -1,0 +1,103 @@
+import { Command, Option } from "commander";
+import type { FoundEntry, SearchHit, SearchResult } from "../../client/search.ts";
+import { limits } from "../../core/limits.ts";
+import type { CliIo } from "../cli-io.ts";
+import { notify } from "../notices.ts";
+import { count } from "../options.ts";
+import { addSelectionOptions, type SelectionFlags, selectionOf } from "../selection-options.ts";
+import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import { escapeText, row, timeText } from "../text.ts";
+
+interface SearchFlags extends SessionOptions, SelectionFlags {
+  readonly context?: string;
+  readonly prefix?: string;
+  readonly limit: number;
+  readonly around?: number;
+  readonly newest?: boolean;
+  readonly near: boolean;
+  readonly pageToken?: string;
+}
+
+const examples = `
+Examples:
+  converge-ledger search invoice 4711
+  converge-ledger search '"invoice 4711"' --prefix users/ --around 1
+  converge-ledger search --by planner --since 2026-12-24T14:00 --until 2026-12-24T15:00
+  converge-ledger search --where json.status=failed -n 50 --json
+
+Any word may match, and a phrase in double quotes must. The best hits come first; without words, the newest.
+Text columns, separated by tabs: CTX@SEQUENCE as prove takes it, time, key, excerpt. Neighbours are indented.`;
+
+/** `search [WORDS...]`: finds entries. */
+export function searchCommand(io: CliIo): Command {
+  const command = new Command("search")
+    .description("find entries by words, fields and time")
+    .argument("[WORDS...]", "a question, or words")
+    .option("--context <CTX>", "only this context, or those of a pattern such as 'agents/*'")
+    .addOption(
+      new Option("--prefix <PREFIX>", "only contexts whose ids begin with this").conflicts("context"),
+    );
+  addSelectionOptions(command)
+    .option("-n, --limit <N>", "at most this many hits", count, limits.searchHitsDefault)
+    .option("--around <N>", `also up to ${limits.searchAroundMax} entries on each side of a hit`, count)
+    .option("--newest", "only the newest entry of each key in a context")
+    .option("--no-near", "rank each entry by its own words alone, for unrelated entries such as notes")
+    .option("--page-token <TOKEN>", "continue an earlier search");
+  return serverCommand(io, command, examples, printHits);
+}
+
+async function printHits(session: Session, words: readonly string[], flags: SearchFlags): Promise<void> {
+  const { client, signal } = session;
+  const { listedPrefix } = await import("../../client/context-pattern.ts");
+  const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), flags);
+  const prefix = flags.prefix === undefined ? selected.prefix : await listedPrefix(session, flags.prefix);
+  const options = {
+    ...selected,
+    prefix,
+    around: flags.around,
+    newest: flags.newest,
+    near: flags.near,
+    signal,
+  };
+  let { limit: left, pageToken } = flags;
+  let page: SearchResult | undefined;
+  while (left > 0 && page?.nextPageToken !== "") {
+    page = await client.search({ ...options, pageToken, limit: Math.min(left, limits.searchHitsMax) });
+    await session.io.stdout.write(page.hits.map(session.json ? hitJson : hitLines).join(""));
+    left -= page.hits.length;
+    pageToken = page.nextPageToken;
+  }
+  if (page === undefined) return;
+  if (left === flags.limit) await notify(session, "empty", "no entries match");
+  for (const gap of page.gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+  if (pageToken !== "")
+    await notify(session, "next-page", `for more hits, raise -n or add --page-token ${pageToken}`, {
+      pageToken,
+    });
+}
+
+function hitLines(hit: SearchHit): string {
+  const line = ({ entry, excerpt }: FoundEntry, indent: string): string =>
+    row([
+      `${indent}${escapeText(hit.context)}@${entry.sequence}`,
+      timeText(entry.appendedAtNs),
+      escapeText(entry.key),
+      escapeText(excerpt),
+    ]);
+  const beside = (entries: readonly FoundEntry[]): string => entries.map((each) => line(each, "  ")).join("");
+  return `${beside(hit.before)}${line(hit, "")}${beside(hit.after)}`;
+}
+
+/** The form of `GET /v1/search`. */
+function hitJson(hit: SearchHit): string {
+  const { context, score, before, after } = hit;
+  const neighbours = before.length + after.length > 0 && {
+    before: before.map(readable),
+    after: after.map(readable),
+  };
+  return `${JSON.stringify({ context, score, ...readable(hit), ...neighbours })}\n`;
+}
+
+function readable({ entry, excerpt, shortened }: FoundEntry): object {
+  return { excerpt, ...entry.toJSON(), ...(shortened && { text: undefined, shortened }) };
+}

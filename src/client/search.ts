@@ -1,0 +1,85 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
+import type {
+  FoundEntry as FoundEntryMessage,
+  SearchRequestSchema,
+  SearchResponse,
+} from "../gen/converge/ledger/v1/search_pb.ts";
+import { ledgerEntry, type LedgerEntry } from "./entry.ts";
+import { selectionMessage, type SelectionOptions } from "./selection.ts";
+
+export interface SearchOptions extends SelectionOptions {
+  /** 1 to 100 hits: 10 unless given. */
+  readonly limit?: number | undefined;
+  /** 0 to 5 entries on each side of every hit. */
+  readonly around?: number | undefined;
+  /** Only the newest entry of each key in a context. */
+  readonly newest?: boolean | undefined;
+  /** False to rank each entry by its own words alone, for contexts of unrelated entries such as notes. */
+  readonly near?: boolean | undefined;
+  /** `nextPageToken` of the previous page. */
+  readonly pageToken?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface FoundEntry {
+  readonly entry: LedgerEntry;
+  /** Decoded text of the entry: around the words that matched, or from its beginning. */
+  readonly excerpt: string;
+  /** True if `entry` lacks its payload and metadata because of their size. `get` returns them. */
+  readonly shortened: boolean;
+}
+
+export interface SearchHit extends FoundEntry {
+  readonly context: string;
+  readonly score: number;
+  /** In the order of their sequences. */
+  readonly before: FoundEntry[];
+  readonly after: FoundEntry[];
+}
+
+export interface SearchResult {
+  /** The best first; without text, the newest first. */
+  readonly hits: SearchHit[];
+  /** False if entries were not searched; `gaps` says why. */
+  readonly complete: boolean;
+  readonly gaps: string[];
+  /** Empty on the last page. */
+  readonly nextPageToken: string;
+}
+
+export async function search(
+  options: SearchOptions,
+  send: (request: MessageInitShape<typeof SearchRequestSchema>) => Promise<SearchResponse>,
+): Promise<SearchResult> {
+  const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
+  const selection = selectionMessage(options);
+  const request = { selection, limit, around, newest, withoutNeighbours: !near, pageToken };
+  const { hits, gaps, nextPageToken } = await send(request).catch(explain);
+  return {
+    hits: hits.map(({ contextId, score, found, before, after }) => ({
+      context: contextId,
+      score,
+      ...foundEntry(found),
+      before: before.map(foundEntry),
+      after: after.map(foundEntry),
+    })),
+    complete: gaps.length === 0,
+    gaps,
+    nextPageToken,
+  };
+}
+
+function foundEntry(found: FoundEntryMessage | undefined): FoundEntry {
+  const { excerpt = "", shortened = false, entry = create(EntrySchema) } = found ?? {};
+  return { excerpt, shortened, entry: ledgerEntry(entry) };
+}
+
+function explain(error: unknown): never {
+  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
+  throw new ConnectError(
+    "the server cannot search: it is of an older version, or no ledger; update it, or check the address",
+    Code.Unimplemented,
+  );
+}

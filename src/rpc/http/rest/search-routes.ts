@@ -1,0 +1,121 @@
+/**
+ * Search over plain HTTP.
+ *
+ * @module
+ */
+
+import { hex } from "../../../core/hex.ts";
+import { limits } from "../../../core/limits.ts";
+import { withoutControls } from "../../../core/utf8.ts";
+import { timeText } from "../../../json-lines/readable-line.ts";
+import type { FoundEntry, Hit } from "../../../search/search-port.ts";
+import { entryJson } from "./answers.ts";
+import { readBodyParameters } from "./body-parameters.ts";
+import type { QueryParameter, QueryValues } from "./parameters.ts";
+import type { Asked, Route } from "./routes.ts";
+import { readSelection, selectionParameters } from "./selection-parameters.ts";
+
+const truth = { type: "string", enum: ["true", "false"] } as const;
+
+const searchParameters: readonly QueryParameter[] = [
+  ...selectionParameters,
+  {
+    name: "limit",
+    schema: { type: "integer", minimum: 1, maximum: limits.searchHitsMax, default: limits.searchHitsDefault },
+    guesses: ["n", "k", "top_k", "count", "size", "max"],
+    description: "at most this many hits on a page",
+  },
+  {
+    name: "around",
+    schema: { type: "integer", minimum: 0, maximum: limits.searchAroundMax, default: 0 },
+    description: "entries on each side of every hit",
+  },
+  { name: "newest", schema: truth, description: "true: only the newest entry of each key in a context" },
+  { name: "near", schema: truth, description: "false: rank each entry without the words of its neighbours" },
+  {
+    name: "page",
+    schema: { type: "string" },
+    guesses: ["page_token", "after", "cursor", "offset"],
+    description: "the value that `next` has",
+  },
+];
+
+const answers = {
+  200: {
+    description: "The best hits first; without q, the newest first.",
+    content: { "application/json": "Hits" },
+  },
+} as const;
+
+export const searchRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/search",
+    operation: "Search",
+    name: "search",
+    summary: "Find entries by words, fields and time",
+    parameters: searchParameters,
+    answers,
+    answer: (asked) => search(asked, asked.query),
+  },
+  {
+    method: "POST",
+    template: "/v1/search",
+    operation: "Search",
+    name: "searchWithBody",
+    summary: "Find entries, with the parameters of GET as the members of a JSON object",
+    parameters: [],
+    body: { "application/json": "Parameters" },
+    answers,
+    answer: async (asked) => search(asked, await readBodyParameters(asked, searchParameters)),
+  },
+];
+
+async function search(asked: Asked, query: QueryValues): Promise<Response> {
+  using account = asked.answers.open();
+  const request = {
+    selection: await readSelection(asked.ledger, query),
+    limit: query.number("limit") ?? 0,
+    around: query.number("around") ?? 0,
+    newest: query.text("newest") === "true",
+    near: query.text("near") !== "false",
+    pageToken: query.text("page") ?? "",
+    hold: (bytes: number) => account.add(bytes),
+  };
+  const { hits, gaps, nextPageToken } = await asked.searcher.search(
+    asked.pass,
+    request,
+    asked.request.signal,
+  );
+  const kept = query.pairs.filter(([name]) => name !== "page").map((pair): [string, string] => [...pair]);
+  const rest = {
+    complete: gaps.length === 0,
+    gaps: gaps.length === 0 ? undefined : gaps,
+    next:
+      nextPageToken === ""
+        ? undefined
+        : `/v1/search?${new URLSearchParams([...kept, ["page", nextPageToken]])}`,
+  };
+  const lines = hits.map((hit) => `\n${hitJson(hit, request.around > 0)}`).join(",");
+  const body = `{"hits":[${lines}${lines === "" ? "" : "\n"}],${membersOf(rest)}}\n`;
+  return new Response(body, { headers: { "content-type": "application/json", "cache-control": "no-store" } });
+}
+
+function hitJson({ contextId, found, score, before, after }: Hit, hasNeighbours: boolean): string {
+  const list = (entries: readonly FoundEntry[]): string =>
+    entries.map((each) => `{${foundMembers(each)}}`).join(",");
+  const neighbours = hasNeighbours ? `,"before":[${list(before)}],"after":[${list(after)}]` : "";
+  return `{${membersOf({ context: contextId, score })},${foundMembers(found)}${neighbours}}`;
+}
+
+function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): string {
+  if (!isShortened) return `${membersOf({ excerpt })},${entryJson(stored).slice(1, -1)}`;
+  const { sequence, appendedAtNs, key, id } = entry;
+  const hash = hex(stored.contentHash);
+  return membersOf({ excerpt, sequence, time: timeText(appendedAtNs), key, shortened: true, id, hash });
+}
+
+/** Returns the JSON of an object without its braces. */
+function membersOf(value: object): string {
+  return withoutControls(JSON.stringify(value)).slice(1, -1);
+}

@@ -1,0 +1,53 @@
+/**
+ * The request and the answer of a search, for all protocols.
+ *
+ * @module
+ */
+
+import type { Entry } from "../core/entry.ts";
+import type { StoredEntry } from "../ledger/store-port.ts";
+import type { Selection } from "./selection.ts";
+
+export interface SearchRequest {
+  readonly selection: Selection;
+  /** 0 means the default. */
+  readonly limit: number;
+  /** Entries on each side of a hit. */
+  readonly around: number;
+  /** True for only the newest entry of each key in a context. */
+  readonly newest: boolean;
+  readonly near: boolean;
+  /** Empty for the first page. */
+  readonly pageToken: string;
+  /** Counts the bytes of entries in memory, like `GetInput.hold`. */
+  readonly hold: (bytes: number) => void;
+}
+
+/** An entry that was read from the ledger. */
+export interface ReadEntry {
+  readonly entry: Entry;
+  readonly stored: StoredEntry;
+}
+
+export interface FoundEntry extends ReadEntry {
+  readonly excerpt: string;
+  /** True if payload and metadata are left out because of their size. */
+  readonly isShortened: boolean;
+}
+
+export interface Hit {
+  readonly contextId: string;
+  readonly found: FoundEntry;
+  readonly score: number;
+  /** In the order of their sequences. */
+  readonly before: readonly FoundEntry[];
+  readonly after: readonly FoundEntry[];
+}
+
+export interface SearchResult {
+  readonly hits: readonly Hit[];
+  /** Why entries were not searched; empty if the answer is complete. */
+  readonly gaps: readonly string[];
+  /** Empty on the last page. */
+  readonly nextPageToken: string;
+}

@@ -1,0 +1,59 @@
+/**
+ * Answers searches. The index only names candidates: each is read from the ledger with the caller's rights, and checked.
+ *
+ * @module
+ */
+
+import type { Pass } from "../access/pass.ts";
+import { readableParts } from "../access/readable-list.ts";
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import { refused } from "../core/reasons.ts";
+import { SharedPool } from "../core/shared-pool.ts";
+import { checkSelection } from "./documents/matcher.ts";
+import type { EntryIndex } from "./index-port.ts";
+import type { SearchRequest, SearchResult } from "./search-port.ts";
+import { SearchRun } from "./search-run.ts";
+
+export interface SearcherParts {
+  readonly index: EntryIndex;
+  readonly clock: Pick<Clock, "yield" | "monotonicMs">;
+}
+
+export class Searcher {
+  readonly #parts: SearcherParts;
+  readonly #running = new SharedPool(limits.searchesMax);
+
+  constructor(parts: SearcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Rejects with LedgerError. */
+  async search(pass: Pass, request: SearchRequest, signal: AbortSignal): Promise<SearchResult> {
+    checkSelection(request.selection);
+    checkAtMost("limit", request.limit, limits.searchHitsMax);
+    checkAtMost("around", request.around, limits.searchAroundMax);
+    const contexts = readableParts(pass, request.selection.contexts);
+    const share = this.#running.take(pass.caller, 1);
+    if (share === undefined) throw overloaded();
+    const displaced = new AbortController();
+    share.onCut(() => displaced.abort(overloaded()));
+    try {
+      const parts = { ...this.#parts, ledger: pass.ledger, contexts };
+      return await new SearchRun(parts, request, AbortSignal.any([signal, displaced.signal])).answer();
+    } finally {
+      share.close();
+    }
+  }
+}
+
+function checkAtMost(field: string, value: number, limit: number): void {
+  if (value <= limit) return;
+  const facts = { field, value, limit, remedy: `give at most ${limit}` };
+  throw refused("LIMIT_TOO_LARGE", `${field} is ${value}, more than ${limit}`, facts);
+}
+
+function overloaded(): Error {
+  const facts = { limit: limits.searchesMax, remedy: "retry later", retryAfterMs: 500 };
+  return refused("OVERLOADED", "the server has too many searches under way", facts);
+}

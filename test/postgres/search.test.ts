@@ -1,0 +1,26 @@
+import { setDefaultTimeout, test } from "bun:test";
+import {
+  expectErasedEntriesGone,
+  expectTenantsApart,
+  expectWordsAndFilters,
+} from "../search/search-checks.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+import { describePostgres } from "./with-postgres.ts";
+
+setDefaultTimeout(2 * patienceMs);
+
+const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
+
+describePostgres("servers on one database", (database) => {
+  test("find at once what another has appended, and nothing that it has erased", async () => {
+    using folder = temporaryDirectory();
+    const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
+    await using first = await startInProcessServer(workerUrl, store);
+    await using second = await startInProcessServer(workerUrl, store);
+    await expectWordsAndFilters({ writeUrl: first.url, searchUrl: second.url });
+    await expectErasedEntriesGone({ writeUrl: second.url, searchUrl: first.url });
+    await expectTenantsApart({ writeUrl: first.url, searchUrl: second.url });
+  });
+});

@@ -1,0 +1,186 @@
+/** Search over plain HTTP, on the command line and in MCP. */
+
+import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { runCli } from "../../src/cli/cli.ts";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { callTool } from "../support/mcp-call.ts";
+import { memoryIo } from "../support/memory-io.ts";
+import { patienceMs } from "../support/until.ts";
+
+setDefaultTimeout(patienceMs);
+
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+await client.append("chat/1", "message", { role: "user", text: "When do we deploy?" });
+await client.append("chat/1", "message", { role: "assistant", text: "On Fridays." });
+await client.append("chat/2", "tool", '{"order":12345678901234567890,"text":"deploy\\u001b[2J failed"}');
+
+interface Shown {
+  readonly context: string;
+  readonly sequence: number;
+}
+
+function namesOf(hits: readonly Shown[]): string[] {
+  return hits.map(({ context, sequence }) => `${context}@${sequence}`);
+}
+
+describe("plain HTTP", () => {
+  async function search(path: string, init?: RequestInit): Promise<{ hits: Shown[]; next?: string }> {
+    return (await (await fetch(url + path, init)).json()) as { hits: Shown[] };
+  }
+  const post = (body: string): ReturnType<typeof search> => search("/v1/search", { method: "POST", body });
+
+  test("answers with entries, excerpts and neighbours", async () => {
+    expect(await search("/v1/search?prefix=chat/&q=fridays&since=30d&around=1")).toMatchObject({
+      hits: [
+        {
+          context: "chat/1",
+          sequence: 2,
+          key: "message",
+          json: { text: "On Fridays." },
+          excerpt: expect.stringContaining("On Fridays."),
+          before: [{ sequence: 1, json: { role: "user" } }],
+          after: [],
+        },
+      ],
+      complete: true,
+    });
+  });
+
+  test("takes patterns and repeated filters, and keeps them in next", async () => {
+    const first = await search("/v1/search?context=chat/*&json.role=user&json[role]=assistant&limit=1");
+    const second = await search(first.next ?? "");
+    expect([namesOf(first.hits), namesOf(second.hits), second.next]).toEqual([
+      ["chat/1@2"],
+      ["chat/1@1"],
+      undefined,
+    ]);
+  });
+
+  test("takes the same parameters as JSON, with all digits of a number", async () => {
+    const { hits } = await post(
+      '{"prefix":"chat/","q":null,"limit":5,"json":{"order":12345678901234567890}}',
+    );
+    expect(namesOf(hits)).toEqual(["chat/2@1"]);
+    expect(await post('{"prefix":"chat/","key":["tool","message"],"near":false}')).toEqual(
+      await search("/v1/search?prefix=chat/&key=tool&key=message"),
+    );
+  });
+
+  test.each([
+    ['{"query":"x"}', { reason: "PARAMETER_UNKNOWN", remedy: "use q" }],
+    ['{"since":"last week"}', { reason: "PARAMETER_INVALID", field: "since" }],
+    ['{"limit":101}', { reason: "PARAMETER_INVALID", field: "limit" }],
+    ["q=x", { reason: "MESSAGE_MALFORMED" }],
+    ['{"q":"x"} y', { reason: "MESSAGE_MALFORMED" }],
+  ])("refuses the body %s", async (body, problem) => expect(await post(body)).toMatchObject(problem));
+
+  test("refuses a body past its limit", async () => {
+    expect(await post(JSON.stringify({ q: "x".repeat(70_000) }))).toMatchObject({
+      status: 413,
+      limit: 65_536,
+    });
+  });
+});
+
+describe("the command", () => {
+  async function cli(...args: string[]): Promise<{ code: number; out: string; err: string }> {
+    const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
+    const code = await runCli(["search", ...args], io, clientTools);
+    return { code, out: io.written.out(), err: io.written.err() };
+  }
+
+  test("prints a line for each hit and neighbour, without control characters", async () => {
+    const { out } = await cli("deploy", "--context", "chat/*", "--around", "1");
+    const names = out
+      .trimEnd()
+      .split("\n")
+      .map((line) => line.split("\t")[0]);
+    expect(names.toSorted()).toEqual(["  chat/1@2", "chat/1@1", "chat/2@1"]);
+    expect(out).not.toContain("\u001b");
+  });
+
+  test("reads as many pages as -n needs, and says that there are more", async () => {
+    await client.appendBatch(
+      "many",
+      Array.from({ length: 130 }, () => ({ key: "k", payload: "x" })),
+    );
+    const { out, err } = await cli("--prefix", "many", "-n", "120", "--json");
+    const hits = out
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line) as Shown);
+    expect(hits.map(({ sequence }) => sequence)).toEqual(Array.from({ length: 120 }, (_, at) => 130 - at));
+    expect(JSON.parse(err)).toMatchObject({ notice: "next-page" });
+  });
+
+  test("says that nothing matches, and refuses a filter without a value", async () => {
+    expect(await cli("--where", "json.role=nobody")).toEqual({ code: 0, out: "", err: "no entries match\n" });
+    expect(await cli("--where", "failed")).toMatchObject({
+      code: 2,
+      err: expect.stringContaining("FIELD=VALUE"),
+    });
+  });
+});
+
+describe("recall", () => {
+  async function recall(given: object): Promise<{ entries: Shown[]; next?: object; note?: string }> {
+    return JSON.parse(await callTool(server, "recall", given)) as { entries: Shown[] };
+  }
+
+  test("answers a question from all contexts, with neighbours, also if every argument is filled in", async () => {
+    const empty = {
+      context: "",
+      prefix: "",
+      key: "",
+      words: "",
+      after: 0,
+      sequence: 0,
+      from_start: false,
+      page: "",
+    };
+    const { entries } = await recall({ ...empty, query: "what happens on Fridays?" });
+    expect(entries).toMatchObject([
+      {
+        context: "chat/1",
+        sequence: 2,
+        before: [{ sequence: 1, text: expect.stringContaining("When do we deploy?") }],
+      },
+    ]);
+  });
+
+  test("filters without a question", async () => {
+    expect(namesOf((await recall({ where: "json.role=user", since: "1d" })).entries)).toEqual(["chat/1@1"]);
+    expect(namesOf((await recall({ query: "deploy", words: "failed" })).entries)).toEqual(["chat/2@1"]);
+    expect((await recall({ query: "deploy", context: "memory" })).note).toStartWith("No entries match");
+  });
+
+  test("shows notes without their unrelated neighbours, on every page", async () => {
+    for (const text of ["The cat is Tom.", "Rent is due.", "The cat likes fish."])
+      await callTool(server, "remember", { text });
+    const first = await recall({ query: "cat", limit: 1 });
+    const entries = [...first.entries, ...(await recall(first.next ?? {})).entries];
+    expect(namesOf(entries).toSorted()).toEqual(["memory@1", "memory@3"]);
+    expect(entries.filter((entry) => "before" in entry || "after" in entry)).toEqual([]);
+  });
+
+  test("stays within its budget, and next leads to every hit once", async () => {
+    const payload = `ibis ${"語 ".repeat(2000)}`;
+    await client.appendBatch(
+      "long",
+      Array.from({ length: 60 }, () => ({ key: "k", payload })),
+    );
+    const names: string[] = [];
+    let pages = 0;
+    for (let next: object | undefined = { query: "ibis", limit: 200 }; next !== undefined; pages += 1) {
+      const answer = await recall(next);
+      names.push(...namesOf(answer.entries));
+      next = answer.next;
+    }
+    expect([names.length, new Set(names).size, pages > 1]).toEqual([60, 60, true]);
+  });
+});
