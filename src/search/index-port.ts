@@ -7,6 +7,7 @@
 
 import type { Holder } from "../core/shared-pool.ts";
 import type { ContextPart } from "./selection.ts";
+import type { Vector } from "./vectors/vector.ts";
 
 /** The contexts for which one node of a cluster answers. */
 export interface ContextShare {
@@ -57,6 +58,8 @@ export type Ranking =
       /** Undefined for the statistics of this index alone. */
       readonly statistics?: WordStatistics | undefined;
     }
+  /** Candidates have a vector of the same model and length. The score is the cosine similarity, from -1 to 1. */
+  | { readonly kind: "vector"; readonly vector: Vector }
   | { readonly kind: "newest"; /** Exclusive. */ readonly before: EntryPlace | undefined };
 
 export interface IndexQuery extends IndexScope {

@@ -17,8 +17,11 @@ import type {
   WordStatistics,
 } from "../../src/search/index-port.ts";
 import type { SourceEntry } from "../../src/search/index/engine-port.ts";
+import { type Vector, vectorOf } from "../../src/search/vectors/vector.ts";
 
-interface Scanned extends EntryPlace, DocumentTerms {}
+interface Scanned extends EntryPlace, DocumentTerms {
+  readonly vector: Vector | undefined;
+}
 
 /** By the distance of a neighbour, the share of its score that an entry gets. */
 const shares: readonly (readonly [distance: number, share: number])[] = [
@@ -38,8 +41,10 @@ export class PlainScan {
       const document = documentOf(entry);
       if (document === undefined) continue;
       const timeMs = Number(entry.appendedAtNs / 1_000_000n);
+      const given = "vector" in source ? source.vector : undefined;
       this.#entries.push({
-        ...termsOf(document),
+        ...termsOf(given === undefined ? document : { passages: [], fields: document.fields }),
+        vector: given ?? vectorOf(entry),
         contextId: source.contextId,
         sequence: entry.sequence,
         timeMs,
@@ -66,6 +71,10 @@ export class PlainScan {
       candidates = passing
         .filter((entry) => ranking.words.some((word) => entry.words.includes(word)))
         .map((entry) => candidateOf(entry, score(entry)));
+    } else if (ranking.kind === "vector") {
+      candidates = passing
+        .map((entry) => candidateOf(entry, cosine(entry.vector, ranking.vector)))
+        .filter(({ score }) => !Number.isNaN(score));
     } else {
       candidates = passing
         .filter((entry) => ranking.before === undefined || comparePlaces(entry, ranking.before) < 0)
@@ -130,6 +139,16 @@ function bm25(entry: Scanned, word: string, holders: number, { entries, length }
   return (
     (rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * entry.length) / (length / entries)))
   );
+}
+
+/** Returns NaN for vectors that cannot be compared. */
+function cosine(a: Vector | undefined, b: Vector): number {
+  if (a?.model !== b.model || a.values.length !== b.values.length) return Number.NaN;
+  return dot(a, b) / Math.sqrt(dot(a, a) * dot(b, b));
+}
+
+function dot(a: Vector, b: Vector): number {
+  return a.values.reduce((sum, value, i) => sum + value * (b.values[i] ?? 0), 0);
 }
 
 function comparePlaces(a: EntryPlace, b: EntryPlace): number {

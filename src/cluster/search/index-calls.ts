@@ -124,6 +124,10 @@ function rankingMessage(
   ranking: Ranking,
 ): NonNullable<MessageInitShape<typeof IndexFindQuestionSchema>["ranking"]> {
   if (ranking.kind === "newest") return { case: "newest", value: { before: ranking.before } };
+  if (ranking.kind === "vector") {
+    const { model, values } = ranking.vector;
+    return { case: "vector", value: { model, values: new Uint8Array(values) } };
+  }
   const { words, near, statistics } = ranking;
   return {
     case: "words",
@@ -135,6 +139,10 @@ function rankingOf(ranking: IndexFindQuestion["ranking"]): Ranking {
   if (ranking.case === "words") {
     const { words, near, counts } = ranking.value;
     return { kind: "words", words, near, statistics: counts && statisticsOf(counts) };
+  }
+  if (ranking.case === "vector") {
+    const { model, values } = ranking.value;
+    return { kind: "vector", vector: { model, values: new Int8Array(values) } };
   }
   if (ranking.case !== "newest")
     throw refused("FORWARD_UNKNOWN", "this node does not know the ranking of the search");

@@ -5,8 +5,14 @@
  */
 
 import type { RowAddress } from "../../derived/index-store.ts";
-import type { SegmentEngine, SegmentInfo, SegmentSet, SourceEntry } from "../../derived/segments.ts";
+import type {
+  SegmentEngine,
+  SegmentInfo,
+  SegmentSet,
+  SourceEntry as StoredEntry,
+} from "../../derived/segments.ts";
 import type { Candidate, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type { Vector } from "../vectors/vector.ts";
 
 export { SegmentError } from "../../derived/segments.ts";
 export type {
@@ -15,14 +21,18 @@ export type {
   SegmentSet,
   SegmentSummary,
   SequenceRange,
-  SourceEntry,
 } from "../../derived/segments.ts";
+
+export interface SourceEntry extends StoredEntry {
+  /** An operator's embedding. The entry is then indexed with this vector and its field terms, but without words. */
+  readonly vector?: Vector | undefined;
+}
 
 /** Returns stored rows in the order of their addresses; undefined for a missing one. */
 export type ReadRows = (index: string, rows: readonly RowAddress[]) => Promise<(Uint8Array | undefined)[]>;
 
 /** Long work lets other calls in between. Methods reject with SegmentError, or with the error of `ReadRows`. */
-export interface IndexEngine extends SegmentEngine {
+export interface IndexEngine extends SegmentEngine<SourceEntry> {
   /** Like `build`, but the segment stays in the engine's memory until `release`, and can be part of sets. */
   buildUnstored(seed: number, entries: readonly SourceEntry[]): Promise<SegmentInfo | undefined>;
   /** Returns the highest sequence of a context in the set; 0 if there is none. */

@@ -132,7 +132,7 @@ class SegmentEngine implements IndexEngine {
       const scope = await entriesInScope(await open(pace), query, pace);
       const best = new BestEntries(query.limit);
       if (ranking.kind === "words") await rankWords(set.seed, scope, filters, ranking, best, scratch, pace);
-      else await rankNewest(scope, filters, ranking.before, best, pace);
+      else if (ranking.kind === "newest") await rankNewest(scope, filters, ranking.before, best, pace);
       return best.candidates(pace);
     });
   }

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/search.proto.
  */
 export const file_converge_peer_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEilQQKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAGhYKBVRlcm1zEg0KBXRlcm1zGAEgAygJGlUKB0J5V29yZHMSDQoFd29yZHMYASADKAkSDAoEbmVhchgCIAEoCBItCgZjb3VudHMYAyABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzGjYKBk5ld2VzdBIsCgZiZWZvcmUYASABKAsyHC5jb252ZXJnZS5wZWVyLnYxLkluZGV4UGxhY2VCCQoHcmFua2luZ0IKCghfZnJvbV9tc0INCgtfdGhyb3VnaF9tcyLHAQoPSW5kZXhGaW5kQW5zd2VyEj8KCmNhbmRpZGF0ZXMYASADKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZEFuc3dlci5DYW5kaWRhdGUSDAoEZ2FwcxgCIAMoCRISCgphc3NpZ25tZW50GAMgASgJGlEKCUNhbmRpZGF0ZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAESDQoFc2NvcmUYBCABKAFiBnByb3RvMw");
+  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEigAUKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAEj4KBnZlY3RvchgJIAEoCzIsLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uQnlWZWN0b3JIABoWCgVUZXJtcxINCgV0ZXJtcxgBIAMoCRpVCgdCeVdvcmRzEg0KBXdvcmRzGAEgAygJEgwKBG5lYXIYAiABKAgSLQoGY291bnRzGAMgASgLMh0uY29udmVyZ2UucGVlci52MS5JbmRleENvdW50cxopCghCeVZlY3RvchINCgVtb2RlbBgBIAEoCRIOCgZ2YWx1ZXMYAiABKAwaNgoGTmV3ZXN0EiwKBmJlZm9yZRgBIAEoCzIcLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhQbGFjZUIJCgdyYW5raW5nQgoKCF9mcm9tX21zQg0KC190aHJvdWdoX21zIscBCg9JbmRleEZpbmRBbnN3ZXISPwoKY2FuZGlkYXRlcxgBIAMoCzIrLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kQW5zd2VyLkNhbmRpZGF0ZRIMCgRnYXBzGAIgAygJEhIKCmFzc2lnbm1lbnQYAyABKAkaUQoJQ2FuZGlkYXRlEg8KB3RpbWVfbXMYASABKAESEgoKY29udGV4dF9pZBgCIAEoCRIQCghzZXF1ZW5jZRgDIAEoARINCgVzY29yZRgEIAEoAWIGcHJvdG8z");
 
 /**
  * The contexts that a node answers for.
@@ -218,6 +218,12 @@ export type IndexFindQuestion = Message<"converge.peer.v1.IndexFindQuestion"> & 
      */
     value: IndexFindQuestion_Newest;
     case: "newest";
+  } | {
+    /**
+     * @generated from field: converge.peer.v1.IndexFindQuestion.ByVector vector = 9;
+     */
+    value: IndexFindQuestion_ByVector;
+    case: "vector";
   } | { case: undefined; value?: undefined };
 };
 
@@ -273,6 +279,30 @@ export const IndexFindQuestion_ByWordsSchema: GenMessage<IndexFindQuestion_ByWor
   messageDesc(file_converge_peer_v1_search, 5, 1);
 
 /**
+ * @generated from message converge.peer.v1.IndexFindQuestion.ByVector
+ */
+export type IndexFindQuestion_ByVector = Message<"converge.peer.v1.IndexFindQuestion.ByVector"> & {
+  /**
+   * @generated from field: string model = 1;
+   */
+  model: string;
+
+  /**
+   * One signed byte for each dimension.
+   *
+   * @generated from field: bytes values = 2;
+   */
+  values: Uint8Array;
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexFindQuestion.ByVector.
+ * Use `create(IndexFindQuestion_ByVectorSchema)` to create a new message.
+ */
+export const IndexFindQuestion_ByVectorSchema: GenMessage<IndexFindQuestion_ByVector> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 5, 2);
+
+/**
  * @generated from message converge.peer.v1.IndexFindQuestion.Newest
  */
 export type IndexFindQuestion_Newest = Message<"converge.peer.v1.IndexFindQuestion.Newest"> & {
@@ -287,7 +317,7 @@ export type IndexFindQuestion_Newest = Message<"converge.peer.v1.IndexFindQuesti
  * Use `create(IndexFindQuestion_NewestSchema)` to create a new message.
  */
 export const IndexFindQuestion_NewestSchema: GenMessage<IndexFindQuestion_Newest> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_search, 5, 2);
+  messageDesc(file_converge_peer_v1_search, 5, 3);
 
 /**
  * @generated from message converge.peer.v1.IndexFindAnswer
