@@ -184,7 +184,8 @@ export function testStoreContract(withStore: WithStore, { hasOtherWriters = fals
         await store.commit({ rows: sampleRows(log, 1, 600, { id: "x" }), heads: [] });
         let steps = 1;
         while (await store.discard(log, 0)) steps += 1;
-        expect(steps).toBe(3);
+        // An engine may take a step by itself in between.
+        expect(steps).toBeOneOf([2, 3]);
         expect(await sequencesOf(store, log)).toEqual([]);
       }));
 

@@ -146,7 +146,7 @@ test.each([
   ["remember", {}, "text is missing"],
   ["remember", { text: { a: 1 } }, "give a string"],
   ["remember", { text: "a", context: "c".repeat(50_000) }, "1024"],
-  ["recall", { query: "a" }, "use context, key, words"],
+  ["recall", { question: "a" }, "use query, context, prefix"],
   ["recall", { limit: 201 }, "from 0 to 200"],
   ["recall", { sequence: 9 }, "has 0 entries"],
   ["recall", { words: "a ".repeat(13) }, "at most 12"],
