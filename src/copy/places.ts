@@ -40,7 +40,7 @@ export interface Source extends Side {
 
 export interface Target extends Side {
   readonly store: Store;
-  /** Gives it the identity of the source. No server starts on it until `finish`. */
+  /** Gives it the identity of the source, and deletes its indexes, which no erasure of a copy would reach. No server starts on it until `finish`. */
   begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
   /** Notes how many entries of the access context grant nothing, unless it knows of more. */
   inheritAccess(latest: number): Promise<void>;
@@ -55,6 +55,10 @@ const sourceSql = `SELECT keys,
 
 const inheritSql = `WITH earlier AS (DELETE FROM ledger.inherited_access WHERE latest < $1::bigint)
   INSERT INTO ledger.inherited_access VALUES ($1::bigint) ON CONFLICT DO NOTHING`;
+
+const clearIndexesSql = `DO $$ BEGIN
+  IF EXISTS (SELECT FROM ledger.index_state) THEN TRUNCATE ledger.index_state, ledger.index_row; END IF;
+END $$`;
 
 export async function openSource(place: string, access: Access): Promise<Source> {
   if (isPostgresUrl(place)) {
@@ -105,7 +109,10 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       [Symbol.asyncDispose]: () => store.close(),
       movedTo: async () => (await marksOf(postgres)).movedTo,
       markMoved: (other) => postgres.markMoved(other),
-      begin: (ledgerId, publicKeys) => postgres.beginCopy(ledgerId, publicKeys),
+      async begin(ledgerId, publicKeys) {
+        await postgres.beginCopy(ledgerId, publicKeys);
+        await postgres.execute(clearIndexesSql);
+      },
       async inheritAccess(latest) {
         if (latest > (await store.inheritedAccess())) await postgres.execute(inheritSql, latest);
       },
@@ -126,6 +133,9 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       if ((await store.query("read the roster", "SELECT 1 FROM roster")).length > 1) throw ofCluster(place);
       markUnfinished(paths);
       writeTo(paths.ledger, "UPDATE node SET id = ?", ledgerId);
+      // The manifests first, so that none names missing rows.
+      writeTo(paths.ledger, "DELETE FROM index_state");
+      writeTo(paths.ledger, "DELETE FROM index_row");
     },
     async inheritAccess(latest) {
       if (latest > (await store.inheritedAccess()))
@@ -136,10 +146,10 @@ export async function openTarget(place: string, access: Access): Promise<Target>
   };
 }
 
-function writeTo(file: string, sql: string, value: Uint8Array | number): void {
+function writeTo(file: string, sql: string, ...values: (Uint8Array | number)[]): void {
   using db = new Database(file);
-  db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL");
-  db.run(sql, [value]);
+  db.run("PRAGMA busy_timeout = 10000; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON");
+  db.run(sql, values);
 }
 
 async function openDatabase(

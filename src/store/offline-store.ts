@@ -13,8 +13,9 @@ import { blockFaults } from "./entries/block-faults.ts";
 import { FactsReader } from "./facts.ts";
 import { FileReaders } from "./file-readers.ts";
 import { heapFaults } from "./heap/heap-faults.ts";
+import { indexFaults } from "./indexes/index-damage.ts";
 import { openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
-import { queryOnce, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
+import { queryOnce, reasonOf, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
 
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
 export interface OfflineStore extends WholeStore, Pick<Store, "inheritedAccess">, Disposable {
@@ -43,6 +44,7 @@ const integritySchema = 2;
 const rosterSchema = 3;
 const tokensSchema = 6;
 const blocksSchema = 7;
+const indexesSchema = 10;
 
 function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
   const file = new FileReaders(db);
@@ -80,9 +82,7 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       }),
     faults: () =>
       attempt("check the file", () =>
-        queryOnce(db, `PRAGMA integrity_check(${faultsMax})`)
-          .map(([text]) => String(text))
-          .filter((text) => text !== "ok")
+        pageFaults(db, schema)
           .concat(schema < blocksSchema ? [] : (unlessDamaged(() => blockFaults(db, faultsMax)) ?? []))
           .concat((heap && unlessDamaged(() => heapFaults(db, heap, faultsMax))) ?? [])
           .slice(0, faultsMax),
@@ -99,6 +99,20 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
       close();
     },
   };
+}
+
+function pageFaults(db: Database, schema: number): string[] {
+  const ofIndexes = (): string[] => (schema < indexesSchema ? [] : indexFaults(db));
+  try {
+    const faults = queryOnce(db, `PRAGMA integrity_check(${faultsMax})`)
+      .map(([text]) => String(text))
+      .filter((text) => text !== "ok");
+    return faults.length === 0 ? [] : [...ofIndexes(), ...faults];
+  } catch (error) {
+    const faults = ofIndexes();
+    if (faults.length === 0) throw error;
+    return [...faults, `the check of pages has ended early: ${reasonOf(error)}`];
+  }
 }
 
 /** What the integrity migration brought. */

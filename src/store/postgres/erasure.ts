@@ -18,7 +18,10 @@ const unhideSql = "UPDATE ledger.erased SET hidden_at = 0 WHERE log = $1 AND hid
 
 /** PostgreSQL overwrites no old row, and may log the parameters of statements. */
 export const remnants: readonly { readonly place: string; readonly remedy: string }[] = [
-  { place: "the files of PostgreSQL's table ledger.entry", remedy: "run `converge-ledger compact`" },
+  {
+    place: "the files of PostgreSQL's table ledger.entry, and of the search index in ledger.index_row",
+    remedy: "run `converge-ledger compact`",
+  },
   {
     place: "PostgreSQL's write-ahead log, its archives, base backups and dumps",
     remedy: "wait until they are overwritten or expire",
@@ -85,24 +88,34 @@ export async function wipe(database: Database): Promise<void> {
     await database.apart((query) => query("ANALYZE ledger.entry (id, key, wire)"));
 }
 
-const fileSql = "SELECT pg_total_relation_size('ledger.entry'), pg_relation_filenode('ledger.entry')::text";
+const fileSql =
+  "SELECT pg_total_relation_size($1::text::regclass), pg_relation_filenode($1::text::regclass)::text";
 
-/** Rewrites the table of entries. All servers wait for that. */
+/** Rewrites the tables of entries and of indexes. All servers wait for that. */
 export async function compact(database: Database): Promise<Compacted> {
   await wipe(database);
   return database.apart(async (query) => {
-    const [before, oldFile] = theRow(await query<[bigint, string]>(fileSql));
-    // While it waited for a long reader, such as pg_dump, all servers would wait behind it.
-    await query("SET lock_timeout = '2s'");
-    try {
-      await query("VACUUM FULL ledger.entry");
-    } finally {
-      await query("RESET lock_timeout");
-    }
-    const [after, newFile] = theRow(await query<[bigint, string]>(fileSql));
-    // PostgreSQL only warns of that.
-    if (newFile === oldFile)
-      throw new DatabaseError("io", "the ledger's role may not rewrite ledger.entry; let it own that table");
-    return { bytesBefore: Number(before), bytesAfter: Number(after) };
+    const entries = await rewrite(query, "ledger.entry");
+    const indexes = await rewrite(query, "ledger.index_row");
+    return {
+      bytesBefore: entries.bytesBefore + indexes.bytesBefore,
+      bytesAfter: entries.bytesAfter + indexes.bytesAfter,
+    };
   });
+}
+
+async function rewrite(query: Query, table: string): Promise<Compacted> {
+  const [before, oldFile] = theRow(await query<[bigint, string]>(fileSql, table));
+  // While it waited for a long reader, such as pg_dump, all servers would wait behind it.
+  await query("SET lock_timeout = '2s'");
+  try {
+    await query(`VACUUM FULL ${table}`);
+  } finally {
+    await query("RESET lock_timeout");
+  }
+  const [after, newFile] = theRow(await query<[bigint, string]>(fileSql, table));
+  // PostgreSQL only warns of that.
+  if (newFile === oldFile)
+    throw new DatabaseError("io", `the ledger's role may not rewrite ${table}; let it own that table`);
+  return { bytesBefore: Number(before), bytesAfter: Number(after) };
 }

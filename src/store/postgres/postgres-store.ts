@@ -221,7 +221,11 @@ export class Postgres implements OtherWriters {
         this.#hints.erased();
         await this.#lookForErasures();
       },
-      wipe: singleFlight(() => wipe(database)),
+      wipe: singleFlight(async () => {
+        await wipe(database);
+        // Deletions, those in indexes too, do not wait for the disk.
+        await this.#confirm(undefined);
+      }),
       compact: singleFlight(() => compact(database)),
     };
   }
