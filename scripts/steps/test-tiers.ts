@@ -49,6 +49,7 @@ const longFiles = [
   "client/watch-all",
   "cluster/membership/gossip-cluster",
   "cluster/replication/repair",
+  "cluster/search/nodes",
   "damage/verification",
   "derived/index.property",
   "erasure/cluster",

@@ -13,6 +13,8 @@ export interface InProcessServer extends AsyncDisposable {
   /** `host:port` of the gRPC listener. */
   readonly grpc: string;
   readonly url: string;
+  /** Its data directory. */
+  readonly data: string;
   /** Messages of its log. */
   readonly logged: readonly string[];
 }
@@ -48,6 +50,7 @@ export async function startInProcessServer(
     server,
     grpc: `127.0.0.1:${server.grpcPort}`,
     url: `http://127.0.0.1:${server.httpPort}`,
+    data: config.data,
     logged,
     async [Symbol.asyncDispose]() {
       await server.stop();

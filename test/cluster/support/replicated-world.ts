@@ -19,6 +19,7 @@ export interface ReplicatedNode {
   readonly local: SharedLedger;
   readonly replication: Replication;
   readonly ledger: ClusterLedger;
+  readonly view: ClusterView;
 }
 
 /** Nodes that really keep copies of each other's contexts, in one process. */
@@ -50,7 +51,7 @@ export class ReplicatedWorld implements Disposable {
         ...common,
         ...{ relays: peers, local, routing: replication, random: Math.random, timing: clusterTiming },
       });
-      return { nodeId, local, replication, ledger };
+      return { nodeId, local, replication, ledger, view: common.view };
     });
   }
 
