@@ -28,6 +28,7 @@ export interface RunParts {
   readonly ledger: Pick<LedgerApi, "get">;
   /** The selection's contexts that the caller may read. */
   readonly contexts: readonly ContextPart[];
+  readonly holder?: IndexQuery["holder"];
 }
 
 /** Candidates that are read at the same time, which saves round trips to a database or to other nodes. */
@@ -90,6 +91,7 @@ export class SearchRun {
       ns === undefined || selection.timeField !== "" ? undefined : Number(ns / nsPerMs);
     return {
       contexts: this.#parts.contexts,
+      holder: this.#parts.holder,
       required: [...phraseWords.map((word) => [word]), ...filterGroups],
       fromMs: inMs(selection.sinceNs),
       throughMs: inMs(selection.untilNs),

@@ -39,7 +39,7 @@ export class Searcher {
     const displaced = new AbortController();
     share.onCut(() => displaced.abort(overloaded()));
     try {
-      const parts = { ...this.#parts, ledger: pass.ledger, contexts };
+      const parts = { ...this.#parts, ledger: pass.ledger, contexts, holder: pass.caller };
       return await new SearchRun(parts, request, AbortSignal.any([signal, displaced.signal])).answer();
     } finally {
       share.close();
