@@ -70,6 +70,8 @@ test("a ledger without an index is indexed in the background, across a kill, and
   }
   await using server = await startServerProcess({ data });
   const { segments } = await caughtUp(server.url, entries);
+  const { hits, complete } = await createLedgerClient({ url: server.url }).search("777", { limit: 100 });
+  expect([complete, new Set(hits.map(({ context }) => context)).size, hits.length]).toEqual([true, 30, 30]);
   await until(
     "no other rows are left",
     async () => (await indexIn(data).rows.segments("")).length <= segments,

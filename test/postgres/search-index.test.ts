@@ -35,6 +35,11 @@ describePostgres("the search index of two servers", (database) => {
 
     expect((await b.erase("c", 1)).pending).toEqual([]);
     expect([await holders("zanzibar"), await holders("harmless")]).toEqual([0, 1]);
-    await caughtUp(one.url, 1);
+    await a.append("c", "k", "harmless too");
+    for (const client of [a, b]) {
+      const { hits, complete } = await client.search("zanzibar harmless");
+      expect([complete, hits.length]).toEqual([true, 2]);
+    }
+    await caughtUp(one.url, 2);
   });
 });
