@@ -1,6 +1,6 @@
 /**
- * Builds the WebAssembly Merkle core of wasm/ into one TypeScript module, src/hash/core-bytes.ts, so that the
- * executable, Node and browsers load the same bytes in the same way. Does nothing if that is newer than its sources.
+ * Builds each WebAssembly module of wasm/ into one TypeScript module, so that the executable, Node and browsers load the same
+ * bytes in the same way. Skips a module that is newer than its sources.
  *
  * @module
  */
@@ -8,7 +8,17 @@
 import { readdir, readFile, rename, stat } from "node:fs/promises";
 import { projectRoot } from "./steps/project.ts";
 
-export const output = `${projectRoot}/src/hash/core-bytes.ts`;
+export interface WasmModule {
+  /** A file of wasm/. */
+  readonly entry: string;
+  /** A path from the project's root. */
+  readonly output: string;
+}
+
+export const wasmModules: readonly WasmModule[] = [
+  { entry: "module.ts", output: "src/hash/core-bytes.ts" },
+  { entry: "vectors.ts", output: "src/search/segments/query/vector-kernel-bytes.ts" },
+];
 const sources = [`${projectRoot}/wasm`, `${projectRoot}/scripts/wasm.ts`];
 
 /** The same sources with and without vectors of four words. */
@@ -17,24 +27,28 @@ const builds = {
   simdCore: ["--enable", "simd"],
 } as const;
 
-if (import.meta.main && !(await isFresh())) {
-  console.error("building the WebAssembly core");
+if (import.meta.main) for (const module of wasmModules) await refresh(module);
+
+async function refresh(module: WasmModule): Promise<void> {
+  const output = `${projectRoot}/${module.output}`;
+  if (await isFresh(output)) return;
+  console.error(`building ${module.output}`);
   // In one step, so that whoever reads it meanwhile reads all of it.
-  await Bun.write(`${output}.${process.pid}`, await coreModule());
+  await Bun.write(`${output}.${process.pid}`, await moduleText(module));
   await rename(`${output}.${process.pid}`, output);
 }
 
-/** Returns the module that src/hash/core-bytes.ts must be. */
-export async function coreModule(): Promise<string> {
+/** Returns the text that the output of a module must have. */
+export async function moduleText({ entry }: WasmModule): Promise<string> {
   let text = "// Built by scripts/wasm.ts from wasm/; never edited.\n";
   for (const [name, flags] of Object.entries(builds)) {
-    const bytes = await built(flags);
+    const bytes = await built(entry, flags);
     text += `\nexport const ${name} =\n  "${bytes.toBase64()}";\n`;
   }
   return text;
 }
 
-async function isFresh(): Promise<boolean> {
+async function isFresh(output: string): Promise<boolean> {
   const file = await stat(output).catch(() => undefined);
   if (file === undefined) return false;
   const changed = await Promise.all(sources.map(newest));
@@ -49,7 +63,7 @@ async function newest(path: string): Promise<number> {
   return Math.max(...times);
 }
 
-async function built(flags: readonly string[]): Promise<Uint8Array> {
+async function built(entry: string, flags: readonly string[]): Promise<Uint8Array> {
   const module = "module.wasm";
   let bytes: Uint8Array | undefined;
   let report = "";
@@ -57,7 +71,7 @@ async function built(flags: readonly string[]): Promise<Uint8Array> {
   const { main: compile } = await import("assemblyscript/asc");
   const { error } = await compile(
     [
-      ...["module.ts", "--outFile", module, "--optimizeLevel", "3", "--runtime", "stub", "--noAssert"],
+      ...[entry, "--outFile", module, "--optimizeLevel", "3", "--runtime", "stub", "--noAssert"],
       // Nothing is imported: what would abort traps.
       ...["--use", "abort=", ...flags],
     ],

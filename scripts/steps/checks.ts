@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { buf, generateCommand } from "./buf.ts";
-import { coreModule, output as coreFile } from "../wasm.ts";
+import { moduleText, wasmModules } from "../wasm.ts";
 import { buildLib, libFolder } from "./lib.ts";
 import { lintCommand } from "./lint.ts";
 import { brokenLinks } from "./links.ts";
@@ -76,8 +76,10 @@ async function libDifferences(): Promise<string> {
 }
 
 async function coreDifference(): Promise<string> {
-  const isRight = (await Bun.file(coreFile).text()) === (await coreModule());
-  return isRight ? "" : "src/hash/core-bytes.ts is not what wasm/ builds; run scripts/wasm.ts and commit it";
+  for (const module of wasmModules)
+    if ((await Bun.file(`${projectRoot}/${module.output}`).text()) !== (await moduleText(module)))
+      return `${module.output} is not what wasm/ builds; run scripts/wasm.ts and commit it`;
+  return "";
 }
 
 /** Returns which files of a committed folder are not what a script makes. */

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { cp, utimes } from "node:fs/promises";
 import { projectRoot } from "../../scripts/steps/project.ts";
+import { wasmModules } from "../../scripts/wasm.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -25,7 +26,7 @@ export async function copyProject(folder: string): Promise<void> {
   await Promise.all(present.map((path) => cp(`${projectRoot}/${path}`, `${folder}/${path}`)));
   // Copies have new times, in any order. test/project/check.test.ts shows that building the core again gives the same.
   const later = new Date(Date.now() + 1000);
-  await utimes(`${folder}/src/hash/core-bytes.ts`, later, later);
+  for (const { output } of wasmModules) await utimes(`${folder}/${output}`, later, later);
   symlinkSync(`${projectRoot}/node_modules`, `${folder}/node_modules`);
 }
 

@@ -17,6 +17,7 @@ import type {
   WordStatistics,
 } from "../../src/search/index-port.ts";
 import type { SourceEntry } from "../../src/search/index/engine-port.ts";
+import { defaultPreselection, type Preselection } from "../../src/search/segments/query/preselection.ts";
 import { type Vector, vectorOf } from "../../src/search/vectors/vector.ts";
 
 interface Scanned extends EntryPlace, DocumentTerms {
@@ -33,9 +34,14 @@ const shares: readonly (readonly [distance: number, share: number])[] = [
 
 export class PlainScan {
   readonly #entries: Scanned[] = [];
+  readonly #preselection: Preselection;
 
   /** Tombstones and erasure records are left out. */
-  constructor(entries: readonly (SourceEntry | { readonly contextId: string; readonly entry: Entry })[]) {
+  constructor(
+    entries: readonly (SourceEntry | { readonly contextId: string; readonly entry: Entry })[],
+    preselection: Preselection = defaultPreselection,
+  ) {
+    this.#preselection = preselection;
     for (const source of entries) {
       const entry = "wire" in source ? decodeEntry(source.wire) : source.entry;
       const document = documentOf(entry);
@@ -72,9 +78,10 @@ export class PlainScan {
         .filter((entry) => ranking.words.some((word) => entry.words.includes(word)))
         .map((entry) => candidateOf(entry, score(entry)));
     } else if (ranking.kind === "vector") {
-      candidates = passing
-        .map((entry) => candidateOf(entry, cosine(entry.vector, ranking.vector)))
-        .filter(({ score }) => !Number.isNaN(score));
+      const comparable = passing.filter(({ vector }) => !Number.isNaN(cosine(vector, ranking.vector)));
+      candidates = preselected(comparable, ranking.vector, query.limit, this.#preselection).map((entry) =>
+        candidateOf(entry, cosine(entry.vector, ranking.vector)),
+      );
     } else {
       candidates = passing
         .filter((entry) => ranking.before === undefined || comparePlaces(entry, ranking.before) < 0)
@@ -139,6 +146,19 @@ function bm25(entry: Scanned, word: string, holders: number, { entries, length }
   return (
     (rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * entry.length) / (length / entries)))
   );
+}
+
+function preselected(
+  entries: readonly Scanned[],
+  query: Vector,
+  limit: number,
+  { exactMax, keptMin }: Preselection,
+): readonly Scanned[] {
+  if (entries.length <= exactMax || query.values.length < 256) return entries;
+  const distanceOf = ({ vector }: Scanned): number =>
+    query.values.filter((value, i) => value > 0 !== (vector?.values[i] ?? 0) > 0).length;
+  const bound = entries.map(distanceOf).sort((a, b) => a - b)[Math.max(keptMin, 4 * limit) - 1] ?? Infinity;
+  return entries.filter((entry) => distanceOf(entry) <= bound);
 }
 
 /** Returns NaN for vectors that cannot be compared. */

@@ -1,5 +1,5 @@
 /**
- * Builds, merges and searches segments. Its memory is one cache, a table for each running search, and the segment being written.
+ * Builds, merges and searches segments. Its memory is two caches, a table for each running search, and the segment being written.
  *
  * @module
  */
@@ -24,8 +24,10 @@ import { BestEntries } from "./query/best-entries.ts";
 import { Filters } from "./query/filters.ts";
 import { rankNewest } from "./query/newest.ts";
 import { PostingTable } from "./query/posting-table.ts";
+import { defaultPreselection, type Preselection } from "./query/preselection.ts";
 import { entriesInScope } from "./query/scope.ts";
 import { countScope } from "./query/statistics.ts";
+import { VectorRanker } from "./query/vectors.ts";
 import { rankWords, type WordScratch } from "./query/words.ts";
 import { inBatches } from "./read/batches.ts";
 import { heldRanges } from "./read/held-ranges.ts";
@@ -39,35 +41,48 @@ import { mergeSegments } from "./write/merge.ts";
 /** Results do not depend on these sizes. */
 export interface EngineSizes {
   readonly cacheBytes: number;
+  readonly vectorCacheBytes?: number;
   /** The postings that a search scores at a time. Each takes about 64 bytes. */
   readonly windowPostings: number;
 }
 
 const defaultSizes: EngineSizes = { cacheBytes: 24 * 1024 * 1024, windowPostings: 65_536 };
+/** Holds 100,000 vectors of 384 dimensions. */
+const defaultVectorCacheBytes = 40 * 1024 * 1024;
 /** Searches that run at a time. */
 const searchesMax = 4;
 /** The garbage that building leaves for each byte of an entry, at least. */
 const garbagePerEntryByte = 4;
 
-export function createEngine(readRows: ReadRows, sizes: EngineSizes = defaultSizes): IndexEngine {
-  return new SegmentEngine(readRows, sizes);
+export function createEngine(
+  readRows: ReadRows,
+  sizes: EngineSizes = defaultSizes,
+  preselection: Preselection = defaultPreselection,
+): IndexEngine {
+  return new SegmentEngine(readRows, sizes, preselection);
 }
 
 class SegmentEngine implements IndexEngine {
   readonly #readRows: ReadRows;
   readonly #garbage = new GarbageMeter();
   readonly #cache: SegmentCache;
+  readonly #vectors: VectorRanker;
   readonly #searches: Lanes<WordScratch>;
   /** The rows of segments that are in no store, by segment and row number. */
   readonly #unstored = new Map<number, ReadonlyMap<number, Uint8Array>>();
 
-  constructor(readRows: ReadRows, { cacheBytes, windowPostings }: EngineSizes) {
+  constructor(
+    readRows: ReadRows,
+    { cacheBytes, vectorCacheBytes = defaultVectorCacheBytes, windowPostings }: EngineSizes,
+    preselection: Preselection,
+  ) {
     this.#readRows = async (index, addresses) => {
       const rows = await readRows(index, addresses);
       this.#garbage.add(rows.reduce((sum, row) => sum + (row?.length ?? 0), 0));
       return rows;
     };
     this.#cache = new SegmentCache(cacheBytes);
+    this.#vectors = new VectorRanker(vectorCacheBytes, preselection);
     this.#searches = new Lanes(
       Array.from({ length: searchesMax }, () => ({ table: new PostingTable(), postingsMax: windowPostings })),
     );
@@ -132,7 +147,9 @@ class SegmentEngine implements IndexEngine {
       const scope = await entriesInScope(await open(pace), query, pace);
       const best = new BestEntries(query.limit);
       if (ranking.kind === "words") await rankWords(set.seed, scope, filters, ranking, best, scratch, pace);
-      else if (ranking.kind === "newest") await rankNewest(scope, filters, ranking.before, best, pace);
+      else if (ranking.kind === "vector")
+        await this.#vectors.rank(set.seed, scope, filters, ranking.vector, best, pace);
+      else await rankNewest(scope, filters, ranking.before, best, pace);
       return best.candidates(pace);
     });
   }
@@ -141,6 +158,7 @@ class SegmentEngine implements IndexEngine {
     for (const id of segments) {
       this.#unstored.delete(id);
       this.#cache.release(id);
+      this.#vectors.release(id);
     }
   }
 

@@ -23,8 +23,12 @@ test("small segments answer as a plain scan does, however they are built and mer
         const ledger = new RandomLedger(start, contexts, entries);
         await compareWithScan(
           ledger,
-          { cacheBytes: ledger.pick([0, 1e6]), windowPostings: ledger.pick([16, 65_536]) },
-          10,
+          {
+            cacheBytes: ledger.pick([0, 1e6]),
+            vectorCacheBytes: ledger.pick([0, 1e6]),
+            windowPostings: ledger.pick([16, 65_536]),
+          },
+          15,
         );
       },
     ),
@@ -37,8 +41,8 @@ test("segments of many pages do too", async () => {
     fc.asyncProperty(fc.noShrink(fc.integer()), async (start) => {
       await compareWithScan(
         new RandomLedger(start, 3000, 9000),
-        { cacheBytes: 200_000, windowPostings: 2048 },
-        24,
+        { cacheBytes: 200_000, vectorCacheBytes: 100_000, windowPostings: 2048 },
+        36,
       );
     }),
     { numRuns: long ? 4 : 1 },
@@ -46,8 +50,9 @@ test("segments of many pages do too", async () => {
 });
 
 async function compareWithScan(ledger: RandomLedger, sizes: EngineSizes, queryCount: number): Promise<void> {
+  const preselection = { exactMax: ledger.pick([0, 5, 100_000]), keptMin: ledger.pick([1, 20]) };
   const stored = new StoredSegments();
-  const engine = createEngine(stored.readRows, sizes);
+  const engine = createEngine(stored.readRows, sizes, preselection);
   let held: Held[] = [];
   for (const entries of divided(ledger)) {
     const [info] =
@@ -75,7 +80,7 @@ async function compareWithScan(ledger: RandomLedger, sizes: EngineSizes, queryCo
 
   const set = setOf(infosOf(held));
   const left = held.flatMap(({ entries }) => entries);
-  const scan = new PlainScan(left);
+  const scan = new PlainScan(left, preselection);
   const queries = Array.from({ length: queryCount }, () => ledger.query());
   const answers = await Promise.all(queries.map((query) => engine.find(set, query)));
   for (const [i, query] of queries.entries()) {

@@ -3,7 +3,8 @@ import { filterTerms } from "../../../src/search/documents/terms.ts";
 import type { ContextShare, IndexQuery, Ranking } from "../../../src/search/index-port.ts";
 import type { SequenceRange, SourceEntry } from "../../../src/search/index/engine-port.ts";
 import type { ContextPart } from "../../../src/search/selection.ts";
-import { sourceEntry } from "./stored-segments.ts";
+import type { Vector } from "../../../src/search/vectors/vector.ts";
+import { sourceEntry, vectorMetadata } from "./stored-segments.ts";
 
 export interface PlacedEntry extends SourceEntry {
   readonly sequence: number;
@@ -13,6 +14,8 @@ export interface PlacedEntry extends SourceEntry {
 /** U+FFFD and the emoji have different orders in UTF-8 and UTF-16. */
 const prefixes = ["a/", "a/b/", "ab", "b/\u{FFFD}", "b/😀", `c/${"long".repeat(200)}/`];
 const keys = ["", "note", "message"];
+const models = ["small", "large"];
+const dimensions = [1, 2, 17, 256, 300];
 
 /** Makes entries, ranges and queries from one seed. */
 export class RandomLedger {
@@ -38,8 +41,10 @@ export class RandomLedger {
       clock += this.below(timeStep + 1);
       const timeMs = clock - (this.below(20) === 0 ? this.below(50) : 0);
       const words = Array.from({ length: this.below(this.below(50) === 0 ? 400 : 12) }, () => this.word());
+      const metadata = this.below(3) === 0 ? [] : vectorMetadata(this.vector());
       this.entries.push({
-        ...sourceEntry(contextId, sequence, timeMs, words.join(" "), this.pick(keys)),
+        ...sourceEntry(contextId, sequence, timeMs, words.join(" "), this.pick(keys), metadata),
+        vector: this.below(10) === 0 ? this.vector() : undefined,
         sequence,
         timeMs,
       });
@@ -60,6 +65,13 @@ export class RandomLedger {
   /** A few words are in most entries, and most words in few. Numbers are words that have no stem and no parts. */
   word(): string {
     return String(this.below(2 ** this.below(16)));
+  }
+
+  /** Short vectors and small values give equal scores, and vectors of zeros. */
+  vector(): Vector {
+    const span = this.pick([3, 256]);
+    const values = new Int8Array(this.pick(dimensions)).map(() => this.below(span) - (span >> 1));
+    return { model: this.pick(models), values };
   }
 
   range(): SequenceRange {
@@ -88,6 +100,7 @@ export class RandomLedger {
   }
 
   #ranking(): Ranking {
+    if (this.below(3) === 0) return { kind: "vector", vector: this.vector() };
     if (this.below(3) === 0) {
       const { contextId, sequence, timeMs } = this.pick(this.entries);
       return { kind: "newest", before: this.below(3) === 0 ? undefined : { contextId, sequence, timeMs } };

@@ -1,7 +1,9 @@
 import { encodeEntry } from "../../../src/core/entry-wire.ts";
+import type { Metadata } from "../../../src/core/entry.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
 import type { RowAddress } from "../../../src/derived/index-store.ts";
 import type { IndexQuery } from "../../../src/search/index-port.ts";
+import type { Vector } from "../../../src/search/vectors/vector.ts";
 import type {
   BuiltSegment,
   ReadRows,
@@ -42,6 +44,7 @@ export function sourceEntry(
   timeMs: number,
   text: string,
   key: string = "",
+  metadata: Metadata = [],
 ): SourceEntry {
   const appendedAtNs = BigInt(timeMs) * 1_000_000n + 999_999n;
   return {
@@ -52,10 +55,17 @@ export function sourceEntry(
       payload: encodeUtf8(text),
       sequence,
       appendedAtNs,
-      metadata: [],
+      metadata,
       lamport: 1n,
     }),
   };
+}
+
+export function vectorMetadata({ model, values }: Vector): Metadata {
+  return [
+    ["vector", new Uint8Array(values).toBase64()],
+    ["vector-model", model],
+  ];
 }
 
 /** Returns a query for the ten best entries of all contexts, changed by `changes`. */

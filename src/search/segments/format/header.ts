@@ -18,6 +18,8 @@ import { ContextDirectory } from "./context-pages.ts";
 import { EntryDirectory } from "./entry-pages.ts";
 import { TermDirectory } from "./term-pages.ts";
 import { VarintReader, VarintWriter } from "./varints.ts";
+import { VectorDirectory } from "./vector-pages.ts";
+import type { VectorKind } from "./vector-records.ts";
 
 const checksumBytes = 4;
 /** A segment whose pages have at most this many bytes is one row. */
@@ -60,6 +62,7 @@ export class Header {
   readonly contextDirectory: ContextDirectory;
   readonly entryDirectory: EntryDirectory;
   readonly termDirectory: TermDirectory;
+  readonly vectorDirectories: Readonly<Record<VectorKind, VectorDirectory>>;
   /** An estimate of the memory that this object holds. */
   readonly memoryBytes: number;
   readonly #sections: StoredSection[] = [];
@@ -90,6 +93,10 @@ export class Header {
     this.contextDirectory = new ContextDirectory(this.#directory(sections.contexts));
     this.entryDirectory = new EntryDirectory(this.#directory(sections.entries));
     this.termDirectory = new TermDirectory(this.#directory(sections.terms));
+    this.vectorDirectories = {
+      [sections.vectors]: new VectorDirectory(this.#directory(sections.vectors)),
+      [sections.signs]: new VectorDirectory(this.#directory(sections.signs)),
+    };
   }
 
   pageCount(kind: SectionKind): number {

@@ -20,13 +20,13 @@ export class BestEntries {
   /** An entry with a lower score, or with this score and an earlier time, cannot be among the best. */
   scoreMin: number = -Infinity;
   timeMsMin: number = -Infinity;
-  readonly #limit: number;
+  readonly limit: number;
   #offers: Offer[] = [];
   #trimAt: number;
 
   /** `limit` is at least 1. */
   constructor(limit: number) {
-    this.#limit = limit;
+    this.limit = limit;
     this.#trimAt = limit;
   }
 
@@ -37,18 +37,18 @@ export class BestEntries {
 
   /** Drops the entries that cannot be among the best, and raises `scoreMin` and `timeMsMin` as far as possible. */
   trim(): void {
-    if (this.#offers.length < this.#limit) return;
+    if (this.#offers.length < this.limit) return;
     this.#offers.sort((a, b) => b.score - a.score || b.timeMs - a.timeMs || b.ordinal - a.ordinal);
-    const last = this.#offers[this.#limit - 1];
+    const last = this.#offers[this.limit - 1];
     if (last === undefined) return;
     this.scoreMin = last.score;
     this.timeMsMin = last.timeMs;
     const tiesBySegment = new Map<Segment, number>();
     this.#offers = this.#offers.filter(({ score, timeMs, segment }, position) => {
-      if (score !== last.score || timeMs !== last.timeMs) return position < this.#limit;
+      if (score !== last.score || timeMs !== last.timeMs) return position < this.limit;
       const ties = (tiesBySegment.get(segment) ?? 0) + 1;
       tiesBySegment.set(segment, ties);
-      return ties <= this.#limit;
+      return ties <= this.limit;
     });
     this.#trimAt = 2 * this.#offers.length + 16;
   }
@@ -65,7 +65,7 @@ export class BestEntries {
         return { timeMs, contextId, sequence, score };
       },
     );
-    return candidates.sort(compareCandidates).slice(0, this.#limit);
+    return candidates.sort(compareCandidates).slice(0, this.limit);
   }
 }
 

@@ -33,6 +33,13 @@ export class EntrySet implements OrdinalRange {
     return this.#bits === undefined;
   }
 
+  get size(): number {
+    if (this.#bits === undefined) return this.to - this.from;
+    let size = 0;
+    for (const element of this.#bits) for (let rest = element; rest !== 0; rest &= rest - 1) size += 1;
+    return size;
+  }
+
   get isEmpty(): boolean {
     return this.#bits?.every((element) => element === 0) ?? this.from === this.to;
   }
@@ -41,6 +48,17 @@ export class EntrySet implements OrdinalRange {
   has(ordinal: number): boolean {
     const bits = this.#bits;
     return bits === undefined || ((bits[(ordinal >> 5) - (this.from >> 5)] ?? 0) & (1 << ordinal)) !== 0;
+  }
+
+  /** Like `has`, for any ordinal. */
+  includes(ordinal: number): boolean {
+    return ordinal >= this.from && ordinal < this.to && this.has(ordinal);
+  }
+
+  /** Returns true if a part of the range has a member. */
+  hasAny({ from, to }: OrdinalRange): boolean {
+    for (let ordinal = from; ordinal < to; ordinal += 1) if (this.has(ordinal)) return true;
+    return false;
   }
 
   /** `ordinal` must be in the range. */

@@ -58,6 +58,23 @@ export class Filters {
     return passing;
   }
 
+  /** Like `narrow`, but every member of the result passes the times too. */
+  async passing(scope: EntrySet, pace: Pace): Promise<EntrySet | undefined> {
+    const narrowed = await this.narrow(scope, pace);
+    const { segment } = scope;
+    if (narrowed === undefined) return undefined;
+    if (segment.info.firstMs >= this.fromMs && segment.info.lastMs <= this.throughMs) return narrowed;
+    const passing = EntrySet.empty(segment, scope);
+    await inBatches(
+      this.pagesOf(narrowed),
+      pace,
+      () => 1,
+      async (page) =>
+        this.visitPage(narrowed, page, await segment.entryPage(page), (ordinal) => passing.add(ordinal)),
+    );
+    return passing;
+  }
+
   /** Returns the entry pages that have a member of `set`, and whose times do not rule all out. */
   pagesOf(set: EntrySet): number[] {
     const { firstMs, lastMs } = set.segment.header.entryDirectory;

@@ -14,15 +14,15 @@ const releasedMax = 1024;
 
 /** Keeps parts of segments up to a number of bytes. The oldest goes first, unless it was used since it was last passed over. */
 export class SegmentCache {
+  readonly bytesMax: number;
   readonly #segments = new Map<number, Map<CacheKey, Slot>>();
   readonly #byAge = new Set<Slot>();
   /** The segments released last. Searches that were running then must not add their parts again. */
   readonly #released = new Set<number>();
-  readonly #bytesMax: number;
   #bytes = 0;
 
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   get(segment: number, key: CacheKey): unknown {
@@ -39,7 +39,7 @@ export class SegmentCache {
     this.#segments.set(segment, slots.set(key, slot));
     this.#byAge.add(slot);
     this.#bytes += slot.bytes;
-    if (this.#bytes > this.#bytesMax) this.#shrink();
+    if (this.#bytes > this.bytesMax) this.#shrink();
   }
 
   release(segment: number): void {
@@ -51,7 +51,7 @@ export class SegmentCache {
   /** Frees more than is needed, because each walk of a set begins with the places of its deleted members. */
   #shrink(): void {
     for (const slot of this.#byAge) {
-      if (this.#bytes <= 0.98 * this.#bytesMax) return;
+      if (this.#bytes <= 0.98 * this.bytesMax) return;
       if (slot.isUsed) {
         slot.isUsed = false;
         this.#byAge.delete(slot);

@@ -80,6 +80,6 @@ export class Segment {
 }
 
 /** A view would keep its whole buffer in memory, beyond the bytes that the cache counts. */
-function withOwnBuffer(bytes: Uint8Array): Uint8Array {
+export function withOwnBuffer(bytes: Uint8Array): Uint8Array {
   return bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }

@@ -4,10 +4,17 @@ import { encodeUtf8 } from "../../../core/utf8.ts";
 import { documentOf } from "../../documents/read-document.ts";
 import { termsOf } from "../../documents/terms.ts";
 import type { BuiltSegment, SourceEntry } from "../../index/engine-port.ts";
+import { isComparable, type Vector, vectorOf } from "../../vectors/vector.ts";
 import { termHash } from "../format/hashes.ts";
+import { spaceOf } from "../format/vector-records.ts";
 import { Pace } from "../pace.ts";
 import { Occurrences } from "./occurrences.ts";
-import { SegmentWriter } from "./segment-writer.ts";
+import { compareVectors, type PlacedVector, SegmentWriter } from "./segment-writer.ts";
+
+interface DecodedEntry {
+  readonly entry: Entry;
+  readonly embedding: Vector | undefined;
+}
 
 /** Makes a segment of entries in any order. Tombstones, erasure records and damaged entries are left out. */
 export async function buildSegment(
@@ -18,9 +25,11 @@ export async function buildSegment(
   const contexts = await decodedByContext(sources, pace);
   const writer = new SegmentWriter(seed);
   const occurrences = new Occurrences();
+  const vectors: PlacedVector[] = [];
   for (const contextId of [...contexts.keys()].sort(compareCodePoints)) {
     let lastSequence: number | undefined;
-    for (const entry of contexts.get(contextId)?.sort((a, b) => a.sequence - b.sequence) ?? []) {
+    const entries = contexts.get(contextId)?.sort((a, b) => a.entry.sequence - b.entry.sequence) ?? [];
+    for (const { entry, embedding } of entries) {
       const document = entry.sequence === lastSequence ? undefined : documentOf(entry);
       if (document === undefined) continue;
       if (lastSequence === undefined) {
@@ -28,7 +37,12 @@ export async function buildSegment(
         writer.beginContext(id, id.length);
       }
       lastSequence = entry.sequence;
-      const { words, length, fieldTerms } = termsOf(document);
+      const { words, length, fieldTerms } = termsOf(
+        embedding === undefined ? document : { ...document, passages: [] },
+      );
+      const vector = embedding ?? vectorOf(entry);
+      if (vector !== undefined && isComparable(vector))
+        vectors.push({ space: spaceOf(seed, vector), ordinal: writer.entries, values: vector.values });
       writer.addEntry(entry.sequence, Number(entry.appendedAtNs / 1_000_000n), length);
       addTerms(occurrences, seed, words);
       addTerms(occurrences, seed, fieldTerms);
@@ -37,6 +51,10 @@ export async function buildSegment(
     }
   }
   await occurrences.writeTo(writer.terms, pace);
+  for (const vector of vectors.sort(compareVectors)) {
+    writer.addVector(vector);
+    if (pace.isDue) await pace.pause();
+  }
   return writer.finish();
 }
 
@@ -44,14 +62,17 @@ function addTerms(occurrences: Occurrences, seed: number, terms: readonly string
   for (const term of terms) occurrences.add(termHash(seed, term));
 }
 
-async function decodedByContext(sources: readonly SourceEntry[], pace: Pace): Promise<Map<string, Entry[]>> {
-  const contexts = new Map<string, Entry[]>();
-  for (const { contextId, wire } of sources) {
+async function decodedByContext(
+  sources: readonly SourceEntry[],
+  pace: Pace,
+): Promise<Map<string, DecodedEntry[]>> {
+  const contexts = new Map<string, DecodedEntry[]>();
+  for (const { contextId, wire, vector: embedding } of sources) {
     const entry = decoded(wire);
     if (entry === undefined) continue;
     const entries = contexts.get(contextId);
-    if (entries === undefined) contexts.set(contextId, [entry]);
-    else entries.push(entry);
+    if (entries === undefined) contexts.set(contextId, [{ entry, embedding }]);
+    else entries.push({ entry, embedding });
     if (pace.isDue) await pace.pause();
   }
   return contexts;

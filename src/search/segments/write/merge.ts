@@ -5,9 +5,10 @@ import type { Segment } from "../read/segment.ts";
 import { mergeEntries } from "./merge-entries.ts";
 import { leftOut, type MergeInput } from "./merge-input.ts";
 import { mergeTerms } from "./merge-terms.ts";
+import { mergeVectors } from "./merge-vectors.ts";
 import { SegmentWriter } from "./segment-writer.ts";
 
-/** Joins segments, reading a few pages at a time. A context or term that only entries in `without` had is not in the result. */
+/** Joins segments, reading a few pages at a time. A context, term or vector that only entries in `without` had is not in the result. */
 export async function mergeSegments(
   seed: number,
   segments: readonly Segment[],
@@ -22,6 +23,8 @@ export async function mergeSegments(
   });
   const writer = new SegmentWriter(seed);
   await mergeEntries(inputs, writer, pace);
-  if (writer.entries > 0) await mergeTerms(inputs, writer, pace);
+  if (writer.entries === 0) return undefined;
+  await mergeTerms(inputs, writer, pace);
+  await mergeVectors(inputs, writer, pace);
   return writer.finish();
 }

@@ -4,14 +4,28 @@ import { ContextPagesWriter } from "../format/context-pages.ts";
 import { EntryPagesWriter } from "../format/entry-pages.ts";
 import { rowsOf } from "../format/header.ts";
 import { TermPagesWriter } from "../format/term-pages.ts";
+import { VectorPagesWriter } from "../format/vector-pages.ts";
+import { hasSigns } from "../format/vector-records.ts";
 
-/** Makes the rows of a segment from entries in the order of context id and sequence, and from their terms. */
+export interface PlacedVector {
+  readonly space: number;
+  readonly ordinal: number;
+  readonly values: Int8Array;
+}
+
+export function compareVectors(a: PlacedVector, b: PlacedVector): number {
+  return a.space - b.space || a.ordinal - b.ordinal;
+}
+
+/** Makes the rows of a segment from entries in the order of context id and sequence, and from their terms and vectors. */
 export class SegmentWriter {
   readonly terms: TermPagesWriter = new TermPagesWriter();
   /** The number of entries so far, which is the ordinal of the next one. */
   entries: number = 0;
   readonly #contextPages = new ContextPagesWriter();
   readonly #entryPages: EntryPagesWriter;
+  readonly #vectorPages = new VectorPagesWriter(sections.vectors);
+  readonly #signPages = new VectorPagesWriter(sections.signs);
   #firstMs = Infinity;
   #lastMs = 0;
 
@@ -33,6 +47,12 @@ export class SegmentWriter {
     this.entries += 1;
   }
 
+  /** Calls come in the order of `compareVectors`. */
+  addVector({ space, ordinal, values }: PlacedVector): void {
+    this.#vectorPages.add(space, ordinal, values);
+    if (hasSigns(space)) this.#signPages.add(space, ordinal, values);
+  }
+
   /** Returns undefined if no entry was added. */
   finish(): BuiltSegment | undefined {
     if (this.entries === 0) return undefined;
@@ -41,6 +61,8 @@ export class SegmentWriter {
     contents[sections.contexts] = this.#contextPages.finish();
     contents[sections.entries] = this.#entryPages.finish();
     contents[sections.terms] = this.terms.finish();
+    contents[sections.vectors] = this.#vectorPages.finish();
+    contents[sections.signs] = this.#signPages.finish();
     const rows = rowsOf(this.entries, contents);
     const bytes = rows.reduce((sum, row) => sum + row.bytes.length, 0);
     return { entries: this.entries, bytes, firstMs: this.#firstMs, lastMs: this.#lastMs, rows };
