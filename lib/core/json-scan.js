@@ -19,6 +19,17 @@ export function* membersOf(text, depthMax) {
     }
     expectEnd(text, at + 1);
 }
+export function* itemsOf(text, depthMax) {
+    let at = skipBlanks(text, after(text, skipBlanks(text, 0), openBracket, "["));
+    for (let isFirst = true; text.charCodeAt(at) !== closeBracket; isFirst = false) {
+        if (!isFirst)
+            at = skipBlanks(text, after(text, at, comma, "a comma or ]"));
+        const { end } = scanValue(text, at, depthMax);
+        yield text.slice(at, end);
+        at = skipBlanks(text, end);
+    }
+    expectEnd(text, at + 1);
+}
 function scanValue(text, start, depthMax) {
     let closers = new Uint8Array(32);
     let depth = 0;

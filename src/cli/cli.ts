@@ -102,6 +102,7 @@ type MakeCommand = (io: CliIo, tools: Tools, program: Command) => Command;
 const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   serve: async () => (await import("./commands/serve.ts")).serveCommand,
   append: async () => (await import("./commands/append.ts")).appendCommand,
+  import: async () => (await import("./commands/import.ts")).importCommand,
   get: async () => (await import("./commands/get.ts")).getCommand,
   tail: async () => (await import("./commands/tail.ts")).tailCommand,
   ls: async () => (await import("./commands/ls.ts")).lsCommand,

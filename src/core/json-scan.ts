@@ -37,6 +37,18 @@ export function* membersOf(text: string, depthMax: number): Generator<readonly [
   expectEnd(text, at + 1);
 }
 
+/** Yields the JSON of the items of a text that is one list. Throws as {@link scanJson} does for each item. */
+export function* itemsOf(text: string, depthMax: number): Generator<string, void> {
+  let at = skipBlanks(text, after(text, skipBlanks(text, 0), openBracket, "["));
+  for (let isFirst = true; text.charCodeAt(at) !== closeBracket; isFirst = false) {
+    if (!isFirst) at = skipBlanks(text, after(text, at, comma, "a comma or ]"));
+    const { end } = scanValue(text, at, depthMax);
+    yield text.slice(at, end);
+    at = skipBlanks(text, end);
+  }
+  expectEnd(text, at + 1);
+}
+
 function scanValue(text: string, start: number, depthMax: number): JsonExtent {
   /** The closing character of each object and list that is open. */
   let closers = new Uint8Array(32);

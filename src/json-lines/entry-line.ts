@@ -100,7 +100,7 @@ function unknownField(name: string): Error {
 }
 
 /** Recognises the lines of `get --json` and of plain HTTP. Other logs have ids, times and hashes too, so the forms must match. */
-function isFromLedger(fields: Fields): boolean {
+export function isFromLedger(fields: Fields): boolean {
   const matches = (name: string, form: RegExp): boolean => form.test(fields.get(name) ?? "");
   if (fields.has("contentHash"))
     return matches("contentHash", /^"[\w+/\\-]+=*"$/) && fields.has("appendedAtNs") && !fields.has("time");

@@ -162,13 +162,15 @@ const rules: Readonly<Record<string, Rule>> = {
       "access/scopes.ts",
       "backup/backup-tools.ts",
       "search/scan/output",
+      "search/documents/field-time.ts",
+      "adapters/names.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
       "tasks/or-aborted.ts",
       ...files,
     ],
     // proto/ is the project's own folder: the executable carries the text of its files.
-    packages: [...connect, "@connectrpc/connect-node", "commander", "node:", "proto/"],
+    packages: [...connect, "@connectrpc/connect-node", "commander", "csv-parse", "node:", "proto/"],
   },
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {

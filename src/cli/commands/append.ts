@@ -6,7 +6,7 @@ import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import type { Receipt } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
-import { UsageError } from "../errors.ts";
+import { InputError, UsageError } from "../errors.ts";
 import { readAll, readInput } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count, metadataPair, wholeNumber } from "../options.ts";
@@ -29,6 +29,8 @@ Examples:
   echo '{"a":1}' | converge-ledger append demo facts -
   converge-ledger append demo traces -i trace.bin --meta agent=planner --meta run=7
   converge-ledger get demo --json | converge-ledger append copy --json-lines`;
+
+const importHint = 'for JSON Lines of any shape, a JSON array or CSV, use "converge-ledger import"';
 
 /** `append CTX KEY PAYLOAD`: adds one entry, or one for each line of JSON. */
 export function appendCommand(io: CliIo): Command {
@@ -195,6 +197,7 @@ async function readInto(
     import("../../json-lines/lines.ts"),
   ]);
   let skipped = 0;
+  let isFirst = true;
   try {
     // A line holds at most one entry in base64 with its other fields.
     for await (const { number, text } of readLines(asUtf8(source), limits.requestBytesMax)) {
@@ -207,7 +210,11 @@ async function readInto(
         const remedy = error instanceof SyntaxError ? `; ${syntaxRemedy(text)}` : "";
         throw new Error(`line ${number}: ${asError(error).message}${remedy}`, { cause: error });
       }
+      isFirst = false;
     }
+  } catch (error) {
+    if (!isFirst || error instanceof InputError) throw error;
+    throw new Error(`${asError(error).message}; ${importHint}`, { cause: error });
   } finally {
     queue.end();
   }

@@ -1,0 +1,145 @@
+import { Command, Option } from "commander";
+import { quote } from "../../core/errors.ts";
+import type { CliIo } from "../cli-io.ts";
+import { UsageError } from "../errors.ts";
+import type { SourceOptions, Totals } from "../import/import-source.ts";
+import { describeSource, type Source } from "../import/source.ts";
+import { notify } from "../notices.ts";
+import { count } from "../options.ts";
+import { Progress } from "../progress.ts";
+import { serverCommand, type Session } from "../session.ts";
+import { countText, escapeText } from "../text.ts";
+
+interface ImportOptions extends SourceOptions {
+  readonly source?: string;
+}
+
+const examples = `
+Examples:
+  converge-ledger import events.jsonl --context-field agent --prefix agents/ --key-field type
+  converge-ledger import orders.csv --context orders --time-field "Order date"
+  converge-ledger import ~/.claude/projects/*/*.jsonl
+  gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
+
+Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
+Chat messages, transcripts of Claude Code and the output of dump get contexts and keys of their own.
+
+Run the same command again after a failure, or when the file has grown: it adds only the missing records.`;
+
+const delimiters: ReadonlyMap<string, string> = new Map([
+  ["comma", ","],
+  ["semicolon", ";"],
+  ["tab", "\t"],
+]);
+
+/** `import [FILE...]`: appends the records of JSON Lines, JSON arrays and CSV. */
+export function importCommand(io: CliIo): Command {
+  const command = new Command("import")
+    .description("append the records of JSON Lines, a JSON array or CSV; safe to run again")
+    .argument("[FILE...]", "the files, in order; - or none is standard input")
+    .addOption(new Option("--context <CTX>", "the context of all entries").conflicts("contextField"))
+    .option("--context-field <FIELD>", "take the context from a field or column; a.b is b within a")
+    .option("--prefix <PREFIX>", "put this before every context")
+    .addOption(new Option("--key <KEY>", "the key of all entries").conflicts("keyField"))
+    .option("--key-field <FIELD>", "take the key from a field")
+    .option("--key-prefix <PREFIX>", "put this before every key")
+    .option("--id-field <FIELD>", "the field for the metadata id, if it is not id, uuid or the like")
+    .option(
+      "--time-field <FIELD>",
+      "the field for the metadata time, if it is not time, timestamp or the like",
+    )
+    .addOption(new Option("--format <FORMAT>", "recognised unless given").choices(["jsonl", "json", "csv"]))
+    .addOption(
+      new Option("--shape <SHAPE>", "the meaning of a record; recognised unless given").choices([
+        "records",
+        "messages",
+        "conversations",
+        "claude",
+        "entries",
+      ]),
+    )
+    .option(
+      "--delimiter <NAME>",
+      "between the cells of CSV: comma, semicolon, tab or a character",
+      delimiterOf,
+    )
+    .option("--header-line <N>", "the line of CSV that names the columns; 0 if none does", count)
+    .option(
+      "--encoding <NAME>",
+      "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
+      encodingOf,
+    )
+    .option(
+      "--source <NAME>",
+      "the name by which a later run knows this input; the file's full path unless given",
+    );
+  return serverCommand(io, command, examples, importFiles);
+}
+
+function delimiterOf(text: string): string {
+  const delimiter = delimiters.get(text) ?? text;
+  if (!/^[^"\r\n]$/u.test(delimiter))
+    throw new UsageError(`--delimiter ${quote(text)}: use comma, semicolon, tab or one character`);
+  return delimiter;
+}
+
+function encodingOf(text: string): string {
+  try {
+    return new TextDecoder(text as Bun.Encoding).encoding;
+  } catch {
+    throw new UsageError(`--encoding ${quote(text)}: use a name such as utf-8, windows-1252 or shift_jis`);
+  }
+}
+
+async function importFiles(
+  session: Session,
+  files: readonly string[],
+  options: ImportOptions,
+): Promise<void> {
+  const { io, json } = session;
+  if (files.length === 0 && io.stdin.isTerminal)
+    throw new UsageError("missing FILE: name the files, or pipe the records to standard input");
+  if (files.length > 1 && options.source !== undefined)
+    throw new UsageError("--source names one input; import the files one by one");
+  const sources: Source[] = [];
+  for (const path of files.length === 0 ? ["-"] : files)
+    sources.push(await describeSource(path, options.source));
+  const { importSource } = await import("../import/import-source.ts");
+  const totals: Totals = { added: 0, present: 0, contexts: new Set() };
+  try {
+    await using progress = new Progress(io.stderr, totalBytes(sources));
+    for (const source of sources) await importSource({ session, options, progress, totals }, source);
+  } catch (error) {
+    const { added, present } = totals;
+    if (added + present > 0)
+      await notify(
+        session,
+        "stopped",
+        `stopped with ${countsText(totals)}; run the command again to continue`,
+        {
+          added,
+          present,
+        },
+      );
+    throw error;
+  }
+  const { added, present, contexts } = totals;
+  const summary = json ? JSON.stringify({ added, present, contexts: contexts.size }) : summaryText(totals);
+  await io.stdout.write(`${summary}\n`);
+}
+
+function totalBytes(sources: readonly Source[]): number | undefined {
+  const total = sources.reduce((sum, { bytes = Number.NaN }) => sum + bytes, 0);
+  return Number.isNaN(total) ? undefined : total;
+}
+
+function countsText({ added, present }: Totals): string {
+  return `${countText(added)} added, ${present} already present`;
+}
+
+function summaryText(totals: Totals): string {
+  const [first] = totals.contexts;
+  if (first === undefined) return countsText(totals);
+  const { size } = totals.contexts;
+  return `${countsText(totals)}, in ${size === 1 ? "" : `${size} contexts such as `}${escapeText(first)}`;
+}

@@ -1,0 +1,115 @@
+import type { LedgerClient } from "../../client/ledger-client.ts";
+import { limits } from "../../core/limits.ts";
+import type { ImportedEntry } from "./entry-maker.ts";
+
+/** An entry, and the line of its record. */
+export interface QueuedEntry {
+  readonly entry: ImportedEntry;
+  readonly line: number;
+}
+
+export interface FailedBatch {
+  readonly batch: readonly QueuedEntry[];
+  readonly error: unknown;
+}
+
+const callsMax = 32;
+/** The further the reader is ahead, the more entries of interleaved contexts share a batch. */
+const queuedBytesMax = 64 * 1024 * 1024;
+const callsBytesMax = 32 * 1024 * 1024;
+const entryOverheadBytes = 400;
+
+/** Sends entries in batches: several contexts at a time, and one call at a time for each. It stops at the first failure. */
+export class BatchSender {
+  added = 0;
+  present = 0;
+  failure: FailedBatch | undefined;
+  readonly #client: Pick<LedgerClient, "putBatch">;
+  readonly #signal: AbortSignal;
+  readonly #onFailure: () => void;
+  /** Of the contexts that have unsent entries or a call. */
+  readonly #queues = new Map<string, QueuedEntry[]>();
+  /** Contexts with unsent entries and no call, in the order in which they became so. */
+  readonly #ready = new Set<string>();
+  #calls = 0;
+  #callsBytes = 0;
+  #queuedBytes = 0;
+  #changed = Promise.withResolvers<void>();
+
+  constructor(client: Pick<LedgerClient, "putBatch">, signal: AbortSignal, onFailure: () => void) {
+    this.#client = client;
+    this.#signal = signal;
+    this.#onFailure = onFailure;
+  }
+
+  /** Resolves when there is room for more, or a call has failed. */
+  async push(queued: QueuedEntry): Promise<void> {
+    const { contextId } = queued.entry;
+    const queue = this.#queues.get(contextId);
+    if (queue === undefined) {
+      this.#queues.set(contextId, [queued]);
+      this.#ready.add(contextId);
+    } else queue.push(queued);
+    this.#queuedBytes += bytesOf(queued);
+    this.#startCalls();
+    while (this.#queuedBytes >= queuedBytesMax && this.#calls > 0) await this.#changed.promise;
+  }
+
+  /** Resolves when everything is stored, or a call has failed and the others have ended. */
+  async drain(): Promise<void> {
+    while (this.#calls > 0) await this.#changed.promise;
+  }
+
+  #startCalls(): void {
+    while (this.failure === undefined && this.#calls < callsMax && this.#callsBytes < callsBytesMax) {
+      const [contextId] = this.#ready;
+      if (contextId === undefined) return;
+      this.#ready.delete(contextId);
+      const queue = this.#queues.get(contextId) ?? [];
+      const batch = takeBatch(queue);
+      this.#send(contextId, batch, queue).catch(() => {});
+    }
+  }
+
+  async #send(
+    contextId: string,
+    batch: readonly QueuedEntry[],
+    queue: readonly QueuedEntry[],
+  ): Promise<void> {
+    const bytes = batch.reduce((sum, queued) => sum + bytesOf(queued), 0);
+    this.#calls += 1;
+    this.#callsBytes += bytes;
+    try {
+      const values = batch.map(({ entry }) => entry);
+      for (const { duplicate } of await this.#client.putBatch(contextId, values, { signal: this.#signal }))
+        this[duplicate ? "present" : "added"] += 1;
+    } catch (error) {
+      if (this.failure === undefined || (batch[0]?.line ?? 0) < (this.failure.batch[0]?.line ?? 0))
+        this.failure = { batch, error };
+      this.#onFailure();
+    }
+    this.#calls -= 1;
+    this.#callsBytes -= bytes;
+    this.#queuedBytes -= bytes;
+    if (queue.length === 0) this.#queues.delete(contextId);
+    else this.#ready.add(contextId);
+    this.#startCalls();
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers<void>();
+  }
+}
+
+function takeBatch(queue: QueuedEntry[]): QueuedEntry[] {
+  let [size, bytes] = [0, 0];
+  for (const queued of queue) {
+    bytes += bytesOf(queued);
+    if (size === limits.batchEntriesMax || (size > 0 && bytes > limits.payloadBytesMax)) break;
+    size += 1;
+  }
+  return queue.splice(0, size);
+}
+
+function bytesOf({ entry }: QueuedEntry): number {
+  const texts = [entry.contextId, entry.key, ...Object.entries(entry.metadata).flat()];
+  return texts.reduce((sum, { length }) => sum + length, entry.payload.length + entryOverheadBytes);
+}

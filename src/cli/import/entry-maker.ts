@@ -1,0 +1,123 @@
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { checkAppend, checkContextId } from "../../core/validate.ts";
+import type { Draft } from "./shapes/shape.ts";
+import { isoTimeOf } from "./source-time.ts";
+
+/** The flags that say where the parts of an entry come from. */
+export interface EntryOptions {
+  readonly context?: string;
+  readonly contextField?: string;
+  readonly prefix?: string;
+  readonly key?: string;
+  readonly keyField?: string;
+  readonly keyPrefix?: string;
+  readonly idField?: string;
+  readonly timeField?: string;
+}
+
+export interface ImportedEntry {
+  readonly contextId: string;
+  readonly key: string;
+  readonly payload: Uint8Array;
+  readonly metadata: Record<string, string>;
+  readonly idempotencyKey: string;
+}
+
+const idNames = ["id", "uuid", "eventid", "messageid"];
+const timeNames = ["time", "timestamp", "createdat", "created", "createtime", "ts", "datetime", "date"];
+const usualIdLengthMax = 1024;
+const noPayload = new Uint8Array(0);
+
+/**
+ * Completes and checks the entries of one source. An idempotency key is the id of the source and the entry's number within its
+ * context. So a second run repeats the keys, equal records have different ones, and the server refuses a record that has changed.
+ */
+export class EntryMaker {
+  /** The first value of a usual time field that is no time. */
+  unreadableTime: string | undefined;
+  readonly #sourceId: string;
+  readonly #options: EntryOptions;
+  readonly #counts = new Map<string, number>();
+
+  constructor(sourceId: string, options: EntryOptions) {
+    this.#sourceId = sourceId;
+    this.#options = options;
+  }
+
+  /** Throws an Error if a field is missing, or the server would refuse the entry. */
+  make(draft: Draft): ImportedEntry {
+    const { key: givenKey, keyField, keyPrefix = "" } = this.#options;
+    const contextId = this.#contextOf(draft);
+    const key =
+      keyPrefix +
+      (keyField === undefined ? (givenKey ?? draft.key) : fieldOf(draft, keyField, "--key-field"));
+    const metadata = this.#metadataOf(draft);
+    const number = (this.#counts.get(contextId) ?? 0) + 1;
+    const idempotencyKey = `import:${this.#sourceId}:${number}`;
+    checkContextId(contextId);
+    checkAppend({
+      key,
+      payload: noPayload,
+      metadata: Object.entries(metadata),
+      idempotencyKey,
+      receivedLamport: 0n,
+    });
+    // A part of a string would keep its whole chunk of the input in memory.
+    this.#counts.set(number === 1 ? Buffer.from(contextId).toString() : contextId, number);
+    return { contextId, key, payload: draft.payload, metadata, idempotencyKey };
+  }
+
+  #contextOf(draft: Draft): string {
+    const { context, contextField, prefix } = this.#options;
+    const chosen = contextField === undefined ? context : fieldOf(draft, contextField, "--context-field");
+    if (chosen !== undefined) return (prefix ?? "") + chosen;
+    if (draft.context === undefined)
+      throw new Error("the record has no context; give --context CTX or --context-field FIELD");
+    return (prefix ?? draft.prefix) + draft.context;
+  }
+
+  #metadataOf(draft: Draft): Record<string, string> {
+    const { idField } = this.#options;
+    const id =
+      idField === undefined
+        ? draft.fields.usual(idNames).find(({ length }) => length <= usualIdLengthMax)
+        : draft.fields.text(idField);
+    if (idField !== undefined) this.#checkFirst(draft, idField, "--id-field");
+    const time = this.#timeOf(draft);
+    const metadata = { ...draft.metadata };
+    const hasRoom = (): boolean => Object.keys(metadata).length < limits.metadataPairsMax;
+    if (time !== undefined && hasRoom()) metadata["time"] ??= time;
+    if (id !== undefined && hasRoom()) metadata["id"] ??= id;
+    return metadata;
+  }
+
+  #timeOf(draft: Draft): string | undefined {
+    const { timeField } = this.#options;
+    const { fields, outer } = draft;
+    if (timeField === undefined) {
+      const texts = [...fields.usual(timeNames), ...(outer?.usual(timeNames) ?? [])];
+      const time = texts.map(isoTimeOf).find((iso) => iso !== undefined);
+      if (time === undefined) this.unreadableTime ??= texts[0];
+      return time;
+    }
+    this.#checkFirst(draft, timeField, "--time-field");
+    const text = fields.text(timeField) ?? outer?.text(timeField);
+    const time = text === undefined ? undefined : isoTimeOf(text);
+    if (text !== undefined && time === undefined) throw new Error(unreadableTimeText(text));
+    return time;
+  }
+
+  /** Later records may lack an id or a time. If the first does, the flag is probably misspelled. */
+  #checkFirst(draft: Draft, path: string, flag: string): void {
+    if (this.#counts.size === 0 && !draft.fields.members.has(path)) fieldOf(draft, path, flag);
+  }
+}
+
+export function unreadableTimeText(text: string): string {
+  return `${quote(text)} cannot be read as a time; write it like 2026-12-24T18:30:00Z, or as seconds since 1970`;
+}
+
+function fieldOf({ fields, outer }: Draft, path: string, flag: string): string {
+  return fields.text(path) ?? outer?.text(path) ?? fields.required(path, flag);
+}

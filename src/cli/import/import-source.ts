@@ -1,0 +1,131 @@
+/**
+ * Imports one file, or standard input.
+ *
+ * @module
+ */
+
+import { readFailure } from "../../client/failure.ts";
+import { asError, quote } from "../../core/errors.ts";
+import { InputError } from "../errors.ts";
+import { readInput } from "../input.ts";
+import { notify } from "../notices.ts";
+import type { Progress } from "../progress.ts";
+import { isCallError, type Session } from "../session.ts";
+import { escapeText } from "../text.ts";
+import { BatchSender, type FailedBatch } from "./batch-sender.ts";
+import { EntryMaker, type EntryOptions, unreadableTimeText } from "./entry-maker.ts";
+import { type ReadOptions, readRecords } from "./read/read-records.ts";
+import { LineError } from "./read/record.ts";
+import { recognize } from "./shapes/recognize.ts";
+import type { ShapeName } from "./shapes/shape.ts";
+import type { Source } from "./source.ts";
+
+export interface SourceOptions extends ReadOptions, EntryOptions {
+  readonly shape?: ShapeName;
+}
+
+/** Of all sources of one command. */
+export interface Totals {
+  added: number;
+  present: number;
+  readonly contexts: Set<string>;
+}
+
+export interface ImportRun {
+  readonly session: Session;
+  readonly options: SourceOptions;
+  readonly progress: Progress;
+  readonly totals: Totals;
+}
+
+/** Adds to the totals also if it fails. All records before a bad one are stored. */
+export async function importSource(run: ImportRun, source: Source): Promise<void> {
+  const { session, totals } = run;
+  // A pipe may stay silent for long, and the failure must not wait for its next line.
+  const sender = new BatchSender(session.client, session.signal, () => session.io.stdin.close());
+  const readFault = await queueEntries(run, source, sender).then(() => undefined, asError);
+  await sender.drain();
+  totals.added += sender.added;
+  totals.present += sender.present;
+  session.signal.throwIfAborted();
+  if (sender.failure !== undefined) throw await explainFailure(run, source, sender.failure);
+  if (readFault === undefined) return;
+  if (readFault instanceof InputError) throw readFault;
+  if (readFault instanceof LineError)
+    throw new Error(`${source.label}, line ${readFault.line}: ${readFault.message}`, { cause: readFault });
+  throw new InputError(source.path, readFault);
+}
+
+async function queueEntries(run: ImportRun, source: Source, sender: BatchSender): Promise<void> {
+  const { session, options, totals } = run;
+  const input = readRecords(countedBytes(run, source), source.path, options, () =>
+    tell(
+      run,
+      "encoding",
+      `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
+    ),
+  );
+  const recognized = await recognize(input, source, options.shape);
+  if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
+  const maker = new EntryMaker(recognized.sourceId, options);
+  let isTimeTold = false;
+  for await (const { line, json } of recognized.records) {
+    if (sender.failure !== undefined || session.signal.aborted) return;
+    try {
+      for (const draft of recognized.shape(json)) {
+        const entry = maker.make(draft);
+        if (!totals.contexts.has(entry.contextId))
+          totals.contexts.add(Buffer.from(entry.contextId).toString());
+        await sender.push({ entry, line });
+      }
+    } catch (error) {
+      throw new LineError(line, asError(error).message, { cause: error });
+    }
+    if (isTimeTold || maker.unreadableTime === undefined) continue;
+    isTimeTold = true;
+    const cause = unreadableTimeText(maker.unreadableTime);
+    await tell(
+      run,
+      "time",
+      `${source.label}, line ${line}: ${cause}. Such records are stored without meta.time`,
+    );
+  }
+}
+
+async function* countedBytes(
+  { session, progress }: ImportRun,
+  source: Source,
+): AsyncGenerator<Uint8Array, void> {
+  for await (const bytes of readInput(session.io, source.path)) {
+    await progress.add(bytes.length);
+    yield bytes;
+  }
+}
+
+async function explainFailure(
+  run: ImportRun,
+  source: Source,
+  { batch, error }: FailedBatch,
+): Promise<unknown> {
+  const failure = isCallError(error) ? readFailure(error) : undefined;
+  const refusedKey = failure?.value?.replace(/#\d+$/, "");
+  const refused = batch.find(({ entry }) => entry.idempotencyKey === refusedKey) ?? batch[0];
+  const place = `${source.label}, line ${refused?.line}`;
+  const context = quote(refused?.entry.contextId ?? "");
+  if (failure?.reason === "IDEMPOTENCY_KEY_REUSED")
+    return new Error(
+      `${place}: an earlier import of an input with this name and beginning stored another entry at this place in ${context}. ` +
+        "Restore the record and the flags, or import all of the input as a new one with --source NAME",
+    );
+  await tell(
+    run,
+    "batch-refused",
+    `${place}: the batch for ${context} that begins here was not acknowledged`,
+  );
+  return error;
+}
+
+async function tell({ session, progress }: ImportRun, notice: string, message: string): Promise<void> {
+  await progress.clear();
+  await notify(session, notice, escapeText(message));
+}

@@ -1,0 +1,32 @@
+/** One value of a JSON input, or one row of CSV. */
+export interface SourceRecord {
+  /** The line on which the record begins, from 1. */
+  readonly line: number;
+  /** Valid JSON without white space between its tokens. */
+  readonly json: string;
+}
+
+/** In characters. A record is held whole, so this bounds the memory of an import. */
+export const recordLengthMax = 128 * 1024 * 1024;
+
+/** A fault at a line of the input. */
+export class LineError extends Error {
+  override readonly name = "LineError";
+
+  constructor(
+    readonly line: number,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+export function recordTooLong(line: number, lengthMax: number): LineError {
+  return new LineError(line, `the record is longer than ${lengthMax} characters; divide it into several`);
+}
+
+/** Counts LF, CRLF and CR. */
+export function countLineBreaks(text: string): number {
+  return text.match(/\r\n?|\n/g)?.length ?? 0;
+}

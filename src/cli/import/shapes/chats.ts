@@ -1,0 +1,68 @@
+/**
+ * Messages in the style of OpenAI, and conversations that hold a list of them.
+ *
+ * @module
+ */
+
+import { itemsOf } from "../../../core/json-scan.ts";
+import { limits } from "../../../core/limits.ts";
+import { Fields } from "./fields.ts";
+import { type Draft, jsonContents, type Shape } from "./shape.ts";
+
+const prefix = "chats/";
+/** The second is that of Claude's data export. */
+const listNames = ["messages", "chat_messages"];
+const conversationIdNames = ["conversationid", "sessionid", "threadid", "chatid"];
+const contentNames = ["content", "tool_calls", "function_call", "parts", "text"];
+
+export function isMessage(fields: Fields): boolean {
+  return fields.text("role") !== undefined && contentNames.some((name) => fields.members.has(name));
+}
+
+/** Returns the messages of an array, or of an object with a list of them; undefined for any other record. */
+export function messagesOf(json: string, fields = new Fields(json)): Iterable<string> | undefined {
+  const list = json.startsWith("[") ? json : fields.members.get(listNameOf(fields) ?? "");
+  return list?.startsWith("[") ? itemsOf(list, limits.jsonDepthMax) : undefined;
+}
+
+export function isConversation(json: string): boolean {
+  const fields = new Fields(json);
+  if (listNameOf(fields) === "chat_messages") return true;
+  const [first] = messagesOf(json, fields) ?? [];
+  return first !== undefined && isMessage(new Fields(first));
+}
+
+/** Each record is a message, of the conversation that it names or else of `context`. */
+export function messagesShape(context: string | undefined): Shape {
+  return (json) => {
+    const fields = new Fields(json);
+    return [messageDraft(json, fields, fields.usual(conversationIdNames)[0] ?? context)];
+  };
+}
+
+/** Each record is a conversation. One without an id is numbered, below `folder`. */
+export function conversationsShape(folder: string): Shape {
+  let number = 0;
+  return function* (json) {
+    number += 1;
+    const outer = new Fields(json);
+    const messages = messagesOf(json, outer);
+    if (messages === undefined)
+      throw new Error('the record has no list "messages"; to store each record whole, use --shape records');
+    const [uniqueId] = outer.usual([...conversationIdNames, "uuid"]);
+    // Many files count their ids from 1.
+    const context = uniqueId ?? `${folder}/${outer.text("id") ?? number}`;
+    const rest = outer.without(listNameOf(outer) ?? "");
+    if (rest !== "{}") yield { ...jsonContents(rest), context, prefix, key: "conversation", fields: outer };
+    for (const message of messages) yield { ...messageDraft(message, new Fields(message), context), outer };
+  };
+}
+
+function listNameOf(fields: Fields): string | undefined {
+  return listNames.find((name) => fields.members.get(name)?.startsWith("["));
+}
+
+function messageDraft(json: string, fields: Fields, context: string | undefined): Draft {
+  const key = fields.text("role") ?? fields.text("sender") ?? fields.text("type") ?? "message";
+  return { ...jsonContents(json), context, prefix, key, fields };
+}

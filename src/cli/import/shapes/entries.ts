@@ -1,0 +1,18 @@
+import { encodeUtf8 } from "../../../core/utf8.ts";
+import { parseEntryLine } from "../../../json-lines/entry-line.ts";
+import { Fields } from "./fields.ts";
+import type { Shape } from "./shape.ts";
+
+/** Each record describes an entry, as those of `dump` and `get --json` do. Erased entries and erasure records give none. */
+export function entriesShape(defaultContext: string | undefined): Shape {
+  return (line) => {
+    const fields = new Fields(line);
+    const json = fields.members.get("json");
+    // The parser would rewrite numbers, and refuse a value that needs splitting.
+    const entry = parseEntryLine(json === undefined ? line : fields.without("json"), "record");
+    if (entry === undefined) return [];
+    const payload = json === undefined ? entry.payload : encodeUtf8(json);
+    const context = fields.text("contextId") ?? defaultContext;
+    return [{ context, prefix: "", key: entry.key, payload, metadata: entry.metadata, fields }];
+  };
+}

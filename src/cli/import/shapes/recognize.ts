@@ -1,0 +1,72 @@
+/**
+ * Chooses the shape of an input by its first records.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { isFromLedger } from "../../../json-lines/entry-line.ts";
+import { peek } from "../read/peek.ts";
+import type { SourceRecord } from "../read/record.ts";
+import type { Source } from "../source.ts";
+import { conversationsShape, isConversation, isMessage, messagesOf, messagesShape } from "./chats.ts";
+import { claudeShape, isBookkeeping, isTranscriptPath, isTurn } from "./claude.ts";
+import { entriesShape } from "./entries.ts";
+import { Fields } from "./fields.ts";
+import { jsonContents, type Shape, type ShapeName } from "./shape.ts";
+
+export interface Recognized {
+  readonly shape: Shape;
+  /** Follows from the name of the source and its beginning, so it stays the same while the source grows. */
+  readonly sourceId: string;
+  readonly records: AsyncIterable<SourceRecord>;
+}
+
+const headRecordsMax = 1000;
+const headLengthMax = 16 * 1024 * 1024;
+
+/** Returns undefined for an input without records. */
+export async function recognize(
+  input: AsyncIterable<SourceRecord>,
+  source: Source,
+  forced: ShapeName | undefined,
+): Promise<Recognized | undefined> {
+  let [count, length] = [0, 0];
+  const { head, all } = await peek(input, ({ json }) => {
+    count += 1;
+    length += json.length;
+    return count >= headRecordsMax || length >= headLengthMax || !isBookkeeping(new Fields(json));
+  });
+  const first = head[0]?.json;
+  if (first === undefined) return undefined;
+  const firstTurn = head.map(({ json }) => new Fields(json)).find(isTurn);
+  const isClaude = firstTurn !== undefined || isTranscriptPath(source.realPath);
+  const name = forced ?? (isClaude ? "claude" : shapeNameOf(first));
+  const sourceId = sourceIdOf(source, first, name);
+  const shapes: Record<ShapeName, () => Shape> = {
+    records: () => recordsShape(source.stem),
+    messages: () => messagesShape(source.stem),
+    conversations: () => conversationsShape(`${source.stem ?? "input"}-${sourceId.slice(0, 8)}`),
+    claude: () => claudeShape(source.realPath, firstTurn),
+    entries: () => entriesShape(source.stem),
+  };
+  return { shape: shapes[name](), sourceId, records: all };
+}
+
+function shapeNameOf(json: string): ShapeName {
+  const fields = new Fields(json);
+  if (fields.members.has("key") && isFromLedger(fields.members)) return "entries";
+  if (isConversation(json)) return "conversations";
+  return isMessage(fields) ? "messages" : "records";
+}
+
+function recordsShape(context: string | undefined): Shape {
+  return (json) => [{ ...jsonContents(json), context, prefix: "", key: "record", fields: new Fields(json) }];
+}
+
+/** Stored idempotency keys are made of this id, so the way to compute it must stay. */
+function sourceIdOf({ name }: Source, first: string, shape: ShapeName): string {
+  // A conversation may gain messages, and many begin with the same system prompt.
+  const [opening = first, reply = ""] = (shape === "conversations" ? messagesOf(first) : undefined) ?? [];
+  return createHash("sha256").update(`${name}\0${opening}\0${reply}`).digest("hex").slice(0, 32);
+}

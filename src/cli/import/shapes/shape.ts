@@ -1,0 +1,31 @@
+import { encodeUtf8 } from "../../../core/utf8.ts";
+import { typeName } from "../../../core/readable-payload.ts";
+import type { Fields } from "./fields.ts";
+
+export type ShapeName = "records" | "messages" | "conversations" | "claude" | "entries";
+
+/** An entry as its shape suggests it, before the flags are applied. */
+export interface Draft {
+  /** Undefined if neither the record nor the name of its file gives one. */
+  readonly context: string | undefined;
+  /** Stands before `context`, unless the user gives another prefix. */
+  readonly prefix: string;
+  readonly key: string;
+  readonly payload: Uint8Array;
+  readonly metadata: Readonly<Record<string, string>>;
+  /** Of the record or the message. */
+  readonly fields: Fields;
+  /** Of the conversation around a message. */
+  readonly outer?: Fields;
+}
+
+/** Returns the entries of the next record of an input. Throws an Error that says why the record does not fit. */
+export type Shape = (json: string) => Iterable<Draft>;
+
+/** Objects and arrays are recognised as JSON without a type. */
+export function jsonContents(json: string): Pick<Draft, "payload" | "metadata"> {
+  return {
+    payload: encodeUtf8(json),
+    metadata: /^[[{]/.test(json) ? {} : { [typeName]: "application/json" },
+  };
+}

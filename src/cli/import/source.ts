@@ -1,0 +1,34 @@
+import { realpath, stat } from "node:fs/promises";
+import { parse } from "node:path";
+import { InputError } from "../errors.ts";
+
+/** A file, or standard input. */
+export interface Source {
+  /** As the user gave it; "-" for standard input. */
+  readonly path: string;
+  /** For messages. */
+  readonly label: string;
+  /** Empty for a pipe. */
+  readonly realPath: string;
+  /** Tells this source from others in later runs. */
+  readonly name: string;
+  /** The name without folder and extension; undefined for a pipe without a name. */
+  readonly stem: string | undefined;
+  /** Undefined for a pipe. */
+  readonly bytes: number | undefined;
+}
+
+/** `givenName` takes the place of the real path as the name. Throws {@link InputError}. */
+export async function describeSource(path: string, givenName: string | undefined): Promise<Source> {
+  try {
+    const stats = path === "-" ? undefined : await stat(path);
+    if (stats?.isDirectory()) throw new Error("it is a folder; name its files, as in FOLDER/*.jsonl");
+    const bytes = stats?.isFile() ? stats.size : undefined;
+    const realPath = bytes === undefined ? "" : await realpath(path);
+    const name = givenName ?? realPath;
+    const label = path === "-" ? "standard input" : path;
+    return { path, label, realPath, name, stem: parse(name).name || undefined, bytes };
+  } catch (error) {
+    throw new InputError(path, error);
+  }
+}

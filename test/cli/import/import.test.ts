@@ -1,0 +1,208 @@
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { LedgerSessionStore } from "../../../src/adapters/claude-agent/index.ts";
+import { runCli } from "../../../src/cli/cli.ts";
+import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { limits } from "../../../src/core/limits.ts";
+import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
+import { memoryIo } from "../../support/memory-io.ts";
+import { clientTools } from "../client-tools.ts";
+
+let server: Listening;
+let url: string;
+let client: LedgerClient;
+let folder: string;
+
+beforeEach(async () => {
+  server = await startListeners();
+  url = `http://127.0.0.1:${server.httpPort}`;
+  client = createLedgerClient({ url });
+  folder = await mkdtemp(`${tmpdir()}/converge-ledger-import-`);
+});
+afterEach(async () => {
+  await server[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true });
+});
+
+interface Outcome {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+async function cli(args: readonly string[], input = ""): Promise<Outcome> {
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url }, input });
+  const code = await runCli(args, io, clientTools);
+  return { code, out: io.written.out(), err: io.written.err() };
+}
+
+async function importFile(name: string, text: string, ...flags: string[]): Promise<Outcome> {
+  await Bun.write(`${folder}/${name}`, text);
+  return await cli(["import", `${folder}/${name}`, ...flags]);
+}
+
+function linesOf(...records: readonly unknown[]): string {
+  return records.map((record) => `${JSON.stringify(record)}\n`).join("");
+}
+
+/** Returns context, key and payload of each entry, by context. */
+async function stored(prefix = ""): Promise<string[]> {
+  const lines: string[] = [];
+  for await (const { contextId } of client.list({ prefix }))
+    for await (const entry of client.get(contextId)) lines.push(`${contextId} ${entry.key} ${entry.text()}`);
+  return lines;
+}
+
+describe("records", () => {
+  test("keep their digits, ids and times, with context and key from fields", async () => {
+    const line = '{"ID":9007199254740993,"created_at":1700000000,"who":{"n":7},"type":"pay","sum":1.50}';
+    const flags = ["--context-field", "who.n", "--prefix", "a/", "--key-field", "type", "--key-prefix", "k:"];
+    expect(await importFile("e.jsonl", line, ...flags)).toEqual({
+      code: 0,
+      out: "1 entry added, 0 already present, in a/7\n",
+      err: "",
+    });
+    expect(await stored()).toEqual([`a/7 k:pay ${line}`]);
+    expect((await client.last("a/7"))[0]?.metadata).toMatchObject({
+      id: "9007199254740993",
+      time: "2023-11-14T22:13:20.000Z",
+    });
+    const until = await cli(["dump", "--time-field", "meta.time", "--until", "2024-01-01"]);
+    expect(until.out).toContain('"a/7"');
+  });
+
+  test("of CSV go to the context of the file's name, and an ambiguous date is reported", async () => {
+    const { err } = await importFile("orders.csv", "No;Date\n007;01/02/2026\n", "--id-field", "No");
+    expect(err).toContain('orders.csv, line 2: "01/02/2026" cannot be read as a time');
+    expect(await stored()).toEqual(['orders record {"No":"007","Date":"01/02/2026"}']);
+    expect((await client.last("orders"))[0]?.metadata["id"]).toBe("007");
+  });
+
+  test("over the limit of a payload are split, once", async () => {
+    const line = JSON.stringify({ text: "x".repeat(limits.payloadBytesMax) });
+    await importFile("big.jsonl", line);
+    expect((await importFile("big.jsonl", line)).out).toStartWith("0 entries added, 1 already present");
+    const [entry] = await client.last("big", { key: "record" });
+    expect((await client.read("big", entry ?? 0).text()) === line).toBe(true);
+  });
+
+  test.each([
+    [[], 1, "standard input, line 1: the record has no context"],
+    [
+      ["--context-field", "b"],
+      1,
+      '--context-field "b" has no text or number in this record, which has the fields "a"',
+    ],
+    [["--context", "c", "--time-field", "b"], 1, '--time-field "b" has no text'],
+    [
+      ["--context", "c", "--time-field", "a"],
+      1,
+      'line 1: "x\\n" cannot be read as a time'.replace("\\", "\\\\"),
+    ],
+    [["--context-field", "a"], 1, "line 1: context_id has a control character"],
+    [["--delimiter", "ab"], 2, "use comma, semicolon, tab or one character"],
+    [["--encoding", "none"], 2, "use a name such as"],
+    [["a", "b", "--source", "s"], 2, "--source names one input"],
+    [["."], 1, "it is a folder"],
+  ])("are refused with %j", async (flags, code, cause) => {
+    const outcome = await cli(["import", ...flags], linesOf({ a: "x\n" }));
+    expect(outcome).toMatchObject({ code, err: expect.stringContaining(cause) });
+    expect(await stored()).toEqual([]);
+  });
+});
+
+describe("a second run", () => {
+  test("continues after a bad record, in order and with equal records", async () => {
+    const records = Array.from({ length: 2500 }, (_, at) => ({ c: at % 2, n: at >> 2 }));
+    const flags = ["--context-field", "c", "--json"];
+    const failed = await importFile("e.jsonl", `${linesOf(...records.slice(0, 333))}{"c":`, ...flags);
+    expect(failed.code).toBe(1);
+    expect(failed.err).toContain('"added":333');
+    expect(failed.err).toContain("e.jsonl, line 334: the JSON is not valid");
+    const { out } = await importFile("e.jsonl", linesOf(...records), ...flags);
+    expect(JSON.parse(out)).toEqual({ added: 2167, present: 333, contexts: 2 });
+    const sorted = records.toSorted((a, b) => a.c - b.c);
+    expect(await stored()).toEqual(sorted.map((record) => `${record.c} record ${JSON.stringify(record)}`));
+  });
+
+  test("takes no other file for the first one", async () => {
+    await importFile("a/log.jsonl", "1\n2\n");
+    await importFile("b/log.jsonl", "1\n2\n");
+    await importFile("a/log.jsonl", "3\n2\n");
+    const changed = await importFile("a/log.jsonl", "3\n4\n");
+    expect(changed.code).toBe(1);
+    expect(changed.err).toMatch(/log.jsonl, line 2: an earlier import .* --source NAME/);
+    await importFile("a/log.jsonl", "3\n4\n", "--source", "other", "--context", "log");
+    expect((await stored()).map((line) => line.at(-1)).join("")).toBe("12123234");
+  });
+});
+
+describe("shapes", () => {
+  const [question, answer] = [
+    { role: "user", content: "hi" },
+    { role: "assistant", content: null, tool_calls: [] },
+  ];
+  const chat = [`user ${JSON.stringify(question)}`, `assistant ${JSON.stringify(answer)}`];
+
+  test.each([linesOf(question, answer), JSON.stringify([question, answer], null, 2)])(
+    "messages %#",
+    async (text) => {
+      await importFile("talk.json", text);
+      expect(await stored()).toEqual(chat.map((line) => `chats/talk ${line}`));
+    },
+  );
+
+  test("conversations get a context each, and lose no field", async () => {
+    await importFile(
+      "train.jsonl",
+      linesOf({ messages: [question, answer] }, { messages: [question], tools: [1] }),
+    );
+    expect((await stored()).map((line) => line.replace(/^chats\/train-\w{8}\//, ""))).toEqual([
+      `1 ${chat[0]}`,
+      `1 ${chat[1]}`,
+      '2 conversation {"tools":[1]}',
+      `2 ${chat[0]}`,
+    ]);
+  });
+
+  const sessionId = "11111111-2222-4333-8444-555555555555";
+  const turn = {
+    type: "user",
+    uuid: "u",
+    parentUuid: null,
+    sessionId,
+    cwd: "/home/my.app",
+    message: question,
+  };
+
+  test.each([
+    ["copy.jsonl", { projectKey: "-home-my-app", sessionId }],
+    [`projects/-p/${sessionId}.jsonl`, { projectKey: "-p", sessionId }],
+    [
+      `projects/-p/${sessionId}/subagents/agent-1.jsonl`,
+      { projectKey: "-p", sessionId, subpath: "subagents/agent-1" },
+    ],
+  ])("the session store loads the transcript %s", async (name, key) => {
+    const lines = [{ type: "file-history-snapshot", messageId: "u" }, turn];
+    await importFile(name, linesOf(...lines));
+    expect(await new LedgerSessionStore({ url }).load(key)).toEqual(lines);
+  });
+
+  test("a dump gives its entries, with their times", async () => {
+    await client.append("old/a", "k", '{"n":1.50}', { metadata: { id: "mine" } });
+    await client.append("old/b", "note", "plain text");
+    const { out } = await cli(["dump", "old/*"]);
+    await cli(["import", "--prefix", "new/"], out);
+    expect(await stored("new/")).toEqual((await stored("old/")).map((line) => `new/${line}`));
+    const { time } = JSON.parse(out.split("\n")[0] ?? "") as { time: string };
+    expect((await client.last("new/old/a"))[0]?.metadata).toMatchObject({ id: "mine", time });
+  });
+});
+
+test.each(['{"role":"user"}\n', "[\n{}\n]", "a;b\n1;2\n"])(
+  "append --json-lines names import for %j",
+  async (input) => {
+    expect((await cli(["append", "c", "k", "--json-lines"], input)).err).toContain("converge-ledger import");
+  },
+);

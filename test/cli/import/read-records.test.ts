@@ -1,0 +1,188 @@
+import { describe, expect, test } from "bun:test";
+import fc from "fast-check";
+import { readJsonRecords } from "../../../src/cli/import/read/json-records.ts";
+import { type ReadOptions, readRecords } from "../../../src/cli/import/read/read-records.ts";
+import { LineError, type SourceRecord } from "../../../src/cli/import/read/record.ts";
+import { isoTimeOf } from "../../../src/cli/import/source-time.ts";
+import { itemsOf } from "../../../src/core/json-scan.ts";
+
+async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Uint8Array, void> {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+}
+
+function reader(input: string | Buffer, options: ReadOptions = {}, size = 7): AsyncIterable<SourceRecord> {
+  return readRecords(inChunks(Buffer.from(input), size), "-", options, async () => {});
+}
+
+async function jsonOf(input: string | Buffer, options: ReadOptions = {}, size = 7): Promise<string[]> {
+  return (await Array.fromAsync(reader(input, options, size))).map(({ json }) => json);
+}
+
+const chunkSize = fc.integer({ min: 1, max: 60 });
+const lineEnd = fc.constantFrom("\n", "\r\n", "\r");
+const encode = fc.constantFrom<(text: string) => Buffer>(
+  (text) => Buffer.from(text),
+  (text) => Buffer.from(`\u{feff}${text}`),
+  (text) => Buffer.from(`\u{feff}${text}`, "utf16le"),
+  (text) => Buffer.from(`\u{feff}${text}`, "utf16le").swap16(),
+);
+const values = fc.array(fc.jsonValue({ maxDepth: 3, stringUnit: "binary" }), { maxLength: 5 });
+
+describe("JSON", () => {
+  test("values and their lines do not depend on layout, encoding or chunks", async () => {
+    await fc.assert(
+      fc.asyncProperty(
+        values,
+        fc.nat(2),
+        fc.boolean(),
+        lineEnd,
+        encode,
+        chunkSize,
+        async (items, indent, isArray, end, bytesOf, size) => {
+          const texts = items.map((item) => JSON.stringify(item, null, indent));
+          const text = isArray ? `[${texts.join(",\n")}]` : texts.join("\n");
+          const records = reader(
+            bytesOf(text.replaceAll("\n", end)),
+            { format: isArray ? "json" : "jsonl" },
+            size,
+          );
+          expect(await Array.fromAsync(records)).toEqual(
+            items.map((item, at) => ({
+              line: texts.slice(0, at).reduce((sum, before) => sum + before.split("\n").length, 1),
+              json: JSON.stringify(item),
+            })),
+          );
+          expect([...itemsOf(JSON.stringify(items), 10)]).toEqual(items.map((item) => JSON.stringify(item)));
+        },
+      ),
+    );
+  });
+
+  test("a damaged array is refused unless JSON.parse takes it", async () => {
+    const damage = fc.constantFrom("", ",", '"', "]", "{", "}", " ", "\\", "1");
+    await fc.assert(
+      fc.asyncProperty(values, fc.nat(), damage, chunkSize, async (items, place, put, size) => {
+        const whole = JSON.stringify(items);
+        const at = 1 + (place % (whole.length - 1));
+        const text = (whole.slice(0, at) + put + whole.slice(at + 1)).toWellFormed();
+        const expected: unknown = await Promise.try(() => JSON.parse(text)).catch(() => undefined);
+        const read = jsonOf(text, { format: "json" }, size);
+        if (expected === undefined) await expect(read).rejects.toBeInstanceOf(LineError);
+        else expect(expected).toEqual((await read).map((json) => JSON.parse(json)));
+      }),
+      { numRuns: 300 },
+    );
+  });
+
+  test.each([
+    [
+      '{ "a": 1.50, "b": 12345678901234567890, "c": 1E3, "d": "a b" }',
+      ['{"a":1.50,"b":12345678901234567890,"c":1E3,"d":"a b"}'],
+    ],
+    ["[1,2]\n[3]\n", ["[1,2]", "[3]"]],
+    ["\n[\n1,\n2\n]\n", ["1", "2"]],
+    ["[1,2]\n", ["1", "2"]],
+  ])("%j", async (text, expected) => {
+    expect(await jsonOf(text)).toEqual(expected);
+  });
+
+  test("a record without an end is refused at the limit", async () => {
+    async function* endless(): AsyncGenerator<string, void> {
+      for (yield '1\n"'; ;) yield "text";
+    }
+    await expect(Array.fromAsync(readJsonRecords(endless(), false, 100))).rejects.toMatchObject({
+      line: 2,
+      message: expect.stringContaining("longer than 100 characters"),
+    });
+  });
+});
+
+describe("CSV", () => {
+  test("cells and lines do not depend on delimiter, encoding or chunks", async () => {
+    const cell = fc.string({ unit: fc.constantFrom(...Array.from('a0 ,;\t"\né€😀')), maxLength: 6 });
+    const rows = fc.array(
+      fc.tuple(
+        cell.map((text) => `0${text}`),
+        cell,
+      ),
+      { maxLength: 6 },
+    );
+    await fc.assert(
+      fc.asyncProperty(
+        rows,
+        fc.constantFrom(",", ";", "\t"),
+        lineEnd,
+        encode,
+        chunkSize,
+        async (table, delimiter, end, bytesOf, size) => {
+          const written = (text: string): string =>
+            text.includes(delimiter) || /["\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+          const lines = [["a", "b"], ...table].map((row) => row.map(written).join(delimiter));
+          expect(await Array.fromAsync(reader(bytesOf(lines.join(end)), {}, size))).toEqual(
+            table.map(([a, b], at) => ({
+              line:
+                lines
+                  .slice(0, at + 1)
+                  .join("\n")
+                  .split("\n").length + 1,
+              json: JSON.stringify({ a, b }),
+            })),
+          );
+        },
+      ),
+    );
+  });
+
+  test.each<[string | Buffer, ReadOptions, object[]]>([
+    ["sep=;\r\na,b;c\r\n007;1,5\r\n", {}, [{ "a,b": "007", c: "1,5" }]],
+    ["Price, net, EUR;n\n1;2\n", {}, [{ "Price, net, EUR": "1", n: "2" }]],
+    ["\na,b\n\n,\n1\n1,2,3,\n", {}, [{ a: "1" }, { a: "1", b: "2", column_3: "3" }]],
+    ["a,a,,a_2, b \n1,2,3,4,5\n", {}, [{ a: "1", a_3: "2", column_3: "3", a_2: "4", b: "5" }]],
+    ['a,b\n5" disk,"""x"""\n', {}, [{ a: '5" disk', b: '"x"' }]],
+    [
+      Buffer.from("name;cost\nabc;1\nJos\xe9;\x80\n", "latin1"),
+      {},
+      [
+        { name: "abc", cost: "1" },
+        { name: "José", cost: "€" },
+      ],
+    ],
+    [Buffer.from("a\n\xe4\xe0\n", "latin1"), { encoding: "windows-1251" }, [{ a: "да" }]],
+    ["Report, May\n\na;b\n1;2\n", { headerLine: 3 }, [{ a: "1", b: "2" }]],
+    ["1:2\n", { headerLine: 0, delimiter: ":" }, [{ column_1: "1", column_2: "2" }]],
+  ])("example %#", async (input, options, expected) => {
+    expect(await jsonOf(input, options)).toEqual(expected.map((record) => JSON.stringify(record)));
+  });
+});
+
+test.each<[string | Buffer, number, number, string]>([
+  ['{"a":1}\n{"a":1\n{"a":2}\n', 1, 2, "expected a comma or }"],
+  ['{"a":1}\n\n{"a":"x\n', 1, 3, "expected the end of the string"],
+  ['[{"a":1},\n12', 1, 2, "ends before the ]"],
+  [Buffer.from('{"a":1}\n{"a":"\xe9"}\n', "latin1"), 1, 2, "not UTF-8"],
+  [Buffer.from("a,b\n\xc3\xa9,1\n\xe9,2\n", "latin1"), 1, 3, "not UTF-8"],
+  ['a,b\r\n"1\r\n2",3\r\n"4,5\r\n', 1, 4, "never closed"],
+  ['a,b\n1,2\n"3,4\n"5",6\n', 1, 3, "after its closing quote"],
+  ["Report\na;b\n1;2\n", 0, 2, "--header-line"],
+  ["PK\x03\x04\x14\0\0\0", 0, 1, "save a workbook as CSV"],
+])("fault %# names its line, after the records before it", async (input, before, line, cause) => {
+  let count = 0;
+  const read = async (): Promise<void> => {
+    for await (const _ of reader(input, {}, 1000)) count += 1;
+  };
+  await expect(read()).rejects.toMatchObject({ line, message: expect.stringContaining(cause) });
+  expect(count).toBe(before);
+});
+
+test.each([
+  ["2026-12-24T18:30:00+01:00", "2026-12-24T18:30:00+01:00"],
+  ["2026-12-24 18:30", "2026-12-24T18:30:00.000Z"],
+  ["2026/12/24", "2026-12-24"],
+  ["1700000000", "2023-11-14T22:13:20.000Z"],
+  ["1700000000123456789", "2023-11-14T22:13:20.123456789Z"],
+  ["01/02/2026", undefined],
+  ["20261224", undefined],
+  ["2026-02-31", undefined],
+])("the time %s", (text, expected) => {
+  expect<string | undefined>(isoTimeOf(text)).toBe(expected);
+});
