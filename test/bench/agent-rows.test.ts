@@ -51,6 +51,31 @@ test.skipIf(lacksPeers)(
   },
 );
 
+test("search measures questions against FTS5 and a small ledger, and the costs of the index", async () => {
+  const lines = await runRows(["search"]);
+  expect(lines.map(({ what, against, bar }) => [what, against?.name, bar?.atLeast, bar?.aim])).toEqual([
+    ["a question over 1,300 entries in 13 contexts, p50", "FTS5 bm25()", 1, 0.2],
+    ["a question in one of these contexts, p50", "in a ledger of 100 entries", 2, 1.2],
+    ["index on disk for an entry of 330 bytes", "FTS5", 130, 80],
+    ["entries indexed", "FTS5", undefined, undefined],
+    ["peak memory, and what indexing and search add", "with --index none", 200, 100],
+  ]);
+  expect(lines.filter(({ ours }) => !(ours.value > 0))).toEqual([]);
+});
+
+test.skipIf(Bun.which("gcc") === null)(
+  "append-indexed measures appends with and without the index",
+  async () => {
+    const lines = await runRows(["append-indexed"]);
+    expect(lines.map(({ what, against, bar }) => [what, against?.name, bar?.atLeast, bar?.aim])).toEqual([
+      ["p99 with the index, at 2,000 appends a second", "with --index none", 1.3, 1.1],
+      ["agents' Append with the index, at full speed", "with --index none", 0.9, 0.97],
+      ["the index catches up after full speed", undefined, undefined, undefined],
+    ]);
+    expect(lines.filter(({ ours }) => !(ours.value > 0))).toEqual([]);
+  },
+);
+
 test("agents-disk stores the lines of --messages", async () => {
   const [line] = await runRows(["agents-disk"], `${'{"text":"é"}\n'.repeat(50)}\n`);
   expect(line).toMatchObject({ against: { value: 13 }, note: "50 recorded" });

@@ -1,5 +1,5 @@
 import { type Bench, scratchDirectory } from "../run/bench.ts";
-import { startChild } from "../run/child.ts";
+import { runChild, startChild } from "../run/child.ts";
 import { freePort } from "../run/free-port.ts";
 import { appendBatchBody, paths } from "../run/requests.ts";
 
@@ -20,8 +20,25 @@ const fillCallsInFlight = 4;
 const fillBatchBytes = 4 * 2 ** 20;
 const fillBatchEntries = 1000;
 
-/** Starts our server, on `data` or on an empty directory that is removed with it; `flags` are further ones of `serve`. */
+/**
+ * Starts our server without its search index. A server with an index catches up when its load ends, and would slow the next turn,
+ * whoever has it.
+ */
 export async function startLedger(
+  bench: Bench,
+  data?: string,
+  flags: readonly string[] = [],
+): Promise<Ledger> {
+  return await startDefaultLedger(bench, data, [...(await noIndexFlags(bench)), ...flags]);
+}
+
+/** Returns the flags that turn the search index off; none for a version without an index. */
+export async function noIndexFlags({ server }: Bench): Promise<readonly string[]> {
+  return (await runChild([...server, "serve", "--help"])).includes("--index ") ? ["--index", "none"] : [];
+}
+
+/** Starts our server with its index, on `data` or on an empty directory that is removed with it; `flags` are further ones of `serve`. */
+export async function startDefaultLedger(
   bench: Bench,
   data?: string,
   flags: readonly string[] = [],
@@ -52,7 +69,7 @@ export async function startLedger(
     readyMs,
     latestSequence: async (contextId) => await latestSequence(url, contextId),
     fill: async (contextId, entries, bytesEach) => await fillContext(url, { contextId, entries, bytesEach }),
-    metrics: async () => await (await fetch(`${url}/metrics`)).text(),
+    metrics: async () => await (await fetch(`${url}/metrics`, { keepalive: false })).text(),
     [Symbol.asyncDispose]: async () => await stack.disposeAsync(),
   };
 }

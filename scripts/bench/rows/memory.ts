@@ -1,7 +1,8 @@
 import type { Bench, Row } from "../run/bench.ts";
 import type { Line } from "../line.ts";
 import { peakResidentBytes, residentBytes, settledResidentBytes } from "../measure/resident-bytes.ts";
-import { type Ledger, startLedger } from "../peers/ledger.ts";
+import { waitForIndex } from "../measure/search-index.ts";
+import { type Ledger, startDefaultLedger, startLedger } from "../peers/ledger.ts";
 import { watchSse } from "../run/load.ts";
 import { until } from "../run/until.ts";
 
@@ -24,9 +25,10 @@ export const memory: Row = {
 };
 
 async function idleLines(bench: Bench): Promise<readonly Line[]> {
-  await using ledger = await startLedger(bench);
+  await using ledger = await startDefaultLedger(bench);
   const idle = await settledResidentBytes(ledger.pid);
   await ledger.fill("watched", 1);
+  await waitForIndex(ledger);
   const few = await withWatchers(bench, ledger, fewWatchers);
   const many = await withWatchers(bench, ledger, manyWatchers);
   const idleMb = { value: idle / mb, unit: "MB" } as const;

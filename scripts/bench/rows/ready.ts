@@ -1,7 +1,7 @@
 import { type Bench, type Row, scratchDirectory } from "../run/bench.ts";
 import type { Line } from "../line.ts";
 import { median } from "../measure/statistics.ts";
-import { startLedger } from "../peers/ledger.ts";
+import { startDefaultLedger } from "../peers/ledger.ts";
 import { fillContexts } from "../run/fill-contexts.ts";
 
 const starts = 15;
@@ -29,7 +29,7 @@ export const ready: Row = {
 };
 
 async function readyMs(bench: Bench, data?: string): Promise<number> {
-  await using ledger = await startLedger(bench, data);
+  await using ledger = await startDefaultLedger(bench, data);
   return ledger.readyMs;
 }
 

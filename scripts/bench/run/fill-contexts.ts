@@ -51,18 +51,22 @@ export async function fillStore(store: Store, contexts: number, entriesEach: num
   await fill(store, { contexts, entriesEach, idOf: filledContextId });
 }
 
-async function openStore(directory: string): Promise<OpenStore> {
+export async function openStore(directory: string): Promise<OpenStore> {
   const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
   return await openSqliteStore({ directory, workerUrl, onProblem: console.error });
 }
 
-async function fill(store: Store, { contexts, entriesEach, idOf, leaves }: Fill): Promise<void> {
-  const origin: Origin = {
+export async function fillOrigin(store: Store): Promise<Origin> {
+  return {
     clock: createSystemClock(),
     ids: new IdSource(systemRandom),
     hasher: await loadHasher(),
     newLog: () => store.newLog(),
   };
+}
+
+async function fill(store: Store, { contexts, entriesEach, idOf, leaves }: Fill): Promise<void> {
+  const origin = await fillOrigin(store);
   const contextsPerCommit = Math.ceil(entriesPerCommit / entriesEach);
   // The next commit is planned while one is written.
   let writing: Promise<unknown> = Promise.resolve();

@@ -1,8 +1,9 @@
 import type { Line } from "../../line.ts";
 import { highestResidentBytes } from "../../measure/resident-bytes.ts";
+import { waitForIndex } from "../../measure/search-index.ts";
 import { median } from "../../measure/statistics.ts";
 import { startEtcd } from "../../peers/etcd.ts";
-import { type Ledger, startLedger } from "../../peers/ledger.ts";
+import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { startRedis } from "../../peers/redis.ts";
 import { type Bench, type Row, scratchDirectory } from "../../run/bench.ts";
 import { Contestant, type Target, type Turn } from "./contestant.ts";
@@ -25,7 +26,7 @@ export const appendAgents: Row = {
   run: async (bench): Promise<readonly Line[]> => {
     const templates = await appendTemplates(bench, agentMessages());
     await using data = await scratchDirectory(bench, "agents");
-    await using ledger = await startLedger(bench, data.path);
+    await using ledger = await startDefaultLedger(bench, data.path);
     const filled = await fillLedger(bench, ledger, bench.agentContexts);
     const { lines, acknowledged } = await compare(bench, ledger, templates);
     const entries = filled + acknowledged;
@@ -42,9 +43,9 @@ async function compare(
   const count = contexts.toLocaleString("en");
   const messages = agentMessages();
   using toMany = new Contestant(bench, ledgerTarget(ledger, templates, contexts));
-  await using ledgerOfOne = await startLedger(bench);
+  await using ledgerOfOne = await startDefaultLedger(bench);
   using toOne = new Contestant(bench, ledgerTarget(ledgerOfOne, templates, 1));
-  await using ledgerOfFew = await startLedger(bench);
+  await using ledgerOfFew = await startDefaultLedger(bench);
   using toFew = new Contestant(bench, ledgerTarget(ledgerOfFew, templates, fewContexts));
   await using etcd = await startEtcd(bench);
   using toEtcd = await filledPeer(bench, "etcd", etcd, await putTemplates(bench, messages));
@@ -53,6 +54,7 @@ async function compare(
 
   const [few, one, ours, puts, xadds] = await runRounds(bench, [toFew, toOne, toMany, toEtcd, toRedis]);
   const peakBytes = await highestResidentBytes(ledger.pid);
+  await toMany.whileRunning(() => waitForIndex(ledger));
   const latency = await latencyLine(bench, toMany, toEtcd);
 
   await toOne.whileRunning(() => checkStoredEntries(ledgerOfOne, toOne.acknowledged));

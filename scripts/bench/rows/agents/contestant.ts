@@ -33,12 +33,15 @@ export class Contestant implements Disposable {
     process.kill(target.pid, "SIGSTOP");
   }
 
-  async turn(seconds: number, rate?: number): Promise<Turn> {
+  /** `afterLoad` runs before the process is suspended again. */
+  async turn(seconds: number, rate?: number, afterLoad?: () => Promise<void>): Promise<Turn> {
     const { name, pid, port, templates, contexts } = this.#target;
     const [writtenBefore, cpuBefore] = [await writtenBytes(pid), await cpuSeconds(pid)];
-    const result = await this.whileRunning(() =>
-      agentLoad(this.#bench, { port, templates, contexts, seconds, rate }),
-    );
+    const result = await this.whileRunning(async () => {
+      const loaded = await agentLoad(this.#bench, { port, templates, contexts, seconds, rate });
+      await afterLoad?.();
+      return loaded;
+    });
     this.acknowledged += result.entries;
     const perSecond = result.done / result.seconds;
     const cpuUs = (((await cpuSeconds(pid)) - cpuBefore) * 1e6) / result.done;

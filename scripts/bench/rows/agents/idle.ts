@@ -1,6 +1,7 @@
 import type { Line } from "../../line.ts";
 import { cpuSeconds } from "../../measure/cpu-seconds.ts";
-import { type Ledger, startLedger } from "../../peers/ledger.ts";
+import { waitForIndex } from "../../measure/search-index.ts";
+import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { type Bench, type Row, scratchDirectory } from "../../run/bench.ts";
 import { fillLoggedContexts } from "../../run/fill-contexts.ts";
 import { cursorLines } from "./cursor.ts";
@@ -16,8 +17,9 @@ export const agentsIdle: Row = {
     await using data = await scratchDirectory(bench, "idle");
     const beganMs = performance.now();
     await fillLoggedContexts(data.path, contexts, scatteredId);
-    await using ledger = await startLedger(bench, data.path);
+    await using ledger = await startDefaultLedger(bench, data.path);
     await updateLogOfLogs(ledger);
+    await waitForIndex(ledger);
     bench.log(`filled ${contexts} contexts in ${((performance.now() - beganMs) / 1000).toFixed(1)} s`);
     return [await idleLine(bench, ledger, contexts), ...(await cursorLines(ledger, contexts))];
   },

@@ -1,5 +1,5 @@
 import type { Line } from "../../line.ts";
-import { type Ledger, startLedger } from "../../peers/ledger.ts";
+import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import type { Bench } from "../../run/bench.ts";
 import { checkStoredEntries } from "./ledger-state.ts";
 import { agentLoad } from "./load.ts";
@@ -26,7 +26,7 @@ export async function readyAfterKill(bench: Bench, loaded: LoadedLedger): Promis
     entries += (await agentLoad(bench, { port, templates, contexts: bench.agentContexts, seconds })).entries;
     process.kill(ledger.pid, "SIGKILL");
     await ledger[Symbol.asyncDispose]();
-    ledger = restarted.use(await startLedger(bench, directory));
+    ledger = restarted.use(await startDefaultLedger(bench, directory));
     times.push(ledger.readyMs / 1000);
   }
   await checkStoredEntries(ledger, entries);

@@ -1,5 +1,5 @@
 import type { Line } from "../../line.ts";
-import { type Ledger, startLedger } from "../../peers/ledger.ts";
+import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import type { Row } from "../../run/bench.ts";
 import { Contestant } from "./contestant.ts";
 import { checkStoredEntries, fillLedger } from "./ledger-state.ts";
@@ -19,10 +19,10 @@ export const agentsStored: Row = {
     const templates = await appendTemplates(bench, agentMessages());
     const contestant = (name: string, { pid, ports }: Ledger): Contestant =>
       new Contestant(bench, { name, pid, port: ports.grpc, templates, contexts });
-    await using full = await startLedger(bench);
+    await using full = await startDefaultLedger(bench);
     const stored = await fillLedger(bench, full, contexts, contextLengths);
     using toFull = contestant("full", full);
-    await using empty = await startLedger(bench);
+    await using empty = await startDefaultLedger(bench);
     await fillLedger(bench, empty, contexts);
     using toEmpty = contestant("nearly empty", empty);
 

@@ -1,5 +1,6 @@
 import { Cluster, type ClusterOptions } from "../../../trials/world/cluster.ts";
 import { openLoopbackNetwork } from "../../../trials/world/loopback-network.ts";
+import { noIndexFlags } from "../../peers/ledger.ts";
 import { type Bench, scratchDirectory } from "../../run/bench.ts";
 
 export interface OpenCluster extends AsyncDisposable {
@@ -17,6 +18,7 @@ export async function openCluster(
   const stack = new AsyncDisposableStack();
   const { path: scratch } = stack.use(await scratchDirectory(bench, "cluster"));
   const network = stack.use(await openLoopbackNetwork(options.nodes, { oneAddress: true }));
-  const cluster = stack.use(await Cluster.prepare({ executable, network, scratch, ...options }));
+  const flags = [...(await noIndexFlags(bench)), ...(options.flags ?? [])];
+  const cluster = stack.use(await Cluster.prepare({ executable, network, scratch, ...options, flags }));
   return { cluster, [Symbol.asyncDispose]: async () => await stack.disposeAsync() };
 }

@@ -1,0 +1,58 @@
+import { checkAppend } from "../../../../src/core/validate.ts";
+import { ContextState } from "../../../../src/ledger/context-state.ts";
+import { type Origin, planEntries } from "../../../../src/ledger/plan-entries.ts";
+import type { HeadChange, NewRow, OpenStore } from "../../../../src/ledger/store-port.ts";
+import { fillOrigin, openStore } from "../../run/fill-contexts.ts";
+import type { Message } from "./corpus.ts";
+
+/** Writes messages straight into a store, one for each context in every commit, so that the contexts are interleaved. */
+export class InterleavedFill implements AsyncDisposable {
+  readonly #store: OpenStore;
+  readonly #origin: Origin;
+  readonly #states: readonly ContextState[];
+  #writing: Promise<unknown> = Promise.resolve();
+
+  static async open(directory: string, contextIds: readonly string[]): Promise<InterleavedFill> {
+    const store = await openStore(directory);
+    return new InterleavedFill(store, await fillOrigin(store), contextIds);
+  }
+
+  private constructor(store: OpenStore, origin: Origin, contextIds: readonly string[]) {
+    this.#store = store;
+    this.#origin = origin;
+    this.#states = contextIds.map((contextId) => new ContextState(contextId, undefined));
+  }
+
+  /** Takes a message for each context. Returns when their commit has begun, so that the next one is planned while it is written. */
+  async add(messages: readonly Message[]): Promise<void> {
+    const rows: NewRow[] = [];
+    const heads: HeadChange[] = [];
+    for (const [index, state] of this.#states.entries()) {
+      const payload = Buffer.from(JSON.stringify(messages[index]));
+      const input = checkAppend({
+        key: "message",
+        payload,
+        metadata: [],
+        receivedLamport: 0n,
+        idempotencyKey: "",
+      });
+      const from = state.planned;
+      const entries = planEntries(state, [input], this.#origin);
+      const to = state.planned;
+      if (to === undefined) throw new Error("a context with entries has a head");
+      heads.push({ contextId: state.id, from, to });
+      for (const { sequence, key, contentHash, wire } of entries)
+        rows.push({ log: to.log, sequence, key, contentHash, wire, findableId: undefined });
+    }
+    await this.#writing;
+    this.#writing = this.#store.commit({ rows, heads });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.#writing;
+    } finally {
+      await this.#store.close();
+    }
+  }
+}
