@@ -48,6 +48,8 @@ export async function selectionOf(
   text: string,
   { key, by, where = [], since, until, timeField }: SelectionFlags,
 ): Promise<SelectionOptions> {
+  if (since !== undefined && until !== undefined && since > until)
+    throw new UsageError("--since is later than --until; give the earlier time as --since");
   const { matchedPrefix } = await import("../client/context-pattern.ts");
   const prefix = contexts === "*" ? "" : await matchedPrefix(session, contexts);
   const fields = Array.from(

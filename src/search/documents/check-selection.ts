@@ -14,6 +14,7 @@ export function checkSelection({ text, filters, timeField }: Selection): void {
   if (filters.length > filtersMax)
     throw tooMany("filters", "the selection", filters.length, filtersMax, "filters");
   for (const { field, values } of filters) {
+    checkNoOperator(field);
     checkFieldName(field, "filters");
     const subject = `the filter on ${quote(field)}`;
     if (values.length === 0)
@@ -38,9 +39,27 @@ export function checkFieldName(name: string, parameter: string): void {
   throw refused("PARAMETER_INVALID", `there is no field ${quote(name)}`, {
     field: parameter,
     value: name,
-    remedy: name.startsWith("span.")
-      ? `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`
-      : "use key, by, meta.NAME, json.PATH or span.NAME",
+    remedy: fieldAdvice(name),
+  });
+}
+
+function fieldAdvice(name: string): string {
+  if (name.startsWith("span."))
+    return `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`;
+  const fields = "key, by, meta.NAME, json.PATH or span.NAME";
+  return /^(?!(?:json|meta)\b)\w[\w.-]*$/.test(name)
+    ? `use json.${name} for a value in the payload, or one of ${fields}`
+    : `use ${fields}`;
+}
+
+/** `json.status!=ok` arrives as a filter on the field `json.status!`, which would match nothing. */
+function checkNoOperator(name: string): void {
+  const sign = /[!<>](?= *$)/.exec(name)?.[0];
+  if (sign === undefined) return;
+  throw refused("PARAMETER_INVALID", `a filter cannot compare with ${sign}=`, {
+    field: "filters",
+    value: name,
+    remedy: "write FIELD=VALUE, once for each value that may match",
   });
 }
 

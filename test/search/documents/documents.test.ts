@@ -89,7 +89,10 @@ test.each([
 });
 
 test.each([
-  [{ filters: [{ field: "status", values: ["a"] }] }, "json.PATH"],
+  [{ filters: [{ field: "status", values: ["a"] }] }, "use json.status for"],
+  [{ filters: [{ field: "json", values: ["a"] }] }, "use key, by"],
+  [{ filters: [{ field: "json.status!", values: ["ok"] }] }, "cannot compare with !="],
+  [{ filters: [{ field: "span.duration_ms>", values: ["5"] }] }, "cannot compare with >="],
   [{ filters: [{ field: "span.tokens", values: ["a"] }] }, "span.total_tokens"],
   [{ filters: [{ field: "key", values: [] }] }, "has no value"],
   [{ filters: Array.from({ length: 17 }, () => ({ field: "key", values: ["a"] })) }, "more than 16"],

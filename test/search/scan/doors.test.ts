@@ -216,6 +216,7 @@ test.each([
   [["dump", "agents/"], 0, "context agents/ has no entries; for all contexts that begin so, give 'agents/*'"],
   [["dump", "nothing/*"], 0, "no context begins with nothing/"],
   [["dump", "--text", "absent"], 0, "no entry matches"],
+  [["dump", "--since", "1h", "--until", "2h"], 2, "--since is later than --until"],
   [["dump", ""], 2, "CTX is empty"],
   [["dump", "--columns", "tokens"], 2, 'there is no column "tokens"'],
   [["dump", "--format", "jsonl", "--columns", "key"], 2, "need --format csv"],
