@@ -4,6 +4,7 @@ import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { decodeManifest } from "../../src/derived/manifest.ts";
+import { writeSigns } from "../../src/search/segments/format/vector-records.ts";
 import { caughtUp, segmentsWithWord, type StoredRows, storedRows } from "../derived/stored-words.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fileContents, patternsIn } from "../support/file-contents.ts";
@@ -20,12 +21,20 @@ function indexIn(data: string): { readonly seed: number; readonly rows: StoredRo
   };
 }
 
-test("after an erasure no row has the hash of the word, and no file has the rows that had it", async () => {
+test("after an erasure no row has the hash of the word, and no file has the vector or the rows that had them", async () => {
   await using server = await startServerProcess();
   const client = createLedgerClient({ url: server.url });
+  const keptVector = Buffer.alloc(384, "kept");
+  const erasedVector = Buffer.concat(
+    ["1", "2", "3", "4", "5", "6"].map((part) => Buffer.from(Bun.SHA512.hash(part, "hex"), "hex")),
+  );
+  const metadataOf = (vector: Buffer): Record<string, string> => ({
+    vector: vector.toString("base64"),
+    "vector-model": "m",
+  });
   await client.appendBatch("c", [
-    { key: "k", payload: "a harmless remark" },
-    { key: "k", payload: "zanzibar" },
+    { key: "k", payload: "a harmless remark", metadata: metadataOf(keptVector) },
+    { key: "k", payload: "zanzibar", metadata: metadataOf(erasedVector) },
   ]);
   await caughtUp(server.url, 2);
   const before = indexIn(server.data);
@@ -35,6 +44,14 @@ test("after an erasure no row has the hash of the word, and no file has the rows
     Array.from(row.subarray(11), (_, at) => row.subarray(at, at + 12)),
   );
   expect(patternsIn(fileContents(server.data).values(), pieces)).not.toEqual([]);
+  const signs = Buffer.alloc(erasedVector.length / 8);
+  writeSigns(new Int8Array(erasedVector), signs, 0);
+  const traces = [
+    erasedVector.subarray(0, 16),
+    signs.subarray(0, 16),
+    Buffer.from(erasedVector.toString("base64", 0, 24)),
+  ];
+  expect(patternsIn(fileContents(server.data).values(), traces)).toHaveLength(3);
 
   expect((await client.erase("c", 2)).pending).toEqual([]);
   await server.kill();
@@ -42,6 +59,8 @@ test("after an erasure no row has the hash of the word, and no file has the rows
   const { seed, rows } = indexIn(server.data);
   expect(left.filter((piece) => !rows.all.some((row) => row.includes(piece)))).toEqual([]);
   expect(await segmentsWithWord(rows, [seed], "zanzibar")).toEqual([]);
+  expect(patternsIn(fileContents(server.data).values(), traces)).toEqual([]);
+  expect(rows.all.some((row) => row.includes(keptVector))).toBe(true);
   expect(await segmentsWithWord(rows, [seed], "harmless")).toHaveLength(1);
 });
 

@@ -39,6 +39,7 @@ class SearchedWorld extends ReplicatedWorld {
   readonly older = new Set<string>();
   /** Nodes whose indexes have named candidates. */
   readonly answering: string[] = [];
+  readonly rankings: IndexQuery["ranking"][] = [];
   beforeFind: (nodeId: string) => Promise<void> = async () => {};
   readonly #indexes = new Map<string, ClusterIndex>();
 
@@ -63,6 +64,7 @@ class SearchedWorld extends ReplicatedWorld {
         },
         find: async (query) => {
           await this.beforeFind(nodeId);
+          this.rankings.push(query.ranking);
           const candidates = await entriesAt(node, query);
           if (candidates.length > 0) this.answering.push(nodeId);
           return { candidates, gaps: [] };
@@ -182,4 +184,15 @@ test("questions arrive as they were asked", () => {
     };
     expect(findCall.decode(findCall.encode(question))).toEqual(question);
   }
+});
+
+test("a vector reaches the index of the leader with its model and its signs", async () => {
+  using world = new SearchedWorld("majority");
+  const [leader, , third] = await world.begin();
+  const ranking = {
+    kind: "vector",
+    vector: { model: "m", values: Int8Array.of(9, -128, 0, 127).subarray(1) },
+  } as const;
+  expect(await world.found(third, { ...everything, ranking })).toEqual([1]);
+  expect([world.answering, world.rankings]).toEqual([[leader.nodeId], [ranking, ranking, ranking]]);
 });
