@@ -14,6 +14,8 @@ export const zero: Decimal = { units: 0n, scale: 0 };
 
 /** Every double has a smaller power of ten. */
 const exponentMax = 400;
+/** By exponent. Computing a large one takes several times as long as the addition that needs it. */
+const powersOfTen: bigint[] = [];
 
 /** Reads digits with an optional sign, fraction and exponent. Returns undefined for other text, and for more than `lengthMax` characters. */
 export function parseDecimal(text: string, lengthMax: number): Decimal | undefined {
@@ -23,19 +25,26 @@ export function parseDecimal(text: string, lengthMax: number): Decimal | undefin
   if (whole + fraction === "" || Math.abs(Number(exponent)) > exponentMax) return undefined;
   const units = BigInt(`${sign}${whole}${fraction}`);
   const scale = fraction.length - Number(exponent);
-  return scale >= 0 ? { units, scale } : { units: units * 10n ** BigInt(-scale), scale: 0 };
+  return scale >= 0 ? { units, scale } : { units: units * powerOfTen(-scale), scale: 0 };
 }
 
 export function addDecimals(a: Decimal, b: Decimal): Decimal {
   if (a.scale === b.scale) return { units: a.units + b.units, scale: a.scale };
   const [fine, coarse] = a.scale > b.scale ? [a, b] : [b, a];
-  return { units: fine.units + coarse.units * 10n ** BigInt(fine.scale - coarse.scale), scale: fine.scale };
+  return { units: fine.units + coarse.units * powerOfTen(fine.scale - coarse.scale), scale: fine.scale };
 }
 
 /** Returns a number of JSON, without an exponent. */
 export function decimalText({ units, scale }: Decimal): string {
   const digits = (units < 0n ? -units : units).toString().padStart(scale + 1, "0");
   const point = digits.length - scale;
-  const fraction = digits.slice(point).replace(/0+$/, "");
+  // The pattern /0+$/ takes quadratic time on the zeros of a small number.
+  let end = digits.length;
+  while (end > point && digits[end - 1] === "0") end -= 1;
+  const fraction = digits.slice(point, end);
   return `${units < 0n ? "-" : ""}${digits.slice(0, point)}${fraction === "" ? "" : `.${fraction}`}`;
+}
+
+function powerOfTen(exponent: number): bigint {
+  return (powersOfTen[exponent] ??= 10n ** BigInt(exponent));
 }
