@@ -16,7 +16,7 @@ import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
 import { Grouping } from "./grouping.ts";
-import { mayBeSplit, wholeValue } from "./joined-values.ts";
+import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 import type { ScanCall } from "./scan.ts";
 import {
@@ -90,6 +90,7 @@ class Count {
   readonly #slot: ScanSlot;
   readonly #reader: SelectionReader;
   readonly #matcher: Matcher;
+  readonly #joiner: ValueJoiner;
   readonly #grouping: Grouping;
   readonly #times: ReturnType<typeof appendTimes>;
   readonly #readsPayloads: boolean;
@@ -105,6 +106,7 @@ class Count {
     this.#slot = slot;
     this.#reader = new SelectionReader(ledger, selection, slot, this.gaps);
     this.#matcher = new Matcher(selection);
+    this.#joiner = new ValueJoiner(this.#reader, slot, selection);
     this.#grouping = new Grouping(groupBy, request.timeZone, this.#matcher);
     this.#times = appendTimes(selection);
     const fields = [...groupBy, ...sums, selection.timeField, ...selection.filters.map(({ field }) => field)];
@@ -137,7 +139,9 @@ class Count {
   get #isSpent(): boolean {
     const [{ countEntriesMax, countBytesMax, countGroupsMax }, tally] = [this.#bounds, this.tally];
     const isFull = tally.size >= countGroupsMax || tally.valueLength >= limits.countValuesLengthMax;
-    return isFull || this.#entries >= countEntriesMax || this.#bytes >= countBytesMax;
+    const bytes =
+      (this.#bytes + this.#joiner.readBytes) * (this.#request.selection.text === "" ? 1 : textWork);
+    return isFull || this.#entries >= countEntriesMax || bytes >= countBytesMax;
   }
 
   async #open(context: ContextInfo): Promise<Opened> {
@@ -164,12 +168,12 @@ class Count {
       for (const { entry, stored } of page.entries) {
         if (entry.appendedAtNs >= this.#times.untilNs) return undefined;
         if (slot.mustPause) await slot.pause();
-        const whole = mayBeSplit(entry) ? await this.#whole(contextId, entry) : entry;
-        if (whole !== undefined && this.#matcher.matches(whole)) this.#add(contextId, whole);
+        if (mayBeSplit(entry) && (this.#readsPayloads || isPart(entry))) {
+          const whole = await this.#joiner.matching(contextId, entry);
+          if (whole !== undefined) this.#add(contextId, whole);
+        } else if (this.#matcher.matches(entry)) this.#add(contextId, entry);
         this.#entries += 1;
-        this.#bytes +=
-          Math.max(stored.wire.length, whole?.payload.length ?? 0) *
-          (this.#request.selection.text === "" ? 1 : textWork);
+        this.#bytes += stored.wire.length;
         if (this.#isSpent && stored.sequence < unread.through)
           return { ...unread, after: stored.sequence, afterHash: stored.contentHash };
       }
@@ -178,16 +182,14 @@ class Count {
     return undefined;
   }
 
-  async #whole(contextId: string, entry: Entry): Promise<Entry | undefined> {
-    if (!this.#readsPayloads && !isPart(entry)) return entry;
-    return await wholeValue({ reader: this.#reader, slot: this.#slot }, contextId, entry);
-  }
-
   #add(contextId: string, entry: Entry): void {
     const totals = totalsOf(this.#request.sums.map((field) => fieldValues(entry, field)));
     this.tally.addTotal(totals);
     if (this.#request.groupBy.length === 0) return;
-    for (const values of this.#grouping.groupsOf(contextId, entry)) this.tally.addGroup(values, totals);
+    const groups = this.#grouping.groupsOf(contextId, entry);
+    for (const values of groups) this.tally.addGroup(values, totals);
+    // Each further group is as much work as another entry.
+    this.#entries += groups.length - 1;
   }
 }
 

@@ -27,25 +27,38 @@ export class Grouping {
 
   /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
   groupsOf(contextId: string, entry: Entry): GroupValues[] {
+    const dimensions = this.#dimensions.map((dimension) => dimension(contextId, entry));
+    checkGroups(dimensions, contextId, entry);
     let groups: GroupValues[] = [[]];
-    for (const dimension of this.#dimensions) {
-      const values = dimension(contextId, entry);
-      const [value, limit] = [groups.length * values.length, limits.countEntryGroupsMax];
-      if (value > limit)
-        throw refused(
-          "PARAMETER_INVALID",
-          `entry ${entry.sequence} of context ${quote(contextId)} is in more than ${limit} groups`,
-          {
-            field: "group_by",
-            value,
-            limit,
-            remedy: "group by fields that are not in long lists",
-          },
-        );
+    for (const values of dimensions)
       groups = groups.flatMap((group) => values.map((next) => [...group, next]));
-    }
     return groups;
   }
+}
+
+/** Throws INVALID_ARGUMENT if the combinations of an entry's values are too many, or too long together. */
+function checkGroups(dimensions: readonly GroupValues[], contextId: string, { sequence }: Entry): void {
+  const groups = dimensions.reduce((product, { length }) => product * length, 1);
+  if (groups === 1) return;
+  const check = (value: number, limit: number, fault: string): void => {
+    if (value > limit)
+      throw refused("PARAMETER_INVALID", `entry ${sequence} of context ${quote(contextId)} ${fault}`, {
+        field: "group_by",
+        value,
+        limit,
+        remedy: "group by fields that are short, and not in long lists",
+      });
+  };
+  const { countEntryGroupsMax, countValuesLengthMax } = limits;
+  check(groups, countEntryGroupsMax, `is in more than ${countEntryGroupsMax} groups`);
+  let length = 0;
+  for (const values of dimensions)
+    for (const value of values) length += (value?.length ?? 0) * (groups / values.length);
+  check(
+    length,
+    countValuesLengthMax,
+    `is in groups whose values have more than ${countValuesLengthMax} characters`,
+  );
 }
 
 function dimensionOf(name: string, zone: TimeZone, matcher: Matcher): Dimension {

@@ -7,7 +7,9 @@
 import { type Entry, sortMetadata } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { typeName, typeOf, utf8Of } from "../../core/readable-payload.ts";
+import { Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
+import type { Selection } from "../selection.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
 
@@ -22,58 +24,81 @@ interface PartList {
   readonly type: string | undefined;
 }
 
-export interface ValueParts {
-  readonly reader: SelectionReader;
-  readonly slot: ScanSlot;
+interface Joined {
+  readonly payload: Uint8Array;
+  /** True if one of the parts has the words of the selection. */
+  readonly hasText: boolean;
 }
 
-/** True for an entry that `wholeValue` must see before it is matched. */
+/** True for an entry that `ValueJoiner` matches. */
 export function mayBeSplit(entry: Entry): boolean {
   return isPart(entry) || typeOf(entry.metadata) === partListType;
 }
 
-/**
- * Returns undefined for a part, and for a list of parts the entry with the whole value as its payload. The list stays as it is if
- * the value is over `scanValueBytesMax`, or a part has been erased.
- */
-export async function wholeValue(
-  { reader, slot }: ValueParts,
-  contextId: string,
-  entry: Entry,
-): Promise<Entry | undefined> {
-  const before: Unread = { contextId, after: 0, afterHash: undefined, through: entry.sequence };
-  if (isPart(entry)) {
-    // Other entries may have such a key and such metadata too.
-    const first =
-      entry.payload.length >= fullPartBytesMin
-        ? entry
-        : (await reader.read(before, entry.key, 1)).entries[0]?.entry;
-    return (first?.payload.length ?? 0) >= fullPartBytesMin ? undefined : entry;
+/** Filters see a value whole. Its words are also looked for part by part, because only the beginning of a long entry has words. */
+export class ValueJoiner {
+  /** Of all parts that were read for lists. */
+  readBytes = 0;
+  readonly #reader: SelectionReader;
+  readonly #slot: ScanSlot;
+  readonly #filters: Matcher;
+  readonly #text: Matcher;
+
+  constructor(reader: SelectionReader, slot: ScanSlot, selection: Selection) {
+    this.#reader = reader;
+    this.#slot = slot;
+    this.#filters = new Matcher({ ...selection, text: "" });
+    this.#text = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
   }
-  const list = partListOf(entry);
-  if (list === undefined || list.bytes > limits.scanValueBytesMax) return entry;
-  slot.hold("value", list.bytes);
-  const payload = new Uint8Array(list.bytes);
-  let [filled, parts] = [0, 0];
-  for (let unread: Unread | undefined = before; unread !== undefined && filled < list.bytes; parts += 1) {
-    await slot.pause();
-    const { entries, rest } = await reader.page(unread, 1, list.partsKey);
-    const part = entries[0]?.entry;
-    const isNext =
-      part?.metadata.some(([name, value]) => name === "part" && value === `${parts + 1}`) === true;
-    if (!isNext || part.payload.length < Math.min(fullPartBytesMin, list.bytes - filled)) return entry;
-    if (filled + part.payload.length > list.bytes) return entry;
-    payload.set(part.payload, filled);
-    filled += part.payload.length;
-    unread = rest;
+
+  /**
+   * Returns undefined for a part, and for an entry that does not match. A list of parts comes with the whole value as its payload,
+   * unless the value is over `scanValueBytesMax`, or a part has been erased.
+   */
+  async matching(contextId: string, entry: Entry): Promise<Entry | undefined> {
+    const before: Unread = { contextId, after: 0, afterHash: undefined, through: entry.sequence };
+    if (isPart(entry))
+      return (await this.#isOfValue(before, entry)) ? undefined : this.#ifMatches(entry, false);
+    const list = partListOf(entry);
+    const joined = list && (await this.#join(before, list));
+    if (list === undefined || joined === undefined) return this.#ifMatches(entry, false);
+    const pairs = entry.metadata.filter(([name]) => name !== typeName);
+    const metadata = list.type === undefined ? pairs : sortMetadata([...pairs, [typeName, list.type]]);
+    return this.#ifMatches({ ...entry, payload: joined.payload, metadata }, joined.hasText);
   }
-  if (filled < list.bytes) return entry;
-  const pairs = entry.metadata.filter(([name]) => name !== typeName);
-  return {
-    ...entry,
-    payload,
-    metadata: list.type === undefined ? pairs : sortMetadata([...pairs, [typeName, list.type]]),
-  };
+
+  #ifMatches(entry: Entry, hasText: boolean): Entry | undefined {
+    return this.#filters.matches(entry) && (hasText || this.#text.matches(entry)) ? entry : undefined;
+  }
+
+  /** Other entries may have the key and the metadata of a part too. */
+  async #isOfValue(before: Unread, part: Entry): Promise<boolean> {
+    if (part.payload.length >= fullPartBytesMin) return true;
+    const [first] = (await this.#reader.read(before, part.key, 1)).entries;
+    return (first?.entry.payload.length ?? 0) >= fullPartBytesMin;
+  }
+
+  async #join(before: Unread, list: PartList): Promise<Joined | undefined> {
+    if (list.bytes > limits.scanValueBytesMax) return undefined;
+    this.#slot.hold("value", list.bytes);
+    const payload = new Uint8Array(list.bytes);
+    let [filled, parts, hasText] = [0, 0, false];
+    for (let unread: Unread | undefined = before; unread !== undefined && filled < list.bytes; parts += 1) {
+      await this.#slot.pause();
+      const { entries, rest } = await this.#reader.page(unread, 1, list.partsKey);
+      const part = entries[0]?.entry;
+      this.readBytes += part?.payload.length ?? 0;
+      const isNext =
+        part?.metadata.some(([name, value]) => name === "part" && value === `${parts + 1}`) === true;
+      if (!isNext || part.payload.length < Math.min(fullPartBytesMin, list.bytes - filled)) return undefined;
+      if (filled + part.payload.length > list.bytes) return undefined;
+      payload.set(part.payload, filled);
+      filled += part.payload.length;
+      hasText ||= this.#text.matches(part);
+      unread = rest;
+    }
+    return filled < list.bytes ? undefined : { payload, hasText };
+  }
 }
 
 function partListOf({ payload }: Entry): PartList | undefined {

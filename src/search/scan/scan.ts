@@ -16,7 +16,7 @@ import type { Selection } from "../selection.ts";
 import { CursorTable } from "./cursor-table.ts";
 import { findStart, type Start } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
-import { mayBeSplit, wholeValue } from "./joined-values.ts";
+import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
 import { appendTimes, lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
 import { TimeMerge } from "./time-merge.ts";
@@ -165,6 +165,7 @@ class Scan {
   async *#mergeTable(): AsyncGenerator<ScanBatch, void> {
     const [slot, reader, matcher] = [this.#slot, this.#reader, this.#matcher];
     const isJoined = (entry: Entry): boolean => !this.#request.keepParts && mayBeSplit(entry);
+    const joiner = new ValueJoiner(reader, slot, this.#request.selection);
     const merge = new TimeMerge({
       reader,
       slot,
@@ -181,11 +182,9 @@ class Scan {
       if (merged === undefined) await merge.read();
       else {
         const { contextId, timeNs, stored } = merged;
-        const entry = isJoined(merged.entry)
-          ? await wholeValue({ reader, slot }, contextId, merged.entry)
-          : merged.entry;
+        const entry = isJoined(merged.entry) ? await joiner.matching(contextId, merged.entry) : merged.entry;
         this.#last = { timeNs, contextId, sequence: stored.sequence };
-        if (entry !== undefined && (!isJoined(merged.entry) || matcher.matches(entry))) {
+        if (entry !== undefined) {
           this.#entries.push({ contextId, entry, contentHash: stored.contentHash });
           this.#bytes += Math.max(stored.wire.length, entry.payload.length);
         }

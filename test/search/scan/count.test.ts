@@ -167,6 +167,44 @@ test("a split value counts once, with its fields", async () => {
   ]);
 });
 
+test("words are found in every part of a split value, which counts once", async () => {
+  const world = ledgerWorld();
+  const filler = "-".repeat(limits.payloadBytesMax / 2);
+  await appendSplit(world.ledger, "c", "report", { text: `${filler} zebra ${filler} zebra`, tokens: 7 });
+  const counted = async (text: string, tokens: string): Promise<number> => {
+    const filters = [{ field: "json.tokens", values: [tokens] }];
+    return (await count(callOf(world), { selection: selection({ text, filters }) })).tally.total.count;
+  };
+  expect([await counted("zebra", "7"), await counted("zebra", "8"), await counted("lion", "7")]).toEqual([
+    1, 0, 0,
+  ]);
+});
+
+test("the parts that are read for a list count as work, also if they do not add up to its value", async () => {
+  const world = ledgerWorld();
+  const partBytes = 1024 * 1024;
+  await append(world.ledger, "c", {
+    key: "parts:a",
+    payload: "x".repeat(partBytes),
+    metadata: [["part", "1"]],
+  });
+  for (let lists = 0; lists < 4; lists += 1)
+    await append(world.ledger, "c", {
+      payload: JSON.stringify({ bytes: partBytes + 1, partsKey: "parts:a" }),
+      metadata: [["content-type", "application/vnd.converge-ledger.parts+json"]],
+    });
+  const page = await count(callOf(world), { sums: ["json.n"] }, { ...limits, countBytesMax: 3 * partBytes });
+  expect([page.tally.total.count, page.nextPageToken === ""]).toEqual([2, false]);
+});
+
+test("an entry counts as work once for each of its groups", async () => {
+  const world = ledgerWorld();
+  const payload = JSON.stringify({ tags: Array.from({ length: 50 }, (_, index) => index) });
+  for (let entries = 0; entries < 4; entries += 1) await append(world.ledger, "c", { payload });
+  const page = await count(callOf(world), { groupBy: ["json.tags"] }, { ...limits, countEntriesMax: 100 });
+  expect([page.tally.total.count, page.nextPageToken === ""]).toEqual([2, false]);
+});
+
 test("a silent node or a damaged entry fails the count, or is listed if gaps are allowed", async () => {
   const world = ledgerWorld();
   await appendMany(world.ledger, "c", 2);
@@ -199,6 +237,19 @@ describe("it refuses", () => {
     await append(world.ledger, "c", { payload: JSON.stringify({ a: list, b: list }) });
     const { facts } = await failureOf(count(callOf(world), { groupBy: ["json.a", "json.b"] }));
     expect(facts).toMatchObject({ value: 1600, limit: 1000 });
+  });
+
+  test("an entry whose groups would repeat a long value", async () => {
+    const world = ledgerWorld();
+    const list = Array.from({ length: 100 }, (_, index) => index);
+    await append(world.ledger, "c", { payload: JSON.stringify({ long: "x".repeat(20_000), list }) });
+    for (const groupBy of [
+      ["json.long", "json.list"],
+      ["json.list", "json.long"],
+    ]) {
+      const { facts } = await failureOf(count(callOf(world), { groupBy }));
+      expect(facts).toMatchObject({ value: 2_000_190, limit: limits.countValuesLengthMax });
+    }
   });
 
   test("tokens of other contexts, and any other text, and reads its own", () => {

@@ -188,6 +188,7 @@ test("a split value is one entry that filters see whole, unless its parts are as
     [[], true],
   ]);
   expect(await scanned(callOf(world))).toEqual(["c@6", "c@7"]);
+  expect(await scanned(callOf(world), { selection: selection({ text: "done" }) })).toEqual(["c@6"]);
   expect(await scanned(callOf(world), { keepParts: true })).toHaveLength(7);
   await erase(world.ledger, "c", 3);
   const [list] = (await Array.fromAsync(scan(callOf(world)))).flatMap((batch) => batch.entries);
