@@ -198,6 +198,13 @@ describe("shapes", () => {
     const { time } = JSON.parse(out.split("\n")[0] ?? "") as { time: string };
     expect((await client.last("new/old/a"))[0]?.metadata).toMatchObject({ id: "mine", time });
   });
+
+  test("the author of a dumped entry becomes the metadata by", async () => {
+    const metadata = { "converge-ledger/by": "planner (abc)" };
+    const place = { contextId: "c", sequence: 1, time: "2026-12-24T18:30:00.000Z", hash: "0".repeat(64) };
+    await cli(["import"], JSON.stringify({ ...place, key: "k", text: "x", metadata }));
+    expect((await client.last("c"))[0]?.metadata["by"]).toBe("planner (abc)");
+  });
 });
 
 test.each(['{"role":"user"}\n', "[\n{}\n]", "a;b\n1;2\n"])(

@@ -1,3 +1,5 @@
+import { authorMetadataName } from "../../../core/entry.ts";
+import { limits } from "../../../core/limits.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { parseEntryLine } from "../../../json-lines/entry-line.ts";
 import { Fields } from "./fields.ts";
@@ -13,6 +15,13 @@ export function entriesShape(defaultContext: string | undefined): Shape {
     if (entry === undefined) return [];
     const payload = json === undefined ? entry.payload : encodeUtf8(json);
     const context = fields.text("contextId") ?? defaultContext;
-    return [{ context, prefix: "", key: entry.key, payload, metadata: entry.metadata, fields }];
+    const metadata = withAuthor(entry.metadata, fields.text(`metadata.${authorMetadataName}`));
+    return [{ context, prefix: "", key: entry.key, payload, metadata, fields }];
   };
+}
+
+/** The importer is the author of the new entry, so the source's author becomes the metadata `by`. */
+function withAuthor(metadata: Record<string, string>, author: string | undefined): Record<string, string> {
+  const hasRoom = Object.keys(metadata).length < limits.metadataPairsMax;
+  return author !== undefined && hasRoom ? { by: author, ...metadata } : metadata;
 }
