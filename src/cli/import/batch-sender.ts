@@ -109,7 +109,8 @@ function takeBatch(queue: QueuedEntry[]): QueuedEntry[] {
   return queue.splice(0, size);
 }
 
-function bytesOf({ entry }: QueuedEntry): number {
-  const texts = [entry.contextId, entry.key, ...Object.entries(entry.metadata).flat()];
-  return texts.reduce((sum, { length }) => sum + length, entry.payload.length + entryOverheadBytes);
+function bytesOf({ entry: { contextId, key, payload, metadata } }: QueuedEntry): number {
+  let bytes = entryOverheadBytes + contextId.length + key.length + payload.length;
+  for (const name in metadata) bytes += name.length + (metadata[name]?.length ?? 0);
+  return bytes;
 }

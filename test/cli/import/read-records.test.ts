@@ -163,6 +163,7 @@ test.each<[string | Buffer, number, number, string]>([
   [Buffer.from("a,b\n\xc3\xa9,1\n\xe9,2\n", "latin1"), 1, 3, "not UTF-8"],
   ['a,b\r\n"1\r\n2",3\r\n"4,5\r\n', 1, 4, "never closed"],
   ['a,b\n1,2\n"3,4\n"5",6\n', 1, 3, "after its closing quote"],
+  ['a, b\n1, "x, y"\n', 0, 2, "a space before its opening quote"],
   ["Report\na;b\n1;2\n", 0, 2, "--header-line"],
   ["PK\x03\x04\x14\0\0\0", 0, 1, "save a workbook as CSV"],
 ])("fault %# names its line, after the records before it", async (input, before, line, cause) => {

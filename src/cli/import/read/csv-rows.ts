@@ -63,13 +63,15 @@ async function* paddedOnFailure(source: AsyncIterable<string>): AsyncGenerator<s
   }
 }
 
-/** `relax_quotes` accepts `5" disk`, but also a quoted cell that lacks its end and so takes in the next rows. */
+/** `relax_quotes` accepts `5" disk`, but also quotes that leave the end of a cell in doubt. */
 function checkQuotes({ line, cells }: CsvRow, raw: string): void {
-  const broken = cells.findIndex(
-    (cell) => cell.startsWith('"') && !raw.includes(`"${cell.replaceAll('"', '""')}"`),
-  );
-  if (broken !== -1)
-    throw new LineError(line, `cell ${broken + 1} has text after its closing quote; ${quoteRemedy}`);
+  for (const [at, cell] of cells.entries()) {
+    if (!/^"|^ +"[^"]*$/.test(cell) || raw.includes(`"${cell.replaceAll('"', '""')}"`)) continue;
+    const fault = cell.startsWith('"')
+      ? `text after its closing quote; ${quoteRemedy}`
+      : "a space before its opening quote; remove the spaces after delimiters";
+    throw new LineError(line, `cell ${at + 1} has ${fault}`);
+  }
 }
 
 function explain(error: Error, line: number): LineError {
