@@ -129,6 +129,20 @@ test("an erasure takes a context out of the index of every node", async () => {
   for (const node of nodes) expect(await answersAt(node)).toEqual(await answersAt(single));
 });
 
+test("an erasure takes a vector out of the index of every node", async () => {
+  const vector = Buffer.alloc(384, "an embedding");
+  const metadata = { vector: vector.toString("base64"), "vector-model": "m" };
+  await a.client.appendBatch("embedded", [
+    { key: "k", payload: "kept" },
+    { key: "k", payload: "gone", metadata },
+  ]);
+  const holders = (): number =>
+    nodes.filter((node) => indexRows(node).some((row) => row.includes(vector))).length;
+  await until("both replicas have indexed it", () => holders() === 2);
+  expect((await b.client.erase("embedded", 2)).pending).toEqual([]);
+  expect(holders()).toBe(0);
+});
+
 test("without one node the others cover its contexts, and two missing nodes are named", async () => {
   await untilBalanced();
   await stop(b);

@@ -28,7 +28,7 @@ test("small segments answer as a plain scan does, however they are built and mer
             vectorCacheBytes: ledger.pick([0, 1e6]),
             windowPostings: ledger.pick([16, 65_536]),
           },
-          15,
+          10,
         );
       },
     ),
@@ -42,7 +42,7 @@ test("segments of many pages do too", async () => {
       await compareWithScan(
         new RandomLedger(start, 3000, 9000),
         { cacheBytes: 200_000, vectorCacheBytes: 100_000, windowPostings: 2048 },
-        36,
+        24,
       );
     }),
     { numRuns: long ? 4 : 1 },

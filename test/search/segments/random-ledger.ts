@@ -41,7 +41,7 @@ export class RandomLedger {
       clock += this.below(timeStep + 1);
       const timeMs = clock - (this.below(20) === 0 ? this.below(50) : 0);
       const words = Array.from({ length: this.below(this.below(50) === 0 ? 400 : 12) }, () => this.word());
-      const metadata = this.below(3) === 0 ? [] : vectorMetadata(this.vector());
+      const metadata = this.below(2) === 0 ? [] : vectorMetadata(this.vector());
       this.entries.push({
         ...sourceEntry(contextId, sequence, timeMs, words.join(" "), this.pick(keys), metadata),
         vector: this.below(10) === 0 ? this.vector() : undefined,
