@@ -6,6 +6,7 @@
  */
 
 import { condaPrefix, rclone } from "./steps/conda-peers.ts";
+import { hasEmbeddingPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
 import { capture, run } from "./steps/run.ts";
 
 interface Peer {
@@ -38,6 +39,7 @@ const peers: readonly Peer[] = [
   { debianPackage: "protobuf-compiler-grpc", probe: ["sh", "-c", "command -v grpc_python_plugin"] },
   { debianPackage: "python3-grpcio", probe: ["/usr/bin/python3", "-c", "import grpc"] },
   { debianPackage: "python3-hpack", probe: ["/usr/bin/python3", "-c", "import hpack"] },
+  { debianPackage: "python3-venv", probe: ["python3", "-c", "import ensurepip"] },
   { debianPackage: "redis-server", probe: ["redis-server", "--version"] },
   { debianPackage: "serf", probe: ["serf", "version"] },
   { debianPackage: "strace", probe: ["strace", "--version"] },
@@ -63,6 +65,8 @@ if (!(await succeeds([rclone, "version"])) && Bun.which("micromamba") !== null)
     "rclone>=1.68",
   ]);
 if (!(await succeeds([rclone, "version"]))) missing.push("rclone (from conda-forge, by micromamba)");
+if (!hasEmbeddingPeer()) await installEmbeddingPeer();
+if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
 console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(" ")}`);
 process.exit(missing.length === 0 ? 0 : 1);
 

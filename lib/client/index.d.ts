@@ -16,6 +16,7 @@ export type { NewValue, PartList, Value } from "./split-value.js";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.js";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.js";
 export type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "./search.js";
+export { type Embedding, vectorMetadata } from "./vector.js";
 export type { FieldValue, PointInTime, SelectionOptions } from "./selection.js";
 export type { ScannedEntry, ScanOptions } from "./scan.js";
 export type { CountOptions } from "./count.js";

@@ -2,6 +2,7 @@ import { type MessageInitShape } from "@bufbuild/protobuf";
 import type { SearchRequestSchema, SearchResponse } from "../gen/converge/ledger/v1/search_pb.js";
 import { type LedgerEntry } from "./entry.js";
 import { type SelectionOptions } from "./selection.js";
+import { type Embedding } from "./vector.js";
 export interface SearchOptions extends SelectionOptions {
     /** 1 to 100 hits: 10 unless given. */
     readonly limit?: number | undefined;
@@ -11,6 +12,12 @@ export interface SearchOptions extends SelectionOptions {
     readonly newest?: boolean | undefined;
     /** False to rank each entry by its own words alone, for contexts of unrelated entries such as notes. */
     readonly near?: boolean | undefined;
+    /** The question's embedding. It finds entries with the metadata of `vectorMetadata`, alone or together with the text. */
+    readonly vector?: Embedding | undefined;
+    /** The model that made `vector`. */
+    readonly vectorModel?: string | undefined;
+    /** False to rank by words alone on a server that has an embedding endpoint. */
+    readonly meaning?: boolean | undefined;
     /** `nextPageToken` of the previous page. */
     readonly pageToken?: string | undefined;
     readonly signal?: AbortSignal | undefined;
@@ -30,7 +37,7 @@ export interface SearchHit extends FoundEntry {
     readonly after: FoundEntry[];
 }
 export interface SearchResult {
-    /** The best first; without text, the newest first. */
+    /** The best first; without text and vector, the newest first. */
     readonly hits: SearchHit[];
     /** False if entries were not searched; `gaps` says why. */
     readonly complete: boolean;

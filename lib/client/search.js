@@ -1,12 +1,28 @@
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { vectorBytes } from "../core/vector.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
 import { selectionMessage } from "./selection.js";
+import { checkedVector } from "./vector.js";
 export async function search(options, send) {
     const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
     const selection = selectionMessage(options);
-    const request = { selection, limit, around, newest, withoutNeighbours: !near, pageToken };
+    const { vectorModel = "", meaning = true } = options;
+    const vector = options.vector === undefined
+        ? new Uint8Array(0)
+        : vectorBytes(checkedVector(options.vector, vectorModel));
+    const request = {
+        selection,
+        limit,
+        around,
+        newest,
+        withoutNeighbours: !near,
+        vector,
+        vectorModel,
+        withoutMeaning: !meaning,
+        pageToken,
+    };
     const { hits, gaps, nextPageToken } = await send(request).catch(explain);
     return {
         hits: hits.map(({ contextId, score, found, before, after }) => ({

@@ -58,6 +58,7 @@ export const reasons = {
         TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one",
         TOKEN_NAME_INVALID: "choose a short name, such as planner",
         TREE_SIZE_OF_CHECKPOINT: "leave tree_size unset: the proof is for the size of the checkpoint",
+        VECTOR_INVALID: null,
         VERIFIER_KEY_INVALID: "copy the whole line that the signer's `converge-ledger key` prints",
         POLICY_INVALID: "correct it; https://c2sp.org/tlog-policy has the format",
         TIMESTAMP_MALFORMED: null,

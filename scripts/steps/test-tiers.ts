@@ -65,6 +65,8 @@ const longFiles = [
   "rpc/fast-paths",
   "rpc/hostile-bodies",
   "rpc/large-answers",
+  "search/meaning/real-model",
+  "search/meaning/servers",
   "search/scan/doors",
   "search/scan/servers",
   "snapshots/format/first-implementation-reader",

@@ -29,6 +29,7 @@ export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";
 export type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "./search.ts";
+export { type Embedding, vectorMetadata } from "./vector.ts";
 export type { FieldValue, PointInTime, SelectionOptions } from "./selection.ts";
 export type { ScannedEntry, ScanOptions } from "./scan.ts";
 export type { CountOptions } from "./count.ts";

@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { vectorBytes } from "../core/vector.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type {
   FoundEntry as FoundEntryMessage,
@@ -8,6 +9,7 @@ import type {
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { selectionMessage, type SelectionOptions } from "./selection.ts";
+import { checkedVector, type Embedding } from "./vector.ts";
 
 export interface SearchOptions extends SelectionOptions {
   /** 1 to 100 hits: 10 unless given. */
@@ -18,6 +20,12 @@ export interface SearchOptions extends SelectionOptions {
   readonly newest?: boolean | undefined;
   /** False to rank each entry by its own words alone, for contexts of unrelated entries such as notes. */
   readonly near?: boolean | undefined;
+  /** The question's embedding. It finds entries with the metadata of `vectorMetadata`, alone or together with the text. */
+  readonly vector?: Embedding | undefined;
+  /** The model that made `vector`. */
+  readonly vectorModel?: string | undefined;
+  /** False to rank by words alone on a server that has an embedding endpoint. */
+  readonly meaning?: boolean | undefined;
   /** `nextPageToken` of the previous page. */
   readonly pageToken?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -40,7 +48,7 @@ export interface SearchHit extends FoundEntry {
 }
 
 export interface SearchResult {
-  /** The best first; without text, the newest first. */
+  /** The best first; without text and vector, the newest first. */
   readonly hits: SearchHit[];
   /** False if entries were not searched; `gaps` says why. */
   readonly complete: boolean;
@@ -55,7 +63,22 @@ export async function search(
 ): Promise<SearchResult> {
   const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
   const selection = selectionMessage(options);
-  const request = { selection, limit, around, newest, withoutNeighbours: !near, pageToken };
+  const { vectorModel = "", meaning = true } = options;
+  const vector =
+    options.vector === undefined
+      ? new Uint8Array(0)
+      : vectorBytes(checkedVector(options.vector, vectorModel));
+  const request = {
+    selection,
+    limit,
+    around,
+    newest,
+    withoutNeighbours: !near,
+    vector,
+    vectorModel,
+    withoutMeaning: !meaning,
+    pageToken,
+  };
   const { hits, gaps, nextPageToken } = await send(request).catch(explain);
   return {
     hits: hits.map(({ contextId, score, found, before, after }) => ({

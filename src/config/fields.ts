@@ -20,6 +20,7 @@ import {
   retentionRules,
   idleRetentionRules,
   indexPatterns,
+  endpointUrl,
   serverUrl,
 } from "./kinds.ts";
 
@@ -295,6 +296,22 @@ const server = {
     wholeNumber("generations", 0, 1_000_000),
     0,
     "change this number to have the search index built again",
+  ),
+  embed: setting(
+    indexPatterns,
+    [],
+    "contexts whose texts, and questions about them, are sent to --embed-url for search by meaning",
+  ),
+  embedUrl: setting(endpointUrl, undefined, "an endpoint of the form /v1/embeddings"),
+  embedModel: setting(
+    anyName,
+    undefined,
+    "the model that --embed-url is asked for; a change embeds all entries again",
+  ),
+  embedKeyFile: setting(
+    path("FILE"),
+    undefined,
+    "the bearer token for --embed-url; read again when it changes",
   ),
   logLevel: setting(
     oneOf("debug", "info", "warn", "error"),

@@ -172,6 +172,23 @@ export const authorityUrl: Kind<string> = text("URL", "a URL with http or https"
     : { remedy: "write it like https://time.example.org/tsr, without name and password" },
 );
 
+/** A query may name the version of an API. It may also hold a key, so it is not shown. */
+export const endpointUrl: Kind<string> = {
+  ...text("URL", "a URL with http or https", (value) =>
+    isHttpUrl(value)
+      ? { value }
+      : {
+          remedy: "write it like http://127.0.0.1:11434/v1/embeddings, and give a key with --embed-key-file",
+        },
+  ),
+  toText: withoutCredentials,
+  conceal: withoutCredentials,
+};
+
+function withoutCredentials(url: string): string {
+  return url.replace(/(?<=\/\/).*@/s, "***@").replace(/\?.*/s, "?***");
+}
+
 export const anyName: Kind<string> = text("NAME", "any text", (value) =>
   value === "" ? { remedy: "write a name" } : { value },
 );

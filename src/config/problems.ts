@@ -1,5 +1,6 @@
 import type { Setting } from "./fields.ts";
 import { quote } from "../core/errors.ts";
+import { noIndex } from "../core/index-patterns.ts";
 import { limits } from "../core/limits.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import { defaultGossipPort } from "../core/peer-address.ts";
@@ -54,6 +55,10 @@ const companions = [
   ["oidcIssuer", "oidcAudience"],
   ["oidcAudience", "oidcIssuer"],
   ["oidcScopes", "oidcIssuer"],
+  ["embedUrl", "embedModel"],
+  ["embedUrl", "embed"],
+  ["embedModel", "embedUrl"],
+  ["embedKeyFile", "embedUrl"],
 ] as const;
 
 /** Returns what is wrong with server settings that are all right one by one. */
@@ -63,6 +68,8 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
     const [given, needed] = [byName.get(name), byName.get(needs)];
     return given?.value !== undefined && needed?.from === "default" ? [alone(given, needed.field.flag)] : [];
   });
+
+  problems.push(...embedWithoutUrl(byName.get("embed"), byName.get("embedUrl")));
 
   const listeners = [byName.get("grpc"), byName.get("http")].filter((setting) => setting !== undefined);
   problems.push(...callersWithoutAuth(withImpliedAuth(settings)));
@@ -78,6 +85,11 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
   const gossip = withImpliedGossip(settings).find(({ field }) => field.name === "gossip");
   problems.push(...portClashes(gossip === undefined ? listeners : [...listeners, gossip]));
   return problems;
+}
+
+function embedWithoutUrl(embed: Setting | undefined, url: Setting | undefined): ConfigProblem[] {
+  const isOn = Array.isArray(embed?.value) && embed.value.some((pattern) => pattern !== noIndex);
+  return embed !== undefined && isOn && url?.value === undefined ? [alone(embed, "--embed-url")] : [];
 }
 
 function alone(setting: Setting, missing: string): ConfigProblem {

@@ -39,6 +39,11 @@ export function coversPrefix(patterns: readonly string[], prefix: string): boole
   return patterns.some((pattern) => includes(pattern, prefix));
 }
 
+/** Tells if one of the patterns may have a context below `prefix`. */
+export function overlapsPrefix(patterns: readonly string[], prefix: string): boolean {
+  return patterns.some((pattern) => pattern.startsWith(prefix) || includes(pattern, prefix));
+}
+
 function includes(pattern: string, text: string): boolean {
   return pattern.endsWith("*") && text.startsWith(pattern.slice(0, -1));
 }

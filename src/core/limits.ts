@@ -406,8 +406,15 @@ export const limits = {
   searchExcerptLengthMax: 500,
   /** Searches under way on one server. */
   searchesMax: 128,
-  /** The parameters of a plain route as a JSON body. */
-  parametersBodyBytesMax: 64 * KiB,
+  vectorDimensionsMax: 4096,
+  /** Texts in one request to the embedding endpoint, and the UTF-16 units of each. */
+  embedInputsMax: 32,
+  embedTextLengthMax: 2000,
+  /** The wait for the embeddings of entries, and for that of a question. */
+  embedEntriesTimeoutMs: 120_000,
+  embedQuestionTimeoutMs: 2000,
+  /** The parameters of a plain route as a JSON body, which may have a vector as a list of floats. */
+  parametersBodyBytesMax: 128 * KiB,
 
   /** Nodes that keep one context. */
   holdersMax: 255,

@@ -44,7 +44,9 @@ export class Duty {
     const found = this.#found === "replaced" ? undefined : this.#found.definition;
     if (others === undefined || (found !== undefined && sameDefinition(found, stored))) return "replace";
     if (isCompatible(own, stored)) return "extend";
-    return stillMs >= takeOverMs && stored.patterns.length > 0 ? "replace" : "wait";
+    // The index of a server with other settings stands still in an idle ledger too, so a server without one does not take over.
+    const areBothOn = own.patterns.length > 0 && stored.patterns.length > 0;
+    return stillMs >= takeOverMs && areBothOn ? "replace" : "wait";
   }
 
   replaced(): void {

@@ -1,5 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { HandlerContext } from "@connectrpc/connect";
+import { vectorFromBytes } from "../core/vector.ts";
 import type {
   FoundEntrySchema,
   SearchRequest,
@@ -20,9 +21,20 @@ export interface SearchParts {
 /** Answers LedgerService/Search. Rejects with LedgerError. */
 export async function search(
   { searcher, answers }: SearchParts,
-  { selection, limit, around, newest, withoutNeighbours, pageToken }: SearchRequest,
+  message: SearchRequest,
   context: HandlerContext,
 ): Promise<MessageInitShape<typeof SearchResponseSchema>> {
+  const {
+    selection,
+    limit,
+    around,
+    newest,
+    withoutNeighbours,
+    withoutMeaning,
+    vector,
+    vectorModel,
+    pageToken,
+  } = message;
   const pass = passOf(context);
   using account = answers.of(pass.caller).open();
   const request = {
@@ -31,6 +43,8 @@ export async function search(
     around,
     newest,
     near: !withoutNeighbours,
+    vector: vector.length === 0 && vectorModel === "" ? undefined : vectorFromBytes(vectorModel, vector),
+    withoutMeaning,
     pageToken,
     hold: (bytes: number) => account.add(bytes),
   };

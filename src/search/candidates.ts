@@ -5,10 +5,41 @@
  */
 
 import { limits } from "../core/limits.ts";
-import type { Candidate, EntryIndex, EntryPlace, IndexQuery } from "./index-port.ts";
+import type { EntryIndex, EntryPlace, IndexQuery } from "./index-port.ts";
+import type { FusedCandidate } from "./meaning/fusion.ts";
+
+export interface SourceAnswer {
+  readonly candidates: readonly FusedCandidate[];
+  readonly gaps: readonly string[];
+  /** True if a higher limit finds no more. */
+  readonly hasAll: boolean;
+}
+
+export interface CandidateSource {
+  /** The limit of the first question. */
+  readonly firstCount: number;
+  readonly isNewestFirst: boolean;
+  find(limit: number, signal: AbortSignal): Promise<SourceAnswer>;
+}
 
 const firstCountMin = 32;
 const growth = 8;
+
+/** The candidates of one ranking. `wanted` is the number of hits that the searcher needs. */
+export function rankingSource(
+  index: EntryIndex,
+  query: Omit<IndexQuery, "limit">,
+  wanted: number,
+): CandidateSource {
+  return {
+    firstCount: Math.max(firstCountMin, 2 * wanted),
+    isNewestFirst: query.ranking.kind === "newest",
+    async find(limit, signal) {
+      const { candidates, gaps } = await index.find({ ...query, limit }, signal);
+      return { candidates, gaps, hasAll: candidates.length < limit };
+    },
+  };
+}
 
 /** The candidates of one search in their order, each once, up to `searchCandidatesMax`. */
 export class Candidates {
@@ -16,19 +47,16 @@ export class Candidates {
   readonly gaps = new Set<string>();
   /** The last candidate that `next` has returned. */
   last: EntryPlace | undefined;
-  readonly #index: EntryIndex;
-  readonly #query: Omit<IndexQuery, "limit">;
+  readonly #source: CandidateSource;
   readonly #seen = new Set<string>();
-  #waiting: Candidate[] = [];
+  #waiting: FusedCandidate[] = [];
   #count: number;
   #asked = 0;
   #hasAll = false;
 
-  /** `wanted` is the number of hits that the searcher needs. */
-  constructor(index: EntryIndex, query: Omit<IndexQuery, "limit">, wanted: number) {
-    this.#index = index;
-    this.#query = query;
-    this.#count = Math.max(firstCountMin, 2 * wanted);
+  constructor(source: CandidateSource) {
+    this.#source = source;
+    this.#count = source.firstCount;
   }
 
   /** True if the index has no candidate that `next` has not returned. */
@@ -37,7 +65,7 @@ export class Candidates {
   }
 
   /** Returns at most `count`; none at the end or at the bound. */
-  async next(count: number, signal: AbortSignal): Promise<readonly Candidate[]> {
+  async next(count: number, signal: AbortSignal): Promise<readonly FusedCandidate[]> {
     while (this.#waiting.length === 0 && !this.#hasAll && this.#asked < limits.searchCandidatesMax)
       await this.#ask(signal);
     const taken = this.#waiting.splice(0, count);
@@ -47,17 +75,17 @@ export class Candidates {
 
   async #ask(signal: AbortSignal): Promise<void> {
     const limit = Math.min(this.#count, limits.searchCandidatesMax);
-    const { candidates, gaps } = await this.#index.find({ ...this.#query, limit }, signal);
+    const { candidates, gaps, hasAll } = await this.#source.find(limit, signal);
     for (const gap of gaps) this.gaps.add(gap);
     this.#waiting = candidates.filter((candidate) => this.#isNew(candidate));
-    this.#hasAll = candidates.length < limit;
+    this.#hasAll = hasAll;
     this.#asked = limit;
     this.#count *= growth;
   }
 
   /** Appends between two questions shift the order, so the length of the first answer does not tell. */
-  #isNew({ contextId, sequence, timeMs }: Candidate): boolean {
-    if (this.#query.ranking.kind === "newest" && timeMs > (this.last?.timeMs ?? timeMs)) return false;
+  #isNew({ contextId, sequence, timeMs }: EntryPlace): boolean {
+    if (this.#source.isNewestFirst && timeMs > (this.last?.timeMs ?? timeMs)) return false;
     const name = `${sequence} ${contextId}`;
     if (this.#seen.has(name)) return false;
     this.#seen.add(name);

@@ -69,6 +69,8 @@ export interface IndexQuery extends IndexScope {
   readonly fromMs: number | undefined;
   readonly throughMs: number | undefined;
   readonly ranking: Ranking;
+  /** True to ask the index of the operator's embeddings, which has field terms but no words. */
+  readonly inEmbeddings?: boolean | undefined;
   readonly limit: number;
 }
 

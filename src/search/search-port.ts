@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../core/entry.ts";
+import type { Vector } from "../core/vector.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
 import type { Selection } from "./selection.ts";
 
@@ -17,6 +18,10 @@ export interface SearchRequest {
   /** True for only the newest entry of each key in a context. */
   readonly newest: boolean;
   readonly near: boolean;
+  /** The caller's embedding of the question. */
+  readonly vector?: Vector | undefined;
+  /** True to rank by words alone. */
+  readonly withoutMeaning?: boolean | undefined;
   /** Empty for the first page. */
   readonly pageToken: string;
   /** Counts the bytes of entries in memory, like `GetInput.hold`. */

@@ -8,7 +8,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
-import { Candidates } from "./candidates.ts";
+import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { excerptOf } from "./documents/excerpt.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/read-document.ts";
@@ -16,13 +16,17 @@ import { Repeats } from "./documents/repeats.ts";
 import { partsKeyOf } from "./documents/split-values.ts";
 import { filterTerms } from "./documents/terms.ts";
 import { HitReader } from "./hit-reader.ts";
-import type { Candidate, EntryIndex, IndexQuery, Ranking } from "./index-port.ts";
+import type { EntryIndex, IndexQuery, Ranking } from "./index-port.ts";
+import { fusedSource } from "./meaning/fused-source.ts";
+import type { FusedCandidate } from "./meaning/fusion.ts";
+import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
 import type { ContextPart } from "./selection.ts";
 
 export interface RunParts {
   readonly index: EntryIndex;
+  readonly questions?: Pick<QuestionEmbedder, "embed"> | undefined;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get">;
@@ -45,6 +49,7 @@ export class SearchRun {
   readonly #repeats: Repeats;
   readonly #reader: HitReader;
   readonly #room = new AnswerRoom();
+  readonly #hasWords: boolean;
   readonly #isRanked: boolean;
   /** The entries of hits so far: several parts lead to one split value. */
   readonly #taken = new Set<string>();
@@ -57,7 +62,8 @@ export class SearchRun {
     this.#matcher = new Matcher(request.selection);
     this.#repeats = new Repeats(this.#matcher.query);
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
-    this.#isRanked = this.#matcher.query.words.length > 0;
+    this.#hasWords = this.#matcher.query.words.length > 0;
+    this.#isRanked = this.#hasWords || request.vector !== undefined;
     this.#sliceBeganMs = parts.clock.monotonicMs();
   }
 
@@ -65,37 +71,72 @@ export class SearchRun {
     const limit = this.#request.limit || limits.searchHitsDefault;
     const skipped = this.#isRanked ? parseRankToken(this.#request.pageToken) : 0;
     const query = this.#indexQuery();
-    if (query.contexts.length === 0 || this.#matcher.matchesNothing)
+    if (query.contexts.length === 0 || (this.#matcher.matchesNothing && !this.#isRanked))
       return { hits: [], gaps: [], nextPageToken: "" };
-    const candidates = new Candidates(this.#parts.index, query, skipped + limit);
+    const { source, gaps: sourceGaps } = await this.#sourceFor(query, skipped + limit);
+    const candidates = new Candidates(source);
     const found = await this.#collect(candidates, skipped, limit);
     const isCut = found.length < limit && !candidates.isExhausted;
     const hits: Hit[] = [];
     for (const hit of found) hits.push(await this.#withNeighbours(hit));
-    const gaps = [...(isCut ? [this.#cutText()] : []), ...candidates.gaps, ...this.#reader.gaps];
+    const gaps = [
+      ...(isCut ? [this.#cutText()] : []),
+      ...sourceGaps,
+      ...candidates.gaps,
+      ...this.#reader.gaps,
+    ];
     const { last } = candidates;
     const hasNext = last !== undefined && !candidates.isExhausted && !(isCut && this.#isRanked);
     const nextPageToken = !hasNext ? "" : this.#isRanked ? rankToken(skipped + limit) : placeToken(last);
     return { hits, gaps: gaps.slice(0, gapsMax), nextPageToken };
   }
 
+  /** Words are fused with the caller's vector, or else with the operator's embedding of the text. */
+  async #sourceFor(
+    query: Omit<IndexQuery, "limit">,
+    wanted: number,
+  ): Promise<{ readonly source: CandidateSource; readonly gaps: readonly string[] }> {
+    const { index, questions } = this.#parts;
+    const { selection, near, vector: given, withoutMeaning = false } = this.#request;
+    const embeds = this.#hasWords && given === undefined && !withoutMeaning;
+    const question = embeds
+      ? await questions?.embed(selection.text, query.contexts, this.#signal)
+      : undefined;
+    const vector = given ?? question?.vector;
+    if (vector === undefined || !this.#hasWords)
+      return { source: rankingSource(index, query, wanted), gaps: question?.gaps ?? [] };
+    const ranking: Ranking = { kind: "vector", vector };
+    const byMeaning = embeds
+      ? { ...query, ranking, inEmbeddings: true, required: this.#filterGroups() }
+      : { ...query, ranking };
+    const needsWords = this.#matcher.query.phrases.length > 0;
+    return { source: fusedSource(index, { byWords: query, byMeaning, near, needsWords }), gaps: [] };
+  }
+
+  #ranking(): Ranking {
+    const { near, vector, pageToken } = this.#request;
+    if (this.#hasWords) return { kind: "words", words: this.#matcher.query.words, near };
+    if (vector !== undefined) return { kind: "vector", vector };
+    return { kind: "newest", before: parsePlaceToken(pageToken) };
+  }
+
+  #filterGroups(): IndexQuery["required"] {
+    return this.#request.selection.filters.map(filterTerms).filter((group) => group !== undefined);
+  }
+
   #indexQuery(): Omit<IndexQuery, "limit"> {
-    const { selection, near, pageToken } = this.#request;
-    const { words, phraseWords } = this.#matcher.query;
-    const ranking: Ranking = this.#isRanked
-      ? { kind: "words", words, near }
-      : { kind: "newest", before: parsePlaceToken(pageToken) };
-    const filterGroups = selection.filters.map(filterTerms).filter((group) => group !== undefined);
+    const { selection } = this.#request;
+    const { phraseWords } = this.#matcher.query;
     // The index has the times of the appends alone.
     const inMs = (ns: bigint | undefined): number | undefined =>
       ns === undefined || selection.timeField !== "" ? undefined : Number(ns / nsPerMs);
     return {
       contexts: this.#parts.contexts,
       holder: this.#parts.holder,
-      required: [...phraseWords.map((word) => [word]), ...filterGroups],
+      required: [...phraseWords.map((word) => [word]), ...this.#filterGroups()],
       fromMs: inMs(selection.sinceNs),
       throughMs: inMs(selection.untilNs),
-      ranking,
+      ranking: this.#ranking(),
     };
   }
 
@@ -121,11 +162,12 @@ export class SearchRun {
 
   /** Returns undefined if the candidate is no hit. */
   async #accept(
-    { contextId }: Candidate,
+    { contextId, isByMeaning = false }: FusedCandidate,
     read: ReadEntry,
   ): Promise<{ readonly value: ReadEntry; readonly excerpt: string } | undefined> {
     const { entry } = read;
-    if (!this.#matcher.matches(entry)) return undefined;
+    const needsWord = this.#hasWords && !isByMeaning;
+    if (!(needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry))) return undefined;
     // Without words, a split value is found by the entry that names it.
     if (!this.#isRanked && partsKeyOf(entry) !== undefined) return undefined;
     const value = await this.#reader.valueOf(contextId, read);

@@ -10,13 +10,16 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { SharedPool } from "../core/shared-pool.ts";
+import { vectorProblem } from "../core/vector.ts";
 import { checkSelection } from "./documents/matcher.ts";
 import type { EntryIndex } from "./index-port.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
-import { SearchRun } from "./search-run.ts";
+import { type RunParts, SearchRun } from "./search-run.ts";
 
 export interface SearcherParts {
   readonly index: EntryIndex;
+  /** Set if the operator has named an embedding endpoint. */
+  readonly questions?: RunParts["questions"];
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
 }
 
@@ -33,6 +36,7 @@ export class Searcher {
     checkSelection(request.selection);
     checkAtMost("limit", request.limit, limits.searchHitsMax);
     checkAtMost("around", request.around, limits.searchAroundMax);
+    checkVector(request);
     const contexts = readableParts(pass, request.selection.contexts);
     const share = this.#running.take(pass.caller, 1);
     if (share === undefined) throw overloaded();
@@ -51,6 +55,17 @@ function checkAtMost(field: string, value: number, limit: number): void {
   if (value <= limit) return;
   const facts = { field, value, limit, remedy: `give at most ${limit}` };
   throw refused("LIMIT_TOO_LARGE", `${field} is ${value}, more than ${limit}`, facts);
+}
+
+function checkVector({ vector, withoutMeaning = false }: SearchRequest): void {
+  if (vector === undefined) return;
+  if (withoutMeaning) {
+    const facts = { field: "vector", remedy: "leave out the vector, or search by meaning" };
+    throw refused("VECTOR_INVALID", "a search by words alone takes no vector", facts);
+  }
+  const problem = vectorProblem(vector);
+  if (problem !== undefined)
+    throw refused("VECTOR_INVALID", problem.message, { field: problem.field, remedy: problem.remedy });
 }
 
 function overloaded(): Error {

@@ -9,6 +9,7 @@ import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
 import { callerSources } from "./caller-sources.ts";
 import { consumersFeature, type ConsumersFeature } from "./consumers.ts";
+import { embeddingsFeature } from "./embeddings.ts";
 import { erasureFeature } from "./erasure.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
@@ -35,10 +36,12 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   );
   const workers = consumersFeature(server);
   const searchIndex = searchIndexFeature(server);
+  const embeddings = embeddingsFeature(server, searchIndex);
   const features = [
     postgresFeature(server),
     // Before erasure, so that its thread ends after the last erasure has.
     searchIndex,
+    embeddings,
     erasureFeature(server, quotas.charges),
     server.extension,
     groupsFeature(server),
@@ -48,11 +51,11 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     quotas,
     access,
   ];
-  const index = server.extension?.searchIndex(searchIndex.index) ?? searchIndex.index;
+  const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
   return {
     features: features.filter((feature) => feature !== undefined),
     gates: access.gates,
     consumers: workers.consumers,
-    searcher: new Searcher({ index, clock: server.clock }),
+    searcher: new Searcher({ index, questions: embeddings.questions, clock: server.clock }),
   };
 }

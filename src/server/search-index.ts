@@ -1,5 +1,6 @@
 import { normalPatterns } from "../core/index-patterns.ts";
 import type { EntryIndex } from "../search/index-port.ts";
+import type { IndexEngine } from "../search/index/engine-port.ts";
 import { startEngineWorker } from "../search/index/engine-worker.ts";
 import { searchIndexName, wordsBuilder, wordsDefinition } from "../search/index/word-index.ts";
 import { StoreIndex } from "../search/index/store-index.ts";
@@ -10,6 +11,8 @@ import { indexStoreOf } from "./index-store.ts";
 export interface SearchIndexFeature extends DerivedIndexFeature {
   /** Answers for this node's store. */
   readonly index: EntryIndex;
+  /** Other indexes share it, and stop before this feature does. */
+  readonly engine: IndexEngine;
 }
 
 /** The index of words. With `--index none` it still takes part in erasures, and its thread starts only if a call needs it. */
@@ -31,5 +34,5 @@ export function searchIndexFeature(server: Foundation): SearchIndexFeature {
     },
   });
   const index: StoreIndex = new StoreIndex(feature.derived, engine);
-  return { ...feature, index };
+  return { ...feature, index, engine };
 }

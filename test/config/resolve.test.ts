@@ -55,6 +55,10 @@ const serverDefaults = {
   retainIdle: [],
   index: ["*"],
   indexGeneration: 0,
+  embed: [],
+  embedUrl: undefined,
+  embedModel: undefined,
+  embedKeyFile: undefined,
   logLevel: "info",
   logFormat: "auto",
 };
@@ -169,6 +173,14 @@ describe("resolveConfig()", () => {
       "retain-idle": [["threads/*/**=30d"], "threads/*/**=30d", '["threads/*/**=30d"]'],
       index: [["users/*"], "users/*", '["users/*"]'],
       "index-generation": ["2", "2", "2"],
+      embed: [["notes"], "notes", '["notes"]'],
+      "embed-url": [
+        "https://models.invalid/v1/embeddings",
+        "https://models.invalid/v1/embeddings",
+        '"https://models.invalid/v1/embeddings"',
+      ],
+      "embed-model": ["small", "small", '"small"'],
+      "embed-key-file": ["e.key", "e.key", '"e.key"'],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
     };
@@ -222,6 +234,10 @@ describe("resolveConfig()", () => {
       retainIdle: ["threads/*/**=30d"],
       index: ["users/*"],
       indexGeneration: 2,
+      embed: ["notes"],
+      embedUrl: "https://models.invalid/v1/embeddings",
+      embedModel: "small",
+      embedKeyFile: "e.key",
       logLevel: "debug",
       logFormat: "json",
     };

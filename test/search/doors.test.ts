@@ -80,9 +80,9 @@ describe("plain HTTP", () => {
   ])("refuses the body %s", async (body, problem) => expect(await post(body)).toMatchObject(problem));
 
   test("refuses a body past its limit", async () => {
-    expect(await post(JSON.stringify({ q: "x".repeat(70_000) }))).toMatchObject({
+    expect(await post(JSON.stringify({ q: "x".repeat(140_000) }))).toMatchObject({
       status: 413,
-      limit: 65_536,
+      limit: 131_072,
     });
   });
 });

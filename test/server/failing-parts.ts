@@ -55,6 +55,7 @@ for (const part of [
   "log",
   "scrub",
   "search-index",
+  "embedding-index",
   "erasure",
   "replication",
   "servers/grpc",

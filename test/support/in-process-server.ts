@@ -33,7 +33,7 @@ export async function startInProcessServer(
   const log = collectingLog(logged);
   const address = { url: config.store ?? "", env: {}, passwordFile: undefined };
   const postgres = config.store === undefined ? undefined : new Postgres({ address, mayCreate: true });
-  const openStore = () => postgres?.open() ?? openSqliteStore({ directory: directory.path, workerUrl });
+  const openStore = () => postgres?.open() ?? openSqliteStore({ directory: config.data, workerUrl });
   const notices = new NoticeBoard(log, () => performance.now());
   const uncaught = within === undefined ? {} : { within };
   const server = await startServer({

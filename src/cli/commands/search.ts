@@ -2,11 +2,13 @@ import { Command, Option } from "commander";
 import type { FoundEntry, SearchHit, SearchResult } from "../../client/search.ts";
 import { limits } from "../../core/limits.ts";
 import type { CliIo } from "../cli-io.ts";
+import { readText } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { addSelectionOptions, type SelectionFlags, selectionOf } from "../selection-options.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText, row, timeText } from "../text.ts";
+import { embeddingOf } from "../vector-option.ts";
 
 interface SearchFlags extends SessionOptions, SelectionFlags {
   readonly context?: string;
@@ -15,6 +17,9 @@ interface SearchFlags extends SessionOptions, SelectionFlags {
   readonly around?: number;
   readonly newest?: boolean;
   readonly near: boolean;
+  readonly vectorFile?: string;
+  readonly vectorModel?: string;
+  readonly meaning: boolean;
   readonly pageToken?: string;
 }
 
@@ -42,6 +47,12 @@ export function searchCommand(io: CliIo): Command {
     .option("--around <N>", `also up to ${limits.searchAroundMax} entries on each side of a hit`, count)
     .option("--newest", "only the newest entry of each key in a context")
     .option("--no-near", "rank each entry by its own words alone, for unrelated entries such as notes")
+    .option(
+      "--vector-file <FILE>",
+      "the question's embedding, as a JSON list or base64 of int8; - is standard input",
+    )
+    .option("--vector-model <NAME>", "the model that made that embedding")
+    .option("--no-meaning", "rank by words alone on a server that has an embedding endpoint")
     .option("--page-token <TOKEN>", "continue an earlier search");
   return serverCommand(io, command, examples, printHits);
 }
@@ -57,6 +68,10 @@ async function printHits(session: Session, words: readonly string[], flags: Sear
     around: flags.around,
     newest: flags.newest,
     near: flags.near,
+    vector:
+      flags.vectorFile === undefined ? undefined : embeddingOf(await readText(session.io, flags.vectorFile)),
+    vectorModel: flags.vectorModel,
+    meaning: flags.meaning,
     signal,
   };
   let { limit: left, pageToken } = flags;

@@ -70,15 +70,17 @@ export const findCall: ForwardedCall<FindQuestion, FindAnswer> = messageCall(
       throughMs: question.throughMs,
       limit: question.limit,
       asLeader: question.asLeader,
+      inEmbeddings: question.inEmbeddings ?? false,
       ranking: rankingMessage(question.ranking),
     }),
-    toInput: ({ area, required, fromMs, throughMs, limit, asLeader, ranking }) => ({
+    toInput: ({ area, required, fromMs, throughMs, limit, asLeader, inEmbeddings, ranking }) => ({
       ...areaOf(area),
       required: required.map(({ terms }) => terms),
       fromMs,
       throughMs,
       limit,
       asLeader,
+      inEmbeddings,
       ranking: rankingOf(ranking),
     }),
     toAnswer: ({ candidates, gaps, assignment }: FindAnswer) => ({

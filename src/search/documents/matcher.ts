@@ -38,13 +38,16 @@ export class Matcher {
   }
 
   matches(entry: Entry): boolean {
+    return !this.matchesNothing && this.passesFilters(entry) && this.#hasText(entry);
+  }
+
+  /** Tells if an entry passes the filters and the bounds of time, whatever its words are. */
+  passesFilters(entry: Entry): boolean {
     return (
-      !this.matchesNothing &&
       isSearchable(entry) &&
       passes(entry, this.#headerFilters) &&
       this.#isInTime(entry) &&
-      passes(entry, this.#payloadFilters) &&
-      this.#hasText(entry)
+      passes(entry, this.#payloadFilters)
     );
   }
 

@@ -10,6 +10,7 @@ import type { QueryText } from "../text/query-text.ts";
 import { wordsOf } from "../text/words.ts";
 import { excerptOf, excerptOfPassages } from "./excerpt.ts";
 import type { FrameworkEntry } from "./formats/format.ts";
+import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { entryTextOf, labelledText } from "./passages.ts";
 import { ShownMessages } from "./shown-messages.ts";
@@ -43,6 +44,8 @@ export class Repeats {
     }
     const { passages, source } = entryTextOf(entry);
     const matches = source === undefined ? [] : passages.flatMap((passage) => this.#matchOf(passage) ?? []);
+    if (source !== undefined && matches.length === 0)
+      return this.#takeGist(contextId, entry, source, lengthMax);
     const inMessages = matches.filter(({ passage }) => passage.message.mayRepeat);
     if (source === undefined || inMessages.length === 0) return excerptOf(entry, this.#query, lengthMax);
 
@@ -63,6 +66,18 @@ export class Repeats {
       for (const passage of shown) this.#messages.add(scope, passage, source.conversation);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
     return excerptOfPassages(shown, this.#query, lengthMax);
+  }
+
+  /** An entry that was found by meaning stands for the messages of its gist. */
+  #takeGist(contextId: string, entry: Entry, source: FrameworkEntry, lengthMax: number): string | undefined {
+    const scope = scopeOf(contextId, source);
+    const gist = gistPassages(entryTextOf(entry));
+    const texts = gist.filter(({ text }) => text !== "");
+    const isShown = (passage: Passage): boolean =>
+      passage.message.mayRepeat && this.#messages.has(scope, passage, source.conversation);
+    if (texts.length > 0 && texts.every(isShown)) return undefined;
+    for (const passage of texts) this.#messages.add(scope, passage, source.conversation);
+    return excerptOfPassages(gist, undefined, lengthMax);
   }
 
   #matchOf(passage: Passage): Match | undefined {

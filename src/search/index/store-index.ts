@@ -5,14 +5,22 @@
  */
 
 import { LedgerError } from "../../core/errors.ts";
+import { coversContext } from "../../core/index-patterns.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
-import type { DerivedIndex } from "../../derived/derived-index.ts";
+import type { DerivedIndex, IndexSnapshot } from "../../derived/derived-index.ts";
 import { randomId } from "../../derived/manifest.ts";
 import { SegmentError, type SegmentSet } from "../../derived/segments.ts";
 import { fromStoreError } from "../../ledger/store-failure.ts";
 import { StoreError } from "../../ledger/store-port.ts";
-import type { EntryIndex, IndexAnswer, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type {
+  Candidate,
+  EntryIndex,
+  IndexAnswer,
+  IndexQuery,
+  IndexScope,
+  WordStatistics,
+} from "../index-port.ts";
 import type { IndexEngine } from "./engine-port.ts";
 import { type FreshPlan, planFresh, type PlanParts, type StoredView } from "./fresh-plan.ts";
 import { FreshSegments } from "./fresh-segments.ts";
@@ -63,6 +71,22 @@ export class StoreIndex implements EntryIndex {
     return { candidates: result, gaps };
   }
 
+  /** Searches the stored segments alone. `lags` is true if they lack entries of the scope that the patterns cover. */
+  findStored(
+    query: IndexQuery,
+    signal: AbortSignal,
+  ): Promise<{ readonly candidates: readonly Candidate[]; readonly lags: boolean }> {
+    return this.#untilAnswered(query, signal, async () => {
+      const view = this.#viewOf(await this.#index.snapshot());
+      const plan = await planFresh(this.#planParts, view, query.contexts, signal);
+      if (await this.#appliesRemovals(view, plan)) return undefined;
+      return {
+        candidates: await this.#engine.find(view.set, { ...query, holder: undefined }),
+        lags: plan.added.some(({ contextId }) => coversContext(view.patterns, contextId)),
+      };
+    });
+  }
+
   /** Releases the unstored segments. */
   close(): void {
     this.#fresh.clear();
@@ -74,13 +98,19 @@ export class StoreIndex implements EntryIndex {
     signal: AbortSignal,
     ask: (set: SegmentSet) => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly gaps: readonly string[] }> {
+    return this.#untilAnswered(scope, signal, () => this.#attempt(scope, signal, ask));
+  }
+
+  #untilAnswered<Answer>(
+    scope: IndexScope,
+    signal: AbortSignal,
+    tryOnce: () => Promise<Answer | undefined>,
+  ): Promise<Answer> {
     return this.#queue.run(scope.holder, signal, async () => {
       try {
         for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
           signal.throwIfAborted();
-          const answer = await this.#attempt(scope, signal, ask).catch((error: unknown) =>
-            this.#recover(error),
-          );
+          const answer = await tryOnce().catch((error: unknown) => this.#recover(error));
           if (answer !== undefined) return answer;
         }
       } catch (error) {
@@ -100,15 +130,10 @@ export class StoreIndex implements EntryIndex {
     signal: AbortSignal,
     ask: (set: SegmentSet) => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly gaps: readonly string[] } | undefined> {
-    const { name, definition } = this.#index.parts;
-    const { usable, order } = await this.#index.snapshot();
-    const seed = usable?.seed ?? this.#ownSeed;
-    const view: StoredView = {
-      set: { index: name, seed, segments: usable?.segments ?? [] },
-      patterns: (usable?.definition ?? definition).patterns,
-      position: usable?.position ?? 0,
-      end: order.end,
-    };
+    const snapshot = await this.#index.snapshot();
+    const { usable } = snapshot;
+    const view = this.#viewOf(snapshot);
+    const { seed } = view.set;
     const plan = await planFresh(this.#planParts, view, scope.contexts, signal);
     if (await this.#appliesRemovals(view, plan)) return undefined;
     const countsErasures = usable !== undefined && view.patterns.length > 0 && plan.removed.length === 0;
@@ -121,6 +146,16 @@ export class StoreIndex implements EntryIndex {
       ...(plan.isCut || fresh.isCut ? [gapTexts.cut] : []),
     ];
     return { result, gaps };
+  }
+
+  #viewOf({ usable, order }: IndexSnapshot): StoredView {
+    const { name, definition } = this.#index.parts;
+    return {
+      set: { index: name, seed: usable?.seed ?? this.#ownSeed, segments: usable?.segments ?? [] },
+      patterns: (usable?.definition ?? definition).patterns,
+      position: usable?.position ?? 0,
+      end: order.end,
+    };
   }
 
   /** Stored segments must lose superseded entries before unstored ones can have the entries that took their sequences. */

@@ -14,6 +14,7 @@ import { readBodyParameters } from "./body-parameters.ts";
 import type { QueryParameter, QueryValues } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 import { readSelection, selectionParameters } from "./selection-parameters.ts";
+import { readVector, vectorParameters, withShortVector } from "./vector-parameters.ts";
 
 const truth = { type: "string", enum: ["true", "false"] } as const;
 
@@ -32,6 +33,7 @@ const searchParameters: readonly QueryParameter[] = [
   },
   { name: "newest", schema: truth, description: "true: only the newest entry of each key in a context" },
   { name: "near", schema: truth, description: "false: rank each entry without the words of its neighbours" },
+  ...vectorParameters,
   {
     name: "page",
     schema: { type: "string" },
@@ -42,7 +44,7 @@ const searchParameters: readonly QueryParameter[] = [
 
 const answers = {
   200: {
-    description: "The best hits first; without q, the newest first.",
+    description: "The best hits first; without q and vector, the newest first.",
     content: { "application/json": "Hits" },
   },
 } as const;
@@ -79,6 +81,8 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
     around: query.number("around") ?? 0,
     newest: query.text("newest") === "true",
     near: query.text("near") !== "false",
+    vector: readVector(query),
+    withoutMeaning: query.text("meaning") === "false",
     pageToken: query.text("page") ?? "",
     hold: (bytes: number) => account.add(bytes),
   };
@@ -87,7 +91,9 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
     request,
     asked.request.signal,
   );
-  const kept = query.pairs.filter(([name]) => name !== "page").map((pair): [string, string] => [...pair]);
+  const kept = withShortVector(query.pairs, request.vector)
+    .filter(([name]) => name !== "page")
+    .map((pair): [string, string] => [...pair]);
   const rest = {
     complete: gaps.length === 0,
     gaps: gaps.length === 0 ? undefined : gaps,

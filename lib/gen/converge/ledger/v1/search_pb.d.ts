@@ -121,6 +121,23 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
      * @generated from field: string page_token = 6;
      */
     pageToken: string;
+    /**
+     * The question's embedding: one signed byte for each of up to 4,096 dimensions. It finds entries that have the metadata vector,
+     * of the same length, and the same vector-model. With text, both rankings are fused.
+     *
+     * @generated from field: bytes vector = 7;
+     */
+    vector: Uint8Array;
+    /**
+     * @generated from field: string vector_model = 8;
+     */
+    vectorModel: string;
+    /**
+     * Rank by words alone, and send nothing to the server's embedding endpoint.
+     *
+     * @generated from field: bool without_meaning = 9;
+     */
+    withoutMeaning: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.SearchRequest.
@@ -132,7 +149,7 @@ export declare const SearchRequestSchema: GenMessage<SearchRequest>;
  */
 export type SearchResponse = Message<"converge.ledger.v1.SearchResponse"> & {
     /**
-     * The best first; without text, the newest first.
+     * The best first; without text and vector, the newest first.
      *
      * @generated from field: repeated converge.ledger.v1.SearchHit hits = 1;
      */

@@ -1,0 +1,33 @@
+/**
+ * The text that stands for an entry in a search by meaning.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import type { Passage } from "./passage-writer.ts";
+import { type EntryText, entryTextOf, labelledText } from "./passages.ts";
+import { isSearchable } from "./read-document.ts";
+
+/** Raise it when `gistOf` changes: all entries are then embedded again. */
+export const gistVersion: number = 1;
+
+/** Returns at most `lengthMax` UTF-16 units of the payload's text, without ids; empty if there is none. */
+export function gistOf(entry: Entry, lengthMax: number): string {
+  if (!isSearchable(entry)) return "";
+  return beginningOf(gistPassages(entryTextOf(entry)).map(labelledText).join("\n"), lengthMax);
+}
+
+/** A framework repeats earlier messages in its entries. Each entry stands for the messages that it has added. */
+export function gistPassages({ passages, source }: EntryText): readonly Passage[] {
+  const contents = passages.filter(({ kind }) => kind === "content");
+  const newestId = contents.findLast(({ message }) => message.id !== "")?.message.id;
+  if (source === undefined || newestId === undefined) return contents;
+  return contents.filter(({ message }) =>
+    source.framework === "langgraph" ? message.id === newestId : message.id !== "" || !message.mayRepeat,
+  );
+}
+
+export function beginningOf(text: string, lengthMax: number): string {
+  return text.trim().slice(0, lengthMax).toWellFormed();
+}

@@ -1,0 +1,71 @@
+/**
+ * Joins a ranking by words and a ranking by meaning. Scores are scaled to the best of their ranking and added. Unlike reciprocal ranks,
+ * this keeps the lead of an entry that alone has a rare word.
+ *
+ * @module
+ */
+
+import { compareCodePoints } from "../../core/entry.ts";
+import type { Candidate } from "../index-port.ts";
+
+export interface FusedCandidate extends Candidate {
+  /** True if only the ranking by meaning has the entry, which then needs no word of the query. */
+  readonly isByMeaning?: boolean;
+}
+
+/** Of the best similarity, where the best score by words has 1. */
+const meaningWeight = 0.6;
+/** By the distance of a neighbour, the share of its similarity that an entry gets. */
+const neighbourShares: readonly (readonly [distance: number, share: number])[] = [
+  [-3, 0.15],
+  [-2, 0.2],
+  [-1, 0.35],
+  [1, 0.25],
+  [2, 0.2],
+  [3, 0.15],
+];
+
+/** Takes both rankings with the best first, and returns one. `floor` counts as no similarity, and no entry has less. */
+export function fused(
+  byWords: readonly Candidate[],
+  byMeaning: readonly Candidate[],
+  floor: number,
+  near: boolean,
+): FusedCandidate[] {
+  // Squared, so that the many entries that are a little similar add little.
+  const own = new Map(byMeaning.map((each) => [nameOf(each), (each.score - floor) ** 2]));
+  const similarityOf = (candidate: Candidate): number =>
+    (near ? neighbourShares : []).reduce(
+      (sum, [distance, share]) => sum + share * (own.get(nameOf(candidate, distance)) ?? 0),
+      own.get(nameOf(candidate)) ?? 0,
+    );
+  const bestWords = byWords[0]?.score ?? 1;
+  const named = new Set(byWords.map((each) => nameOf(each)));
+  const all: FusedCandidate[] = [
+    ...byWords.map((each) => ({ ...each, score: each.score / bestWords })),
+    ...byMeaning
+      .filter((each) => !named.has(nameOf(each)))
+      .map((each) => ({ ...each, score: 0, isByMeaning: true })),
+  ];
+  const similarities = all.map(similarityOf);
+  const bestSimilarity = Math.max(Number.MIN_VALUE, ...similarities);
+  return all
+    .map((each, at) => ({
+      ...each,
+      score: each.score + meaningWeight * ((similarities[at] ?? 0) / bestSimilarity),
+    }))
+    .sort(bestFirst);
+}
+
+function nameOf({ contextId, sequence }: Candidate, distance: number = 0): string {
+  return `${sequence + distance} ${contextId}`;
+}
+
+function bestFirst(a: Candidate, b: Candidate): number {
+  return (
+    b.score - a.score ||
+    b.timeMs - a.timeMs ||
+    compareCodePoints(b.contextId, a.contextId) ||
+    b.sequence - a.sequence
+  );
+}

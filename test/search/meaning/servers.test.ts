@@ -1,0 +1,116 @@
+/** Whole servers in this process with an embedding endpoint. */
+
+import { Database } from "bun:sqlite";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { dataPaths } from "../../../src/store/data-directory.ts";
+import { describePostgres } from "../../postgres/with-postgres.ts";
+import { workerUrl } from "../../store/sample-rows.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { callTool } from "../../support/mcp-call.ts";
+import { scrape } from "../../support/scrape.ts";
+import { patienceMs, until } from "../../support/until.ts";
+import { completeHits, embedSettings, expectFoundByMeaning } from "./meaning-checks.ts";
+import { startMockEndpoint } from "./mock-endpoint.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+test("only the chosen contexts leave the machine, and words answer while the endpoint fails", async () => {
+  using mock = startMockEndpoint();
+  using folder = temporaryDirectory();
+  const embedKeyFile = `${folder.path}/key`;
+  await Bun.write(embedKeyFile, "sk-secret\n");
+  await using server = await startInProcessServer(workerUrl, {
+    ...embedSettings(mock.url, ["m/*"]),
+    embedKeyFile,
+  });
+  const client = createLedgerClient({ url: server.url });
+  await expectFoundByMeaning({ writeUrl: server.url, searchUrl: server.url });
+  await until("recall finds by meaning", async () =>
+    (await callTool(server, "recall", { query: "weather" })).includes("a storm is coming"),
+  );
+  expect(await completeHits(client, { prefix: "other/", text: "private dog" })).toEqual(["other/a@1"]);
+  expect(await completeHits(client, { text: "private pet", meaning: false })).toEqual([]);
+  expect(await completeHits(client, { text: "pet", key: "other" })).toEqual([]);
+  expect(await completeHits(client, { context: "m/a", text: 'pet "storm"' })).toEqual(["m/a@2"]);
+  expect(mock.inputs.filter((text) => /private|another/.test(text))).toEqual([]);
+  expect([...mock.authorizations]).toEqual(["Bearer sk-secret"]);
+
+  mock.intercept = (inputs) =>
+    inputs.includes("the bill is due") ? new Response("", { status: 503 }) : undefined;
+  await client.append("m/a", "note", "the bill is due");
+  await until("the search names the lag", async () => {
+    const { hits, gaps } = await client.search("bill", { context: "m/a" });
+    return hits[0]?.entry.sequence === 3n && gaps[0]?.includes("no embedding yet") === true;
+  });
+  expect(await completeHits(client, { context: "m/c", text: "pet" })).toEqual(["m/c@1"]);
+  await until("the failure is counted", async () =>
+    /embedding_requests_total\{outcome="failed"\} [1-9]/.test(
+      await (await fetch(`${server.url}/metrics`)).text(),
+    ),
+  );
+  mock.intercept = () => undefined;
+  expect(await completeHits(client, { context: "m/a", text: "payment" })).toEqual(["m/a@3"]);
+  expect((await scrape(server.url)).value("converge_ledger_embedding_index_entries")).toBe(8);
+});
+
+test("another model embeds again, an erasure reaches the embeddings of an earlier run, and no endpoint deletes them", async () => {
+  using mock = startMockEndpoint();
+  using folder = temporaryDirectory();
+  const data = folder.path;
+  const segments = (): unknown[] => {
+    using db = new Database(dataPaths(data).ledger, { readonly: true });
+    return db.query("SELECT DISTINCT segment FROM index_row WHERE name = 'embedding'").values().flat();
+  };
+  for (const embedModel of ["first", "second"]) {
+    await using server = await startInProcessServer(workerUrl, {
+      ...embedSettings(mock.url),
+      embedModel,
+      data,
+    });
+    const client = createLedgerClient({ url: server.url });
+    await client.appendBatch(
+      "c",
+      ["puppy", "storm"].map((payload) => ({ key: "k", payload, idempotencyKey: payload })),
+    );
+    expect(await completeHits(client, { text: "pet" })).toEqual(["c@1"]);
+  }
+  expect(mock.inputs.filter((text) => text === "puppy")).toHaveLength(2);
+  const before = segments();
+  expect(before).toHaveLength(1);
+  await using server = await startInProcessServer(workerUrl, { data });
+  await createLedgerClient({ url: server.url }).erase("c", 1);
+  expect(segments()).not.toContain(before[0]);
+  await until("the embeddings are deleted", () => segments().length === 0);
+});
+
+test("a cluster finds by meaning on every node", async () => {
+  using mock = startMockEndpoint();
+  const settings = {
+    ...embedSettings(mock.url),
+    gossip: "127.0.0.1:0",
+    gossipTiming: "local",
+    replicas: "1",
+  };
+  await using a = await startInProcessServer(workerUrl, { ...settings, nodeName: "a" });
+  const join = [a.server.places[0]?.[1].split(" ")[0] ?? ""];
+  await using b = await startInProcessServer(workerUrl, { ...settings, nodeName: "b", join });
+  for (const { url } of [a, b])
+    await until(
+      "both nodes have contexts",
+      async () => (await scrape(url)).value("converge_ledger_members_placed") === 2,
+    );
+  await expectFoundByMeaning({ writeUrl: a.url, searchUrl: b.url });
+});
+
+describePostgres("servers on one database", (database) => {
+  test("find by meaning what another has embedded", async () => {
+    using mock = startMockEndpoint();
+    using folder = temporaryDirectory();
+    const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
+    await using first = await startInProcessServer(workerUrl, { ...store, ...embedSettings(mock.url) });
+    await using second = await startInProcessServer(workerUrl, { ...store, ...embedSettings(mock.url) });
+    await expectFoundByMeaning({ writeUrl: first.url, searchUrl: second.url });
+  });
+});
