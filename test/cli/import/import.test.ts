@@ -166,6 +166,14 @@ describe("shapes", () => {
     ]);
   });
 
+  test("conversations are not doubled when the first one gains its first messages", async () => {
+    const other = { uuid: "b", chat_messages: [question] };
+    for (const messages of [[], [question], [question, answer]])
+      await importFile("all.jsonl", linesOf({ uuid: "a", chat_messages: messages }, other));
+    expect(await stored("chats/b")).toEqual(['chats/b conversation {"uuid":"b"}', `chats/b ${chat[0]}`]);
+    expect(await stored("chats/a")).toHaveLength(3);
+  });
+
   const sessionId = "11111111-2222-4333-8444-555555555555";
   const turn = {
     type: "user",

@@ -20,7 +20,7 @@ export function isMessage(fields: Fields): boolean {
 }
 
 /** Returns the messages of an array, or of an object with a list of them; undefined for any other record. */
-export function messagesOf(json: string, fields = new Fields(json)): Iterable<string> | undefined {
+function messagesOf(json: string, fields = new Fields(json)): Iterable<string> | undefined {
   const list = json.startsWith("[") ? json : fields.members.get(listNameOf(fields) ?? "");
   return list?.startsWith("[") ? itemsOf(list, limits.jsonDepthMax) : undefined;
 }
@@ -49,13 +49,24 @@ export function conversationsShape(folder: string): Shape {
     const messages = messagesOf(json, outer);
     if (messages === undefined)
       throw new Error('the record has no list "messages"; to store each record whole, use --shape records');
-    const [uniqueId] = outer.usual([...conversationIdNames, "uuid"]);
     // Many files count their ids from 1.
-    const context = uniqueId ?? `${folder}/${outer.text("id") ?? number}`;
+    const context = uniqueIdOf(outer) ?? `${folder}/${outer.text("id") ?? number}`;
     const rest = outer.without(listNameOf(outer) ?? "");
     if (rest !== "{}") yield { ...jsonContents(rest), context, prefix, key: "conversation", fields: outer };
     for (const message of messages) yield { ...messageDraft(message, new Fields(message), context), outer };
   };
+}
+
+/** Returns a text that tells a conversation from others, and that further messages leave as it is if it has an id or two messages. */
+export function conversationIdentity(json: string): string {
+  const fields = new Fields(json);
+  // Many conversations begin with the same system prompt.
+  const [opening = json, reply = ""] = messagesOf(json, fields) ?? [];
+  return uniqueIdOf(fields) ?? `${opening}\0${reply}`;
+}
+
+function uniqueIdOf(conversation: Fields): string | undefined {
+  return conversation.usual([...conversationIdNames, "uuid"])[0];
 }
 
 function listNameOf(fields: Fields): string | undefined {

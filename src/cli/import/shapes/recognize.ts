@@ -9,7 +9,13 @@ import { isFromLedger } from "../../../json-lines/entry-line.ts";
 import { peek } from "../read/peek.ts";
 import type { SourceRecord } from "../read/record.ts";
 import type { Source } from "../source.ts";
-import { conversationsShape, isConversation, isMessage, messagesOf, messagesShape } from "./chats.ts";
+import {
+  conversationIdentity,
+  conversationsShape,
+  isConversation,
+  isMessage,
+  messagesShape,
+} from "./chats.ts";
 import { claudeShape, isBookkeeping, isTranscriptPath, isTurn } from "./claude.ts";
 import { entriesShape } from "./entries.ts";
 import { Fields } from "./fields.ts";
@@ -66,7 +72,6 @@ function recordsShape(context: string | undefined): Shape {
 
 /** Stored idempotency keys are made of this id, so the way to compute it must stay. */
 function sourceIdOf({ name }: Source, first: string, shape: ShapeName): string {
-  // A conversation may gain messages, and many begin with the same system prompt.
-  const [opening = first, reply = ""] = (shape === "conversations" ? messagesOf(first) : undefined) ?? [];
-  return createHash("sha256").update(`${name}\0${opening}\0${reply}`).digest("hex").slice(0, 32);
+  const beginning = shape === "conversations" ? conversationIdentity(first) : `${first}\0`;
+  return createHash("sha256").update(`${name}\0${beginning}`).digest("hex").slice(0, 32);
 }
