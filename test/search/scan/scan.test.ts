@@ -246,6 +246,15 @@ test("a history that is replaced meanwhile fails the scan", async () => {
   expect((await failureOf(Array.fromAsync(batches))).facts.reason).toBe("HISTORY_REPLACED");
 });
 
+test("a history that loses its end meanwhile fails the scan", async () => {
+  const world = ledgerWorld();
+  await appendMany(world.ledger, "c", 2);
+  const { head, ...context } = await world.ledger.describe("c");
+  const listed = { contexts: [{ ...context, head: { ...head, latest: 3 } }], more: false };
+  spyOn(world.ledger, "list").mockResolvedValue(listed);
+  expect((await failureOf(scanned(callOf(world)))).facts.reason).toBe("HISTORY_REPLACED");
+});
+
 describe("the pool", () => {
   test("refuses the caller that runs most, and ends one of its scans for another caller", async () => {
     const world = await interleaved(2, 200);
