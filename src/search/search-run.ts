@@ -17,6 +17,7 @@ import { partsKeyOf } from "./documents/split-values.ts";
 import { filterTerms } from "./documents/terms.ts";
 import { HitReader } from "./hit-reader.ts";
 import type { EntryIndex, IndexQuery, Ranking } from "./index-port.ts";
+import { findInSteps, needsSteps } from "./large-entries.ts";
 import { fusedSource } from "./meaning/fused-source.ts";
 import type { FusedCandidate } from "./meaning/fusion.ts";
 import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
@@ -39,6 +40,8 @@ export interface RunParts {
 const lanesMax = 10;
 const sliceMs = 2;
 const gapsMax = 8;
+const neighboursCutText =
+  "the search ended at its limit of bytes to read, and the later hits lack their neighbours: ask for fewer hits";
 const nsPerMs = 1_000_000n;
 
 export class SearchRun {
@@ -149,6 +152,8 @@ export class SearchRun {
       const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
       for (const [at, candidate] of batch.entries()) {
         const read = reads[at];
+        if (read !== undefined && needsSteps(this.#matcher, read.entry))
+          await findInSteps(this.#matcher, read.entry, () => this.#pause());
         const accepted = read && (await this.#accept(candidate, read));
         await this.#pause();
         if (accepted === undefined || (count += 1) <= skipped) continue;
@@ -185,13 +190,20 @@ export class SearchRun {
   async #withNeighbours(hit: Hit): Promise<Hit> {
     const { around } = this.#request;
     if (around === 0) return hit;
+    if (this.#reader.hasReadEnough) {
+      this.#reader.gaps.add(neighboursCutText);
+      return hit;
+    }
     const side = async (name: "before" | "after"): Promise<FoundEntry[]> => {
       const reads = await this.#reader.beside(hit.contextId, hit.found.entry.sequence, name, around);
-      return reads.flatMap((read) => {
+      const found: FoundEntry[] = [];
+      for (const read of reads) {
         const { entry } = read;
-        if (!isSearchable(entry) || partsKeyOf(entry) !== undefined) return [];
-        return this.#room.fit(read, excerptOf(entry, undefined, limits.searchExcerptLengthMax));
-      });
+        if (!isSearchable(entry) || partsKeyOf(entry) !== undefined) continue;
+        found.push(this.#room.fit(read, excerptOf(entry, undefined, limits.searchExcerptLengthMax)));
+        await this.#pause();
+      }
+      return found;
     };
     const [before, after] = await Promise.all([side("before"), side("after")]);
     this.#reader.release();

@@ -5,44 +5,42 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
-import { phraseStart } from "../text/phrase.ts";
 import type { QueryText } from "../text/query-text.ts";
-import { visitWords, wordsOf } from "../text/words.ts";
+import { TextMatch } from "../text/text-match.ts";
+import { visitWords } from "../text/words.ts";
+import { type Findings, findingsOf } from "./findings.ts";
 import type { Passage } from "./passage-writer.ts";
 import { entryTextOf, labelledText } from "./passages.ts";
 
 const ellipsis = "…";
 /** A cut moves this far at most to fall between words. */
 const wordSearchLength = 16;
+/** An excerpt is chosen from so many characters on each side of the best match in a passage. */
+const reachLength = 4000;
 
 /** Returns at most `lengthMax` UTF-16 units of decoded text: around the best match, or from the beginning. */
 export function excerptOf(entry: Entry, query: QueryText | undefined, lengthMax: number): string {
-  return excerptOfPassages(entryTextOf(entry).passages, query, lengthMax);
+  const findings = query && findingsOf(entry, query);
+  return excerptOfPassages((findings?.text ?? entryTextOf(entry)).passages, findings, lengthMax);
 }
 
+/** `passages` are of `findings.text`. */
 export function excerptOfPassages(
   passages: readonly Passage[],
-  query: QueryText | undefined,
+  findings: Findings | undefined,
   lengthMax: number,
 ): string {
-  const joined = shownPassages(passages, query)
-    .map(
-      (passage, at, all) => (at === 0 ? "" : all[at - 1]?.text === "" ? " " : " · ") + labelledText(passage),
-    )
-    .join("");
-  const text = (query === undefined ? joined.trimStart().slice(0, 16 * lengthMax) : joined)
+  const text = textAroundMatch(shownPassages(passages, findings), findings)
     .replaceAll(/[\s\p{Cc}]{2,}|(?! )[\s\p{Cc}]/gu, " ")
     .trim();
   if (text.length <= lengthMax) return text.toWellFormed();
   const lead = Math.floor(lengthMax / 4);
-  const match = query === undefined ? 0 : bestMatchStart(text, query, lengthMax - 2 * lead);
+  const match = findings === undefined ? 0 : bestMatchStart(text, findings.query, lengthMax - 2 * lead);
   return cut(text, Math.max(0, Math.min(match - lead, text.length - lengthMax + 1)), lengthMax);
 }
 
-function shownPassages(passages: readonly Passage[], query: QueryText | undefined): readonly Passage[] {
-  const wanted = new Set(query?.words);
-  const matches = ({ text }: Passage): boolean =>
-    wanted.size > 0 && wordsOf(text).some((word) => wanted.has(word));
+function shownPassages(passages: readonly Passage[], findings: Findings | undefined): readonly Passage[] {
+  const matches = (passage: Passage): boolean => findings?.of(passage)?.isInText === true;
   const hasContent = passages.some(({ kind, text }) => kind === "content" && text !== "");
   return passages.filter(
     (passage) =>
@@ -50,31 +48,32 @@ function shownPassages(passages: readonly Passage[], query: QueryText | undefine
   );
 }
 
-/** Returns where a phrase begins, or else the first stretch of `width` with the most different query words. */
-function bestMatchStart(text: string, { words, phrases }: QueryText, width: number): number {
-  for (const phrase of phrases) {
-    const start = phraseStart(text, phrase);
-    if (start >= 0) return start;
+/** Joins the passages, and returns the part around the first phrase, or else around the most query words, or else the beginning. */
+function textAroundMatch(passages: readonly Passage[], findings: Findings | undefined): string {
+  const pieces: string[] = [];
+  let [length, bestStart, bestRank] = [0, 0, 0];
+  for (const [at, passage] of passages.entries()) {
+    const separator = at === 0 ? "" : passages[at - 1]?.text === "" ? " " : " · ";
+    const { phraseStart = -1, stretchStart = 0, stretchWords = 0 } = findings?.of(passage) ?? {};
+    const [start, rank] = phraseStart >= 0 ? [phraseStart, Infinity] : [stretchStart, stretchWords];
+    if (rank > bestRank) [bestStart, bestRank] = [length + separator.length + start, rank];
+    const piece = separator + labelledText(passage);
+    pieces.push(piece);
+    length += piece.length;
   }
-  const wanted = new Set(words);
-  /** The last position of each query word in the stretch, the earliest first. */
-  const positions = new Map<string, number>();
-  let [bestStart, bestCount] = [0, 0];
-  visitWords(text, ({ terms }, start) => {
-    for (const term of terms) {
-      if (!wanted.has(term)) continue;
-      positions.delete(term);
-      positions.set(term, start);
-      for (const [earlier, position] of positions) {
-        if (position < start - width) positions.delete(earlier);
-        else {
-          if (positions.size > bestCount) [bestStart, bestCount] = [position, positions.size];
-          break;
-        }
-      }
-    }
-  });
-  return bestStart;
+  const from = Math.max(0, Math.min(bestStart - reachLength, length - 2 * reachLength));
+  return pieces
+    .join("")
+    .slice(from)
+    .trimStart()
+    .slice(0, 2 * reachLength);
+}
+
+/** Returns where a phrase begins, or else the first stretch of `width` with the most different query words. */
+function bestMatchStart(text: string, query: QueryText, width: number): number {
+  const match = new TextMatch(query, width);
+  visitWords(text, match.visit);
+  return match.phraseStart >= 0 ? match.phraseStart : match.stretchStart;
 }
 
 function cut(text: string, start: number, lengthMax: number): string {

@@ -6,12 +6,10 @@
 
 import type { Entry } from "../../core/entry.ts";
 import type { FieldFilter, Selection } from "../selection.ts";
-import { phraseStart } from "../text/phrase.ts";
 import { parseQueryText, type QueryText } from "../text/query-text.ts";
-import { wordsOf } from "../text/words.ts";
 import { fieldTimeNs } from "./field-time.ts";
 import { fieldValues, filteredValues } from "./fields.ts";
-import { entryTextOf, labelledText } from "./passages.ts";
+import { findingsOf } from "./findings.ts";
 import { isSearchable } from "./read-document.ts";
 
 export { checkFieldName, checkSelection } from "./check-selection.ts";
@@ -23,7 +21,6 @@ export class Matcher {
   /** True if the text has no word, as `???` has none. An empty text and `*` match all entries. */
   readonly matchesNothing: boolean;
   readonly #selection: Selection;
-  readonly #words: ReadonlySet<string>;
   readonly #headerFilters: readonly FieldFilter[];
   readonly #payloadFilters: readonly FieldFilter[];
 
@@ -31,7 +28,6 @@ export class Matcher {
     this.query = parseQueryText(selection.text);
     this.matchesNothing = this.query.words.length === 0 && /[^\s*]/.test(selection.text);
     this.#selection = selection;
-    this.#words = new Set(this.query.words);
     const needsPayload = ({ field }: FieldFilter): boolean => /^(?:json|span)\./.test(field);
     this.#headerFilters = selection.filters.filter((filter) => !needsPayload(filter));
     this.#payloadFilters = selection.filters.filter(needsPayload);
@@ -71,12 +67,7 @@ export class Matcher {
   }
 
   #hasText(entry: Entry): boolean {
-    if (this.#words.size === 0) return true;
-    const texts = entryTextOf(entry).passages.map(labelledText);
-    const { phrases } = this.query;
-    if (phrases.length > 0)
-      return phrases.every((phrase) => texts.some((text) => phraseStart(text, phrase) >= 0));
-    return texts.some((text) => wordsOf(text).some((word) => this.#words.has(word)));
+    return this.query.words.length === 0 || findingsOf(entry, this.query).isMatch();
   }
 }
 

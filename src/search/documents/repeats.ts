@@ -5,14 +5,12 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
-import { phraseStart } from "../text/phrase.ts";
 import type { QueryText } from "../text/query-text.ts";
-import { wordsOf } from "../text/words.ts";
 import { excerptOf, excerptOfPassages } from "./excerpt.ts";
+import { type Findings, findingsOf } from "./findings.ts";
 import type { FrameworkEntry } from "./formats/format.ts";
 import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
-import { entryTextOf, labelledText } from "./passages.ts";
 import { ShownMessages } from "./shown-messages.ts";
 import { ShownStreams } from "./shown-streams.ts";
 import { partsKeyOf } from "./split-values.ts";
@@ -24,14 +22,12 @@ interface Match {
 
 export class Repeats {
   readonly #query: QueryText;
-  readonly #words: ReadonlySet<string>;
   readonly #splitValues = new Set<string>();
   readonly #messages = new ShownMessages();
   readonly #streams = new ShownStreams();
 
   constructor(query: QueryText) {
     this.#query = query;
-    this.#words = new Set(query.words);
   }
 
   /** Returns the excerpt of a hit, or undefined if it only repeats messages of hits that were taken before. */
@@ -42,10 +38,12 @@ export class Repeats {
       if (this.#splitValues.has(value)) return undefined;
       this.#splitValues.add(value);
     }
-    const { passages, source } = entryTextOf(entry);
-    const matches = source === undefined ? [] : passages.flatMap((passage) => this.#matchOf(passage) ?? []);
+    const findings = findingsOf(entry, this.#query);
+    const { passages, source } = findings.text;
+    const matches =
+      source === undefined ? [] : passages.flatMap((passage) => this.#matchOf(findings, passage) ?? []);
     if (source !== undefined && matches.length === 0)
-      return this.#takeGist(contextId, entry, source, lengthMax);
+      return this.#takeGist(contextId, findings, source, lengthMax);
     const inMessages = matches.filter(({ passage }) => passage.message.mayRepeat);
     if (source === undefined || inMessages.length === 0) return excerptOf(entry, this.#query, lengthMax);
 
@@ -65,13 +63,18 @@ export class Repeats {
     if (source.stream === undefined)
       for (const passage of shown) this.#messages.add(scope, passage, source.conversation);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
-    return excerptOfPassages(shown, this.#query, lengthMax);
+    return excerptOfPassages(shown, findings, lengthMax);
   }
 
   /** An entry that was found by meaning stands for the messages of its gist. */
-  #takeGist(contextId: string, entry: Entry, source: FrameworkEntry, lengthMax: number): string | undefined {
+  #takeGist(
+    contextId: string,
+    findings: Findings,
+    source: FrameworkEntry,
+    lengthMax: number,
+  ): string | undefined {
     const scope = scopeOf(contextId, source);
-    const gist = gistPassages(entryTextOf(entry));
+    const gist = gistPassages(findings.text);
     const texts = gist.filter(({ text }) => text !== "");
     const isShown = (passage: Passage): boolean =>
       passage.message.mayRepeat && this.#messages.has(scope, passage, source.conversation);
@@ -80,12 +83,10 @@ export class Repeats {
     return excerptOfPassages(gist, undefined, lengthMax);
   }
 
-  #matchOf(passage: Passage): Match | undefined {
-    const text = labelledText(passage);
-    const { phrases } = this.#query;
-    if (phrases.length > 0 && !phrases.some((phrase) => phraseStart(text, phrase) >= 0)) return undefined;
-    const words = wordsOf(text).filter((word) => this.#words.has(word));
-    return words.length > 0 || phrases.length > 0 ? { passage, words } : undefined;
+  #matchOf(findings: Findings, passage: Passage): Match | undefined {
+    const match = findings.of(passage);
+    if (match === undefined || (this.#query.phrases.length > 0 && match.phraseStart < 0)) return undefined;
+    return { passage, words: match.words };
   }
 }
 

@@ -11,6 +11,7 @@ import { Tally, totalsOf } from "../../core/tally.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkFieldName, checkSelection, fieldValues, Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
+import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
@@ -29,6 +30,7 @@ import {
   SelectionReader,
   type Unread,
 } from "./selection-reader.ts";
+import { matchesInSlot } from "./slot-match.ts";
 import { formatCountToken, parseCountToken } from "./tokens.ts";
 
 export interface CountRequest {
@@ -171,6 +173,8 @@ class Count {
         if (mayBeSplit(entry) && (this.#readsPayloads || isPart(entry))) {
           const whole = await this.#joiner.matching(contextId, entry);
           if (whole !== undefined) this.#add(contextId, whole);
+        } else if (needsSteps(this.#matcher, entry)) {
+          if (await matchesInSlot(this.#matcher, entry, slot)) this.#add(contextId, entry);
         } else if (this.#matcher.matches(entry)) this.#add(contextId, entry);
         this.#entries += 1;
         this.#bytes += stored.wire.length;

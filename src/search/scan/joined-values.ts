@@ -12,6 +12,7 @@ import { isPart } from "../documents/split-values.ts";
 import type { Selection } from "../selection.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
+import { matchesInSlot } from "./slot-match.ts";
 
 const partListType = "application/vnd.converge-ledger.parts+json";
 /** Every part but the last is a mebibyte, less the bytes of a cut character. */
@@ -58,17 +59,18 @@ export class ValueJoiner {
   async matching(contextId: string, entry: Entry): Promise<Entry | undefined> {
     const before: Unread = { contextId, after: 0, afterHash: undefined, through: entry.sequence };
     if (isPart(entry))
-      return (await this.#isOfValue(before, entry)) ? undefined : this.#ifMatches(entry, false);
+      return (await this.#isOfValue(before, entry)) ? undefined : await this.#ifMatches(entry, false);
     const list = partListOf(entry);
     const joined = list && (await this.#join(before, list));
-    if (list === undefined || joined === undefined) return this.#ifMatches(entry, false);
+    if (list === undefined || joined === undefined) return await this.#ifMatches(entry, false);
     const pairs = entry.metadata.filter(([name]) => name !== typeName);
     const metadata = list.type === undefined ? pairs : sortMetadata([...pairs, [typeName, list.type]]);
-    return this.#ifMatches({ ...entry, payload: joined.payload, metadata }, joined.hasText);
+    return await this.#ifMatches({ ...entry, payload: joined.payload, metadata }, joined.hasText);
   }
 
-  #ifMatches(entry: Entry, hasText: boolean): Entry | undefined {
-    return this.#filters.matches(entry) && (hasText || this.#text.matches(entry)) ? entry : undefined;
+  async #ifMatches(entry: Entry, hasText: boolean): Promise<Entry | undefined> {
+    if (!this.#filters.matches(entry)) return undefined;
+    return hasText || (await matchesInSlot(this.#text, entry, this.#slot)) ? entry : undefined;
   }
 
   /** Other entries may have the key and the metadata of a part too. */
@@ -94,7 +96,7 @@ export class ValueJoiner {
       if (filled + part.payload.length > list.bytes) return undefined;
       payload.set(part.payload, filled);
       filled += part.payload.length;
-      hasText ||= this.#text.matches(part);
+      hasText ||= await matchesInSlot(this.#text, part, this.#slot);
       unread = rest;
     }
     return filled < list.bytes ? undefined : { payload, hasText };

@@ -12,6 +12,7 @@ import { limits } from "../../core/limits.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkSelection, Matcher } from "../documents/matcher.ts";
+import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import { CursorTable } from "./cursor-table.ts";
 import { findStart, type Start } from "./find-start.ts";
@@ -19,6 +20,7 @@ import { Gaps } from "./gaps.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
 import { appendTimes, lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
+import { matchesInSlot } from "./slot-match.ts";
 import { TimeMerge } from "./time-merge.ts";
 import { formatScanToken, parseScanToken, type Position } from "./tokens.ts";
 
@@ -171,7 +173,7 @@ class Scan {
       slot,
       table: this.#table,
       bufferBytesMax: this.#bounds.scanBufferBytesMax,
-      accepts: (entry) => isJoined(entry) || matcher.matches(entry),
+      accepts: (entry) => isJoined(entry) || needsSteps(matcher, entry) || matcher.matches(entry),
       isPastEnd: (timeNs, contextId) => this.#isPastEnd(timeNs, contextId),
     });
     this.#merge = merge;
@@ -183,8 +185,10 @@ class Scan {
       else {
         const { contextId, timeNs, stored } = merged;
         const entry = isJoined(merged.entry) ? await joiner.matching(contextId, merged.entry) : merged.entry;
+        const isUnchecked = !isJoined(merged.entry) && needsSteps(matcher, merged.entry);
+        const isMatch = !isUnchecked || (await matchesInSlot(matcher, merged.entry, slot));
         this.#last = { timeNs, contextId, sequence: stored.sequence };
-        if (entry !== undefined) {
+        if (entry !== undefined && isMatch) {
           this.#entries.push({ contextId, entry, contentHash: stored.contentHash });
           this.#bytes += Math.max(stored.wire.length, entry.payload.length);
         }

@@ -1,3 +1,4 @@
+import type { Word } from "./word-forms.ts";
 import { visitWords } from "./words.ts";
 
 /** Terms that must follow each other. Each is a part of a word, or the joined form of a whole identifier. */
@@ -11,36 +12,42 @@ export function phraseOf(text: string): Phrase {
   return terms;
 }
 
-/**
- * Returns the position in `text` at which the first occurrence of a phrase begins; -1 if there is none. If the occurrence has parts of
- * identifiers, the position may be a few words early.
- * [Shift-and](https://en.wikipedia.org/wiki/Bitap_algorithm)
- */
-export function phraseStart(text: string, phrase: Phrase): number {
-  const { places, whole } = bitsOf(phrase);
-  const advanced = (before: bigint, term: string): bigint => {
-    const place = places.get(term);
-    return place === undefined ? 0n : ((before << 1n) | 1n) & place;
-  };
+/** Is given the words of one text, in their order. [Shift-and](https://en.wikipedia.org/wiki/Bitap_algorithm) */
+export class PhraseFinder {
+  /** Where the first occurrence begins; -1 if there is none. If it has parts of identifiers, the position may be a few words early. */
+  start = -1;
+  readonly #length: number;
+  readonly #bits: PhraseBits;
   /** Bit N is set if the text so far ends with the first N + 1 terms. */
-  let matched = 0n;
-  /** Of the words since `matched` was last empty. */
-  const starts: number[] = [];
-  let found = -1;
-  visitWords(text, ({ parts, joined }, start) => {
-    if (found >= 0) return;
-    const byJoined = joined === undefined ? 0n : advanced(matched, joined);
+  #matched = 0n;
+  /** Of the last words since `#matched` was empty, as many as the phrase has terms. */
+  readonly #starts: number[] = [];
+
+  constructor(phrase: Phrase) {
+    this.#length = phrase.length;
+    this.#bits = bitsOf(phrase);
+  }
+
+  take({ parts, joined }: Word, start: number): void {
+    if (this.start >= 0) return;
+    const [{ whole }, starts] = [this.#bits, this.#starts];
+    const byJoined = joined === undefined ? 0n : this.#advanced(joined);
     let isComplete = byJoined >= whole;
     for (const part of parts) {
-      matched = advanced(matched, part);
-      isComplete ||= matched >= whole;
+      this.#matched = this.#advanced(part);
+      isComplete ||= this.#matched >= whole;
     }
-    if (byJoined !== 0n) matched |= byJoined;
-    if (isComplete || matched !== 0n) starts.push(start);
+    if (byJoined !== 0n) this.#matched |= byJoined;
+    if (isComplete || this.#matched !== 0n) starts.push(start);
     else if (starts.length > 0) starts.length = 0;
-    if (isComplete) found = starts[Math.max(0, starts.length - phrase.length)] ?? start;
-  });
-  return found;
+    if (starts.length > this.#length) starts.shift();
+    if (isComplete) this.start = starts[0] ?? start;
+  }
+
+  #advanced(term: string): bigint {
+    const place = this.#bits.places.get(term);
+    return place === undefined ? 0n : ((this.#matched << 1n) | 1n) & place;
+  }
 }
 
 interface PhraseBits {

@@ -47,11 +47,29 @@ export function wordsOf(text: string): string[] {
 }
 
 export function visitWords(text: string, visit: WordVisitor): void {
-  let blobCheckedUntil = 0;
-  for (let at = 0; at < text.length;) {
+  visitWordsUntil(text, newWordCursor(), text.length, visit);
+}
+
+/** How far the words of one text have been visited. */
+export interface WordCursor {
+  at: number;
+  blobCheckedUntil: number;
+  /** The last character of a script without spaces, and the position after it. */
+  character: string;
+  characterEnd: number;
+}
+
+export function newWordCursor(): WordCursor {
+  return { at: 0, blobCheckedUntil: 0, character: "", characterEnd: 0 };
+}
+
+/** Visits the next words that begin before `until`, which is at most the length of the text, and moves the cursor past them. */
+export function visitWordsUntil(text: string, cursor: WordCursor, until: number, visit: WordVisitor): void {
+  let { at, blobCheckedUntil } = cursor;
+  while (at < until) {
     const unit = text.charCodeAt(at);
     if (unit < 0x80 ? isAsciiWordUnit[unit] === 0 : matchEnd(wordStart, text, at) < 0) {
-      at = unit < 0x80 ? at + 1 : visitCharacters(text, at, visit);
+      at = unit < 0x80 ? at + 1 : visitCharacters(text, at, until, cursor, visit);
       continue;
     }
     const end = wordEnd(text, at);
@@ -64,6 +82,8 @@ export function visitWords(text: string, visit: WordVisitor): void {
     }
     at = visitWord(text, at, end, visit);
   }
+  cursor.at = at;
+  cursor.blobCheckedUntil = blobCheckedUntil;
 }
 
 /** Returns the position after the word, with the rest of a UUID or a contraction. */
@@ -103,11 +123,17 @@ function wordEnd(text: string, start: number): number {
 }
 
 /** Visits an emoji, or each character of a run without spaces, with the pair that ends in it. Returns the next position. */
-function visitCharacters(text: string, start: number, visit: WordVisitor): number {
-  let [at, previous] = [start, ""];
+function visitCharacters(
+  text: string,
+  start: number,
+  until: number,
+  cursor: WordCursor,
+  visit: WordVisitor,
+): number {
+  let [at, previous] = [start, cursor.characterEnd === start ? cursor.character : ""];
   for (
     let end = matchEnd(unspacedCharacter, text, at);
-    end >= 0;
+    end >= 0 && at < until;
     end = matchEnd(unspacedCharacter, text, at)
   ) {
     const character =
@@ -123,7 +149,11 @@ function visitCharacters(text: string, start: number, visit: WordVisitor): numbe
       );
     [at, previous] = [end, character];
   }
-  if (at > start) return at;
+  if (at > start) {
+    cursor.character = previous;
+    cursor.characterEnd = at;
+    return at;
+  }
   const end = matchEnd(emoji, text, start);
   if (end >= 0) visit(singleTerm(text.slice(start, end)), start, end);
   return start + ((text.codePointAt(start) ?? 0) > 0xffff ? 2 : 1);

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { phraseOf, phraseStart } from "../../../src/search/text/phrase.ts";
+import { type Phrase, PhraseFinder, phraseOf } from "../../../src/search/text/phrase.ts";
 import { parseQueryText } from "../../../src/search/text/query-text.ts";
-import { wordsOf } from "../../../src/search/text/words.ts";
+import { visitWords, wordsOf } from "../../../src/search/text/words.ts";
 
 test.each([
   ["When didn't we deploy, and who's deploying?", ["deploy"]],
@@ -25,6 +25,12 @@ test.each(['"red wine"', "“red wine”", "„red wine“", "«red wine»", '5"
 test("a phrase of stop words is scored, so that the index finds its entries", () => {
   expect(parseQueryText('"the who" concert').words).toEqual(["concert", "the", "who"]);
 });
+
+function phraseStart(text: string, phrase: Phrase): number {
+  const finder = new PhraseFinder(phrase);
+  visitWords(text, (word, start) => finder.take(word, start));
+  return finder.start;
+}
 
 test.each([
   ["red wine", "a red, red wines", 7],

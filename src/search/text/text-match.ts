@@ -1,0 +1,86 @@
+/**
+ * Looks for all words and phrases of a query in one pass over a text.
+ *
+ * @module
+ */
+
+import { PhraseFinder } from "./phrase.ts";
+import type { QueryText } from "./query-text.ts";
+import type { WordVisitor } from "./words.ts";
+
+/** It is given the words of one text, in their order. */
+export class TextMatch {
+  /** The query's words that the text has. */
+  readonly words = new Set<string>();
+  /** The start of the first stretch with the most different query words, and their number. */
+  stretchStart = 0;
+  stretchWords = 0;
+  /** The start of the last query word; -1 if there is none. */
+  lastWordStart = -1;
+  readonly #query: QueryText;
+  readonly #terms: QueryTerms;
+  readonly #stretchWidth: number;
+  /** The last position of each query word in the current stretch, the earliest first. */
+  readonly #positions = new Map<string, number>();
+  #finders: readonly PhraseFinder[] | undefined;
+  #mayBeInPhrase = false;
+
+  constructor(query: QueryText, stretchWidth: number) {
+    this.#query = query;
+    this.#terms = queryTermsOf(query);
+    this.#stretchWidth = stretchWidth;
+  }
+
+  /** The start of the query's first phrase that the text has; -1 if it has none. */
+  get phraseStart(): number {
+    return this.#finders?.find(({ start }) => start >= 0)?.start ?? -1;
+  }
+
+  hasPhrase(index: number): boolean {
+    return (this.#finders?.[index]?.start ?? -1) >= 0;
+  }
+
+  readonly visit: WordVisitor = (word, start) => {
+    let isOfPhrase = false;
+    for (const term of word.terms) {
+      if (this.#terms.scored.has(term)) this.#addWord(term, start);
+      isOfPhrase ||= this.#terms.ofPhrases.has(term);
+    }
+    // The first other word ends all partial matches.
+    if (isOfPhrase || this.#mayBeInPhrase) {
+      this.#finders ??= this.#query.phrases.map((phrase) => new PhraseFinder(phrase));
+      for (const finder of this.#finders) finder.take(word, start);
+    }
+    this.#mayBeInPhrase = isOfPhrase;
+  };
+
+  #addWord(term: string, start: number): void {
+    const positions = this.#positions;
+    this.words.add(term);
+    this.lastWordStart = start;
+    positions.delete(term);
+    positions.set(term, start);
+    for (const [earlier, position] of positions) {
+      if (position >= start - this.#stretchWidth) {
+        if (positions.size > this.stretchWords)
+          [this.stretchStart, this.stretchWords] = [position, positions.size];
+        return;
+      }
+      positions.delete(earlier);
+    }
+  }
+}
+
+export interface QueryTerms {
+  readonly scored: ReadonlySet<string>;
+  readonly ofPhrases: ReadonlySet<string>;
+}
+
+const knownTerms = new WeakMap<QueryText, QueryTerms>();
+
+export function queryTermsOf(query: QueryText): QueryTerms {
+  return knownTerms.getOrInsertComputed(query, ({ words, phraseWords }) => ({
+    scored: new Set(words),
+    ofPhrases: new Set(phraseWords),
+  }));
+}
