@@ -7,6 +7,11 @@ interface Showing {
 }
 
 const comparedTextsMax = 8;
+/** Characters that are searched for one hit. Past them, an answer may be shown twice. */
+const comparedLengthMax = 4 * 1024 * 1024;
+/** The time of `indexOf` can grow with the product of both lengths, so only the beginning of a piece is looked for. */
+const soughtLengthMax = 32;
+const occurrencesMax = 8;
 
 /** An answer of the AI SDK is stored as many batches of chunks, and again as a whole if a later stream continues it. */
 export class ShownStreams {
@@ -19,14 +24,30 @@ export class ShownStreams {
     if (texts.length === 0 || (stream !== undefined && showings.some((shown) => shown.stream === stream)))
       return false;
     const hit = { sequence, stream, texts: texts.slice(0, comparedTextsMax) };
-    const isRepeat = showings.some((shown) => isChunkOf(shown, hit) || isChunkOf(hit, shown));
+    let room = comparedLengthMax;
+    const contains: Contains = (text, piece) => (room -= text.length) >= 0 && hasPiece(text, piece);
+    const isRepeat = showings.some(
+      (shown) => isChunkOf(shown, hit, contains) || isChunkOf(hit, shown, contains),
+    );
     showings.push(hit);
     return !isRepeat;
   }
 }
 
-function isChunkOf(chunk: Showing, message: Showing): boolean {
+type Contains = (text: string, piece: string) => boolean;
+
+function isChunkOf(chunk: Showing, message: Showing, contains: Contains): boolean {
   if (chunk.stream === undefined || message.stream !== undefined || chunk.sequence > message.sequence)
     return false;
-  return chunk.texts.some((piece) => message.texts.some((text) => text.includes(piece)));
+  return chunk.texts.some((piece) => message.texts.some((text) => contains(text, piece)));
+}
+
+function hasPiece(text: string, piece: string): boolean {
+  const beginning = piece.slice(0, soughtLengthMax);
+  let at = text.indexOf(beginning);
+  for (let count = 0; at >= 0 && count < occurrencesMax; count += 1) {
+    if (text.startsWith(piece, at)) return true;
+    at = text.indexOf(beginning, at + 1);
+  }
+  return false;
 }
