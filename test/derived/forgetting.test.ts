@@ -1,6 +1,7 @@
 /** An erasure leaves nothing of its entries in an index, whatever the index is doing. */
 
 import { expect, spyOn, test } from "bun:test";
+import { StoreError } from "../../src/ledger/store-port.ts";
 import { searchIndexName } from "../../src/search/index/word-index.ts";
 import { erase, request } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
@@ -130,6 +131,25 @@ test.each([
   expect([(await erasing).pending, await world.indexStore.segments(searchIndexName)]).toEqual([[], []]);
   await server.catchUp();
   await server.expectPlainAnswers("secret harmless");
+});
+
+test("an erasure that meets a stopping server stays pending, and keeps the index", async () => {
+  const { server, holders } = await indexed();
+  spyOn(server.engine, "merge").mockRejectedValue(new StoreError("closed", "the search index is closed"));
+  expect([(await erase(server.ledger, "c", 1)).pending.length, await holders("harmless")]).toEqual([1, 1]);
+});
+
+test("a server whose staged rows were swept does not publish them", async () => {
+  const { world, server, holders } = await indexed(shared);
+  const other = world.start(shared);
+  await append(server.ledger, "d", { payload: "news" });
+  const held = holdCall(other, "publish");
+  const step = other.step();
+  await held.reached;
+  await server.derived.writer.edit((edit) => edit.sweep());
+  await held.release();
+  await step;
+  expect(await holders("news")).toBe(1);
 });
 
 test("a server that cannot read the index deletes it", async () => {

@@ -24,6 +24,8 @@ test("a flood leaves a gap in its own scope, and changes nothing in another", as
     candidates: [{ contextId: "b/2" }],
     gaps: [expect.stringContaining("the newest 5000")],
   });
+  const aroundFlood = [...below("a/"), ...context("b/2")];
+  expect((await server.find("needle", aroundFlood)).gaps).toEqual([]);
 });
 
 test("of large entries a search reads the newest, and names the gap", async () => {
