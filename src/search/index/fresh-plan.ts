@@ -72,7 +72,17 @@ async function unindexed(
   if (scope.length === 0) return { added: [], removed: [] };
   const asksContexts = view.end - view.position >= longLag && !parts.hasRemovals;
   const contexts = asksContexts ? await storedContexts(parts, scope, fewContexts) : undefined;
-  if (contexts === undefined) return changedRanges(await newestChanges(parts, view, scope, signal));
+  const added = contexts && (await afterLastIndexed(parts, view, contexts));
+  if (added !== undefined) return { added, removed: [] };
+  return changedRanges(await newestChanges(parts, view, scope, signal));
+}
+
+/** Returns undefined if erased entries, which no segment has, may be the reason for a cut. */
+async function afterLastIndexed(
+  parts: PlanParts,
+  view: StoredView,
+  contexts: readonly StoredContext[],
+): Promise<SequenceRange[] | undefined> {
   const ranges = contexts
     .filter(({ contextId }) => coversContext(view.patterns, contextId))
     .sort((a, b) => Number(b.head.appendedAtNs - a.head.appendedAtNs))
@@ -81,7 +91,10 @@ async function unindexed(
         view.set.segments.length === 0 ? 0 : await parts.engine.lastSequence(view.set, contextId);
       return { contextId, from: indexed + 1, through: head.latest };
     });
-  return { added: (await Promise.all(ranges)).filter(({ from, through }) => from <= through), removed: [] };
+  const added = (await Promise.all(ranges)).filter(({ from, through }) => from <= through);
+  if (!newest(added).isCut) return added;
+  const erased = await parts.store.erased(contexts.map(({ head }) => head.log));
+  return erased.size === 0 ? added : undefined;
 }
 
 /** Returns undefined if there are more than `contextsMax`. */

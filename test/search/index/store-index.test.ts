@@ -48,6 +48,20 @@ test("while a large ledger is indexed, a search in a few contexts is whole and d
   expect(server.calls).not.toContain("changes");
 });
 
+test("erased entries are no gap while other contexts keep the index behind", async () => {
+  const world = new IndexWorld();
+  const server = world.start();
+  await append(server.ledger, "a/1", { payload: "needle" });
+  await appendMany(server.ledger, "a/2", limits.searchFreshEntriesMax);
+  await erase(server.ledger, "a/2");
+  await server.catchUp();
+  spyOn(world.store, "order").mockResolvedValue({ ...(await world.store.order()), end: 40_000 });
+  expect(await server.find("needle", below("a/"))).toMatchObject({
+    candidates: [{ contextId: "a/1" }],
+    gaps: [],
+  });
+});
+
 test("unstored segments are used again, lose erased entries, and are released", async () => {
   const world = new IndexWorld();
   const server = world.start();
