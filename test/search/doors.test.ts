@@ -99,7 +99,7 @@ describe("the command", () => {
     const names = out
       .trimEnd()
       .split("\n")
-      .map((line) => line.split("\t")[0]);
+      .map((line) => line.split("\t")[0] ?? "");
     expect(names.toSorted()).toEqual(["  chat/1@2", "chat/1@1", "chat/2@1"]);
     expect(out).not.toContain("\u001b");
   });

@@ -100,7 +100,7 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
     next:
       nextPageToken === ""
         ? undefined
-        : `/v1/search?${new URLSearchParams([...kept, ["page", nextPageToken]])}`,
+        : `/v1/search?${new URLSearchParams([...kept, ["page", nextPageToken]]).toString()}`,
   };
   const lines = hits.map((hit) => `\n${hitJson(hit, request.around > 0)}`).join(",");
   const body = `{"hits":[${lines}${lines === "" ? "" : "\n"}],${membersOf(rest)}}\n`;
