@@ -70,6 +70,11 @@ export function derivedIndexFeature<Entry extends LedgerEntry>(
       () => {},
     ),
   );
+  const measure = async (): Promise<void> => {
+    const late = Promise.withResolvers<void>();
+    const cancel = clock.after(measureMs, late.resolve);
+    await Promise.race([refresh(), late.promise]).finally(cancel);
+  };
   return {
     derived,
     early: [
@@ -88,11 +93,9 @@ export function derivedIndexFeature<Entry extends LedgerEntry>(
         },
       },
     ],
-    async measure() {
-      const late = Promise.withResolvers<void>();
-      const cancel = clock.after(measureMs, late.resolve);
-      await Promise.race([refresh(), late.promise]).finally(cancel);
-    },
+    // The first answer of /readyz shows an index that has yet to be built.
+    started: measure,
+    measure,
     metrics: () => indexLines(name, job.progress.reading),
     amendCheck: (check) => (check.name === partName ? withProgress(check, job.progress.reading) : check),
     report: () => ({ [`${name}Index`]: job.progress.reading }),

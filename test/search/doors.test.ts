@@ -119,7 +119,9 @@ describe("the command", () => {
   });
 
   test("says that nothing matches, and refuses a filter without a value", async () => {
-    expect(await cli("--where", "json.role=nobody")).toEqual({ code: 0, out: "", err: "no entries match\n" });
+    expect(await cli("--where", "json.role=nobody")).toEqual({ code: 0, out: "", err: "no entry matches\n" });
+    expect((await cli("--context", "chat")).err).toContain("give 'chat*'");
+    expect((await cli("chat/*", "deploy")).err).toContain("give --context 'chat/*'");
     expect(await cli("--where", "failed")).toMatchObject({
       code: 2,
       err: expect.stringContaining("FIELD=VALUE"),

@@ -5,6 +5,7 @@ import type { CliIo } from "../cli-io.ts";
 import { readText } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
+import { sayWhyNone } from "../scan-options.ts";
 import { addSelectionOptions, type SelectionFlags, selectionOf } from "../selection-options.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText, row, timeText } from "../text.ts";
@@ -83,7 +84,14 @@ async function printHits(session: Session, words: readonly string[], flags: Sear
     pageToken = page.nextPageToken;
   }
   if (page === undefined) return;
-  if (left === flags.limit) await notify(session, "empty", "no entries match");
+  if (left === flags.limit) await sayWhyNone(session, options);
+  const [first = ""] = words;
+  if (words.length > 1 && first.endsWith("/*") && (flags.context ?? flags.prefix) === undefined)
+    await notify(
+      session,
+      "pattern",
+      escapeText(`${first} is taken as words; to search those contexts, give --context '${first}'`),
+    );
   for (const gap of page.gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
   if (pageToken !== "")
     await notify(session, "next-page", `for more hits, raise -n or add --page-token ${pageToken}`, {

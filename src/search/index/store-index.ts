@@ -33,7 +33,7 @@ const mebibytes = limits.searchFreshBytesMax / 2 ** 20;
 const gapTexts = {
   uncovered:
     "contexts that the server's --index leaves out were not searched; they can be searched one at a time",
-  cut: `some older entries were not searched: of entries that are not indexed, a search reads the newest ${limits.searchFreshEntriesMax} or ${mebibytes} MiB`,
+  cut: `some older entries are not in the index yet, or --index leaves them out; of those a search reads the newest ${limits.searchFreshEntriesMax} or ${mebibytes} MiB`,
 } as const;
 
 export class StoreIndex implements EntryIndex {

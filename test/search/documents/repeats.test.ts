@@ -58,4 +58,5 @@ test("a prompt to Claude is one hit each time it is said", () => {
   expect(inBothOrders("tests", said("u1"))).toEqual([1, 1]);
   expect(inBothOrders("tests", [...said("u1"), ...said("u2")])).toEqual([2, 2]);
   expect(hitsOf("shop", said("u1"))).toEqual([]);
+  expect(hitsOf("tests", said("u1").slice(-1))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * The lines of Claude's transcripts, and the summaries of `adapters/claude-agent/`. Summaries and lines about the queue quote
- * the user's prompts.
+ * The lines of Claude's transcripts, and the summaries of `adapters/claude-agent/`. Lines about the queue quote the user's
+ * prompts. A summary only repeats lines, so it has no contents of its own.
  *
  * @module
  */
@@ -18,15 +18,15 @@ export function claudeEntry({ key }: Entry, json: unknown): FrameworkEntry | und
   if (!isJsonObject(json)) return undefined;
   const isSummary = key === "summary" && typeof json["through"] === "number" && isJsonObject(json["data"]);
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
-  if (!isSummary && !isLine) return undefined;
+  if (isSummary) return { framework: "claude", contents: [] };
+  if (!isLine) return undefined;
   const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
   const message = objectAt(json, "message")["content"];
   if (message !== undefined) return { framework: "claude", contents: [{ value: message, messageId }] };
-  const contents = Object.entries(isSummary ? objectAt(json, "data") : json).flatMap(
-    ([name, value]): Content[] =>
-      bookkeeping.has(name) || /(?:Id|[Uu]uid)$/.test(name) || typeof value === "boolean"
-        ? []
-        : [{ value, messageId }],
+  const contents = Object.entries(json).flatMap(([name, value]): Content[] =>
+    bookkeeping.has(name) || /(?:Id|[Uu]uid)$/.test(name) || typeof value === "boolean"
+      ? []
+      : [{ value, messageId }],
   );
   return { framework: "claude", contents };
 }
