@@ -16,7 +16,8 @@ setDefaultTimeout(4 * patienceMs);
 
 const service = "converge.context.v1.ContextService";
 const contextId = "c";
-const payload = btoa("x".repeat(30_000));
+/** Random, so that compression does not keep the disk from filling. */
+const payload = crypto.getRandomValues(new Uint8Array(30_000)).toBase64();
 const append = { contextId, key: "k", payload };
 
 test.skipIf(!canMount)(
