@@ -1,7 +1,7 @@
 /** Stories about disks. */
 
 import { join } from "node:path";
-import { flipBit, overwritePage } from "../world/spoil-file.ts";
+import { flipBit, overwriteOldestPage } from "../world/spoil-file.ts";
 import { until } from "../world/until.ts";
 import { goesOn } from "./progress.ts";
 import type { Scenario, Trial } from "./scenario.ts";
@@ -29,19 +29,19 @@ export const flippedBit: Scenario = {
   name: "flipped-bit",
   what: "a bit flips in the home's file while it is stopped; the scrub finds it and others repair it",
   flags: ["--scrub-rate", "100000"],
-  run: (trial) => spoiled(trial, flipBit, "a bit flipped of"),
+  run: (trial) => spoiled(trial, (file) => flipBit(file, /writer \d+-\d+/), "a bit flipped of"),
 };
 
 export const damagedPage: Scenario = {
   name: "damaged-page",
   what: "a page of the home's file is overwritten while it is stopped; it writes anew what was there, with what others have",
   flags: ["--scrub-rate", "100000"],
-  run: (trial) => spoiled(trial, overwritePage, "noise is in the page of"),
+  run: (trial) => spoiled(trial, overwriteOldestPage, "noise is in page"),
 };
 
 async function spoiled(
   trial: Trial,
-  spoil: (file: string, pattern: RegExp) => string | undefined,
+  spoil: (file: string) => string | number | undefined,
   what: string,
 ): Promise<readonly string[]> {
   const home = trial.cluster.node(0);
@@ -51,7 +51,7 @@ async function spoiled(
   await until("entries are acknowledged", busyMsMax, async () => trial.recorder.acknowledgedSince(0) > 200);
   // A regular end moves everything into the main file: damage in the log of a crash would only shorten the log.
   await home.end();
-  const text = spoil(join(home.settings.data, "ledger.db"), /writer \d+-\d+/);
+  const text = spoil(join(home.settings.data, "ledger.db"));
   if (text !== undefined) trial.say(`${what} ${text}`);
   await home.start();
   await trial.load(2);
