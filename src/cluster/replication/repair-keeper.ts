@@ -86,7 +86,7 @@ export class RepairKeeper {
 
   async #repairCopy(replica: ContextReplica, { sequences, isTroubled }: DamagedContext): Promise<boolean> {
     let isDone = true;
-    let isUnwritable = false;
+    let isUnwritable = this.#parts.replicas.repairs.isUncuttable(replica.contextId);
     for (const sequence of sequences) {
       if (this.#repairing.isStopped) return true;
       const outcome = await this.#repairEntry(replica, sequence);

@@ -72,6 +72,7 @@ export type RowRange = Omit<RowsRequest, "contextId">;
 export class Repairs {
   readonly #parts: LedgerInside;
   readonly #write: Write;
+  readonly #uncuttable = new Set<string>();
   #writes = 0;
 
   constructor(ledger: LedgerInside, write: Write) {
@@ -137,6 +138,17 @@ export class Repairs {
     this.#parts.damage.troubled(state.id, detail);
   }
 
+  /** Notes that a truncation has met damage. The entries may all be intact: SQLite also reads the pages beside a deleted row. */
+  cannotCut(state: ContextState): void {
+    this.#uncuttable.add(state.id);
+    this.treeDamaged(state, "superseded entries cannot be taken out, because the file is damaged there");
+  }
+
+  /** Tells if a copy must be written to another place before it can be truncated. */
+  isUncuttable(contextId: string): boolean {
+    return this.#uncuttable.has(contextId);
+  }
+
   /**
    * Puts an entry right with what another node has, or, without a row, with what is left of it here. A row must have the hash that is
    * stored here for the entry, or that the bytes stored here have, or the one that leads to the stored node above it; unless somebody
@@ -189,6 +201,7 @@ export class Repairs {
   async rewritten(state: ContextState, formerLog: number): Promise<void> {
     const { damage, proofs } = this.#parts;
     this.#writes += 1;
+    this.#uncuttable.delete(state.id);
     proofs.trees.forget(formerLog);
     state.tree = undefined;
     damage.troubled(state.id, undefined);

@@ -15,6 +15,7 @@ import { judgeRows } from "../../damage/verification-rows.ts";
 import { moveHead, type Planned } from "../../ledger/commit-unit.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
 import type { LedgerInside } from "../../ledger/ledger.ts";
+import { isFromDamage } from "../../damage/verification-page.ts";
 import { fromStoreError, headMoved } from "../../ledger/store-failure.ts";
 import type { CommitExtras, NewRow, StoredEntry } from "../../ledger/store-port.ts";
 import { copyGone } from "../../ledger/watch-registry.ts";
@@ -182,7 +183,9 @@ export class Replicas {
       );
     } catch (error) {
       this.#ledger.committer.doubt(state);
-      throw fromStoreError(error);
+      const failure = fromStoreError(error);
+      if (isFromDamage(failure)) this.repairs.cannotCut(state);
+      throw failure;
     } finally {
       proofs.trees.forget(from.log);
     }

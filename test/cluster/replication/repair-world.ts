@@ -25,8 +25,8 @@ export interface BrokenPart {
   /** Entries after `after`, up to `through`. */
   readonly after: number;
   readonly through: number;
-  /** What lies there, if it is not the entries: the index of their keys, or nodes of their tree. */
-  readonly what?: "keys" | "tree";
+  /** What lies there, if it is not the entries: the index of their keys, nodes of their tree, or a page that only a deletion reads. */
+  readonly what?: "keys" | "tree" | "neighbour";
 }
 
 /** A node whose store outlives its processes. */
@@ -97,6 +97,8 @@ export class RepairNode {
           check({ log: row.log, after: row.sequence - 1, through: row.sequence }, undefined);
         for (const { log, index } of commit.subtrees ?? [])
           check({ log, after: index * 256, through: index * 256 + 1 }, "tree");
+        for (const { from, to } of commit.removals ?? [])
+          check({ log: from.log, after: to?.latest ?? 0, through: from.latest }, "neighbour");
         return await store.commit(commit);
       },
     };

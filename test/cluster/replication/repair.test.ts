@@ -152,6 +152,23 @@ describe("RepairKeeper", () => {
     expect(follower.replication.reading.repairs).toMatchObject({ copies: 1 });
   });
 
+  test("writes a copy anew whose superseded entries cannot be taken out", async () => {
+    using world = new RepairWorld();
+    await world.append(5);
+    await world.equal();
+    const [home] = await world.ordered();
+    world.away.add(home.nodeId);
+    home.ledger.append(contextId, input({ key: "k" }), { minCopies: 0 }).catch(() => {});
+    await until("the home alone has an entry", async () => (await home.rows()).length === 6);
+    home.broken.push({ log: await home.log(), after: 5, through: 6, what: "neighbour" });
+    world.changed();
+    await world.append(3);
+    world.away.clear();
+    world.changed();
+    await world.equal();
+    expect(home.replication.reading.repairs).toMatchObject({ copies: 1 });
+  });
+
   test("mends what can be mended where it is, while a copy cannot be written anew", async () => {
     using world = new RepairWorld();
     await world.append(100);
