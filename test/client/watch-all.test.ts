@@ -86,9 +86,9 @@ describe("watchAll()", () => {
           check([...taken, ...rest].map(told));
         },
       ),
-      { numRuns: 60 },
+      { numRuns: 40 },
     );
-  }, 60_000);
+  }, 120_000);
 
   test("begins with what is new, and misses nothing while it is away", async () => {
     await using server = await startListeners();

@@ -12,7 +12,7 @@ test.each([
   ["one that is given up", { ...terms(["a", "b"]), leaving: true }, false],
   ["one of which there is a promise only", { ...terms(["a", "b"]), accepted: noEpoch, promised: own }, false],
 ])("LocalCopy counts, or does not: %s", (_, replica, isHolder) => {
-  const shared: unknown = Object.assign(Object.create(SharedContext.prototype), { replica });
+  const shared: unknown = Object.create(SharedContext.prototype, { replica: { value: replica } });
   const state = { id: "x", shared } as ContextState;
   expect(new LocalCopy(new FakeParts().parts, state).isHolder).toBe(isHolder);
 });

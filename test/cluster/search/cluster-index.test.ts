@@ -181,6 +181,7 @@ test("questions arrive as they were asked", () => {
       ranking,
       nodes: ["n"],
       asLeader: true,
+      inEmbeddings: true,
     };
     expect(findCall.decode(findCall.encode(question))).toEqual(question);
   }
