@@ -6,18 +6,19 @@ import { story } from "./story.ts";
 
 const limitMs = 480_000;
 const common = { from: 1, nodes: 5, operations: 200 } as const;
+const scale = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 2 : 1;
 
 /** `scripts/simulate.ts` tells thousands. */
 const ranges: readonly SeedRange[] = [
-  { ...common, seeds: 8, writeCopies: "majority", membership: "swim" },
+  { ...common, seeds: 4 * scale, writeCopies: "majority", membership: "swim" },
   // Views that no protocol would have let happen.
-  { ...common, seeds: 16, writeCopies: "majority", membership: "flapping" },
-  { ...common, seeds: 4, writeCopies: "all", membership: "swim" },
-  { ...common, seeds: 8, writeCopies: "all", membership: "flapping" },
+  { ...common, seeds: 8 * scale, writeCopies: "majority", membership: "flapping" },
+  { ...common, seeds: 2 * scale, writeCopies: "all", membership: "swim" },
+  { ...common, seeds: 4 * scale, writeCopies: "all", membership: "flapping" },
   { ...common, seeds: 4, writeCopies: "1", membership: "swim" },
   { ...common, seeds: 8, writeCopies: "1", membership: "flapping" },
   // In a quarter of these all nodes but one leave, or nearly.
-  { ...common, nodes: 3, operations: 400, seeds: 8, writeCopies: "majority", membership: "swim" },
+  { ...common, nodes: 3, operations: 400, seeds: 4 * scale, writeCopies: "majority", membership: "swim" },
 ];
 
 describe("a cluster in which everything fails keeps its promises", () => {
