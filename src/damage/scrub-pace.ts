@@ -11,8 +11,8 @@ const queuedEntriesMax = 256;
 const lateMsMax = 20;
 /** Bytes that count as much as one entry. */
 const bytesPerEntry = 16 * 1024;
-/** Each distinct key of a page takes a read of its own, usually of pages that are in no cache. */
-const entriesPerKey = 7;
+/** Each distinct key of a page takes a read of its own. */
+const entriesPerKey = 2.5;
 
 /** The work of one turn of the event loop, in entries. Less is not worth a timer. */
 export const turnEntries = limits.readPageEntries;
