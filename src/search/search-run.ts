@@ -6,6 +6,7 @@
 
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
@@ -56,7 +57,7 @@ export class SearchRun {
   readonly #isRanked: boolean;
   /** The entries of hits so far: several parts lead to one split value. */
   readonly #taken = new Set<string>();
-  #sliceBeganMs: number;
+  readonly #nextSlice: ReturnType<typeof timeSlices>;
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
@@ -67,7 +68,7 @@ export class SearchRun {
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     this.#hasWords = this.#matcher.query.words.length > 0;
     this.#isRanked = this.#hasWords || request.vector !== undefined;
-    this.#sliceBeganMs = parts.clock.monotonicMs();
+    this.#nextSlice = timeSlices(parts.clock, sliceMs);
   }
 
   async answer(): Promise<SearchResult> {
@@ -217,11 +218,7 @@ export class SearchRun {
   }
 
   async #pause(): Promise<void> {
-    const { clock } = this.#parts;
-    if (clock.monotonicMs() - this.#sliceBeganMs >= sliceMs) {
-      await clock.yield();
-      this.#sliceBeganMs = clock.monotonicMs();
-    }
+    await this.#nextSlice();
     this.#signal.throwIfAborted();
   }
 }
