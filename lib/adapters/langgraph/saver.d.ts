@@ -1,0 +1,29 @@
+/**
+ * The checkpointer for LangGraph.
+ *
+ * @module
+ */
+import type { RunnableConfig } from "@langchain/core/runnables";
+import { BaseCheckpointSaver, type ChannelVersions, type Checkpoint, type CheckpointListOptions, type CheckpointMetadata, type CheckpointTuple, type DeltaChannelHistory, type PendingWrite, type SerializerProtocol } from "@langchain/langgraph-checkpoint";
+import { type AdapterOptions } from "../connect.js";
+export type LedgerSaverOptions = AdapterOptions & {
+    /** Takes the place of LangGraph's JSON serializer. */
+    readonly serde?: SerializerProtocol;
+};
+export declare class LedgerSaver extends BaseCheckpointSaver {
+    #private;
+    constructor(options: LedgerSaverOptions);
+    /** Returns the id of the context of a thread, to watch or prove it. */
+    contextOf(threadId: string | number): Promise<string>;
+    getTuple(config: RunnableConfig): Promise<CheckpointTuple | undefined>;
+    list(config: RunnableConfig, options?: CheckpointListOptions): AsyncGenerator<CheckpointTuple>;
+    /** Throws if a part of the history may be erased. */
+    getDeltaChannelHistory(options: {
+        config: RunnableConfig;
+        channels: string[];
+    }): Promise<Record<string, DeltaChannelHistory>>;
+    put(config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, newVersions: ChannelVersions): Promise<RunnableConfig>;
+    putWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path?: string): Promise<void>;
+    /** Erases the thread. Throws if a node has not confirmed that. */
+    deleteThread(threadId: string): Promise<void>;
+}

@@ -1,0 +1,232 @@
+/**
+ * The checkpointer for LangGraph.
+ *
+ * @module
+ */
+
+import type { RunnableConfig } from "@langchain/core/runnables";
+import {
+  BaseCheckpointSaver,
+  type ChannelVersions,
+  type Checkpoint,
+  type CheckpointListOptions,
+  type CheckpointMetadata,
+  type CheckpointPendingWrite,
+  type CheckpointTuple,
+  type DeltaChannelHistory,
+  getCheckpointId,
+  maxChannelVersion,
+  type PendingWrite,
+  type SerializerProtocol,
+  TASKS,
+} from "@langchain/langgraph-checkpoint";
+import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
+import { type AdapterOptions, connect } from "../connect.ts";
+import { eraseContexts } from "../erase.ts";
+import { nameOf, requiredNameOf } from "../names.ts";
+import { ChannelValues } from "./channel-values.ts";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.ts";
+import { checkHistory } from "./erased-history.ts";
+import { matchesFilter } from "./filter.ts";
+import { checkpointKey, type Namespace, type Thread } from "./layout.ts";
+import { Outbox } from "./outbox.ts";
+import { OwnEntries } from "./own-entries.ts";
+import { snapshotChannels } from "./serialize.ts";
+import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
+import { readWrites, writeEntries } from "./writes.ts";
+
+export type LedgerSaverOptions = AdapterOptions & {
+  /** Takes the place of LangGraph's JSON serializer. */
+  readonly serde?: SerializerProtocol;
+};
+
+export class LedgerSaver extends BaseCheckpointSaver {
+  readonly #ledger: LedgerClient;
+  readonly #prefix: string;
+  readonly #own = new OwnEntries();
+  readonly #outbox: Outbox;
+  readonly #values = new ChannelValues();
+  readonly #writer: CheckpointWriter;
+
+  constructor(options: LedgerSaverOptions) {
+    const ledger = connect(options);
+    super(options.serde);
+    this.#ledger = ledger;
+    this.#outbox = new Outbox(ledger, this.#own);
+    this.#writer = new CheckpointWriter(this.#outbox, this.#values);
+    this.#prefix = options.prefix ?? "langgraph/";
+  }
+
+  /** Returns the id of the context of a thread, to watch or prove it. */
+  async contextOf(threadId: string | number): Promise<string> {
+    const id = typeof threadId === "number" ? String(threadId) : threadId;
+    return this.#prefix + (await requiredNameOf("configurable.thread_id", id));
+  }
+
+  async getTuple(config: RunnableConfig): Promise<CheckpointTuple | undefined> {
+    if (config.configurable?.["thread_id"] === undefined) return undefined;
+    const namespace = await this.#namespaceOf(config);
+    const id = getCheckpointId(config);
+    const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
+    if (own !== undefined) return await this.#tupleOf(namespace, own, await readStored(namespace, own), []);
+    const likelyId = id || this.#writer.newestId(namespace);
+    const [entry, writes] = await Promise.all([
+      id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
+      likelyId ? readWrites(namespace, likelyId) : undefined,
+    ]);
+    if (entry === undefined) return undefined;
+    const stored = await readStored(namespace, entry);
+    return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
+  }
+
+  async *list(config: RunnableConfig, options: CheckpointListOptions = {}): AsyncGenerator<CheckpointTuple> {
+    const before = getCheckpointId(options.before ?? {});
+    const id = getCheckpointId(config);
+    let left = options.limit ?? Infinity;
+    if (left <= 0) return;
+    for await (const thread of this.#threadsOf(config)) {
+      for await (const entry of await entriesOf(thread, config)) {
+        if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id)) continue;
+        const stored = await readStored(thread, entry);
+        if (!matchesFilter(stored.metadata, options.filter ?? {})) continue;
+        yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+        left -= 1;
+        if (left <= 0) return;
+      }
+    }
+  }
+
+  /** Throws if a part of the history may be erased. */
+  override async getDeltaChannelHistory(options: {
+    config: RunnableConfig;
+    channels: string[];
+  }): Promise<Record<string, DeltaChannelHistory>> {
+    const { config, channels } = options;
+    const history = await super.getDeltaChannelHistory(options);
+    // An erasure is recorded before it is carried out, so a check after the read misses none.
+    if (channels.length > 0 && config.configurable?.["thread_id"] !== undefined)
+      await checkHistory(await this.#namespaceOf(config), getCheckpointId(config), channels);
+    return history;
+  }
+
+  async put(
+    config: RunnableConfig,
+    checkpoint: Checkpoint,
+    metadata: CheckpointMetadata,
+    newVersions: ChannelVersions,
+  ): Promise<RunnableConfig> {
+    const [channels, namespace] = await Promise.all([
+      snapshotChannels(this.serde, checkpoint.channel_values),
+      this.#namespaceOf(config),
+    ]);
+    const thread_id = String(config.configurable?.["thread_id"]);
+    const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
+    await this.#writer.put(namespace, { whole, channels, parentId: getCheckpointId(config), newVersions });
+    return configOf(whole, checkpoint.id);
+  }
+
+  async putWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path = ""): Promise<void> {
+    const namespace = await this.#namespaceOf(config);
+    const checkpointId = getCheckpointId(config);
+    if (checkpointId === "")
+      throw new TypeError("configurable.checkpoint_id is missing: give the config that put returned");
+    const entries = await writeEntries(namespace, { checkpointId, task, path, writes });
+    await this.#outbox.send(namespace.contextId, entries, { checkpointId });
+  }
+
+  /** Erases the thread. Throws if a node has not confirmed that. */
+  async deleteThread(threadId: string): Promise<void> {
+    const thread = this.#thread(await this.contextOf(threadId));
+    this.#writer.forget(thread);
+    await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+  }
+
+  /** One read is enough if nobody has appended since this saver's newest checkpoint. */
+  async #readOwnNewest(namespace: Namespace): Promise<LedgerEntry | undefined> {
+    const { contextId } = namespace;
+    const expected = this.#own.newestCheckpoint(contextId, checkpointKey(namespace));
+    if (expected === undefined) return undefined;
+    const [last] = await this.#ledger.last(contextId, { limit: 1 });
+    if (last?.sequence === expected.sequence && idOfEntry(last) === expected.id) return last;
+    this.#own.forget(contextId);
+    return undefined;
+  }
+
+  #thread(contextId: string): Thread {
+    return { ledger: this.#ledger, serde: this.serde, contextId };
+  }
+
+  async #namespaceOf(config: RunnableConfig): Promise<Namespace> {
+    const contextId = await this.contextOf(config.configurable?.["thread_id"] as string);
+    return await namespaceIn(this.#thread(contextId), namespaceOfConfig(config) ?? "");
+  }
+
+  async *#threadsOf({ configurable }: RunnableConfig): AsyncGenerator<Thread, void> {
+    const threadId = configurable?.["thread_id"] as string | undefined;
+    if (threadId !== undefined) return yield this.#thread(await this.contextOf(threadId));
+    for await (const { contextId } of this.#ledger.list({ prefix: this.#prefix }))
+      if (!contextId.includes("/", this.#prefix.length)) yield this.#thread(contextId);
+  }
+
+  async #tupleOf(
+    namespace: Namespace,
+    entry: LedgerEntry,
+    stored: Stored,
+    writes?: CheckpointPendingWrite[],
+  ): Promise<CheckpointTuple> {
+    const { checkpoint, metadata } = stored;
+    const parentId = entry.metadata["parent"];
+    const [pendingWrites, ...values] = await Promise.all([
+      writes ?? readWrites(namespace, checkpoint.id),
+      ...Object.entries(stored.values).map(
+        async ([channel, keys]) => [channel, await this.#values.read(namespace, keys)] as const,
+      ),
+    ]);
+    checkpoint.channel_values = { ...checkpoint.channel_values, ...Object.fromEntries(values) };
+    this.#writer.remember(namespace, entry.sequence, stored);
+    const tuple = { config: configOf(stored, checkpoint.id), checkpoint, metadata, pendingWrites };
+    if (parentId === undefined) return tuple;
+    if (checkpoint.v < 4) await addPendingSends(namespace, checkpoint, parentId);
+    return { ...tuple, parentConfig: configOf(stored, parentId) };
+  }
+}
+
+function namespaceOfConfig({ configurable }: RunnableConfig): string | undefined {
+  return (configurable?.["checkpoint_ns"] as string | null | undefined) ?? undefined;
+}
+
+async function namespaceIn(thread: Thread, checkpointNs: string): Promise<Namespace> {
+  return { ...thread, name: await nameOf(checkpointNs) };
+}
+
+function configOf(
+  { thread_id, checkpoint_ns }: Omit<Stored, "values">,
+  checkpoint_id: string,
+): RunnableConfig {
+  return { configurable: { thread_id, checkpoint_ns, checkpoint_id } };
+}
+
+/** The checkpoints of a thread among which those that a config names are. */
+async function entriesOf(
+  thread: Thread,
+  config: RunnableConfig,
+): Promise<AsyncIterable<LedgerEntry> | Iterable<LedgerEntry>> {
+  const checkpointNs = namespaceOfConfig(config);
+  if (checkpointNs === undefined) return await allCheckpointsOf(thread);
+  const namespace = await namespaceIn(thread, checkpointNs);
+  if (getCheckpointId(config) === "") return checkpointsOf(namespace);
+  const entry = await findCheckpoint(namespace, getCheckpointId(config));
+  return entry === undefined ? [] : [entry];
+}
+
+/** Before format 4, what was sent to nodes was kept only among the writes of the parent. */
+async function addPendingSends(
+  namespace: Namespace,
+  checkpoint: Checkpoint,
+  parentId: string,
+): Promise<void> {
+  const sends = (await readWrites(namespace, parentId)).filter(([, channel]) => channel === TASKS);
+  const versions = Object.values(checkpoint.channel_versions);
+  checkpoint.channel_values[TASKS] = sends.map((write) => write[2]);
+  checkpoint.channel_versions[TASKS] = versions.length === 0 ? 1 : maxChannelVersion(...versions);
+}
