@@ -43,3 +43,10 @@ export async function mustRun(command: readonly string[], options: RunOptions = 
   console.error(`failed with exit code ${exitCode}: ${command.join(" ")}`);
   process.exit(exitCode);
 }
+
+/** Runs a command and returns its standard output. Throws all that it printed if it fails. */
+export async function outputOf(command: readonly string[], options: RunOptions = {}): Promise<string> {
+  const { exitCode, out, report } = await capture(command, options);
+  if (exitCode !== 0) throw new Error(`failed with exit code ${exitCode}: ${command.join(" ")}\n${report}`);
+  return out;
+}

@@ -1,0 +1,43 @@
+/**
+ * The facts of python/pyproject.toml and its lock files.
+ *
+ * @module
+ */
+
+import { readFileSync } from "node:fs";
+import { projectRoot } from "./project.ts";
+
+export const pythonFolder = `${projectRoot}/python`;
+
+/** `quick` has the client's dependencies, pytest and ruff. `full` adds the frameworks, mypy and the peers of benchmarks. */
+export const packageSets = ["quick", "full"] as const;
+export type PackageSet = (typeof packageSets)[number];
+
+interface Project {
+  readonly version: string;
+  readonly "requires-python": string;
+  readonly "optional-dependencies": Readonly<Record<string, readonly string[]>>;
+}
+
+export const { project: pythonProject } = Bun.TOML.parse(
+  readFileSync(`${pythonFolder}/pyproject.toml`, "utf8"),
+) as { readonly project: Project };
+
+/** Such as 3.10. */
+export const oldestPython: string = pythonProject["requires-python"].replace(">=", "");
+
+/** The extras whose packages are on PyPI. */
+export const registryExtras: readonly string[] = Object.keys(pythonProject["optional-dependencies"]).filter(
+  (extra) => extra !== "server",
+);
+
+/** Returns the path of the file that pins every package of a set. */
+export function lockFile(set: PackageSet): string {
+  return `${pythonFolder}/requirements/${set}.txt`;
+}
+
+/** Returns the options of `uv pip` that select the requirements of a set from pyproject.toml. */
+export function requirementOptions(set: PackageSet): string[] {
+  const extras = set === "full" ? registryExtras : ["verify"];
+  return [`--group=${set}`, ...extras.map((extra) => `--extra=${extra}`)];
+}
