@@ -1,0 +1,50 @@
+"""The client of Converge Ledger, the memory of agentic systems.
+
+>>> ledger = Ledger("http://localhost:8080")
+>>> ledger.append("demo", "facts", {"city": "Oslo"})
+>>> [entry.json() for entry in ledger.last("demo")]
+"""
+
+from ._client.async_ledger import AsyncLedger
+from ._client.consumers import Consumer, ConsumerLag
+from ._client.contexts import ContextInfo
+from ._client.count import CountGroup, Counts
+from ._client.entry import Entry, Erased, FollowedEntry, Receipt
+from ._client.erasure import Erasure, PendingNode, Remnant
+from ._client.ledger import Ledger
+from ._client.new_entry import NewEntry
+from ._client.notice import Notice
+from ._client.search import FoundEntry, SearchHit, SearchResult
+from ._client.selection import Selection
+from ._client.split_value import PartList, part_list_of
+from ._client.vector import vector_metadata
+from ._errors import LedgerError
+from ._wire.credentials import Token
+
+__all__ = [
+    "AsyncLedger",
+    "Consumer",
+    "ConsumerLag",
+    "ContextInfo",
+    "CountGroup",
+    "Counts",
+    "Entry",
+    "Erased",
+    "Erasure",
+    "FollowedEntry",
+    "FoundEntry",
+    "Ledger",
+    "LedgerError",
+    "NewEntry",
+    "Notice",
+    "PartList",
+    "PendingNode",
+    "Receipt",
+    "Remnant",
+    "SearchHit",
+    "SearchResult",
+    "Selection",
+    "Token",
+    "part_list_of",
+    "vector_metadata",
+]

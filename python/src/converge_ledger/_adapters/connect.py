@@ -1,0 +1,19 @@
+"""The ledger that an adapter stores in."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeAlias
+
+from .. import AsyncLedger, Ledger, Token
+
+Target: TypeAlias = str | Sequence[str] | Ledger | AsyncLedger | None
+"""An address, several, a client that the program has already, or None for the client's default."""
+
+
+def connect(url: Target, token: Token | None = None) -> AsyncLedger:
+    if not isinstance(url, (Ledger, AsyncLedger)):
+        return AsyncLedger(url, token=token)
+    if token is not None:
+        raise TypeError("token is given together with a client: give the token to the client")
+    return url.aio if isinstance(url, Ledger) else url

@@ -1,0 +1,330 @@
+"""The client for asyncio. `Ledger` runs the same coroutines without an event loop."""
+
+from __future__ import annotations
+
+import builtins
+import os
+import ssl
+from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Literal
+
+from .._wire.addresses import Rotation
+from .._wire.credentials import Token, checked_headers, checked_token, environment_token
+from .._wire.retry import AbsenceWarning, RetryPolicy
+from .._wire.transport import LEDGER_SERVICE, Settings, Transport
+from . import consumers, contexts, erasure, values
+from .acknowledged import AcknowledgedSequences
+from .appends import Appender
+from .arguments import checked_number, checked_seconds, optional_text
+from .consume import Worker, consume
+from .count import Counts, count
+from .entry import Entry, FollowedEntry, Receipt
+from .local_memory import LocalMemory
+from .new_entry import NewEntry, base64, encode_entry
+from .notice import OnNotice
+from .reads import Range, Reader
+from .scan import GapTeller, scan
+from .search import SearchResult, read_result
+from .selection import Selection, selection_message
+from .vector import Embedding, vector_bytes
+from .watch import ContextPosition, watch
+from .watch_all import PrefixPosition, watch_all
+
+if TYPE_CHECKING:
+    from typing_extensions import Self, Unpack
+
+    from .._errors import LedgerError
+
+
+class AsyncLedger:
+    """A client of a ledger. One object may serve many tasks, event loops, threads and forked processes.
+
+    Calls raise LedgerError, and TypeError or ValueError for an argument that cannot be sent.
+    """
+
+    def __init__(
+        self,
+        url: str | Sequence[str] | LocalMemory | None = None,
+        *,
+        token: Token | None = None,
+        retry_for: float = 30.0,
+        timeout: float | None = None,
+        wait_for_rate_limits: bool = False,
+        read_your_writes: bool = True,
+        on_retry: Callable[[LedgerError, float], object] | None = None,
+        ssl_context: ssl.SSLContext | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> None:
+        """Connections are made as they are needed.
+
+        Args:
+            url: The server's HTTP address, or those of several nodes. Default: CONVERGE_LEDGER_URL, or
+                http://127.0.0.1:8080.
+            token: A token, or a function that is asked before each attempt. Default: CONVERGE_LEDGER_TOKEN_FILE or
+                CONVERGE_LEDGER_TOKEN.
+            retry_for: The seconds for which a call is repeated while the server is away.
+            timeout: The seconds that a call with a single answer may take, retries included.
+            wait_for_rate_limits: Waits for a rate limit count towards neither `retry_for` nor `timeout`.
+            read_your_writes: Reads wait until the node that answers has this client's last append.
+            on_retry: Called with the error and the seconds of each wait. Default: a warning after 2 s.
+            ssl_context: The authorities to trust, and a client certificate.
+            headers: Sent with every request, as for a proxy.
+        """
+        if url is None:
+            url = os.environ.get("CONVERGE_LEDGER_URL") or "http://127.0.0.1:8080"
+        if token is None and not isinstance(url, LocalMemory):
+            token = environment_token()
+        policy = RetryPolicy(
+            checked_seconds("retry_for", retry_for),
+            None if timeout is None else checked_seconds("timeout", timeout),
+            wait_for_rate_limits,
+            on_retry or AbsenceWarning(),
+        )
+        servers = url if isinstance(url, LocalMemory) else Rotation(url)
+        settings = Settings(servers, checked_token(token), checked_headers(headers or {}), ssl_context, policy)
+        self._transport = Transport(settings)
+        self._acknowledged = AcknowledgedSequences(read_your_writes)
+        self._appender = Appender(self._transport, self._acknowledged)
+        self._reader = Reader(self._transport, self._acknowledged)
+
+    @classmethod
+    def local(cls) -> Self:
+        """Returns a client of the local memory in ~/.converge-ledger, whose server is started when it is needed."""
+        return cls(LocalMemory())
+
+    def __repr__(self) -> str:
+        return f"<AsyncLedger {self._transport.settings.servers!r}>"
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Closes idle connections, and ends watches and workers. Any thread may call it; later calls connect again."""
+        self._transport.close()
+
+    async def append(
+        self,
+        context: str,
+        key: str,
+        value: object,
+        *,
+        metadata: Mapping[str, str] | None = None,
+        idempotency_key: str | None = None,
+        received_lamport: int = 0,
+        min_copies: int = 0,
+    ) -> Receipt:
+        """Adds one entry, and returns when it is on disk. The value is text, bytes, or any value that JSON has.
+
+        A second append with the same `idempotency_key` adds nothing. Without one, the call makes a key for its retries.
+        """
+        entry = encode_entry(NewEntry(key, value, metadata, idempotency_key, received_lamport))
+        return await self._appender.append(context, entry, min_copies)
+
+    async def append_batch(
+        self, context: str, entries: Iterable[NewEntry], *, min_copies: int = 0
+    ) -> builtins.list[Receipt]:
+        """Adds up to 1,000 entries or 8 MiB in their order, all or none."""
+        return await self._appender.append_batch(context, [encode_entry(entry) for entry in entries], min_copies)
+
+    async def put(
+        self,
+        context: str,
+        key: str,
+        value: object,
+        *,
+        metadata: Mapping[str, str] | None = None,
+        idempotency_key: str | None = None,
+        min_copies: int = 0,
+    ) -> Receipt:
+        """Like `append`, for a value of any size, also an open file or an iterator of bytes."""
+        entry = NewEntry(key, value, metadata, idempotency_key)
+        return (await values.put_batch(self._appender, context, [entry], min_copies))[0]
+
+    async def put_batch(
+        self, context: str, entries: Iterable[NewEntry], *, min_copies: int = 0
+    ) -> builtins.list[Receipt]:
+        """Stores any number of values of any size in order. It is all or none only up to the limits of a batch."""
+        return await values.put_batch(self._appender, context, entries, min_copies)
+
+    def get(
+        self,
+        context: str,
+        *,
+        key: str | None = None,
+        after: int = 0,
+        before: int | None = None,
+        limit: int | None = None,
+        newest_first: bool = False,
+        min_sequence: int | None = None,
+        any_replica: bool = False,
+    ) -> AsyncGenerator[Entry, None]:
+        """Yields entries, read in pages of a few megabytes. `after` and `before` are sequences, both exclusive."""
+        return self._reader.entries(Range(context, key, after, before, limit, newest_first, min_sequence, any_replica))
+
+    async def last(
+        self, context: str, *, key: str | None = None, after: int = 0, before: int | None = None, limit: int = 10
+    ) -> builtins.list[Entry]:
+        """Returns the last entries of a context, or of one key in it, the oldest of them first."""
+        newest = self.get(context, key=key, after=after, before=before, limit=limit, newest_first=True)
+        return [entry async for entry in newest][::-1]
+
+    async def read(self, context: str, entry: Entry | Receipt | int) -> bytes:
+        """Returns the value of an entry: its payload, or its joined parts. An Entry that fits costs no call."""
+        return b"".join([piece async for piece in self.read_stream(context, entry)])
+
+    def read_stream(self, context: str, entry: Entry | Receipt | int) -> AsyncGenerator[bytes, None]:
+        """Like `read`, but holds only a few megabytes at a time."""
+        return values.read_pieces(self._reader, context, entry)
+
+    async def describe(self, context: str) -> contexts.ContextInfo:
+        """Raises CONTEXT_NOT_FOUND if the context has no entries."""
+        return await contexts.describe(self._transport, context)
+
+    def list(
+        self, prefix: str = "", *, start_after: str = "", limit: int | None = None, with_erased: bool = False
+    ) -> AsyncGenerator[contexts.ContextInfo, None]:
+        """Yields contexts in the byte order of their ids."""
+        return contexts.list_contexts(self._transport, prefix, start_after, limit, with_erased)
+
+    def list_recent(self, prefix: str = "", *, limit: int | None = 100) -> AsyncGenerator[contexts.ContextInfo, None]:
+        """Yields contexts by their last change, the newest first."""
+        return contexts.list_recent(self._transport, prefix, limit)
+
+    async def search(
+        self,
+        text: str | None = None,
+        *,
+        limit: int = 10,
+        around: int = 0,
+        newest: bool = False,
+        near: bool = True,
+        vector: Embedding | None = None,
+        vector_model: str | None = None,
+        meaning: bool = True,
+        page_token: str | None = None,
+        **selection: Unpack[Selection],
+    ) -> SearchResult:
+        """Finds entries by words, fields and time: the best first, or without text the newest first.
+
+        Args:
+            text: Any word may occur, and a "quoted phrase" must.
+            limit: 1 to 100 hits.
+            around: 0 to 5 entries on each side of every hit.
+            newest: Only the newest entry of each key in a context.
+            near: False ranks each entry by its own words alone, for unrelated entries such as notes.
+            vector: The question's embedding. It finds entries that have the metadata of `vector_metadata`.
+            vector_model: The model that made `vector`.
+            meaning: False ranks by words alone on a server that has an embedding endpoint.
+            page_token: `next_page_token` of the page before.
+        """
+        request = {
+            "selection": selection_message(text, selection),
+            "limit": checked_number("limit", limit, least=1, most=100),
+            "around": checked_number("around", around, most=5),
+            "newest": bool(newest),
+            "withoutNeighbours": not near,
+            "vector": "" if vector is None else base64(vector_bytes(vector, vector_model)),
+            "vectorModel": optional_text("vector_model", vector_model),
+            "withoutMeaning": not meaning,
+            "pageToken": optional_text("page_token", page_token),
+        }
+        return read_result(await self._transport.call(LEDGER_SERVICE + "Search", request))
+
+    def scan(
+        self,
+        text: str | None = None,
+        *,
+        keep_parts: bool = False,
+        on_gap: Callable[[str], object] | None = None,
+        **selection: Unpack[Selection],
+    ) -> AsyncGenerator[Entry, None]:
+        """Yields all selected entries that exist now, oldest first across contexts, each once.
+
+        A damaged entry or a node that does not answer raises, unless `on_gap` is given.
+        """
+        return scan(self._transport, selection_message(text, selection), keep_parts, GapTeller(on_gap))
+
+    async def count(
+        self,
+        text: str | None = None,
+        *,
+        group_by: str | Sequence[str] = (),
+        sum: str | Sequence[str] = (),
+        time_zone: str | None = None,
+        on_gap: Callable[[str], object] | None = None,
+        **selection: Unpack[Selection],
+    ) -> Counts:
+        """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field."""
+        selected = selection_message(text, selection)
+        return await count(self._transport, selected, group_by, sum, time_zone, GapTeller(on_gap))
+
+    def watch(
+        self,
+        context: str,
+        *,
+        key: str | None = None,
+        after: int | Entry | Receipt | Literal["now"] = 0,
+        on_notice: OnNotice | None = None,
+    ) -> AsyncGenerator[Entry, None]:
+        """Yields the entries that exist and then new ones: each once and in order, also after a restart."""
+        return watch(self._transport, self._acknowledged, ContextPosition(context, key, after), on_notice)
+
+    def watch_all(
+        self, prefix: str = "", *, key: str | None = None, after: str | None = None, on_notice: OnNotice | None = None
+    ) -> AsyncGenerator[FollowedEntry, None]:
+        """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
+        position = PrefixPosition(prefix, key, after, len(self._transport.settings.servers))
+        return watch_all(self._transport, position, on_notice)
+
+    async def consume(
+        self,
+        name: str,
+        handler: Callable[[FollowedEntry], object],
+        *,
+        prefix: str = "",
+        key: str | None = None,
+        until_caught_up: bool = False,
+        save_after: float = 1.0,
+        save_after_entries: int = 1000,
+        on_notice: OnNotice | None = None,
+    ) -> None:
+        """Like `watch_all`, but the ledger keeps the position under `name`, so a later call continues there.
+
+        The handler gets one entry at a time; after a crash some come again. The call ends with `close`, a
+        cancellation or the handler's exception, and saves its position first.
+        """
+        seconds = checked_seconds("save_after", save_after)
+        entries = checked_number("save_after_entries", save_after_entries, least=1)
+        await consume(self._transport, Worker(name, handler, prefix, key, until_caught_up, seconds, entries, on_notice))
+
+    def list_consumers(self) -> AsyncGenerator[consumers.Consumer, None]:
+        """Yields consumers and their lags in the byte order of their names."""
+        return consumers.list_consumers(self._transport)
+
+    async def get_consumer(self, name: str) -> consumers.Consumer:
+        """Raises CONSUMER_NOT_FOUND if there is no such consumer."""
+        return await consumers.get_consumer(self._transport, name)
+
+    async def save_consumer(self, name: str, cursor: str, *, prefix: str = "", key: str | None = None) -> None:
+        """Sets a position: a cursor of `watch_all`, "now" for the end of the ledger, or "" for its beginning."""
+        await consumers.save_consumer(self._transport, name, prefix, key, cursor)
+
+    async def delete_consumer(self, name: str) -> bool:
+        """Returns False if there is no such consumer."""
+        return await consumers.delete_consumer(self._transport, name)
+
+    async def erase(self, context: str, entries: erasure.ErasedEntries, *, reason: str = "") -> erasure.Erasure:
+        """Destroys the contents of one entry, a `range` or "all", and keeps their hashes. All readers see `reason`."""
+        erased = await erasure.erase(self._transport, context, entries, reason)
+        self._acknowledged.note(context, erased.record_sequence)
+        return erased
+
+    async def erase_value(
+        self, context: str, entry: Entry | Receipt | int, *, reason: str = ""
+    ) -> builtins.list[erasure.Erasure]:
+        """Erases an entry together with its parts. The parts go first, so a second call finds those that are left."""
+        ranges = await values.ranges_of_value(self._reader, await values.entry_of(self._reader, context, entry))
+        return [await self.erase(context, each, reason=reason) for each in ranges]

@@ -1,0 +1,88 @@
+"""Lists and describes contexts."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncGenerator
+from dataclasses import dataclass
+from datetime import datetime
+
+from .._wire.retry import logger
+from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .arguments import checked_number, checked_text
+from .entry import time_of
+
+_PAGE_MAX = 1000
+
+
+@dataclass(frozen=True, slots=True)
+class ContextInfo:
+    context: str
+    latest_sequence: int
+    entry_count: int
+    bytes: int
+    """Payloads, keys and metadata of all entries."""
+    created_at: datetime
+    last_appended_at: datetime
+    lamport: int
+    whole_erasure_sequence: int | None
+    """The last record that erased the context as a whole."""
+
+
+async def describe(transport: Transport, context: str) -> ContextInfo:
+    answer = await transport.call(LEDGER_SERVICE + "GetContext", {"contextId": checked_text("context", context)})
+    return _read_info(answer["context"])
+
+
+async def list_contexts(
+    transport: Transport, prefix: str, start_after: str, limit: int | None, with_erased: bool
+) -> AsyncGenerator[ContextInfo, None]:
+    request = {"startAfter": checked_text("start_after", start_after), "withErased": bool(with_erased)}
+    left = _checked_limit(limit)
+    while left > 0:
+        page = await _page(transport, "ListContexts", request, prefix, left)
+        contexts = [_read_info(each) for each in page.get("contexts", ())]
+        for info in contexts:
+            yield info
+        if not contexts or not page.get("more"):
+            return
+        left -= len(contexts)
+        request["startAfter"] = contexts[-1].context
+
+
+async def list_recent(transport: Transport, prefix: str, limit: int | None) -> AsyncGenerator[ContextInfo, None]:
+    request = {"pageToken": ""}
+    left = _checked_limit(limit)
+    while left > 0:
+        page = await _page(transport, "ListRecentContexts", request, prefix, left)
+        for each in page.get("contexts", ()):
+            left -= 1
+            yield _read_info(each)
+        if not page.get("nextPageToken"):
+            return
+        request["pageToken"] = page["nextPageToken"]
+
+
+def _checked_limit(limit: int | None) -> int:
+    return 2**63 if limit is None else checked_number("limit", limit)
+
+
+async def _page(transport: Transport, method: str, request: Message, prefix: str, left: int) -> Message:
+    bounds = {"prefix": checked_text("prefix", prefix), "limit": min(left, _PAGE_MAX)}
+    page = await transport.call(LEDGER_SERVICE + method, {**request, **bounds})
+    if nodes := page.get("unanswered"):
+        logger.warning("%s did not answer; contexts stored only there are not listed", ", ".join(nodes))
+    return page
+
+
+def _read_info(message: Message) -> ContextInfo:
+    erasure = message.get("wholeErasureSequence")
+    return ContextInfo(
+        context=message["contextId"],
+        latest_sequence=int(message.get("latestSequence", 0)),
+        entry_count=int(message.get("entryCount", 0)),
+        bytes=int(message.get("bytes", 0)),
+        created_at=time_of(message.get("createdAtNs", 0)),
+        last_appended_at=time_of(message.get("lastAppendedAtNs", 0)),
+        lamport=int(message.get("lamport", 0)),
+        whole_erasure_sequence=None if erasure is None else int(erasure),
+    )

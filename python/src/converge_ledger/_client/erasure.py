@@ -1,0 +1,64 @@
+"""Erases entries."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal, NamedTuple, TypeAlias
+
+from .._wire.transport import Message, Transport
+from .arguments import checked_number, checked_text
+from .new_entry import random_key
+
+ErasedEntries: TypeAlias = int | range | Literal["all"]
+
+
+class PendingNode(NamedTuple):
+    node: str
+    """Empty for a server that is not in a cluster."""
+    why: str
+
+
+class Remnant(NamedTuple):
+    place: str
+    remedy: str
+
+
+@dataclass(frozen=True, slots=True)
+class Erasure:
+    sequences: range
+    record_sequence: int
+    """The entry that records the erasure."""
+    duplicate: bool
+    pending: list[PendingNode]
+    """Nodes that may still have the contents. They erase as soon as they can."""
+    remnants: list[Remnant]
+    """Places in PostgreSQL where the bytes can stay until the operator acts."""
+
+
+async def erase(transport: Transport, context: str, entries: ErasedEntries, reason: str) -> Erasure:
+    request = {
+        "contextId": checked_text("context", context),
+        "reason": checked_text("reason", reason),
+        "idempotencyKey": random_key(),
+        **_bounds(entries),
+    }
+    answer = await transport.call("/converge.ledger.v1.ErasureService/Erase", request)
+    return Erasure(
+        sequences=range(int(answer.get("fromSequence", 1)), int(answer.get("toSequence", 0)) + 1),
+        record_sequence=int(answer.get("recordSequence", 0)),
+        duplicate=answer.get("duplicate", False),
+        pending=[PendingNode(each.get("node", ""), each.get("why", "")) for each in answer.get("pending", ())],
+        remnants=[Remnant(each.get("place", ""), each.get("remedy", "")) for each in answer.get("remnants", ())],
+    )
+
+
+def _bounds(entries: ErasedEntries) -> Message:
+    """An argument that is None or empty by mistake must not erase more."""
+    if entries == "all":
+        return {"whole": True}
+    if isinstance(entries, int) and not isinstance(entries, bool):
+        entries = range(entries, entries + 1)
+    if not isinstance(entries, range) or entries.step != 1 or not entries:
+        raise ValueError(f'{entries!r} does not say what to erase: give a sequence, range(first, last + 1), or "all"')
+    first, last = (checked_number("a sequence to erase", end, least=1) for end in (entries.start, entries.stop - 1))
+    return {"fromSequence": str(first), "toSequence": str(last)}

@@ -1,0 +1,114 @@
+"""Entries before they are appended."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from binascii import b2a_base64
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from .._errors import LedgerError
+from .._wire.transport import Message
+from .arguments import checked_number, checked_text, optional_text, utf8
+
+PAYLOAD_BYTES_MAX = 4 * 2**20
+TYPE_NAME = "content-type"
+# By this beginning the server knows that nobody can guess the key, so the entry needs no salt.
+_RANDOM_KEY_PREFIX = "c17e5a17"
+
+_encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+
+
+@dataclass(slots=True)
+class NewEntry:
+    """An element of `append_batch` and `put_batch`. The fields are the arguments of `append`."""
+
+    key: str
+    value: object
+    metadata: Mapping[str, str] | None = None
+    idempotency_key: str | None = None
+    received_lamport: int = 0
+
+
+class EncodedEntry(NamedTuple):
+    key: str
+    payload: bytes
+    metadata: dict[str, str]
+    idempotency_key: str
+    received_lamport: int = 0
+
+    def size(self) -> int:
+        """Returns the bytes that count towards the limit of a batch."""
+        texts = self.key + "".join(name + text for name, text in self.metadata.items())
+        return len(self.payload) + len(texts.encode())
+
+    def message(self) -> Message:
+        if len(self.payload) > PAYLOAD_BYTES_MAX:
+            remedy = "store a larger value with put"
+            raise too_large("PAYLOAD_TOO_LARGE", "payload", len(self.payload), PAYLOAD_BYTES_MAX, remedy)
+        message: Message = {"key": self.key, "payload": base64(self.payload), "idempotencyKey": self.idempotency_key}
+        if self.metadata:
+            message["metadata"] = self.metadata
+        if self.received_lamport:
+            message["receivedLamport"] = str(self.received_lamport)
+        return message
+
+
+def encode_entry(entry: NewEntry) -> EncodedEntry:
+    if not isinstance(entry, NewEntry):
+        raise TypeError(f"an entry is of type {type(entry).__name__}: give NewEntry(key, value)")
+    payload, metadata = payload_of(entry.value)
+    if entry.metadata is not None:
+        if not isinstance(entry.metadata, Mapping):
+            raise TypeError(f"metadata is of type {type(entry.metadata).__name__}: give a dict of texts")
+        for name, text in entry.metadata.items():
+            metadata[checked_text("a name of metadata", name)] = checked_text(f"metadata {name!r}", text)
+    key = optional_text("idempotency_key", entry.idempotency_key) or random_key()
+    lamport = checked_number("received_lamport", entry.received_lamport)
+    return EncodedEntry(checked_text("key", entry.key), payload, metadata, key, lamport)
+
+
+def payload_of(value: object) -> tuple[bytes, dict[str, str]]:
+    """Returns bytes as they are, text as UTF-8 and other values as JSON, and metadata that tells their type."""
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return bytes(value), {}
+    if isinstance(value, str):
+        return utf8("the value", value), {}
+    payload = json_bytes(value)
+    return payload, {} if payload[:1] in b"[{" else {TYPE_NAME: "application/json"}
+
+
+def json_bytes(value: object) -> bytes:
+    """Returns compact JSON in UTF-8. Lone surrogates are escaped, as JavaScript does."""
+    try:
+        text = _encoder.encode(value)
+    except TypeError as error:
+        remedy = "give text, bytes or JSON values, such as model.model_dump(mode='json') or time.isoformat()"
+        raise TypeError(f"the value cannot be stored ({error}): {remedy}") from None
+    except (ValueError, RecursionError) as error:
+        remedy = "JSON has no NaN, infinity, cycles or endless nesting"
+        raise ValueError(f"the value cannot be stored ({error}): {remedy}") from None
+    try:
+        return text.encode()
+    except UnicodeEncodeError:
+        return re.sub("[\ud800-\udfff]", lambda match: f"\\u{ord(match[0]):x}", text).encode()
+
+
+def random_key() -> str:
+    """Returns the idempotency key for the retries of one call."""
+    return _RANDOM_KEY_PREFIX + os.urandom(12).hex()
+
+
+def base64(data: bytes) -> str:
+    return b2a_base64(data, newline=False).decode()
+
+
+def too_large(reason: str, field: str, size: int, limit: int, remedy: str) -> LedgerError:
+    """Returns the server's refusal, for a request that is not worth sending."""
+    message = f"{field} has {size} bytes, the limit is {limit}; {remedy}"
+    return LedgerError(
+        message, code="INVALID_ARGUMENT", reason=reason, remedy=remedy, field=field, value=str(size), limit=str(limit)
+    )

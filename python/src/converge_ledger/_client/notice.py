@@ -1,0 +1,45 @@
+"""The events of a watch that are no entries."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Literal, TypeAlias
+
+from .._errors import LedgerError, client_error
+from .._runtime import resolved
+from .._wire.retry import logger
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    kind: Literal["caught-up", "reset", "gap", "failure", "replay"]
+    message: str
+    context: str | None = None
+    sequence: int | None = None
+    """Of a reset: the entries after it follow again, as they are now."""
+    skipped: range = range(0)
+    """The sequences that the watch leaves out."""
+    error: LedgerError | None = None
+    cursor: str = ""
+    """Of `watch_all`: pass it as `after` to continue behind this notice."""
+
+
+OnNotice: TypeAlias = Callable[[Notice], object]
+
+CAUGHT_UP = "every entry that existed at the beginning was delivered"
+
+
+def reset_notice(context: str, sequence: int, cursor: str = "") -> Notice:
+    message = f"the history of {context!r} was replaced: the entries after {sequence} follow again"
+    return Notice("reset", message, context, sequence, cursor=cursor)
+
+
+async def deliver(notice: Notice, on_notice: OnNotice | None) -> None:
+    """Without a callback, entries that are left out end the watch, so that none is missed unnoticed."""
+    if on_notice is not None:
+        await resolved(on_notice(notice))
+    elif notice.skipped:
+        raise client_error("DATA_LOSS", notice.message, "repair them, or pass on_notice to go on without them")
+    elif notice.kind != "caught-up":
+        logger.warning("converge-ledger: %s", notice.message)

@@ -1,0 +1,110 @@
+"""Reads the entries of a context, one page at a time."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncGenerator
+from dataclasses import dataclass
+
+from .._errors import LedgerError, client_error
+from .._wire.transport import CONTEXT_SERVICE, Message, Transport
+from .acknowledged import AcknowledgedSequences
+from .arguments import checked_number, checked_text, optional_text
+from .entry import Entry, read_entry
+from .new_entry import base64
+
+GET = CONTEXT_SERVICE + "Get"
+_PAGE_BYTES = 4 * 2**20
+_LIMIT_MAX = 2**32 - 1
+
+
+@dataclass(frozen=True, slots=True)
+class Range:
+    context: str
+    key: str | None = None
+    after: int = 0
+    before: int | None = None
+    limit: int | None = None
+    newest_first: bool = False
+    min_sequence: int | None = None
+    any_replica: bool = False
+
+
+def resume_token(sequence: int, content_hash: bytes) -> bytes:
+    """Returns the cursor after an entry. The server refuses it if another history has taken the entry's place."""
+    return sequence.to_bytes(8, "big") + content_hash[:8]
+
+
+def is_behind(error: LedgerError) -> bool:
+    """Tells if only the replica that answered lacks the cursor's entry."""
+    return error.reason == "SEQUENCE_ABOVE_HEAD" and error.sequence is None
+
+
+class Reader:
+    def __init__(self, transport: Transport, acknowledged: AcknowledgedSequences) -> None:
+        self._transport = transport
+        self._acknowledged = acknowledged
+
+    async def entries(self, wanted: Range) -> AsyncGenerator[Entry, None]:
+        """Raises HISTORY_REPLACED if a restore replaces the entries between two pages."""
+        request = self._first_request(wanted)
+        left = None if wanted.limit is None else checked_number("limit", wanted.limit)
+        # To the server a bound of 0 means none.
+        if wanted.before == 0:
+            return
+        last: Entry | None = None
+        while left != 0:
+            page = await self._page({**request, "limit": min(left or 0, _LIMIT_MAX)})
+            entries = [read_entry(wanted.context, each, Entry) for each in page.get("entries", ())]
+            if entries and _is_ignored(wanted, page, entries[-1]):
+                cause = "the server cannot read the newest entries first, or before a sequence"
+                raise client_error("UNIMPLEMENTED", cause, "update it")
+            if wanted.newest_first and last is not None:
+                await self._check_history(request, last)
+            for entry in entries:
+                yield entry
+            if not entries or not page.get("more"):
+                return
+            left = None if left is None else left - len(entries)
+            last = entries[-1]
+            if wanted.newest_first:
+                request["beforeSequence"] = str(last.sequence)
+            else:
+                request["resumeToken"] = page["resumeToken"]
+
+    def _first_request(self, wanted: Range) -> Message:
+        context = checked_text("context", wanted.context)
+        min_sequence = self._acknowledged.of(context) if wanted.min_sequence is None else wanted.min_sequence
+        return {
+            "contextId": context,
+            "key": optional_text("key", wanted.key),
+            "afterSequence": str(checked_number("after", wanted.after)),
+            "beforeSequence": "0" if wanted.before is None else str(checked_number("before", wanted.before)),
+            "minSequence": str(checked_number("min_sequence", min_sequence)),
+            "maxBytes": _PAGE_BYTES,
+            "newestFirst": bool(wanted.newest_first),
+            "read": "READ_ANY" if wanted.any_replica else "READ_HOME",
+        }
+
+    async def _page(self, request: Message) -> Message:
+        try:
+            return await self._transport.call(GET, request)
+        except LedgerError as error:
+            if is_behind(error) and request["read"] == "READ_ANY":
+                return await self._page({**request, "read": "READ_HOME"})
+            # The caller is told once; later reads go on with the entries that exist.
+            if error.reason == "MIN_SEQUENCE_NOT_REACHED":
+                self._acknowledged.lost(request["contextId"], error.sequence or 0)
+            raise
+
+    async def _check_history(self, request: Message, last: Entry) -> None:
+        """A page belongs to the history of the page before if the cursor of that page is still good afterwards."""
+        token = base64(resume_token(last.sequence, last.content_hash))
+        bounds = {"resumeToken": token, "beforeSequence": str(last.sequence + 1), "newestFirst": False, "limit": 1}
+        await self._page({**request, **bounds})
+
+
+def _is_ignored(wanted: Range, page: Message, last: Entry) -> bool:
+    """Servers of commit 093cc6e know neither option."""
+    if wanted.newest_first:
+        return not page.get("newestFirst")
+    return wanted.before is not None and last.sequence >= wanted.before

@@ -1,0 +1,60 @@
+"""Keeps a watch open across broken connections."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
+from typing import Protocol
+
+from .._errors import LedgerError, client_error
+from .._wire.connection import Patience
+from .._wire.retry import delay_after
+from .._wire.transport import Message, Transport, encode_message
+
+HEARTBEAT_SECONDS = 15.0
+
+
+class Position(Protocol):
+    """Knows where the next connection continues."""
+
+    def request(self) -> Message: ...
+
+    def recovery(self, error: LedgerError, was_connected: bool) -> Message | None:
+        """Returns a message that stands for an error which the next connection puts right."""
+
+    def may_pass(self, error: LedgerError, was_connected: bool, failures: int) -> bool:
+        """Tells if an error that is not transient may still pass by itself."""
+
+
+async def reconnecting(
+    transport: Transport, method: str, position: Position, heartbeat: float
+) -> AsyncGenerator[Message, None]:
+    """Yields messages until the server refuses or the client is closed. Once connected, it never gives up."""
+    began, closings = time.monotonic(), transport.closings
+    patience = Patience(max(3 * heartbeat, HEARTBEAT_SECONDS))
+    was_connected, failures = False, 0
+    while transport.closings == closings:
+        body = encode_message({**position.request(), "heartbeatMs": round(heartbeat * 1000)})
+        try:
+            async with aclosing(transport.stream(method, body, patience, is_watch=True)) as stream:
+                async for message in stream:
+                    if transport.closings != closings:
+                        return
+                    was_connected, failures = True, 0
+                    yield message
+            raise client_error("UNAVAILABLE", "the server ended the watch", "connect again", transient=True)
+        except LedgerError as error:
+            if transport.closings != closings:
+                return
+            failures += 1
+            # The token has ended while the connection was open: the next one gets one attempt.
+            may_renew = callable(transport.settings.token) and error.code == "UNAUTHENTICATED" and failures == 1
+            may_go_on = (
+                error.transient or (may_renew and was_connected) or position.may_pass(error, was_connected, failures)
+            )
+            if (recovery := position.recovery(error, was_connected)) is not None:
+                yield recovery
+            elif not may_go_on or (not was_connected and time.monotonic() - began >= transport.policy.retry_for):
+                raise
+            await transport.policy.wait(error, delay_after(error, failures))

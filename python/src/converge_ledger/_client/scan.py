@@ -1,0 +1,66 @@
+"""Reads all entries of a selection, across broken connections."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import AsyncGenerator, Callable
+from contextlib import aclosing
+
+from .._errors import LedgerError
+from .._runtime import resolved
+from .._wire.connection import Patience
+from .._wire.retry import delay_after
+from .._wire.transport import LEDGER_SERVICE, Message, Transport, encode_message
+from .entry import Entry, read_entry
+
+# The server sends a message every second, unless it waits for its storage or another node.
+_SILENCE = Patience(60.0)
+
+
+class GapTeller:
+    """Passes each gap on once, although later answers name it again."""
+
+    def __init__(self, on_gap: Callable[[str], object] | None) -> None:
+        self._on_gap = on_gap
+        self._told: set[str] = set()
+        self.allows_gaps = on_gap is not None
+
+    async def tell(self, answer: Message) -> None:
+        for gap in answer.get("gaps", ()):
+            if self._on_gap is not None and gap not in self._told:
+                self._told.add(gap)
+                await resolved(self._on_gap(gap))
+
+
+async def scan(
+    transport: Transport, selection: Message, keep_parts: bool, gaps: GapTeller
+) -> AsyncGenerator[Entry, None]:
+    request = {"selection": selection, "keepParts": bool(keep_parts), "allowGaps": gaps.allows_gaps}
+    async with aclosing(_answers(transport, request)) as answers:
+        async for answer in answers:
+            await gaps.tell(answer)
+            for each in answer.get("entries", ()):
+                yield read_entry(each["contextId"], each["entry"], Entry)
+
+
+async def _answers(transport: Transport, request: Message) -> AsyncGenerator[Message, None]:
+    """Gives up by the time since the scan last got further."""
+    token = ""
+    failures, failing_since = 0, time.monotonic()
+    while True:
+        begun_at = token
+        body = encode_message({**request, "resumeToken": token})
+        try:
+            async with aclosing(transport.stream(LEDGER_SERVICE + "ScanEntries", body, _SILENCE)) as stream:
+                async for answer in stream:
+                    yield answer
+                    token = answer.get("resumeToken", token)
+            return
+        except LedgerError as error:
+            if got_further := token != begun_at:
+                failures, failing_since = 0, time.monotonic()
+            failures += 1
+            may_renew = got_further and callable(transport.settings.token) and error.code == "UNAUTHENTICATED"
+            if not (error.transient or may_renew) or time.monotonic() - failing_since >= transport.policy.retry_for:
+                raise
+            await transport.policy.wait(error, delay_after(error, failures))

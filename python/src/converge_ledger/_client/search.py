@@ -1,0 +1,63 @@
+"""The answer of a search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from .._wire.transport import Message
+from .entry import Entry, read_entry
+
+
+@dataclass(frozen=True, slots=True)
+class FoundEntry:
+    entry: Entry
+    excerpt: str
+    """Decoded text of the entry: around the words that matched, or from its beginning."""
+    shortened: bool
+    """True if `entry` lacks its payload and metadata because of their size. `get` returns them."""
+
+
+@dataclass(frozen=True, slots=True)
+class SearchHit(FoundEntry):
+    context: str
+    score: float
+    before: list[FoundEntry]
+    after: list[FoundEntry]
+
+
+@dataclass(frozen=True, slots=True)
+class SearchResult:
+    """A page of hits. Iterating over it yields them."""
+
+    hits: list[SearchHit]
+    """The best first; without text and vector, the newest first."""
+    gaps: list[str]
+    """The reasons why entries were not searched."""
+    next_page_token: str
+    """Empty on the last page."""
+
+    @property
+    def complete(self) -> bool:
+        return not self.gaps
+
+    def __iter__(self) -> Iterator[SearchHit]:
+        return iter(self.hits)
+
+    def __len__(self) -> int:
+        return len(self.hits)
+
+
+def read_result(answer: Message) -> SearchResult:
+    hits = [_read_hit(hit) for hit in answer.get("hits", ())]
+    return SearchResult(hits, answer.get("gaps", []), answer.get("nextPageToken", ""))
+
+
+def _read_hit(hit: Message) -> SearchHit:
+    context = hit["contextId"]
+    before, after = ([FoundEntry(*_found(context, each)) for each in hit.get(side, ())] for side in ("before", "after"))
+    return SearchHit(*_found(context, hit["found"]), context, float(hit.get("score", 0)), before, after)
+
+
+def _found(context: str, message: Message) -> tuple[Entry, str, bool]:
+    return read_entry(context, message["entry"], Entry), message.get("excerpt", ""), message.get("shortened", False)

@@ -1,0 +1,91 @@
+"""The arguments with which `search`, `scan` and `count` select entries."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping, Sequence
+from datetime import datetime, timedelta
+from decimal import Decimal
+from typing import TYPE_CHECKING, TypeAlias, TypedDict
+
+from .._wire.transport import Message
+from .arguments import checked_number, checked_text, optional_text
+from .entry import time_of
+from .time_text import TIME_ADVICE, parse_time
+
+if TYPE_CHECKING:
+    FieldValue: TypeAlias = str | int | float | bool | None
+
+PointInTime: TypeAlias = datetime | timedelta | int | str
+"""A time with a zone, how long ago, nanoseconds since 1970, or a text such as `30m` or `2026-12-24T18:30`."""
+
+
+class Selection(TypedDict, total=False):
+    context: str | None
+    """One context. Without this and `prefix`: all contexts that the caller may read."""
+    prefix: str | None
+    key: str | Sequence[str] | None
+    """Of a list, any value matches."""
+    by: str | Sequence[str] | None
+    """The author."""
+    where: Mapping[str, FieldValue | Sequence[FieldValue]] | None
+    """By field: `meta.NAME`, `json.PATH` or `span.NAME`. All must match."""
+    since: PointInTime | None
+    """Inclusive."""
+    until: PointInTime | None
+    """Exclusive."""
+    time_field: str | None
+    """The field that has an entry's time, such as `meta.time`, in place of the time of the append."""
+
+
+def selection_message(text: str | None, selection: Selection) -> Message:
+    if unknown := selection.keys() - Selection.__annotations__.keys():
+        raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+    own = [(name, given) for name in ("key", "by") if (given := selection.get(name)) is not None]
+    fields = [*own, *(selection.get("where") or {}).items()]
+    return {
+        "contextId": optional_text("context", selection.get("context")),
+        "prefix": optional_text("prefix", selection.get("prefix")),
+        "text": optional_text("text", text),
+        "filters": [{"field": checked_text("a field", name), "values": _texts(name, given)} for name, given in fields],
+        "sinceNs": str(_bound("since", selection.get("since"))),
+        "untilNs": str(_bound("until", selection.get("until"))),
+        "timeField": optional_text("time_field", selection.get("time_field")),
+    }
+
+
+def _texts(name: str, given: object) -> list[str]:
+    values = given if isinstance(given, (list, tuple, set, frozenset)) else [given]
+    return [_field_text(name, value) for value in values]
+
+
+def _field_text(name: str, value: object) -> str:
+    """Numbers are written as JavaScript writes them."""
+    if isinstance(value, float) and (value == 0 or 1e-6 <= abs(value) < 1e21):
+        return format(Decimal(repr(value + 0.0)).normalize(), "f")
+    if value is None or isinstance(value, (int, float)):
+        return json.dumps(value).replace("e-0", "e-")
+    return checked_text(f"the value of {name!r}", value)
+
+
+def _bound(name: str, given: PointInTime | None) -> int:
+    if given is None:
+        return 0
+    microsecond = timedelta(microseconds=1)
+    if isinstance(given, datetime):
+        if given.utcoffset() is None:
+            raise ValueError(f"{name} is {given}, without a zone: use .astimezone() for local time, or give tzinfo")
+        nanoseconds: int | None = (given - time_of(0)) // microsecond * 1000
+    elif isinstance(given, timedelta):
+        nanoseconds = time.time_ns() - given // microsecond * 1000
+    elif isinstance(given, str):
+        nanoseconds = parse_time(given, time.time_ns() // 1_000_000)
+    elif isinstance(given, int):
+        nanoseconds = checked_number(name, given)
+    else:
+        nanoseconds = None
+    if nanoseconds is None:
+        raise ValueError(f"{name} is {given!r}: give a datetime or a timedelta, or {TIME_ADVICE}")
+    # 0 would mean no bound.
+    return min(max(nanoseconds, 1), 2**63 - 1)

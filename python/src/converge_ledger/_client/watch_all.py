@@ -1,0 +1,78 @@
+"""Follows all contexts below a prefix, across broken connections."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
+
+from .._errors import LedgerError
+from .._wire.failures import status_error
+from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .arguments import checked_text, optional_text
+from .entry import FollowedEntry, read_entry
+from .notice import CAUGHT_UP, Notice, OnNotice, deliver, reset_notice
+from .reconnecting import HEARTBEAT_SECONDS, reconnecting
+
+
+class PrefixPosition:
+    def __init__(self, prefix: str, key: str | None, after: str | None, servers: int) -> None:
+        self._fixed = {"prefix": checked_text("prefix", prefix), "key": optional_text("key", key)}
+        self._servers = servers
+        self.cursor = optional_text("after", after)
+
+    def request(self) -> Message:
+        return {**self._fixed, **({"onlyNew": True} if self.cursor == "now" else {"after": self.cursor})}
+
+    def recovery(self, error: LedgerError, was_connected: bool) -> Message | None:
+        return None
+
+    def may_pass(self, error: LedgerError, was_connected: bool, failures: int) -> bool:
+        # While a cluster is updated, an older node may answer in place of the one that served the watch.
+        return error.code == "UNIMPLEMENTED" and (was_connected or failures < self._servers)
+
+
+async def follow(
+    transport: Transport, position: PrefixPosition, heartbeat: float
+) -> AsyncGenerator[FollowedEntry | Notice | None, None]:
+    """Yields None for an event that only moves the position."""
+    was_caught_up = False
+    closings = transport.closings
+    async with aclosing(reconnecting(transport, LEDGER_SERVICE + "FollowContexts", position, heartbeat)) as messages:
+        async for message in messages:
+            for event in message.get("events", ()):
+                if transport.closings != closings:
+                    return
+                position.cursor = event.get("cursor", position.cursor)
+                is_repeated = was_caught_up and "caughtUp" in event
+                was_caught_up = was_caught_up or "caughtUp" in event
+                yield None if is_repeated else _read(event, position.cursor)
+
+
+async def watch_all(
+    transport: Transport, position: PrefixPosition, on_notice: OnNotice | None
+) -> AsyncGenerator[FollowedEntry, None]:
+    async with aclosing(follow(transport, position, HEARTBEAT_SECONDS)) as items:
+        async for item in items:
+            if isinstance(item, Notice):
+                await deliver(item, on_notice)
+            elif item is not None:
+                yield item
+
+
+def _read(event: Message, cursor: str) -> FollowedEntry | Notice | None:
+    if "entry" in event:
+        entry = read_entry(event["entry"]["contextId"], event["entry"]["entry"], FollowedEntry)
+        entry.cursor = cursor
+        return entry
+    if "reset" in event:
+        return reset_notice(event["reset"]["contextId"], int(event["reset"].get("sequence", 0)), cursor)
+    if "failure" in event:
+        failure = event["failure"]
+        context, error = failure["contextId"], status_error(failure.get("error", {}))
+        skipped = range(int(failure.get("afterSequence", 0)) + 1, int(failure.get("throughSequence", 0)) + 1)
+        entries = f"entries {skipped.start} to {skipped.stop - 1}" if skipped else "entries"
+        message = f"{entries} of {context!r} cannot be read: {error}"
+        return Notice("failure", message, context, skipped=skipped, error=error, cursor=cursor)
+    if "replay" in event:
+        return Notice("replay", event["replay"].get("message", "entries may come again"), cursor=cursor)
+    return Notice("caught-up", CAUGHT_UP, cursor=cursor) if "caughtUp" in event else None

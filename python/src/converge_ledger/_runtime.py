@@ -1,0 +1,90 @@
+"""Runs the same coroutines under asyncio and without an event loop.
+
+Under `run_blocking` every wait of this package blocks the thread, so a coroutine ends without being suspended.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import time
+from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
+from contextvars import ContextVar
+from typing import Any, TypeVar
+
+T = TypeVar("T")
+
+# The task that called run_blocking, or None outside a loop. A callback may start other tasks, which must not block.
+_blocked_task: ContextVar[object] = ContextVar("converge_ledger_blocked_task", default=False)
+
+
+def is_blocking() -> bool:
+    task = _blocked_task.get()
+    return task is not False and task is _current_task()
+
+
+def run_blocking(coroutine: Coroutine[Any, Any, T]) -> T:
+    """Returns the result of a coroutine that awaits only this package. An event loop may be running."""
+    token = _blocked_task.set(_current_task())
+    try:
+        coroutine.send(None)
+    except StopIteration as end:
+        result: T = end.value
+        return result
+    finally:
+        _blocked_task.reset(token)
+    coroutine.close()
+    raise RuntimeError("a blocking call has awaited an event loop: use AsyncLedger, or the async method")
+
+
+def iterate_blocking(items: AsyncGenerator[T, None]) -> Generator[T, None, None]:
+    """Yields the items of an async generator that awaits only this package, and closes it at the end."""
+    try:
+        while True:
+            try:
+                item = run_blocking(items.__anext__())
+            except StopAsyncIteration:
+                return
+            yield item
+    finally:
+        run_blocking(items.aclose())
+
+
+async def sleep(seconds: float) -> None:
+    if is_blocking():
+        time.sleep(seconds)  # noqa: ASYNC251
+    else:
+        await asyncio.sleep(seconds)
+
+
+async def gather(*coroutines: Coroutine[Any, Any, T]) -> list[T]:
+    """Runs the coroutines at once under asyncio, and in order when blocking. The first failure ends the others."""
+    if is_blocking() or len(coroutines) < 2:
+        try:
+            return [await coroutine for coroutine in coroutines]
+        finally:
+            for coroutine in coroutines:
+                coroutine.close()
+    tasks = [asyncio.ensure_future(coroutine) for coroutine in coroutines]
+    try:
+        return await asyncio.gather(*tasks)
+    finally:
+        for task in tasks:
+            task.cancel()
+
+
+async def resolved(result: T | Awaitable[T]) -> T:
+    """Returns the result of a callback that may be async."""
+    if not inspect.isawaitable(result):
+        return result
+    if is_blocking():
+        if inspect.iscoroutine(result):
+            result.close()
+        raise TypeError("a blocking call got an async function: give a plain function, or use AsyncLedger")
+    awaited: T = await result
+    return awaited
+
+
+def _current_task() -> object:
+    loop = asyncio._get_running_loop()
+    return None if loop is None else asyncio.current_task(loop)

@@ -1,0 +1,1 @@
+"""Connect with JSON over HTTP/1.1, on blocking sockets or those of asyncio."""

@@ -1,0 +1,124 @@
+"""Makes a LedgerError of each way in which a request can fail."""
+
+from __future__ import annotations
+
+import json
+import ssl
+from typing import Any
+
+from .._errors import LedgerError, client_error
+from .addresses import Address
+from .connection import Head, NotHttpError, TunnelRefusedError
+
+GET_A_SERVER = (
+    "the program converge-ledger is in the wheel converge_ledger_server, which `npm run wheels` builds "
+    "in a clone of the repository (docs/python.md)"
+)
+
+_CODES = (
+    *("OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS"),
+    *("PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE"),
+    *("UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED"),
+)
+# Proxies use these for connections that break. The ledger's own errors have an ErrorInfo.
+_NETWORK_CODES = {"UNAVAILABLE", "UNKNOWN", "INTERNAL", "DATA_LOSS", "ABORTED", "CANCELLED"}
+_OLDER_SERVER = "the server is of an older version, or no ledger: update it, or check the address"
+
+
+def status_error(status: dict[str, Any]) -> LedgerError:
+    """Reads an error of the Connect protocol, or a google.rpc.Status."""
+    given = status.get("code", 2)
+    code = _CODES[given] if isinstance(given, int) else given.upper().replace("CANCELED", "CANCELLED")
+    message = str(status.get("message") or code)
+    details = [detail.get("debug", detail) for detail in status.get("details", ())]
+    info = next((detail for detail in details if detail.get("domain") == "converge-ledger"), None)
+    delay = next((float(detail["retryDelay"][:-1]) for detail in details if "retryDelay" in detail), None)
+    if info is None:
+        if code == "UNIMPLEMENTED":
+            return client_error(code, message, _OLDER_SERVER)
+        is_network = code in _NETWORK_CODES
+        return LedgerError(message, code=code, reason="UNREACHABLE" if is_network else code, transient=is_network)
+    facts = info.get("metadata", {})
+    return LedgerError(
+        message,
+        code=code,
+        reason=info["reason"],
+        remedy=facts.get("remedy"),
+        field=facts.get("field"),
+        value=facts.get("value"),
+        limit=facts.get("limit"),
+        sequence=int(facts["sequence"]) if "sequence" in facts else None,
+        retry_after=delay or 0.0,
+        transient=code == "UNAVAILABLE" or delay is not None,
+    )
+
+
+def response_error(head: Head, body: bytes) -> LedgerError:
+    """Reads a response that is no message of the call."""
+    try:
+        status = json.loads(body)
+        if head.status != 200 and status["code"] in {code.lower() for code in (*_CODES, "CANCELED")}:
+            return status_error(status)
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        pass
+    return _foreign_answer(head)
+
+
+def connection_error(address: Address, error: OSError) -> LedgerError:
+    if isinstance(error, TunnelRefusedError):
+        return _foreign_answer(error.head)
+    transient = False
+    if isinstance(error, ssl.SSLCertVerificationError):
+        cause = f"the certificate of {address.url} is not trusted"
+        remedy = "use a name that it is for, and trust its authority with ssl_context or CONVERGE_LEDGER_CA"
+    elif isinstance(error, ssl.SSLError) and not isinstance(error, ssl.SSLEOFError):
+        cause = f"TLS with {address.url} has failed"
+        remedy = "write http:// if the server has no TLS, or give the client certificate that it asks for"
+    elif isinstance(error, NotHttpError):
+        cause = f"the program at {address.url} does not speak HTTP/1.1"
+        remedy = "use the port of --http, 8080 by default, not that for gRPC"
+    else:
+        cause, transient = f"no ledger answers at {address.url}", True
+        remedy = f"check the address, or start a server with `converge-ledger serve`: {GET_A_SERVER}"
+    return client_error("UNAVAILABLE", f"{cause} ({error})", remedy, reason="UNREACHABLE", transient=transient)
+
+
+def deadline_error(timeout: float | None) -> LedgerError:
+    return client_error(
+        "DEADLINE_EXCEEDED",
+        f"the call has not ended within timeout={timeout}, and a write may or may not be stored",
+        "allow more time, and repeat a write with the same idempotency_key",
+    )
+
+
+def _foreign_answer(head: Head) -> LedgerError:
+    status = head.status
+    transient = status in (408, 429) or status >= 500
+    code = {401: "UNAUTHENTICATED", 403: "PERMISSION_DENIED", 404: "UNIMPLEMENTED"}.get(status)
+    kind = f" with {head.header('content-type')[:64] or 'no content-type'}" if status == 200 else ""
+    sender = f" from {head.header('server')[:64]}" if head.header("server") else ""
+    error = client_error(
+        code or ("UNAVAILABLE" if transient else "UNKNOWN"),
+        f"HTTP {status}{kind}{sender} came instead of an answer of a ledger",
+        _remedy(head),
+        reason=code or "UNREACHABLE",
+        transient=transient,
+    )
+    error.http_status = status
+    return error
+
+
+def _remedy(head: Head) -> str:
+    if location := head.header("location"):
+        return f"it leads to {location[:200]}: if the ledger is there, use that address as the url"
+    if head.status in (401, 403, 407):
+        return "let the proxy pass the calls of this client, or use the address of the ledger itself as the url"
+    if head.status == 404:
+        return _OLDER_SERVER
+    if head.status == 413:
+        return "allow larger requests in the proxy (client_max_body_size in nginx), or send less at once"
+    if head.status == 429:
+        return "send less often, or allow more requests in the proxy"
+    if head.status in (502, 503, 504):
+        return "check that the ledger behind the proxy is running, and that the proxy has its address"
+    return "use the HTTP address of a ledger as the url; a proxy must pass every path and POST"

@@ -1,0 +1,87 @@
+"""Repeats calls while the server is away."""
+
+from __future__ import annotations
+
+import logging
+import math
+import random
+import time
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import TypeVar
+
+from .._errors import LedgerError
+from .._runtime import resolved, sleep
+
+T = TypeVar("T")
+
+logger = logging.getLogger("converge_ledger")
+
+_FIRST_WAIT, _LONGEST_WAIT = 0.1, 1.0
+# Most restarts are shorter than this, and need no warning.
+_QUIET_SECONDS = 2.0
+# Failures further apart than this belong to different absences.
+_APART_SECONDS = 15.0
+# The global generator is the user's, who may have seeded it.
+_jitter = random.SystemRandom()
+
+
+@dataclass(frozen=True)
+class RetryPolicy:
+    retry_for: float
+    timeout: float | None
+    wait_for_rate_limits: bool
+    on_retry: Callable[[LedgerError, float], object]
+
+    async def run(self, attempt: Callable[[float | None], Awaitable[T]]) -> T:
+        """Repeats `attempt`, which is given the call's deadline, until it succeeds or is to be given up."""
+        first = time.monotonic()
+        failures = 0
+        while True:
+            began = time.monotonic()
+            deadline = None if self.timeout is None else first + self.timeout
+            try:
+                return await attempt(deadline)
+            except LedgerError as error:
+                failures += 1
+                delay = delay_after(error, failures)
+                is_limited = error.reason == "RATE_LIMITED"
+                is_patient = is_limited and self.wait_for_rate_limits
+                now = time.monotonic()
+                # An attempt that the deadline cuts off would hide the cause.
+                is_last = now - first >= self.retry_for or now + delay + (now - began) >= (deadline or math.inf)
+                is_too_long = is_limited and error.retry_after > self.retry_for
+                if not error.transient or (not is_patient and (is_last or is_too_long)):
+                    raise
+                await self.wait(error, delay)
+                if is_patient:
+                    first = time.monotonic()
+
+    async def wait(self, error: LedgerError, delay: float) -> None:
+        await resolved(self.on_retry(error, delay))
+        await sleep(delay)
+
+
+def delay_after(error: LedgerError, failures: int) -> float:
+    """Returns the seconds to wait: never fewer than the server has asked for, and not the same for all clients."""
+    bound = min(_LONGEST_WAIT, _FIRST_WAIT * 2.0 ** min(failures - 1, 30))
+    return max(error.retry_after, bound * _jitter.uniform(0.5, 1))
+
+
+class AbsenceWarning:
+    """The default of `on_retry`: one warning for each absence of the server, since a silent program looks stuck."""
+
+    def __init__(self) -> None:
+        self._began = self._last = -math.inf
+        self._is_told = False
+
+    def __call__(self, error: LedgerError, delay: float) -> None:
+        if error.reason != "UNREACHABLE":
+            return
+        now = time.monotonic()
+        if now - self._last > _APART_SECONDS:
+            self._began, self._is_told = now, False
+        self._last = now
+        if not self._is_told and now - self._began >= _QUIET_SECONDS:
+            self._is_told = True
+            logger.warning("converge-ledger waits: %s", error)

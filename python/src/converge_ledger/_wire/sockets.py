@@ -1,0 +1,155 @@
+"""Byte streams with time limits. They belong to no event loop, so they can be closed after the loop has ended."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import os
+import socket
+import ssl
+from collections.abc import Awaitable, Callable
+from typing import TypeVar
+
+from .._runtime import is_blocking
+
+T = TypeVar("T")
+
+_READ_BYTES = 64 * 1024
+
+
+class Socket:
+    """A TCP connection. Every method raises OSError, and TimeoutError after `timeout` seconds."""
+
+    def __init__(self, raw: socket.socket) -> None:
+        self._raw = raw
+        self._pid = os.getpid()
+        self._is_late = False
+        raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+
+    @classmethod
+    async def connect(cls, host: str, port: int, timeout: float) -> Socket:
+        if is_blocking():
+            return cls(socket.create_connection((host, port), timeout))
+        loop = asyncio.get_running_loop()
+        failure = OSError(f"{host} has no address")
+        for family, kind, protocol, _, address in await loop.getaddrinfo(host, port, type=socket.SOCK_STREAM):
+            try:
+                return cls(await _connected(socket.socket(family, kind, protocol), address, timeout))
+            except OSError as error:
+                failure = error
+        raise failure
+
+    async def send(self, data: bytes, timeout: float) -> None:
+        if self._prepare(timeout):
+            self._raw.sendall(data)
+        else:
+            await self._within(asyncio.get_running_loop().sock_sendall(self._raw, data), timeout)
+
+    async def receive(self, timeout: float) -> bytes:
+        """Returns no bytes at the end of the stream."""
+        if self._prepare(timeout):
+            return self._raw.recv(_READ_BYTES)
+        return await self._within(asyncio.get_running_loop().sock_recv(self._raw, _READ_BYTES), timeout)
+
+    def interrupt(self) -> None:
+        """Ends a wait, also that of another thread."""
+        if self._pid == os.getpid():
+            with contextlib.suppress(OSError):
+                self._raw.shutdown(socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self._raw.close()
+
+    __del__ = close
+
+    def _prepare(self, timeout: float) -> bool:
+        """Sets the socket's mode, and returns True if it blocks."""
+        if self._pid != os.getpid():
+            raise ConnectionAbortedError("the connection belongs to the parent process")
+        blocks = is_blocking()
+        wanted = timeout if blocks else 0.0
+        if self._raw.gettimeout() != wanted:
+            self._raw.settimeout(wanted)
+        return blocks
+
+    async def _within(self, operation: Awaitable[T], timeout: float) -> T:
+        # asyncio.wait_for costs a task, and before Python 3.12 it can swallow a cancellation.
+        timer = asyncio.get_running_loop().call_later(timeout, self._expire)
+        try:
+            result = await operation
+        except OSError:
+            if not self._is_late:
+                raise
+        finally:
+            timer.cancel()
+        if self._is_late:
+            raise TimeoutError("timed out")
+        return result
+
+    def _expire(self) -> None:
+        self._is_late = True
+        self.interrupt()
+
+
+class TlsStream:
+    """TLS on a `Socket`, with the same `send` and `receive`."""
+
+    def __init__(self, plain: Socket, context: ssl.SSLContext, host: str) -> None:
+        self._plain = plain
+        self._incoming = ssl.MemoryBIO()
+        self._outgoing = ssl.MemoryBIO()
+        self._tls = context.wrap_bio(self._incoming, self._outgoing, server_hostname=host)
+
+    async def handshake(self, timeout: float) -> None:
+        await self._pump(self._tls.do_handshake, timeout)
+
+    async def send(self, data: bytes, timeout: float) -> None:
+        rest = memoryview(data)
+        while rest:
+            rest = rest[await self._pump(lambda: self._tls.write(rest[: 16 * _READ_BYTES]), timeout) :]  # noqa: B023
+
+    async def receive(self, timeout: float) -> bytes:
+        try:
+            return await self._pump(lambda: self._tls.read(_READ_BYTES), timeout)
+        except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
+            return b""
+
+    async def _pump(self, step: Callable[[], T], timeout: float) -> T:
+        while True:
+            try:
+                result = step()
+            except ssl.SSLWantReadError:
+                await self._flush(timeout)
+                if data := await self._plain.receive(timeout):
+                    self._incoming.write(data)
+                else:
+                    self._incoming.write_eof()
+            else:
+                await self._flush(timeout)
+                return result
+
+    async def _flush(self, timeout: float) -> None:
+        if self._outgoing.pending:
+            await self._plain.send(self._outgoing.read(), timeout)
+
+
+async def _connected(raw: socket.socket, address: tuple[object, ...], timeout: float) -> socket.socket:
+    raw.setblocking(False)
+    connecting = asyncio.ensure_future(asyncio.get_running_loop().sock_connect(raw, address))
+
+    def abandon(ended: asyncio.Future[None]) -> None:
+        if not ended.cancelled():
+            ended.exception()
+        raw.close()
+
+    try:
+        done, _ = await asyncio.wait([connecting], timeout=timeout)
+        if not done:
+            raise TimeoutError("timed out")
+        connecting.result()
+    except BaseException:
+        # The loop must forget the descriptor before another socket gets its number.
+        connecting.add_done_callback(abandon)
+        connecting.cancel()
+        raise
+    return raw

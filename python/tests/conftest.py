@@ -1,0 +1,65 @@
+from __future__ import annotations
+
+import os
+import uuid
+from collections.abc import Callable, Iterator
+
+import pytest
+from hypothesis import HealthCheck, settings
+
+from converge_ledger import AsyncLedger, Ledger
+from support.server import Server
+
+_is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
+settings.register_profile(
+    "ledger",
+    max_examples=2000 if _is_long else 100,
+    derandomize=not _is_long,
+    database=None,
+    deadline=None,
+    suppress_health_check=list(HealthCheck),
+)
+settings.load_profile("ledger")
+
+
+@pytest.fixture(scope="session")
+def server() -> Iterator[Server]:
+    """The server that tests share. Each keeps below its own `prefix`."""
+    shared = Server()
+    yield shared
+    shared.remove()
+
+
+@pytest.fixture
+def url(server: Server) -> str:
+    return server.url
+
+
+@pytest.fixture
+def prefix() -> str:
+    return f"test-{uuid.uuid4().hex[:12]}/"
+
+
+@pytest.fixture
+def ledger(url: str) -> Iterator[Ledger]:
+    with Ledger(url) as client:
+        yield client
+
+
+@pytest.fixture
+def async_ledger(ledger: Ledger) -> AsyncLedger:
+    return ledger.aio
+
+
+@pytest.fixture
+def start_server() -> Iterator[Callable[..., Server]]:
+    """Starts servers of the test's own, with further flags of `serve`."""
+    servers: list[Server] = []
+
+    def start(*flags: str) -> Server:
+        servers.append(Server(*flags))
+        return servers[-1]
+
+    yield start
+    for each in servers:
+        each.remove()

@@ -1,0 +1,92 @@
+"""The built executable in a process of its own."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import tempfile
+from pathlib import Path
+
+from support.waiting import until
+
+REPOSITORY = Path(__file__).resolve().parents[3]
+EXECUTABLE = Path(os.environ.get("CONVERGE_LEDGER_TEST_EXECUTABLE") or REPOSITORY / "dist" / "converge-ledger")
+
+
+def plain_environment() -> dict[str, str]:
+    """Returns the environment without settings of the ledger and of the test runner's runtime."""
+    return {name: text for name, text in os.environ.items() if not name.startswith(("CONVERGE_LEDGER_", "BUN_"))}
+
+
+class Server:
+    """After `kill` or `stop`, `start` serves the same directory at the same address."""
+
+    def __init__(self, *flags: str) -> None:
+        self._folder = tempfile.TemporaryDirectory(prefix="ledger-")
+        self.directory = Path(self._folder.name) / "data"
+        self.flags = flags
+        self.url = self.grpc = ""
+        self._process: subprocess.Popen[bytes] | None = None
+        self.start()
+
+    @property
+    def pid(self) -> int:
+        assert self._process is not None
+        return self._process.pid
+
+    @property
+    def admin_token(self) -> str:
+        """Needs the flags `--auth always`."""
+        return (self.directory / "admin.token").read_text().strip()
+
+    def start(self) -> None:
+        log = Path(self._folder.name) / "log"
+        listeners = ["--http", self.url.partition("//")[2] or "127.0.0.1:0", "--grpc", "127.0.0.1:0"]
+        command = [EXECUTABLE, "serve", "--data", self.directory, *listeners, *self.flags]
+
+        def is_ready() -> bool:
+            if self._process is None:
+                with log.open("wb") as output:
+                    self._process = subprocess.Popen(command, stdout=output, stderr=output, env=plain_environment())
+            has_ended = self._process.poll() is not None
+            text = log.read_text()
+            if has_ended:
+                # Another test's connection may have the port for a moment.
+                assert "in use" in text, text
+                self._process = None
+            return "ready in" in text
+
+        until(is_ready, "the server is ready")
+        text = log.read_text()
+        self.url = re.findall(r"(https?://127\.0\.0\.1:\d+)/readyz", text)[0]
+        self.grpc = re.findall(r"gRPC.*?(127\.0\.0\.1:\d+)", text)[0]
+
+    def kill(self) -> None:
+        if self._process is not None:
+            self._process.kill()
+            self._process.wait()
+            self._process = None
+
+    def stop(self) -> None:
+        assert self._process is not None
+        self._process.terminate()
+        self._process.wait()
+        self._process = None
+
+    def run(self, *arguments: str) -> str:
+        """Runs a command of the executable against this server, and returns its output."""
+        environment = {**plain_environment(), "CONVERGE_LEDGER_URL": self.url}
+        if (self.directory / "admin.token").exists():
+            environment["CONVERGE_LEDGER_TOKEN"] = self.admin_token
+        done = subprocess.run([EXECUTABLE, *arguments], env=environment, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def create_token(self, name: str, *scopes: str) -> str:
+        flags = [flag for scope in scopes for flag in ("--allow", scope)]
+        return self.run("token", "new", name, *flags).strip()
+
+    def remove(self) -> None:
+        self.kill()
+        self._folder.cleanup()
