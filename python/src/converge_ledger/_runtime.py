@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import threading
 import time
 from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
 from contextvars import ContextVar
@@ -71,6 +72,34 @@ async def gather(*coroutines: Coroutine[Any, Any, T]) -> list[T]:
     finally:
         for task in tasks:
             task.cancel()
+
+
+def current_driver() -> asyncio.AbstractEventLoop | None:
+    """Returns the running loop, or None when blocking. A blocking call must never wait for a task of a loop."""
+    return None if is_blocking() else asyncio.get_running_loop()
+
+
+class Event:
+    """Is set once. The code that makes, sets and awaits an event must have the same `current_driver`."""
+
+    def __init__(self) -> None:
+        self._event = threading.Event() if is_blocking() else asyncio.Event()
+
+    def set(self) -> None:
+        self._event.set()
+
+    async def wait(self, timeout: float | None = None) -> bool:
+        """Returns False if the time has passed first."""
+        event = self._event
+        if isinstance(event, threading.Event):
+            return event.wait(timeout)
+        if not event.is_set():
+            waiting = asyncio.ensure_future(event.wait())
+            try:
+                await asyncio.wait([waiting], timeout=timeout)
+            finally:
+                waiting.cancel()
+        return event.is_set()
 
 
 async def resolved(result: T | Awaitable[T]) -> T:

@@ -184,14 +184,22 @@ class AsyncLedger:
         return await contexts.describe(self._transport, context)
 
     def list(
-        self, prefix: str = "", *, start_after: str = "", limit: int | None = None, with_erased: bool = False
+        self,
+        prefix: str = "",
+        *,
+        start_after: str = "",
+        limit: int | None = None,
+        with_erased: bool = False,
+        on_unanswered: contexts.OnUnanswered | None = None,
     ) -> AsyncGenerator[contexts.ContextInfo, None]:
-        """Yields contexts in the byte order of their ids."""
-        return contexts.list_contexts(self._transport, prefix, start_after, limit, with_erased)
+        """Yields contexts in the byte order of their ids. A node that does not answer is logged, or passed on."""
+        return contexts.list_contexts(self._transport, prefix, start_after, limit, with_erased, on_unanswered)
 
-    def list_recent(self, prefix: str = "", *, limit: int | None = 100) -> AsyncGenerator[contexts.ContextInfo, None]:
+    def list_recent(
+        self, prefix: str = "", *, limit: int | None = 100, on_unanswered: contexts.OnUnanswered | None = None
+    ) -> AsyncGenerator[contexts.ContextInfo, None]:
         """Yields contexts by their last change, the newest first."""
-        return contexts.list_recent(self._transport, prefix, limit)
+        return contexts.list_recent(self._transport, prefix, limit, on_unanswered)
 
     async def search(
         self,

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
 from datetime import datetime
+from typing import TypeAlias
 
+from .._runtime import resolved
 from .._wire.retry import logger
 from .._wire.transport import LEDGER_SERVICE, Message, Transport
 from .arguments import checked_number, checked_text
 from .entry import time_of
 
 _PAGE_MAX = 1000
+
+OnUnanswered: TypeAlias = Callable[[list[str]], object]
+"""Takes the names of nodes that did not answer. Contexts stored only there are not listed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,12 +39,17 @@ async def describe(transport: Transport, context: str) -> ContextInfo:
 
 
 async def list_contexts(
-    transport: Transport, prefix: str, start_after: str, limit: int | None, with_erased: bool
+    transport: Transport,
+    prefix: str,
+    start_after: str,
+    limit: int | None,
+    with_erased: bool,
+    on_unanswered: OnUnanswered | None,
 ) -> AsyncGenerator[ContextInfo, None]:
     request = {"startAfter": checked_text("start_after", start_after), "withErased": bool(with_erased)}
     left = _checked_limit(limit)
     while left > 0:
-        page = await _page(transport, "ListContexts", request, prefix, left)
+        page = await _page(transport, "ListContexts", request, prefix, left, on_unanswered)
         contexts = [_read_info(each) for each in page.get("contexts", ())]
         for info in contexts:
             yield info
@@ -49,11 +59,13 @@ async def list_contexts(
         request["startAfter"] = contexts[-1].context
 
 
-async def list_recent(transport: Transport, prefix: str, limit: int | None) -> AsyncGenerator[ContextInfo, None]:
+async def list_recent(
+    transport: Transport, prefix: str, limit: int | None, on_unanswered: OnUnanswered | None
+) -> AsyncGenerator[ContextInfo, None]:
     request = {"pageToken": ""}
     left = _checked_limit(limit)
     while left > 0:
-        page = await _page(transport, "ListRecentContexts", request, prefix, left)
+        page = await _page(transport, "ListRecentContexts", request, prefix, left, on_unanswered)
         for each in page.get("contexts", ()):
             left -= 1
             yield _read_info(each)
@@ -66,10 +78,15 @@ def _checked_limit(limit: int | None) -> int:
     return 2**63 if limit is None else checked_number("limit", limit)
 
 
-async def _page(transport: Transport, method: str, request: Message, prefix: str, left: int) -> Message:
+async def _page(
+    transport: Transport, method: str, request: Message, prefix: str, left: int, on_unanswered: OnUnanswered | None
+) -> Message:
     bounds = {"prefix": checked_text("prefix", prefix), "limit": min(left, _PAGE_MAX)}
     page = await transport.call(LEDGER_SERVICE + method, {**request, **bounds})
-    if nodes := page.get("unanswered"):
+    nodes = page.get("unanswered")
+    if nodes and on_unanswered is not None:
+        await resolved(on_unanswered(nodes))
+    elif nodes:
         logger.warning("%s did not answer; contexts stored only there are not listed", ", ".join(nodes))
     return page
 
