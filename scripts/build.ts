@@ -31,7 +31,7 @@ const targets = [
   "windows-x64",
   "windows-arm64",
 ] as const;
-type Target = (typeof targets)[number];
+export type Target = (typeof targets)[number];
 
 if (import.meta.main) await main();
 
@@ -45,7 +45,7 @@ async function main(): Promise<void> {
 
   const files = [];
   for (const target of chosenTargets(values.target)) {
-    const name = `converge-ledger-${stamp.version}-${target}${target.startsWith("windows") ? ".exe" : ""}`;
+    const name = executableName(stamp.version, target);
     await compile({ outfile: `${dist}/${name}`, stamp, target });
     console.log(`dist/${name}`);
     files.push(`${dist}/${name}`);
@@ -54,6 +54,11 @@ async function main(): Promise<void> {
   }
   await writeSums(files);
   console.log("dist/SHA256SUMS");
+}
+
+/** Returns the name in dist of a target's executable. */
+export function executableName(version: string, target: Target): string {
+  return `converge-ledger-${version}-${target}${target.startsWith("windows") ? ".exe" : ""}`;
 }
 
 /** Replaces dist/converge-ledger in one step, so that one that runs is not disturbed. */
@@ -84,7 +89,8 @@ async function compile({ outfile, stamp, target }: Compile): Promise<void> {
   });
 }
 
-function chosenTargets(name: string): readonly Target[] {
+/** Returns the targets that the value of --target names; ends this process if it names none. */
+export function chosenTargets(name: string): readonly Target[] {
   if (name === "all") return targets;
   const target = targets.find((candidate) => candidate === name);
   if (target !== undefined) return [target];

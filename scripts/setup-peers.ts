@@ -7,6 +7,9 @@
 
 import { condaPrefix, rclone } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
+import { pythonTypes } from "./steps/python-checks.ts";
+import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
+import { writesBytecode } from "./steps/pytest.ts";
 import { capture, run } from "./steps/run.ts";
 
 interface Peer {
@@ -47,6 +50,9 @@ const peers: readonly Peer[] = [
   { debianPackage: "wrk", probe: ["sh", "-c", "command -v wrk"] },
 ];
 
+// Package managers leave a core idle.
+const pythonPrepared = preparePython();
+
 let missing = await missingPackages();
 if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== null) {
   await install(missing);
@@ -67,8 +73,26 @@ if (!(await succeeds([rclone, "version"])) && Bun.which("micromamba") !== null)
 if (!(await succeeds([rclone, "version"]))) missing.push("rclone (from conda-forge, by micromamba)");
 if (!hasEmbeddingPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
+// The first attempt may have come before python3-venv.
+if (!(await pythonPrepared) && !(await preparePython()))
+  missing.push("the packages of python/requirements (from PyPI)");
 console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(" ")}`);
 process.exit(missing.length === 0 ? 0 : 1);
+
+/** Installs the Python packages of both tiers, and fills the caches of bytecode and of mypy. Tells whether the packages are there. */
+async function preparePython(): Promise<boolean> {
+  if ((await findPython()) === undefined) return false;
+  try {
+    await pythonEnvironment("quick");
+    const frameworks = "agents, claude_agent_sdk, google.adk.runners, langgraph.graph, pydantic_ai_harness";
+    await capture([await pythonEnvironment("full"), "-c", `import ${frameworks}`], { env: writesBytecode });
+    await pythonTypes.findings();
+    return true;
+  } catch (error) {
+    console.error(String(error));
+    return false;
+  }
+}
 
 async function missingPackages(): Promise<string[]> {
   const found = await Promise.all(peers.map(({ probe }) => succeeds(probe)));

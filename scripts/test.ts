@@ -17,6 +17,7 @@ import { goCache, warmGoCache } from "./steps/go-cache.ts";
 import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { peerDependent } from "./steps/peer-dependence.ts";
 import { bun } from "./steps/project.ts";
+import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
 import { mustRun, run } from "./steps/run.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
 import { isQuick, longTier, testFiles, timingsFile } from "./steps/test-tiers.ts";
@@ -30,10 +31,9 @@ const [wantsAll, hidesPeers] = [given.includes("--all"), given.includes("--witho
 const options = given.filter((option) => option !== "--all" && option !== "--without-peers");
 const hasPattern = options.some((option) => !option.startsWith("-"));
 
-if (hasPattern) {
-  await installDependencies();
-  await mustRun([bun, "scripts/wasm.ts"]);
-} else await mustRun([bun, "scripts/build.ts"]);
+await installDependencies();
+if (hasPattern) await mustRun([bun, "scripts/wasm.ts"]);
+else await Promise.all([mustRun([bun, "scripts/build.ts"]), installPythonPackages()]);
 await installFrameworks();
 if (wantsAll && !hidesPeers) await warmGoCache();
 
@@ -50,6 +50,12 @@ const env = {
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
 process.exitCode = await run([bun, "test", ...settings, ...selection(), ...options], { env });
+
+/** A failure is left to the tests that need the packages: they try again and report it, and the other tests still run. */
+async function installPythonPackages(): Promise<void> {
+  if (hidesPeers || (await findPython()) === undefined) return;
+  await Promise.allSettled([pythonEnvironment("quick"), ...(wantsAll ? [pythonEnvironment("full")] : [])]);
+}
 
 /** Returns the arguments of `bun test` that choose the files. */
 function selection(): string[] {

@@ -6,7 +6,7 @@ import { buildLib, libFolder } from "./lib.ts";
 import { lintCommand } from "./lint.ts";
 import { brokenLinks } from "./links.ts";
 import { bun, projectRoot } from "./project.ts";
-import { capture, type Captured, type RunOptions } from "./run.ts";
+import { capture, type Captured, complaintsOf } from "./run.ts";
 
 /** One thing that must hold for the project's files. */
 export interface Check {
@@ -36,11 +36,6 @@ export const checks: readonly Check[] = [
   { name: "ready-made core", findings: coreDifference },
   { name: "links in documents", findings: async () => (await brokenLinks()).join("\n") },
 ];
-
-async function complaintsOf(command: readonly string[], options: RunOptions = {}): Promise<string> {
-  const { exitCode, report } = await capture(command, options);
-  return exitCode === 0 ? "" : report || `exit code ${exitCode} of ${command.join(" ")}`;
-}
 
 /** Leaves a check out, and says so, on a machine without a program that the project does not install. */
 function ifInstalled(program: string, check: Check): readonly Check[] {

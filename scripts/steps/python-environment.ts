@@ -17,11 +17,11 @@ const environments = `${pythonFolder}/.venvs`;
 /** For the names of skipped tests and checks. */
 export const needsPython = `needs Python ${oldestPython} or later, with venv`;
 
-let found: Promise<string | undefined> | undefined;
+let found: string | undefined;
 
 /** Returns the path of a Python on the PATH that is new enough and can make a virtual environment with pip. */
-export function findPython(): Promise<string | undefined> {
-  return (found ??= searchPath());
+export async function findPython(): Promise<string | undefined> {
+  return (found ??= await searchPath());
 }
 
 async function searchPath(): Promise<string | undefined> {

@@ -41,3 +41,11 @@ export function requirementOptions(set: PackageSet): string[] {
   const extras = set === "full" ? registryExtras : ["verify"];
   return [`--group=${set}`, ...extras.map((extra) => `--extra=${extra}`)];
 }
+
+export const clientWheelName = `converge_ledger-${pythonProject.version}-py3-none-any.whl`;
+
+/** Returns the names of the folders of python/tests that have tests. */
+export function pytestFolders(): string[] {
+  const files = new Bun.Glob("*/**/test_*.py").scanSync(`${pythonFolder}/tests`);
+  return [...new Set([...files].map((path) => path.split(/[/\\]/)[0] ?? ""))].toSorted();
+}

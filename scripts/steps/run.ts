@@ -50,3 +50,9 @@ export async function outputOf(command: readonly string[], options: RunOptions =
   if (exitCode !== 0) throw new Error(`failed with exit code ${exitCode}: ${command.join(" ")}\n${report}`);
   return out;
 }
+
+/** Runs a command and returns all that it printed if it fails, or else an empty text. */
+export async function complaintsOf(command: readonly string[], options: RunOptions = {}): Promise<string> {
+  const { exitCode, report } = await capture(command, options);
+  return exitCode === 0 ? "" : report || `exit code ${exitCode} of ${command.join(" ")}`;
+}

@@ -1,0 +1,71 @@
+import type { Target } from "../build.ts";
+import { projectRoot } from "./project.ts";
+import { zipArchive, type ZipMember } from "./zip.ts";
+
+/** The oldest system on which each executable runs, as a wheel names it. */
+const platformTags: Readonly<Record<Target, string>> = {
+  "linux-x64": "manylinux_2_17_x86_64",
+  "linux-arm64": "manylinux_2_17_aarch64",
+  "linux-x64-musl": "musllinux_1_2_x86_64",
+  "linux-arm64-musl": "musllinux_1_2_aarch64",
+  "darwin-x64": "macosx_13_0_x86_64",
+  "darwin-arm64": "macosx_13_0_arm64",
+  "windows-x64": "win_amd64",
+  "windows-arm64": "win_arm64",
+};
+
+/** PyPI refuses versions with a "+", so the client's extra `server` can never select a stranger's package of this name. */
+export function serverWheelVersion(version: string): string {
+  return `${version}+local`;
+}
+
+export interface ServerWheel {
+  /** The project's version. */
+  readonly version: string;
+  readonly target: Target;
+  /** The path of the executable for the target. */
+  readonly file: string;
+  readonly folder: string;
+}
+
+/** Writes the wheel of one platform's executable and returns its path. Installers put the executable itself on the PATH. */
+export async function writeServerWheel({ version, target, file, folder }: ServerWheel): Promise<string> {
+  const release = `converge_ledger_server-${serverWheelVersion(version)}`;
+  const info = `${release}.dist-info`;
+  const tag = `py3-none-${platformTags[target]}`;
+  const program = `converge-ledger${target.startsWith("windows") ? ".exe" : ""}`;
+  const members = [
+    { path: `${release}.data/scripts/${program}`, bytes: await Bun.file(file).bytes(), mode: 0o755 },
+    textMember(`${info}/licenses/LICENSE`, await Bun.file(`${projectRoot}/LICENSE`).text()),
+    textMember(`${info}/METADATA`, metadata(version)),
+    textMember(
+      `${info}/WHEEL`,
+      `Wheel-Version: 1.0\nGenerator: converge-ledger\nRoot-Is-Purelib: false\nTag: ${tag}\n`,
+    ),
+  ];
+  const record = textMember(`${info}/RECORD`, `${members.map(recordLine).join("")}${info}/RECORD,,\n`);
+  const path = `${folder}/${release}-${tag}.whl`;
+  await Bun.write(path, zipArchive([...members, record]));
+  return path;
+}
+
+function metadata(version: string): string {
+  return `Metadata-Version: 2.4
+Name: converge-ledger-server
+Version: ${serverWheelVersion(version)}
+Summary: The executable of Converge Ledger.
+License-Expression: MIT
+License-File: LICENSE
+Description-Content-Type: text/markdown
+
+Puts \`converge-ledger\` on the PATH. Start the server with \`converge-ledger serve\`.
+`;
+}
+
+function textMember(path: string, text: string): ZipMember {
+  return { path, bytes: new TextEncoder().encode(text), mode: 0o644 };
+}
+
+function recordLine({ path, bytes }: ZipMember): string {
+  return `${path},sha256=${Bun.CryptoHasher.hash("sha256", bytes, "base64url")},${bytes.length}\n`;
+}

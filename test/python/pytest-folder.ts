@@ -1,0 +1,31 @@
+import { test } from "bun:test";
+import { isQuick } from "../../scripts/steps/test-tiers.ts";
+import { runPytest } from "../../scripts/steps/pytest.ts";
+import { findPython, needsPython, pythonEnvironment } from "../../scripts/steps/python-environment.ts";
+import { pythonFolder } from "../../scripts/steps/python-project.ts";
+import { builtExecutable } from "../support/built-executable.ts";
+
+const timeoutMs = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 3_600_000 : 420_000;
+
+/** Returns the path of the test file that runs a folder of python/tests. */
+export function testFileOf(folder: string): string {
+  return `test/python/${folder.replaceAll("_", "-")}.test.ts`;
+}
+
+/** Runs pytest on a folder of python/tests, and declares a test for each of its cases. The quick tier runs without the frameworks. */
+export async function testPytestFolder(folder: string): Promise<void> {
+  if ((await findPython()) === undefined)
+    return test.skip(`python/tests/${folder} (${needsPython})`, () => {});
+  const [python] = await Promise.all([
+    pythonEnvironment(isQuick(testFileOf(folder)) ? "quick" : "full"),
+    builtExecutable(),
+  ]);
+  const cases = await runPytest(python, [`tests/${folder}`], { cwd: pythonFolder, timeoutMs });
+  for (const { name, outcome, detail } of cases) {
+    if (outcome === "skipped") test.skip(`${name} (${detail})`, () => {});
+    else
+      test(name, () => {
+        if (outcome === "failed") throw new Error(detail);
+      });
+  }
+}
