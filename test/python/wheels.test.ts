@@ -11,6 +11,7 @@ import {
   uv,
 } from "../../scripts/steps/python-environment.ts";
 import { lockFile, pythonFolder, pythonProject } from "../../scripts/steps/python-project.ts";
+import { writesBytecode } from "../../scripts/steps/pytest.ts";
 import { capture, outputOf } from "../../scripts/steps/run.ts";
 import { writeServerWheel } from "../../scripts/steps/server-wheel.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
@@ -18,6 +19,8 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
 
 setDefaultTimeout(300_000);
+// pip is started several times.
+Object.assign(process.env, writesBytecode);
 
 const { version } = pythonProject;
 const hasPython = (await findPython()) !== undefined;
@@ -76,7 +79,7 @@ describe.skipIf(!hasPython)(`the built wheels (${needsPython})`, () => {
     ]);
 
     const executable = programOf(environment, "converge-ledger");
-    expect(statSync(executable).size).toBeGreaterThan(50_000_000);
+    expect(statSync(executable).size).toBe(statSync(await builtExecutable()).size);
     await using server = await startServerProcess({ executable });
     const program = `
 import sys
@@ -85,7 +88,8 @@ with Ledger(sys.argv[1]) as ledger:
     ledger.append("demo", "facts", {"from": "a wheel"})
     print([(entry.sequence, entry.json()) for entry in ledger.get("demo")])`;
     expect(await runPython(environment, program, server.url)).toBe("[(1, {'from': 'a wheel'})]\n");
-    expect(await server.stop()).toBe(0);
+    server.signal("SIGTERM");
+    expect(await server.exited).toBe(0);
   });
 
   test("never take the server from a registry's package of the same name and version", async () => {
