@@ -1,5 +1,5 @@
 import { checkpointKey, checkpointKeyPrefix, keyOf } from "./layout.js";
-const window = 8;
+export const window = 8;
 const pageEntriesMax = 1024;
 export function idOfEntry({ metadata }) {
     return metadata["id"] ?? "";
@@ -22,6 +22,11 @@ export async function findCheckpoint(namespace, id) {
                     return entry;
     }
     return undefined;
+}
+export async function isErased({ ledger, contextId }, { sequence }) {
+    for await (const entry of ledger.get(contextId, { after: sequence - 1n, limit: 1 }))
+        return entry.erased !== undefined;
+    return false;
 }
 export async function newestCheckpoint(namespace) {
     const last = await namespace.ledger.last(namespace.contextId, {
@@ -72,7 +77,7 @@ export async function allCheckpointsOf({ ledger, contextId }) {
 function copiedBytes({ payload, contentHash }) {
     return { payload: Uint8Array.from(payload), contentHash: Uint8Array.from(contentHash) };
 }
-function greatestId(entries) {
+export function greatestId(entries) {
     const ids = entries.map((entry) => entry.metadata["newest"] ?? idOfEntry(entry));
     return ids.toSorted().at(-1) ?? "";
 }

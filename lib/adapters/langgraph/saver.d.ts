@@ -10,6 +10,10 @@ export type LedgerSaverOptions = AdapterOptions & {
     /** Takes the place of LangGraph's JSON serializer. */
     readonly serde?: SerializerProtocol;
 };
+export interface PruneOptions {
+    /** `keep_latest`, the default, keeps the newest checkpoint of each namespace. `delete` erases the whole thread. */
+    readonly strategy?: "keep_latest" | "delete";
+}
 export declare class LedgerSaver extends BaseCheckpointSaver {
     #private;
     constructor(options: LedgerSaverOptions);
@@ -26,4 +30,6 @@ export declare class LedgerSaver extends BaseCheckpointSaver {
     putWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path?: string): Promise<void>;
     /** Erases the thread. Throws if a node has not confirmed that. */
     deleteThread(threadId: string): Promise<void>;
+    /** Erases the history of threads, one after the other. Throws if a node has not confirmed that. */
+    prune(threadIds: readonly (string | number)[], options?: PruneOptions): Promise<void>;
 }

@@ -3,12 +3,13 @@ import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
 import { ChannelValues } from "./channel-values.js";
-import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.js";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.js";
 import { checkHistory } from "./erased-history.js";
 import { matchesFilter } from "./filter.js";
 import { checkpointKey } from "./layout.js";
 import { Outbox } from "./outbox.js";
 import { OwnEntries } from "./own-entries.js";
+import { pruneThreads } from "./prune.js";
 import { snapshotChannels } from "./serialize.js";
 import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, writeEntries } from "./writes.js";
@@ -36,18 +37,14 @@ export class LedgerSaver extends BaseCheckpointSaver {
             return undefined;
         const namespace = await this.#namespaceOf(config);
         const id = getCheckpointId(config);
-        const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
-        if (own !== undefined)
-            return await this.#tupleOf(namespace, own, await readStored(namespace, own), []);
-        const likelyId = id || this.#writer.newestId(namespace);
-        const [entry, writes] = await Promise.all([
-            id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
-            likelyId ? readWrites(namespace, likelyId) : undefined,
-        ]);
-        if (entry === undefined)
-            return undefined;
-        const stored = await readStored(namespace, entry);
-        return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
+        for (;;) {
+            const [entry, writes] = await this.#find(namespace, id);
+            if (entry === undefined)
+                return undefined;
+            const tuple = await unlessErased(namespace, entry, async () => this.#tupleOf(namespace, entry, await readStored(namespace, entry), writes));
+            if (tuple !== undefined)
+                return tuple;
+        }
     }
     async *list(config, options = {}) {
         const before = getCheckpointId(options.before ?? {});
@@ -59,10 +56,15 @@ export class LedgerSaver extends BaseCheckpointSaver {
             for await (const entry of await entriesOf(thread, config)) {
                 if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id))
                     continue;
-                const stored = await readStored(thread, entry);
-                if (!matchesFilter(stored.metadata, options.filter ?? {}))
+                const tuple = await unlessErased(thread, entry, async () => {
+                    const stored = await readStored(thread, entry);
+                    if (!matchesFilter(stored.metadata, options.filter ?? {}))
+                        return undefined;
+                    return await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+                });
+                if (tuple === undefined)
                     continue;
-                yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+                yield tuple;
                 left -= 1;
                 if (left <= 0)
                     return;
@@ -96,9 +98,34 @@ export class LedgerSaver extends BaseCheckpointSaver {
         await this.#outbox.send(namespace.contextId, entries, { checkpointId });
     }
     async deleteThread(threadId) {
-        const thread = this.#thread(await this.contextOf(threadId));
-        this.#writer.forget(thread);
-        await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+        await this.prune([threadId], { strategy: "delete" });
+    }
+    async prune(threadIds, options = {}) {
+        if (typeof options !== "object")
+            throw new TypeError(`options is of type ${typeof options}: give an object such as { strategy: "delete" }`);
+        const { strategy = "keep_latest" } = options;
+        if (!Array.isArray(threadIds))
+            throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);
+        if (strategy !== "keep_latest" && strategy !== "delete")
+            throw new RangeError(`strategy is ${JSON.stringify(strategy)}: give "keep_latest" or "delete"`);
+        const contextIds = await Promise.all(threadIds.map((id) => this.contextOf(id)));
+        const threads = contextIds.map((contextId) => this.#thread(contextId));
+        if (strategy === "keep_latest")
+            return await pruneThreads(threads);
+        for (const thread of threads)
+            this.#writer.forget(thread);
+        await eraseContexts(this.#ledger, contextIds, "thread deleted");
+    }
+    async #find(namespace, id) {
+        const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
+        if (own !== undefined)
+            return [own, []];
+        const likelyId = id || this.#writer.newestId(namespace);
+        const [entry, writes] = await Promise.all([
+            id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
+            likelyId ? readWrites(namespace, likelyId) : undefined,
+        ]);
+        return [entry, entry !== undefined && idOfEntry(entry) === likelyId ? writes : undefined];
     }
     async #readOwnNewest(namespace) {
         const { contextId } = namespace;
@@ -141,6 +168,16 @@ export class LedgerSaver extends BaseCheckpointSaver {
         if (checkpoint.v < 4)
             await addPendingSends(namespace, checkpoint, parentId);
         return { ...tuple, parentConfig: configOf(stored, parentId) };
+    }
+}
+async function unlessErased(thread, entry, read) {
+    try {
+        return await read();
+    }
+    catch (error) {
+        if (await isErased(thread, entry).catch(() => false))
+            return undefined;
+        throw error;
     }
 }
 function namespaceOfConfig({ configurable }) {

@@ -12,6 +12,12 @@ export async function readStored(thread, entry) {
     const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
     throw new Error(`checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized: ${goBack}call deleteThread`);
 }
+export function hasValue({ checkpoint, values }, channel) {
+    return Object.hasOwn(checkpoint.channel_values, channel) || Object.hasOwn(values, channel);
+}
+export function hasVersion({ checkpoint }, channel) {
+    return Object.hasOwn(checkpoint.channel_versions, channel);
+}
 const rememberedMax = 10_000;
 export class CheckpointWriter {
     #outbox;

@@ -9,10 +9,10 @@ import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { checkpointKey, checkpointKeyPrefix, keyOf, type Namespace, type Thread } from "./layout.ts";
 
 /** How many checkpoints may overtake one whose writer has not seen them. */
-const window = 8;
+export const window = 8;
 const pageEntriesMax = 1024;
 
-export function idOfEntry({ metadata }: LedgerEntry): string {
+export function idOfEntry({ metadata }: Pick<LedgerEntry, "metadata">): string {
   return metadata["id"] ?? "";
 }
 
@@ -35,6 +35,12 @@ export async function findCheckpoint(namespace: Namespace, id: string): Promise<
         if (idOfEntry(entry) === id) return entry;
   }
   return undefined;
+}
+
+export async function isErased({ ledger, contextId }: Thread, { sequence }: LedgerEntry): Promise<boolean> {
+  for await (const entry of ledger.get(contextId, { after: sequence - 1n, limit: 1 }))
+    return entry.erased !== undefined;
+  return false;
 }
 
 export async function newestCheckpoint(namespace: Namespace): Promise<LedgerEntry | undefined> {
@@ -91,7 +97,7 @@ function copiedBytes({ payload, contentHash }: LedgerEntry): Partial<LedgerEntry
   return { payload: Uint8Array.from(payload), contentHash: Uint8Array.from(contentHash) };
 }
 
-function greatestId(entries: readonly LedgerEntry[]): string {
+export function greatestId(entries: readonly Pick<LedgerEntry, "metadata">[]): string {
   const ids = entries.map((entry) => entry.metadata["newest"] ?? idOfEntry(entry));
   return ids.toSorted().at(-1) ?? "";
 }

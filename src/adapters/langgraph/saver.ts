@@ -25,12 +25,13 @@ import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
 import { ChannelValues } from "./channel-values.ts";
-import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry } from "./checkpoints.ts";
+import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.ts";
 import { checkHistory } from "./erased-history.ts";
 import { matchesFilter } from "./filter.ts";
 import { checkpointKey, type Namespace, type Thread } from "./layout.ts";
 import { Outbox } from "./outbox.ts";
 import { OwnEntries } from "./own-entries.ts";
+import { pruneThreads } from "./prune.ts";
 import { snapshotChannels } from "./serialize.ts";
 import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
 import { readWrites, writeEntries } from "./writes.ts";
@@ -39,6 +40,11 @@ export type LedgerSaverOptions = AdapterOptions & {
   /** Takes the place of LangGraph's JSON serializer. */
   readonly serde?: SerializerProtocol;
 };
+
+export interface PruneOptions {
+  /** `keep_latest`, the default, keeps the newest checkpoint of each namespace. `delete` erases the whole thread. */
+  readonly strategy?: "keep_latest" | "delete";
+}
 
 export class LedgerSaver extends BaseCheckpointSaver {
   readonly #ledger: LedgerClient;
@@ -67,16 +73,14 @@ export class LedgerSaver extends BaseCheckpointSaver {
     if (config.configurable?.["thread_id"] === undefined) return undefined;
     const namespace = await this.#namespaceOf(config);
     const id = getCheckpointId(config);
-    const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
-    if (own !== undefined) return await this.#tupleOf(namespace, own, await readStored(namespace, own), []);
-    const likelyId = id || this.#writer.newestId(namespace);
-    const [entry, writes] = await Promise.all([
-      id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
-      likelyId ? readWrites(namespace, likelyId) : undefined,
-    ]);
-    if (entry === undefined) return undefined;
-    const stored = await readStored(namespace, entry);
-    return await this.#tupleOf(namespace, entry, stored, idOfEntry(entry) === likelyId ? writes : undefined);
+    for (;;) {
+      const [entry, writes] = await this.#find(namespace, id);
+      if (entry === undefined) return undefined;
+      const tuple = await unlessErased(namespace, entry, async () =>
+        this.#tupleOf(namespace, entry, await readStored(namespace, entry), writes),
+      );
+      if (tuple !== undefined) return tuple;
+    }
   }
 
   async *list(config: RunnableConfig, options: CheckpointListOptions = {}): AsyncGenerator<CheckpointTuple> {
@@ -87,9 +91,13 @@ export class LedgerSaver extends BaseCheckpointSaver {
     for await (const thread of this.#threadsOf(config)) {
       for await (const entry of await entriesOf(thread, config)) {
         if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id)) continue;
-        const stored = await readStored(thread, entry);
-        if (!matchesFilter(stored.metadata, options.filter ?? {})) continue;
-        yield await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+        const tuple = await unlessErased(thread, entry, async () => {
+          const stored = await readStored(thread, entry);
+          if (!matchesFilter(stored.metadata, options.filter ?? {})) return undefined;
+          return await this.#tupleOf(await namespaceIn(thread, stored.checkpoint_ns), entry, stored);
+        });
+        if (tuple === undefined) continue;
+        yield tuple;
         left -= 1;
         if (left <= 0) return;
       }
@@ -136,9 +144,40 @@ export class LedgerSaver extends BaseCheckpointSaver {
 
   /** Erases the thread. Throws if a node has not confirmed that. */
   async deleteThread(threadId: string): Promise<void> {
-    const thread = this.#thread(await this.contextOf(threadId));
-    this.#writer.forget(thread);
-    await eraseContexts(this.#ledger, [thread.contextId], "thread deleted");
+    await this.prune([threadId], { strategy: "delete" });
+  }
+
+  /** Erases the history of threads, one after the other. Throws if a node has not confirmed that. */
+  async prune(threadIds: readonly (string | number)[], options: PruneOptions = {}): Promise<void> {
+    if (typeof options !== "object")
+      throw new TypeError(
+        `options is of type ${typeof options}: give an object such as { strategy: "delete" }`,
+      );
+    const { strategy = "keep_latest" } = options;
+    if (!Array.isArray(threadIds))
+      throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);
+    if (strategy !== "keep_latest" && strategy !== "delete")
+      throw new RangeError(`strategy is ${JSON.stringify(strategy)}: give "keep_latest" or "delete"`);
+    const contextIds = await Promise.all(threadIds.map((id: string | number) => this.contextOf(id)));
+    const threads = contextIds.map((contextId) => this.#thread(contextId));
+    if (strategy === "keep_latest") return await pruneThreads(threads);
+    for (const thread of threads) this.#writer.forget(thread);
+    await eraseContexts(this.#ledger, contextIds, "thread deleted");
+  }
+
+  /** Returns the entry of a checkpoint, with its writes if they are known already. An empty id means the newest. */
+  async #find(
+    namespace: Namespace,
+    id: string,
+  ): Promise<[LedgerEntry | undefined, CheckpointPendingWrite[] | undefined]> {
+    const own = id === "" ? await this.#readOwnNewest(namespace) : undefined;
+    if (own !== undefined) return [own, []];
+    const likelyId = id || this.#writer.newestId(namespace);
+    const [entry, writes] = await Promise.all([
+      id === "" ? this.#writer.readNewest(namespace) : findCheckpoint(namespace, id),
+      likelyId ? readWrites(namespace, likelyId) : undefined,
+    ]);
+    return [entry, entry !== undefined && idOfEntry(entry) === likelyId ? writes : undefined];
   }
 
   /** One read is enough if nobody has appended since this saver's newest checkpoint. */
@@ -188,6 +227,20 @@ export class LedgerSaver extends BaseCheckpointSaver {
     if (parentId === undefined) return tuple;
     if (checkpoint.v < 4) await addPendingSends(namespace, checkpoint, parentId);
     return { ...tuple, parentConfig: configOf(stored, parentId) };
+  }
+}
+
+/** Returns undefined if a read fails and the checkpoint has been erased meanwhile, as by `prune`. */
+async function unlessErased(
+  thread: Thread,
+  entry: LedgerEntry,
+  read: () => Promise<CheckpointTuple | undefined>,
+): Promise<CheckpointTuple | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    if (await isErased(thread, entry).catch(() => false)) return undefined;
+    throw error;
   }
 }
 

@@ -37,6 +37,14 @@ export async function readStored(thread: Thread, entry: LedgerEntry): Promise<St
   );
 }
 
+export function hasValue({ checkpoint, values }: Stored, channel: string): boolean {
+  return Object.hasOwn(checkpoint.channel_values, channel) || Object.hasOwn(values, channel);
+}
+
+export function hasVersion({ checkpoint }: Stored, channel: string): boolean {
+  return Object.hasOwn(checkpoint.channel_versions, channel);
+}
+
 export interface NewCheckpoint {
   readonly whole: Omit<Stored, "values">;
   /** The values of its checkpoint, as they were when it was handed over. */

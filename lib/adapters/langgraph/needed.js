@@ -1,0 +1,75 @@
+import { TASKS } from "@langchain/langgraph-checkpoint";
+import { keyOf } from "./layout.js";
+import { hasValue, hasVersion, readStored } from "./writer.js";
+export class IncompleteCheckpointError extends Error {
+    constructor({ thread }, { checkpointId }, missing) {
+        super(`${thread.contextId} cannot be pruned: checkpoint ${checkpointId} needs ${missing}, which is erased: run the graph from an earlier checkpoint_id, or call deleteThread`);
+    }
+}
+export class NeededEntries {
+    #outline;
+    #sequences = new Set();
+    #keys = new Set();
+    #histories = new Set();
+    constructor(outline) {
+        this.#outline = outline;
+    }
+    has({ sequence, key }) {
+        return this.#sequences.has(sequence) || this.#keys.has(key);
+    }
+    async add(checkpoint) {
+        const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
+        let entry = checkpoint;
+        let stored = await this.#addOne(entry);
+        let channels = deltaChannelsOf(stored);
+        for (;;) {
+            const { sequence, checkpointId, metadata } = entry;
+            const child = stored;
+            // Older versions of LangGraph can write to a channel without giving it a version.
+            const isWritten = (channel) => hasVersion(child, channel) || (firstWriteIds.get(channel) ?? checkpointId) < checkpointId;
+            channels = channels.filter((channel) => !hasValue(child, channel) && isWritten(channel) && !this.#histories.has(`${sequence} ${channel}`));
+            const parentId = metadata["parent"];
+            if (channels.length === 0 || parentId === undefined)
+                return;
+            for (const channel of channels)
+                this.#histories.add(`${sequence} ${channel}`);
+            const parent = checkpoints.get(parentId);
+            if (parent === undefined) {
+                if (!channels.some((channel) => hasVersion(child, channel)))
+                    return;
+                throw new IncompleteCheckpointError(this.#outline, checkpoint, `its ancestor ${parentId}`);
+            }
+            entry = parent;
+            stored = await this.#addOne(entry);
+        }
+    }
+    async #addOne(entry) {
+        const stored = await this.#read(entry);
+        const namespace = { ...this.#outline.thread, name: entry.namespace };
+        this.#sequences.add(entry.sequence);
+        for (const kind of ["id", "write"])
+            this.#keys.add(await keyOf(kind, namespace, entry.checkpointId));
+        for (const key of Object.values(stored.values).flat()) {
+            if (!this.#outline.keys.has(key))
+                throw new IncompleteCheckpointError(this.#outline, entry, `the entry ${key}`);
+            this.#keys.add(key);
+        }
+        // Before format 4, what was sent to nodes was kept only among the writes of the parent.
+        const parentId = entry.metadata["parent"];
+        const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
+        if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
+            this.#keys.add(await keyOf("write", namespace, parentId));
+        return stored;
+    }
+    async #read(checkpoint) {
+        const { thread } = this.#outline;
+        const { sequence, key } = checkpoint;
+        const range = { key, after: sequence - 1n, before: sequence + 1n };
+        for await (const entry of thread.ledger.get(thread.contextId, range))
+            return await readStored(thread, entry);
+        throw new IncompleteCheckpointError(this.#outline, checkpoint, `entry ${sequence}`);
+    }
+}
+function deltaChannelsOf({ metadata }) {
+    return Object.keys(metadata.counters_since_delta_snapshot ?? {});
+}

@@ -1,0 +1,90 @@
+import { pruneReason } from "./erased-history.js";
+import { IncompleteCheckpointError, NeededEntries } from "./needed.js";
+import { Outline } from "./outline.js";
+const abandonedMs = 3_600_000;
+const attemptsMax = 3;
+export async function pruneThreads(threads) {
+    const unconfirmed = new Set();
+    for (const thread of threads) {
+        const erase = async (range) => {
+            const { pending } = await thread.ledger.erase(thread.contextId, range, { reason: pruneReason });
+            for (const { node, why } of pending)
+                unconfirmed.add(`${JSON.stringify(thread.contextId)} on ${node || "the server"} (${why})`);
+        };
+        for (let attempt = 1;; attempt++) {
+            try {
+                await pruneThread(thread, erase);
+                break;
+            }
+            catch (error) {
+                // Another prune may have erased the checkpoint, or its writer may be about to store it again.
+                if (!(error instanceof IncompleteCheckpointError) || attempt === attemptsMax)
+                    throw error;
+            }
+        }
+    }
+    if (unconfirmed.size > 0)
+        throw new Error(`the erasure is recorded, but not confirmed for ${[...unconfirmed].join(", ")}; it continues by itself`);
+}
+async function pruneThread(thread, erase) {
+    const outline = new Outline(thread);
+    await outline.readOn();
+    const { end } = outline;
+    const needed = new NeededEntries(outline);
+    for (const { newest } of outline.namespaces.values())
+        if (newest !== undefined)
+            await needed.add(newest);
+    const fence = fenceOf(outline, needed);
+    for (const { sequence } of fence)
+        await erase({ from: sequence, to: sequence });
+    await outline.readOn();
+    for (const { checkpoints } of outline.namespaces.values())
+        for (const checkpoint of checkpoints.values())
+            if (checkpoint.sequence > end)
+                await needed.add(checkpoint);
+    const entries = outline.entries.filter((entry) => entry.sequence <= end && !fence.has(entry));
+    // From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.
+    for (const range of rangesOf(entries, (entry) => isObsolete(outline, needed, entry)).toReversed())
+        await erase(range);
+}
+function fenceOf(outline, needed) {
+    const obsolete = outline.entries.filter((entry) => entry.kind === "checkpoint" && !needed.has(entry));
+    return new Set(obsolete.filter((entry, at) => at === 0 || entry.checkpointId > newestIdOf(outline, entry)));
+}
+function isObsolete(outline, needed, entry) {
+    if (needed.has(entry))
+        return false;
+    const { checkpoints, lastSequence } = outline.namespaceOf(entry);
+    const isAbandoned = Date.now() - entry.timeMs > abandonedMs;
+    switch (entry.kind) {
+        case "checkpoint":
+            return true;
+        case "write":
+            return checkpoints.has(entry.checkpointId) || entry.checkpointId < newestIdOf(outline, entry);
+        case "id":
+        case "value":
+            return entry.sequence < lastSequence || isAbandoned;
+        case "parts": {
+            const owner = outline.partOwners.get(entry.key);
+            return owner === undefined ? isAbandoned : owner.kind !== "parts" && isObsolete(outline, needed, owner);
+        }
+        case "foreign":
+            return false;
+    }
+}
+function newestIdOf(outline, entry) {
+    return outline.namespaceOf(entry).newest?.checkpointId ?? "";
+}
+function rangesOf(entries, isSelected) {
+    const ranges = [];
+    let open;
+    for (const entry of entries) {
+        if (!isSelected(entry))
+            open = undefined;
+        else if (open === undefined)
+            ranges.push((open = { from: entry.sequence, to: entry.sequence }));
+        else
+            open.to = entry.sequence;
+    }
+    return ranges;
+}

@@ -1,0 +1,98 @@
+/**
+ * The entries that reading some checkpoints needs: their own, their values and writes, and the ancestors from which a `DeltaChannel`
+ * is rebuilt.
+ *
+ * @module
+ */
+
+import { TASKS } from "@langchain/langgraph-checkpoint";
+import { keyOf } from "./layout.ts";
+import type { Outline, OutlineEntry } from "./outline.ts";
+import { hasValue, hasVersion, readStored, type Stored } from "./writer.ts";
+
+/** A checkpoint that is to be kept needs an erased entry. */
+export class IncompleteCheckpointError extends Error {
+  constructor({ thread }: Outline, { checkpointId }: OutlineEntry, missing: string) {
+    super(
+      `${thread.contextId} cannot be pruned: checkpoint ${checkpointId} needs ${missing}, which is erased: run the graph from an earlier checkpoint_id, or call deleteThread`,
+    );
+  }
+}
+
+export class NeededEntries {
+  readonly #outline: Outline;
+  /** Of checkpoints, which share their key. */
+  readonly #sequences = new Set<bigint>();
+  readonly #keys = new Set<string>();
+  /** Sequences of checkpoints, each with a channel whose history up to that checkpoint is kept. */
+  readonly #histories = new Set<string>();
+
+  constructor(outline: Outline) {
+    this.#outline = outline;
+  }
+
+  has({ sequence, key }: OutlineEntry): boolean {
+    return this.#sequences.has(sequence) || this.#keys.has(key);
+  }
+
+  async add(checkpoint: OutlineEntry): Promise<void> {
+    const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
+    let entry = checkpoint;
+    let stored = await this.#addOne(entry);
+    let channels = deltaChannelsOf(stored);
+    for (;;) {
+      const { sequence, checkpointId, metadata } = entry;
+      const child = stored;
+      // Older versions of LangGraph can write to a channel without giving it a version.
+      const isWritten = (channel: string): boolean =>
+        hasVersion(child, channel) || (firstWriteIds.get(channel) ?? checkpointId) < checkpointId;
+      channels = channels.filter(
+        (channel) =>
+          !hasValue(child, channel) && isWritten(channel) && !this.#histories.has(`${sequence} ${channel}`),
+      );
+      const parentId = metadata["parent"];
+      if (channels.length === 0 || parentId === undefined) return;
+      for (const channel of channels) this.#histories.add(`${sequence} ${channel}`);
+      const parent = checkpoints.get(parentId);
+      if (parent === undefined) {
+        if (!channels.some((channel) => hasVersion(child, channel))) return;
+        throw new IncompleteCheckpointError(this.#outline, checkpoint, `its ancestor ${parentId}`);
+      }
+      entry = parent;
+      stored = await this.#addOne(entry);
+    }
+  }
+
+  async #addOne(entry: OutlineEntry): Promise<Stored> {
+    const stored = await this.#read(entry);
+    const namespace = { ...this.#outline.thread, name: entry.namespace };
+    this.#sequences.add(entry.sequence);
+    for (const kind of ["id", "write"] as const)
+      this.#keys.add(await keyOf(kind, namespace, entry.checkpointId));
+    for (const key of Object.values(stored.values).flat()) {
+      if (!this.#outline.keys.has(key))
+        throw new IncompleteCheckpointError(this.#outline, entry, `the entry ${key}`);
+      this.#keys.add(key);
+    }
+    // Before format 4, what was sent to nodes was kept only among the writes of the parent.
+    const parentId = entry.metadata["parent"];
+    const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
+    if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
+      this.#keys.add(await keyOf("write", namespace, parentId));
+    return stored;
+  }
+
+  async #read(checkpoint: OutlineEntry): Promise<Stored> {
+    const { thread } = this.#outline;
+    const { sequence, key } = checkpoint;
+    const range = { key, after: sequence - 1n, before: sequence + 1n };
+    for await (const entry of thread.ledger.get(thread.contextId, range))
+      return await readStored(thread, entry);
+    throw new IncompleteCheckpointError(this.#outline, checkpoint, `entry ${sequence}`);
+  }
+}
+
+/** LangGraph counts the steps of every `DeltaChannel` that has no snapshot in the checkpoint. */
+function deltaChannelsOf({ metadata }: Stored): string[] {
+  return Object.keys(metadata.counters_since_delta_snapshot ?? {});
+}
