@@ -1,0 +1,12 @@
+"""Stores for LangGraph. See docs/langgraph-python.md."""
+
+try:
+    import langgraph.checkpoint.base  # noqa: F401
+except ImportError as error:
+    raise ImportError("this adapter needs LangGraph: install converge-ledger with the extra [langgraph]") from error
+
+from ._layout import UnreadableThreadError
+from ._serde.serializer import LedgerSerializer
+from .saver import LedgerSaver
+
+__all__ = ["LedgerSaver", "LedgerSerializer", "UnreadableThreadError"]

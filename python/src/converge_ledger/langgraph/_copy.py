@@ -1,0 +1,50 @@
+"""Copies a thread entry by entry, so that the copy has the same pieces and takes the same space."""
+
+from __future__ import annotations
+
+from converge_ledger import Entry, NewEntry
+
+from ._channel_values import ChannelValues
+from ._checkpoints import all_checkpoints_of, id_of_entry
+from ._delta_history import read_history
+from ._layout import CHECKPOINT_KEY_PREFIX, Thread, entry_of, read_serialized, read_stored, serialize
+
+_KEY_PREFIXES = (CHECKPOINT_KEY_PREFIX, "id:", "value:", "write:")
+_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call")
+_BATCH_BYTES_MAX = 4 * 1024 * 1024
+
+
+async def copy_thread(source: Thread, target: Thread, target_id: str, values: ChannelValues) -> None:
+    if await all_checkpoints_of(target):
+        raise ValueError(f"the thread {target_id!r:.200} has checkpoints: copy to another id, or call delete_thread")
+    await _check_histories(source, values)
+    batch: list[NewEntry] = []
+    size = 0
+    async for entry in source.ledger.get(source.context):
+        if not entry.key.startswith(_KEY_PREFIXES):
+            continue
+        if _is_checkpoint(entry):
+            stored = {**await read_stored(source, entry), "thread_id": target_id}
+            serialized = serialize(source.serde, "the metadata of the checkpoint", stored)
+        else:
+            serialized = await read_serialized(source, entry)
+        metadata = {name: entry.metadata[name] for name in _METADATA_NAMES if name in entry.metadata}
+        batch.append(entry_of(entry.key, serialized, metadata))
+        size += len(serialized[1])
+        if size >= _BATCH_BYTES_MAX:
+            await target.ledger.put_batch(target.context, batch)
+            batch, size = [], 0
+    if batch:
+        await target.ledger.put_batch(target.context, batch)
+
+
+def _is_checkpoint(entry: Entry) -> bool:
+    return entry.key.startswith(CHECKPOINT_KEY_PREFIX) and id_of_entry(entry) != ""
+
+
+async def _check_histories(source: Thread, values: ChannelValues) -> None:
+    """The copy has no erasure records, so its readers could not tell that writes of a `DeltaChannel` are missing."""
+    for entry in {each.key: each for each in reversed(await all_checkpoints_of(source))}.values():
+        stored = await read_stored(source, entry)
+        if channels := list(stored["metadata"].get("counters_since_delta_snapshot", ())):
+            await read_history(source.namespace(stored["checkpoint_ns"]), values, id_of_entry(entry), channels)

@@ -1,0 +1,115 @@
+"""The keys of a thread's context, and how a serialized value becomes an entry. See docs/langgraph.md."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Literal, TypedDict
+
+from langgraph.checkpoint.base import Checkpoint, CheckpointMetadata
+from langgraph.checkpoint.serde.base import SerializerProtocol
+
+from converge_ledger import AsyncLedger, Entry, NewEntry
+from converge_ledger._adapters.names import name_of
+
+CHECKPOINT_KEY_PREFIX = "checkpoint:"
+Serialized = tuple[str, bytes]
+"""A type and a payload."""
+
+
+class UnreadableThreadError(Exception):
+    """A checkpoint needs an entry that is erased, or that the serializer refuses."""
+
+
+@dataclass(frozen=True)
+class Thread:
+    """A thread, and what reads and writes it."""
+
+    ledger: AsyncLedger
+    serde: SerializerProtocol
+    context: str
+
+    def namespace(self, checkpoint_ns: str) -> Namespace:
+        return Namespace(self.ledger, self.serde, self.context, name_of(checkpoint_ns))
+
+
+@dataclass(frozen=True)
+class Namespace(Thread):
+    """The checkpoints of one graph in a thread: the root graph, or one run of a subgraph."""
+
+    name: str
+    """`checkpoint_ns` as a part of keys."""
+
+
+class Stored(TypedDict):
+    """The payload of a checkpoint's entry."""
+
+    thread_id: str
+    checkpoint_ns: str
+    checkpoint: Checkpoint
+    """With the small values."""
+    metadata: CheckpointMetadata
+    values: dict[str, list[str]]
+    """The keys of the other values, by channel."""
+
+
+def checkpoint_key(namespace: Namespace) -> str:
+    return CHECKPOINT_KEY_PREFIX + namespace.name
+
+
+def key_of(kind: Literal["id", "write", "value"], namespace: Namespace, identifier: str) -> str:
+    """The key of what belongs to one checkpoint, or with `value` to one channel."""
+    return f"{kind}:{namespace.name}:{name_of(identifier)}"
+
+
+def entry_of(key: str, serialized: Serialized, metadata: Mapping[str, str] | None = None) -> NewEntry:
+    kind, payload = serialized
+    told = dict(metadata or {})
+    if kind != "json":
+        told["type"] = kind
+    elif not payload.startswith((b"[", b"{")):
+        # Lists and objects are recognised as JSON without this.
+        told["content-type"] = "application/json"
+    return NewEntry(key, payload, metadata=told)
+
+
+def serialize(serde: SerializerProtocol, subject: str, value: Any) -> Serialized:
+    try:
+        kind, payload = serde.dumps_typed(value)
+    except Exception as cause:
+        raise TypeError(f"{subject} cannot be serialized: {cause}") from cause
+    return kind, bytes(payload)
+
+
+def deserialize(thread: Thread, key: str, serialized: Serialized) -> Any:
+    try:
+        return thread.serde.loads_typed(serialized)
+    except Exception as cause:
+        raise unreadable(thread, key, cause) from cause
+
+
+def unreadable(thread: Thread, key: str, cause: Exception) -> UnreadableThreadError:
+    return UnreadableThreadError(f"the entry {key} of {thread.context} cannot be loaded: {cause}")
+
+
+async def read_serialized(thread: Thread, entry: Entry) -> Serialized:
+    return entry.metadata.get("type", "json"), await thread.ledger.read(thread.context, entry)
+
+
+async def read_stored(thread: Thread, entry: Entry) -> Stored:
+    stored = deserialize(thread, entry.key, await read_serialized(thread, entry))
+    if not isinstance(stored, dict) or not stored.keys() >= Stored.__required_keys__:
+        raise UnreadableThreadError(
+            f"entry {entry.sequence} of {thread.context} is not a checkpoint: "
+            "run the graph from an earlier checkpoint_id, or call delete_thread"
+        )
+    return stored  # type: ignore[return-value]
+
+
+def random_name() -> str:
+    """Has 13 digits and lowercase letters, by which search knows the key of a value."""
+    return "".join(_DIGITS[byte % 32] for byte in secrets.token_bytes(13))
+
+
+_DIGITS = "0123456789abcdefghijklmnopqrstuv"

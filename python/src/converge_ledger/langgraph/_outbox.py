@@ -1,0 +1,118 @@
+"""
+Sends the writes of a step in one call with its checkpoint. LangGraph hands them over separately, and the checkpoint
+only when the one before it is stored. A thread has one call under way, which one of the waiting callers makes.
+"""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, field
+
+from converge_ledger import AsyncLedger, NewEntry
+from converge_ledger._client.new_entry import random_key
+from converge_ledger._runtime import Event, current_driver, sleep
+
+from ._own_entries import OwnEntries, OwnRange, Subject
+from ._recent import Recent
+
+_LINGER_SECONDS = 0.001
+"""How long writes wait for a checkpoint while no call is under way."""
+
+
+@dataclass(eq=False)
+class _Parcel:
+    entries: Sequence[NewEntry]
+    subject: Subject
+    outcome: OwnRange | Exception | None = None
+
+
+@dataclass
+class _Box:
+    waiting: list[_Parcel] = field(default_factory=list)
+    call_ended: Event | None = None
+    """Set while a call is under way."""
+
+
+class Outbox:
+    def __init__(self, ledger: AsyncLedger, own: OwnEntries) -> None:
+        self._ledger = ledger
+        self._own = own
+        self.newest_ids = Recent[str](10_000)
+        """The greatest checkpoint id that was seen, by context and checkpoint key. Empty if there was none."""
+        self._processes: dict[int, tuple[threading.Lock, dict[Hashable, _Box]]] = {}
+
+    async def send(self, context: str, entries: Sequence[NewEntry], subject: Subject) -> OwnRange:
+        """Stores entries; the range ends with their call."""
+        lock, boxes = self._processes.setdefault(os.getpid(), (threading.Lock(), {}))
+        # A blocking caller must not wait for a call of the event loop that it may be blocking.
+        place = context, current_driver()
+        for entry in entries:
+            # If the caller that sends them is cancelled, the next one sends them again.
+            entry.idempotency_key = random_key()
+        parcel = _Parcel(entries, subject)
+        with lock:
+            box = boxes.setdefault(place, _Box())
+            box.waiting.append(parcel)
+        try:
+            return await self._deliver(context, lock, box, parcel)
+        finally:
+            with lock:
+                box.waiting.remove(parcel)
+                if not box.waiting:
+                    del boxes[place]
+
+    async def _deliver(self, context: str, lock: threading.Lock, box: _Box, parcel: _Parcel) -> OwnRange:
+        has_lingered = False
+        while True:
+            taken = []
+            with lock:
+                if isinstance(parcel.outcome, Exception):
+                    raise parcel.outcome
+                if parcel.outcome is not None:
+                    return parcel.outcome
+                call_ended = box.call_ended
+                if call_ended is None and (has_lingered or parcel.subject.checkpoint_key is not None):
+                    call_ended = box.call_ended = Event()
+                    taken = [each for each in box.waiting if each.outcome is None]
+            has_lingered = call_ended is None
+            if call_ended is None:
+                await sleep(_LINGER_SECONDS)
+            elif not taken:
+                await call_ended.wait()
+            else:
+                try:
+                    await self._call(context, taken)
+                finally:
+                    box.call_ended = None
+                    call_ended.set()
+
+    async def _call(self, context: str, parcels: Sequence[_Parcel]) -> None:
+        outcome: OwnRange | Exception
+        newest_ids = self._name_newest(context, parcels)
+        entries = [entry for parcel in parcels for entry in parcel.entries]
+        try:
+            receipts = await self._ledger.put_batch(context, entries)
+        except Exception as error:
+            outcome = error
+        else:
+            outcome = self._own.add(context, [parcel.subject for parcel in parcels], receipts)
+            for key, newest_id in newest_ids.items():
+                self.newest_ids.set((context, key), newest_id)
+        for parcel in parcels:
+            parcel.outcome = outcome
+
+    def _name_newest(self, context: str, parcels: Sequence[_Parcel]) -> dict[str, str]:
+        """A checkpoint that comes after a greater id names that id. Returns the greatest ids by checkpoint key."""
+        newest_ids: dict[str, str] = {}
+        for parcel in parcels:
+            checkpoint_id, key = parcel.subject
+            if key is None:
+                continue
+            newest_id = newest_ids.get(key) or self.newest_ids.get((context, key)) or ""
+            newest_ids[key] = max(newest_id, checkpoint_id)
+            if newest_id > checkpoint_id:
+                checkpoint = parcel.entries[-1]
+                checkpoint.metadata = {**(checkpoint.metadata or {}), "newest": newest_id}
+        return newest_ids

@@ -1,0 +1,64 @@
+"""
+A JSON list or object that grows at its end, as a few pieces that are lists or objects themselves. LangGraph hands over
+all messages of a thread at every step; stored whole, they would take space by the square of their number.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+PIECES_MAX = 8
+_LENGTH_RATIO = 3
+"""A piece stays while it is this many times as long as all that follows."""
+
+
+class Growth(NamedTuple):
+    kept: int
+    """How many of the earlier pieces the value begins with."""
+    added: bytes | None
+    """The piece that follows them, unless they are the whole value."""
+
+
+def growth_of(text: bytes, pieces: Sequence[bytes | None]) -> Growth:
+    """Compares a value with the pieces of an earlier one. A piece whose text is unknown counts as changed."""
+    if pieces and pieces[0] == text:
+        return Growth(1, None)
+    brackets = text[:1] + text[-1:]
+    if brackets not in (b"[]", b"{}"):
+        return Growth(0, text)
+    matching: list[bytes] = []
+    start = 1
+    for piece in pieces:
+        if piece is None or len(piece) <= 2 or piece[:1] + piece[-1:] != brackets:
+            break
+        end = start + len(piece) - 2
+        if not text.startswith(memoryview(piece)[1:-1], start):
+            break
+        if end == len(text) - 1:
+            return Growth(len(matching) + 1, None)
+        if text[end : end + 1] != b",":
+            break
+        matching.append(piece)
+        start = end + 1
+    rest = text[:1] + text[start:]
+    kept = kept_before(matching, rest)
+    return Growth(kept, join_pieces([*matching[kept:], rest]))
+
+
+def kept_before(pieces: Sequence[bytes], rest: bytes) -> int:
+    """Returns how many pieces stay when `rest` follows them. The others are joined with it."""
+    kept, following = len(pieces), len(rest) - 1
+    while kept > 0:
+        length = len(pieces[kept - 1]) - 1
+        if kept < PIECES_MAX and length >= _LENGTH_RATIO * following:
+            break
+        kept -= 1
+        following += length
+    return kept
+
+
+def join_pieces(pieces: Sequence[bytes]) -> bytes:
+    if len(pieces) == 1:
+        return pieces[0]
+    return pieces[0][:1] + b",".join(memoryview(piece)[1:-1] for piece in pieces) + pieces[-1][-1:]

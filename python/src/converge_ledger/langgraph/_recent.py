@@ -1,0 +1,68 @@
+from __future__ import annotations
+
+import os
+import threading
+import weakref
+from collections import OrderedDict
+from collections.abc import Callable
+from typing import Any, Generic, TypeVar
+
+T = TypeVar("T")
+Key = tuple[str, ...]
+"""Begins with the id of a context."""
+
+
+class Recent(Generic[T]):
+    """A map that forgets what was used least recently once the sizes of its values pass a bound. Safe in threads."""
+
+    def __init__(self, size_max: int, size_of: Callable[[T], int] = lambda _: 1) -> None:
+        self._size_max = size_max
+        self._size_of = size_of
+        self.reset()
+        _instances.add(self)
+
+    def reset(self) -> None:
+        self._lock = threading.RLock()
+        self._values: OrderedDict[Key, T] = OrderedDict()
+        self._size = 0
+
+    def get(self, key: Key) -> T | None:
+        with self._lock:
+            value = self._values.get(key)
+            if value is not None:
+                self._values.move_to_end(key)
+            return value
+
+    def set(self, key: Key, value: T) -> None:
+        size = self._size_of(value)
+        with self._lock:
+            self.delete(key)
+            if size > self._size_max:
+                return
+            self._values[key] = value
+            self._size += size
+            while self._size > self._size_max:
+                self.delete(next(iter(self._values)))
+
+    def delete(self, key: Key) -> None:
+        with self._lock:
+            if key in self._values:
+                self._size -= self._size_of(self._values.pop(key))
+
+    def delete_context(self, context: str) -> None:
+        with self._lock:
+            for key in [key for key in self._values if key[0] == context]:
+                self.delete(key)
+
+
+_instances: weakref.WeakSet[Recent[Any]] = weakref.WeakSet()
+
+
+def _reset_all() -> None:
+    """Another thread may have held a lock at the moment of the fork."""
+    for instance in _instances:
+        instance.reset()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_reset_all)

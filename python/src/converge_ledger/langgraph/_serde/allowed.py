@@ -1,0 +1,99 @@
+"""The classes that stored data may name. A name is looked up in a table, and is never imported."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import ipaddress
+import pathlib
+import sys
+import typing
+from collections import deque
+from collections.abc import Iterable
+from decimal import Decimal
+from typing import Any
+from uuid import UUID
+from zoneinfo import ZoneInfo
+
+from langchain_core.documents import Document
+from langgraph import types as graph_types
+from langgraph.store.base import Item
+from pydantic import BaseModel
+from typing_extensions import is_typeddict
+
+from .messages import MESSAGE_CLASSES
+
+_GRAPH_CLASS_NAMES = ("Command", "Interrupt", "Overwrite", "Send", "TimeoutPolicy")
+_BUILT_IN: tuple[type, ...] = (
+    *(dict, tuple, set, frozenset, deque, Decimal, UUID, ZoneInfo, pathlib.PosixPath, pathlib.WindowsPath),
+    *(datetime.date, datetime.datetime, datetime.time, datetime.timedelta, datetime.timezone),
+    *(ipaddress.IPv4Address, ipaddress.IPv4Interface, ipaddress.IPv4Network),
+    *(ipaddress.IPv6Address, ipaddress.IPv6Interface, ipaddress.IPv6Network),
+    *(getattr(graph_types, name) for name in _GRAPH_CLASS_NAMES if hasattr(graph_types, name)),
+    *(Item, Document, *MESSAGE_CLASSES),
+)
+
+
+class TypeNotAllowedError(TypeError):
+    """A value, or stored data, has a class that the saver was not given in `types`."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(f"the class {name:.200} is not allowed: pass it in LedgerSaver(types=[...]) if you trust it")
+
+
+class AllowedTypes:
+    def __init__(self, types: Iterable[Any] = ()) -> None:
+        self.given = tuple(types)
+        self._classes = {_name_of(each.__module__, each.__name__): each for each in _BUILT_IN}
+        seen: set[type] = set()
+        for each in self.given:
+            if not isinstance(each, type):
+                raise TypeError(f"types has {each!r:.200}, which is not a class: pass the class itself")
+            self._add(each, seen)
+
+    def named(self, module: str, name: str) -> type[Any]:
+        found = self._classes.get(_name_of(module, name))
+        if found is None:
+            raise TypeNotAllowedError(f"{module}.{name}")
+        return found
+
+    def require(self, cls: type) -> None:
+        # A notebook defines a class again whenever its cell runs, so the name counts and not the identity.
+        self.named(cls.__module__, cls.__name__)
+
+    def _add(self, annotation: Any, seen: set[type]) -> None:
+        """Allows the classes in an annotation, and in the annotations of their fields."""
+        for argument in typing.get_args(annotation):
+            self._add(argument, seen)
+        cls = typing.get_origin(annotation) or annotation
+        if not isinstance(cls, type) or cls in seen or cls.__module__ in ("builtins", "typing", "types"):
+            return
+        seen.add(cls)
+        known = self._classes.setdefault(_name_of(cls.__module__, cls.__name__), cls)
+        if known is not cls:
+            raise TypeError(f"types has two classes named {cls.__module__}.{cls.__name__}: rename one")
+        for field in _field_annotations(cls):
+            self._add(field, seen)
+
+
+def loaded_classes(names: Iterable[tuple[str, ...]]) -> list[type]:
+    """Returns the classes with these module and class names, as far as their modules are imported already."""
+    found = (getattr(sys.modules.get(".".join(name[:-1])), name[-1], None) for name in names)
+    return [each for each in found if isinstance(each, type)]
+
+
+def _name_of(module: str, name: str) -> tuple[str, str]:
+    # Only Python 3.13 has its paths in this submodule.
+    return ("pathlib" if module == "pathlib._local" else module, name)
+
+
+def _field_annotations(cls: type) -> list[Any]:
+    if issubclass(cls, BaseModel):
+        return [field.annotation for field in cls.model_fields.values()]
+    if not (dataclasses.is_dataclass(cls) or is_typeddict(cls) or issubclass(cls, tuple)):
+        return []
+    try:
+        return list(typing.get_type_hints(cls).values())
+    except NameError:
+        # The class of such a field is refused by name when a value has it.
+        return []

@@ -1,0 +1,81 @@
+"""
+LangGraph hands over all messages of a thread at every step, and asks for all of them at every turn. Comparing a
+message with a template, or copying it from one, takes a fraction of the time of serializing or parsing it.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from langchain_core.messages import BaseMessage
+
+from .allowed import AllowedTypes
+from .messages import DEFAULTS, assemble
+from .trees import NotJsonError, copy_of, tree_of, value_of
+
+_MESSAGE_LIST_START = b'[{"lc":1,"type":"constructor","id":["langchain_core","messages",'
+
+
+class Template(NamedTuple):
+    """One item of a stored list. No caller ever gets a part of a template that can be changed."""
+
+    cls: type[BaseMessage] | None
+    """None unless the item is a message whose fields are plain data."""
+    data: Any
+    """The fields of that message, or the JSON data of another item."""
+    containers: tuple[str, ...]
+    """The fields that are lists or dicts."""
+
+
+def templates_of(text: bytes, allowed: AllowedTypes) -> list[Template] | None:
+    """Returns None unless the JSON text is a list that begins with a message."""
+    if not text.startswith(_MESSAGE_LIST_START):
+        return None
+    return [_template_of(tree, allowed) for tree in json.loads(text)]
+
+
+def _template_of(tree: Any, allowed: AllowedTypes) -> Template:
+    item = value_of(tree, allowed)
+    if type(item) not in DEFAULTS or item.__pydantic_extra__ or not _is_plain(item.__dict__):
+        return Template(None, tree, ())
+    fields = item.__dict__
+    return Template(type(item), fields, tuple(name for name, value in fields.items() if type(value) in (dict, list)))
+
+
+def _is_plain(value: Any) -> bool:
+    cls = type(value)
+    if cls is dict or cls is list:
+        return all(map(_is_plain, value.values() if cls is dict else value))
+    return value is None or cls in (str, int, float, bool)
+
+
+def items_of(templates: Sequence[Template], allowed: AllowedTypes) -> list[Any]:
+    items = []
+    for cls, data, containers in templates:
+        if cls is None:
+            items.append(value_of(data, allowed))
+            continue
+        fields = data.copy()
+        for name in containers:
+            value = fields[name]
+            fields[name] = copy_of(value) if value else value.copy()
+        items.append(assemble(cls, fields, {}))
+    return items
+
+
+def are_equal(templates: Sequence[Template], items: Sequence[Any], allowed: AllowedTypes) -> bool:
+    if len(templates) != len(items):
+        return False
+    try:
+        for (cls, data, _), item in zip(templates, items, strict=True):
+            if cls is None:
+                if tree_of(item, allowed) != data:
+                    return False
+            elif type(item) is not cls or item.__dict__ != data or item.__pydantic_extra__:
+                return False
+    except (NotJsonError, TypeError, ValueError):
+        # Serializing names the fault of an item. Comparing a NumPy array raises ValueError.
+        return False
+    return True

@@ -1,0 +1,147 @@
+"""
+Values as msgpack, with the extension types of LangGraph's serializer. That serializer flattens nested models, and its
+reader returns plain data for an object that it cannot rebuild. Here an object is rebuilt, or is an error.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import functools
+import re
+import sys
+import zoneinfo
+from collections import deque
+from enum import Enum
+from typing import Any, NamedTuple
+
+import ormsgpack
+from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
+from langgraph.checkpoint.serde.types import _DeltaSnapshot
+from langgraph.types import Send
+from pydantic import BaseModel
+
+from .allowed import AllowedTypes, TypeNotAllowedError
+
+_ONE_ARGUMENT, _ARGUMENTS, _KEYWORDS, _METHOD, _PYDANTIC_V1, _PYDANTIC, _NUMPY_ARRAY, _DELTA_SNAPSHOT = range(8)
+_SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
+_LANGGRAPH = JsonPlusSerializer()
+
+
+class _Extension(NamedTuple):
+    code: int
+    data: bytes
+
+
+def pack(value: Any, allowed: AllowedTypes) -> bytes:
+    return ormsgpack.packb(_packable(value, allowed), option=ormsgpack.OPT_NON_STR_KEYS)
+
+
+def unpack(data: bytes, allowed: AllowedTypes) -> Any:
+    # Extensions are opened afterwards: unpacking inside the hook would let nested ones overflow the native stack.
+    return _rebuilt(ormsgpack.unpackb(data, ext_hook=_Extension, option=ormsgpack.OPT_NON_STR_KEYS), allowed)
+
+
+def _packable(value: Any, allowed: AllowedTypes) -> Any:
+    cls = type(value)
+    if cls in _SCALARS:
+        return value
+    if isinstance(value, list):
+        return [_packable(item, allowed) for item in value]
+    if isinstance(value, dict):
+        if all(type(key) in _SCALARS for key in value):
+            return {key: _packable(item, allowed) for key, item in value.items()}
+        return ormsgpack.Ext(_ONE_ARGUMENT, pack(["builtins", "dict", [[*item] for item in value.items()]], allowed))
+    if cls is _DeltaSnapshot:
+        return ormsgpack.Ext(_DELTA_SNAPSHOT, pack(value.value, allowed))
+    parts = _parts_of(value)
+    if parts is not None:
+        allowed.require(cls)
+        code, *rest = parts
+        return ormsgpack.Ext(code, pack([cls.__module__, cls.__name__, *rest], allowed))
+    _, data = _LANGGRAPH.dumps_typed(bytes(value) if cls is bytearray else value)
+    unpack(data, allowed)
+    return ormsgpack.unpackb(data, ext_hook=ormsgpack.Ext)
+
+
+def _parts_of(value: Any) -> tuple[Any, ...] | None:
+    """Returns the extension type and the content of an object that can have other objects in it."""
+    if isinstance(value, BaseModel):
+        fields = {name: item for name, item in value.__dict__.items() if name in type(value).model_fields}
+        return _PYDANTIC, {**fields, **(value.__pydantic_extra__ or {})}, sorted(value.model_fields_set)
+    if isinstance(value, Enum):
+        return _ONE_ARGUMENT, value.value
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return _KEYWORDS, {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if isinstance(value, tuple) and hasattr(value, "_asdict"):
+        return _KEYWORDS, value._asdict()
+    if isinstance(value, (tuple, set, frozenset)):
+        return _ONE_ARGUMENT, list(value)
+    if isinstance(value, deque):
+        return _ARGUMENTS, [list(value), value.maxlen]
+    if isinstance(value, Send):
+        return _KEYWORDS, {name: getattr(value, name) for name in Send.__slots__}
+    return None
+
+
+def _rebuilt(value: Any, allowed: AllowedTypes) -> Any:
+    cls = type(value)
+    if cls is list:
+        return [_rebuilt(item, allowed) for item in value]
+    if cls is dict:
+        return {key: _rebuilt(item, allowed) for key, item in value.items()}
+    if cls is not _Extension:
+        return value
+    content = unpack(value.data, allowed)
+    if value.code == _DELTA_SNAPSHOT:
+        return _DeltaSnapshot(content)
+    if value.code == _NUMPY_ARRAY:
+        return _array_of(*content)
+    if value.code > _DELTA_SNAPSHOT:
+        raise ValueError(f"the msgpack extension type {value.code} is not supported")
+    return _object_of(value.code, content, allowed)
+
+
+def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
+    module, name, argument, *rest = content
+    if (code, module, name) == (_ARGUMENTS, "re", "compile"):
+        return re.compile(*argument)
+    cls = allowed.named(module, name)
+    if code == _METHOD:
+        if cls is not datetime.datetime or rest != ["fromisoformat"]:
+            raise ValueError(f"stored data names a method of {module}.{name}, and no method is called")
+        return datetime.datetime.fromisoformat(argument)
+    if cls is zoneinfo.ZoneInfo:
+        # For another key, ZoneInfo would try to import a module with that name.
+        if argument not in _time_zones():
+            raise ValueError(f"the time zone {argument!r:.200} is unknown")
+        return zoneinfo.ZoneInfo(argument)
+    if issubclass(cls, BaseModel):
+        return cls.model_construct(_fields_set=set(rest[0]), **argument)
+    if dataclasses.is_dataclass(cls):
+        return _dataclass_of(cls, argument)
+    if code in (_KEYWORDS, _PYDANTIC_V1):
+        return cls(**argument)
+    return cls(*argument) if code == _ARGUMENTS else cls(argument)
+
+
+def _dataclass_of(cls: type[Any], fields: dict[str, Any]) -> Any:
+    later = {
+        each.name: fields.pop(each.name) for each in dataclasses.fields(cls) if not each.init and each.name in fields
+    }
+    instance = cls(**fields)
+    for name, value in later.items():
+        object.__setattr__(instance, name, value)
+    return instance
+
+
+def _array_of(dtype: str, shape: list[int], order: str, data: bytes) -> Any:
+    numpy = sys.modules.get("numpy")
+    if numpy is None:
+        raise TypeNotAllowedError("numpy.ndarray")
+    return numpy.frombuffer(data, dtype=numpy.dtype(dtype)).reshape(shape, order=order).copy(order="K")
+
+
+@functools.cache
+def _time_zones() -> set[str]:
+    return zoneinfo.available_timezones()

@@ -1,0 +1,53 @@
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import Any
+
+from .allowed import AllowedTypes
+from .packed import pack, unpack
+from .trees import NotJsonError, has_only_built_in_types, tree_of, value_of
+
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, check_circular=False, separators=(",", ":")).encode
+
+
+class LedgerSerializer:
+    """Writes JSON if that gives the value back, and msgpack otherwise. Builds only the classes that it knows."""
+
+    def __init__(self, types: Iterable[type] = ()) -> None:
+        self.allowed = AllowedTypes(types)
+
+    def dumps_typed(self, obj: Any) -> tuple[str, bytes]:
+        if type(obj) is bytes:
+            return "bytes", obj
+        if has_only_built_in_types(obj):
+            # Bytes, and numbers that are not finite, fail here.
+            with suppress(TypeError, ValueError):
+                text = _text_of(obj)
+                if not _may_have_records(text):
+                    return "json", text
+        try:
+            return "json", _text_of(tree_of(obj, self.allowed))
+        except NotJsonError:
+            return "msgpack", pack(obj, self.allowed)
+
+    def loads_typed(self, data: tuple[str, bytes]) -> Any:
+        kind, payload = data
+        if kind == "json":
+            tree = json.loads(payload)
+            return value_of(tree, self.allowed) if _may_have_records(payload) else tree
+        if kind == "msgpack":
+            return unpack(payload, self.allowed)
+        if kind == "bytes":
+            return payload
+        raise ValueError(f"the serialization type {kind!r:.200} is unknown: give LedgerSaver the serde that wrote it")
+
+
+def _text_of(tree: Any) -> bytes:
+    # A lone surrogate has no UTF-8, and becomes its JSON escape.
+    return _encode(tree).encode(errors="backslashreplace")
+
+
+def _may_have_records(text: bytes) -> bool:
+    return b'"lc"' in text or b'"__lc_escaped__"' in text

@@ -1,0 +1,131 @@
+"""Values as JSON data. Objects are the `lc` records of LangChain and LangGraph for JavaScript."""
+
+from __future__ import annotations
+
+import base64
+import math
+from enum import Enum
+from typing import Any
+
+import ormsgpack
+from langchain_core.documents import Document
+from langgraph.checkpoint.serde.types import _DeltaSnapshot
+
+from .allowed import AllowedTypes
+from .messages import DEFAULTS, MESSAGE_CLASSES, arguments_of, message_of
+from .packed import pack, unpack
+
+_ESCAPED = "__lc_escaped__"
+_MESSAGE_IDS = {("langchain_core", "messages", cls.__name__): cls for cls in MESSAGE_CLASSES}
+# JavaScript refuses these two, and so never takes them for plain data.
+_DOCUMENT_ID = ("converge_ledger", "Document")
+_PACKED_ID = ("converge_ledger", "msgpack")
+_ONLY_EXACT_TYPES = (
+    ormsgpack.OPT_PASSTHROUGH_DATACLASS
+    | ormsgpack.OPT_PASSTHROUGH_DATETIME
+    | ormsgpack.OPT_PASSTHROUGH_ENUM
+    | ormsgpack.OPT_PASSTHROUGH_SUBCLASS
+    | ormsgpack.OPT_PASSTHROUGH_UUID
+)
+
+
+class NotJsonError(Exception):
+    """JSON would not give the value back."""
+
+
+def has_only_built_in_types(value: Any) -> bool:
+    """Tells at native speed whether a value is made of scalars, lists, tuples, and dicts whose keys are text."""
+    try:
+        ormsgpack.packb(value, option=_ONLY_EXACT_TYPES)
+    except TypeError:
+        return False
+    return True
+
+
+def tree_of(value: Any, allowed: AllowedTypes) -> Any:
+    cls = type(value)
+    if cls is str or cls is int or cls is bool or value is None or (cls is float and math.isfinite(value)):
+        return value
+    if isinstance(value, list) or cls is tuple:
+        return [tree_of(item, allowed) for item in value]
+    if isinstance(value, dict):
+        if "lc" in value or _ESCAPED in value or any(type(key) is not str for key in value):
+            raise NotJsonError
+        return {key: tree_of(item, allowed) for key, item in value.items()}
+    if cls in DEFAULTS:
+        return _record(("langchain_core", "messages", cls.__name__), _field_trees(arguments_of(value), allowed))
+    if cls is Document:
+        fields = {"page_content": value.page_content, "metadata": value.metadata, "id": value.id}
+        return _record(_DOCUMENT_ID, _field_trees(fields, allowed))
+    if cls is _DeltaSnapshot:
+        return {"lc": 2, "type": "delta_snapshot", "value": tree_of(value.value, allowed)}
+    if cls is set and all(type(item) is str for item in value):
+        return {"lc": 2, "type": "constructor", "id": ["Set"], "args": [sorted(value)]}
+    # LangGraph's own serializer stores these two as text too.
+    if isinstance(value, str) and not isinstance(value, Enum):
+        return str.__str__(value)
+    if isinstance(value, BaseException):
+        return repr(value)
+    raise NotJsonError
+
+
+def _field_trees(fields: dict[str, Any], allowed: AllowedTypes) -> dict[str, Any]:
+    """Packs only the fields that need it, so that one date in one message does not turn a whole chat into msgpack."""
+    trees = {}
+    for name, value in fields.items():
+        try:
+            trees[name] = tree_of(value, allowed)
+        except NotJsonError:
+            trees[name] = _record(_PACKED_ID, {"base64": base64.b64encode(pack(value, allowed)).decode()})
+    return trees
+
+
+def _record(path: tuple[str, ...], arguments: dict[str, Any]) -> dict[str, Any]:
+    return {"lc": 1, "type": "constructor", "id": list(path), "kwargs": arguments}
+
+
+def value_of(tree: Any, allowed: AllowedTypes) -> Any:
+    """Shares no list or dict with the tree."""
+    cls = type(tree)
+    if cls is list:
+        return [value_of(item, allowed) for item in tree]
+    if cls is not dict:
+        return tree
+    if "lc" in tree:
+        match tree:
+            case {"lc": 1, "type": "constructor", "id": [*path]}:
+                return _object_of(tuple(path), _members_of(tree.get("kwargs", {}), allowed), allowed)
+            case {"lc": 2, "type": "undefined"}:
+                return None
+            case {"lc": 2, "type": "delta_snapshot", "value": value}:
+                return _DeltaSnapshot(value_of(value, allowed))
+            case {"lc": 2, "type": "constructor", "id": ["Set"], "args": [[*items]]}:
+                return {value_of(item, allowed) for item in items}
+            case {"lc": 2, "type": "constructor", "id": ["Uint8Array"], "args": [[*items]]}:
+                return bytes(items)
+            case {"lc": 1 | 2, "type": "constructor" | "secret" | "not_implemented" as kind, "id": path}:
+                raise ValueError(f"stored JSON names the {kind} {path!r:.200}, which the saver does not load")
+    elif _ESCAPED in tree and len(tree) == 1:
+        return copy_of(tree[_ESCAPED])
+    return _members_of(tree, allowed)
+
+
+def _members_of(tree: dict[str, Any], allowed: AllowedTypes) -> dict[str, Any]:
+    return {key: value_of(item, allowed) for key, item in tree.items() if item != {"lc": 2, "type": "undefined"}}
+
+
+def _object_of(path: tuple[str, ...], arguments: dict[str, Any], allowed: AllowedTypes) -> Any:
+    if path in _MESSAGE_IDS:
+        return message_of(_MESSAGE_IDS[path], arguments)
+    if path == _DOCUMENT_ID:
+        return Document(**arguments)
+    if path == _PACKED_ID:
+        return unpack(base64.b64decode(arguments["base64"]), allowed)
+    raise ValueError(f"stored JSON names the constructor {list(path)!r:.200}, which the saver does not load")
+
+
+def copy_of(tree: Any) -> Any:
+    cls = type(tree)
+    if cls is dict:
+        return {key: copy_of(item) for key, item in tree.items()}
+    return [copy_of(item) for item in tree] if cls is list else tree

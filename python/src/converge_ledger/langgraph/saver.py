@@ -1,0 +1,214 @@
+"""The checkpointer for LangGraph."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import AsyncGenerator, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import aclosing
+from typing import Any
+from uuid import UUID
+
+from langchain_core.runnables import RunnableConfig
+from langgraph.checkpoint.base import (
+    BaseCheckpointSaver,
+    ChannelVersions,
+    Checkpoint,
+    CheckpointMetadata,
+    CheckpointTuple,
+    DeltaChannelHistory,
+    get_checkpoint_metadata,
+)
+from langgraph.checkpoint.serde.base import SerializerProtocol
+
+from converge_ledger import Token
+from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._adapters.erase import erase_contexts
+from converge_ledger._adapters.names import required_name_of
+from converge_ledger._runtime import iterate_blocking, run_blocking
+
+from ._channel_values import ChannelValues
+from ._copy import copy_thread
+from ._delta_history import read_history
+from ._layout import Namespace, Stored, Thread
+from ._reader import Reader, config_of
+from ._serde.allowed import loaded_classes
+from ._serde.serializer import LedgerSerializer
+from ._writer import Writer
+from ._writes import write_entries
+
+ThreadId = str | int | UUID
+
+
+class LedgerSaver(BaseCheckpointSaver[int]):
+    """
+    Stores each thread of a graph in one context, for `invoke` and `ainvoke` alike. See docs/langgraph-python.md.
+
+    `types` are your own classes in the state, such as Pydantic models, dataclasses and enums. The classes of their
+    fields are allowed with them, so the class of the state is often enough.
+    """
+
+    def __init__(
+        self,
+        url: Target = None,
+        *,
+        token: Token | None = None,
+        prefix: str = "langgraph/",
+        types: Iterable[type] = (),
+        serde: SerializerProtocol | None = None,
+    ) -> None:
+        default = LedgerSerializer(types)
+        if serde is not None and default.allowed.given:
+            raise ValueError("types has no effect on another serde: give it to the LedgerSerializer inside that serde")
+        super().__init__(serde=serde or default)
+        self._ledger = connect(url, token=token)
+        self._prefix = prefix
+        self._values = ChannelValues()
+        self._writer = Writer(self._ledger, self._values)
+        self._reader = Reader(self._values, self._writer)
+
+    def context_of(self, thread_id: ThreadId) -> str:
+        """Returns the id of the context of a thread, to watch or prove it."""
+        text = str(thread_id) if isinstance(thread_id, (int, UUID)) else thread_id
+        return self._prefix + required_name_of("configurable.thread_id", text)
+
+    def with_allowlist(self, extra_allowlist: Collection[tuple[str, ...]]) -> BaseCheckpointSaver[int]:
+        """With LANGGRAPH_STRICT_MSGPACK=true, LangGraph calls this with the classes in the schemas of a graph."""
+        if not isinstance(self.serde, LedgerSerializer):
+            return super().with_allowlist(extra_allowlist)
+        clone = copy.copy(self)
+        clone.serde = LedgerSerializer([*self.serde.allowed.given, *loaded_classes(extra_allowlist)])
+        return clone
+
+    async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
+        if _setting(config, "thread_id") is None:
+            return None
+        return await self._reader.get(self._namespace(config), _checkpoint_id(config))
+
+    async def alist(
+        self,
+        config: RunnableConfig | None,
+        *,
+        filter: dict[str, Any] | None = None,
+        before: RunnableConfig | None = None,
+        limit: int | None = None,
+    ) -> AsyncGenerator[CheckpointTuple, None]:
+        if limit is not None and limit <= 0:
+            return
+        selection = _setting(config, "checkpoint_ns"), _checkpoint_id(config), _checkpoint_id(before), filter or {}
+        count = 0
+        async with aclosing(self._threads(config)) as threads:
+            async for thread in threads:
+                async with aclosing(self._reader.matching(thread, *selection)) as found:
+                    async for each in found:
+                        yield each
+                        count += 1
+                        if count == limit:
+                            return
+
+    async def aput(
+        self,
+        config: RunnableConfig,
+        checkpoint: Checkpoint,
+        metadata: CheckpointMetadata,
+        new_versions: ChannelVersions,
+    ) -> RunnableConfig:
+        whole = Stored(
+            thread_id=str(_setting(config, "thread_id")),
+            checkpoint_ns=_setting(config, "checkpoint_ns") or "",
+            checkpoint=checkpoint,
+            metadata=get_checkpoint_metadata(config, metadata),
+            values={},
+        )
+        await self._writer.put(self._namespace(config), whole, _checkpoint_id(config), new_versions)
+        return config_of(whole, checkpoint["id"])
+
+    async def aput_writes(
+        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
+    ) -> None:
+        namespace, checkpoint_id = self._namespace(config), _checkpoint_id(config)
+        if not checkpoint_id:
+            raise TypeError("configurable.checkpoint_id is missing: give the config that put returned")
+        if entries := write_entries(namespace, checkpoint_id, task_id, task_path, writes):
+            await self._writer.put_writes(namespace, checkpoint_id, entries)
+
+    async def aget_delta_channel_history(
+        self, *, config: RunnableConfig, channels: Sequence[str]
+    ) -> Mapping[str, DeltaChannelHistory]:
+        """Raises if a part of the history may be erased."""
+        if not channels:
+            return {}
+        return await read_history(self._namespace(config), self._values, _checkpoint_id(config), channels)
+
+    async def adelete_thread(self, thread_id: ThreadId) -> None:
+        """Erases the thread. Raises if a node has not confirmed that."""
+        context = self.context_of(thread_id)
+        self._writer.forget(context)
+        await erase_contexts(self._ledger, [context], "thread deleted")
+
+    async def acopy_thread(self, source_thread_id: ThreadId, target_thread_id: ThreadId) -> None:
+        """Copies all checkpoints and writes to a thread that has no checkpoint."""
+        source, target = (self._thread(self.context_of(each)) for each in (source_thread_id, target_thread_id))
+        await copy_thread(source, target, str(target_thread_id), self._values)
+        self._writer.forget(target.context)
+
+    def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
+        return run_blocking(self.aget_tuple(config))
+
+    def list(
+        self,
+        config: RunnableConfig | None,
+        *,
+        filter: dict[str, Any] | None = None,
+        before: RunnableConfig | None = None,
+        limit: int | None = None,
+    ) -> Iterator[CheckpointTuple]:
+        return iterate_blocking(self.alist(config, filter=filter, before=before, limit=limit))
+
+    def put(
+        self,
+        config: RunnableConfig,
+        checkpoint: Checkpoint,
+        metadata: CheckpointMetadata,
+        new_versions: ChannelVersions,
+    ) -> RunnableConfig:
+        return run_blocking(self.aput(config, checkpoint, metadata, new_versions))
+
+    def put_writes(
+        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
+    ) -> None:
+        run_blocking(self.aput_writes(config, writes, task_id, task_path))
+
+    def get_delta_channel_history(
+        self, *, config: RunnableConfig, channels: Sequence[str]
+    ) -> Mapping[str, DeltaChannelHistory]:
+        return run_blocking(self.aget_delta_channel_history(config=config, channels=channels))
+
+    def delete_thread(self, thread_id: ThreadId) -> None:
+        run_blocking(self.adelete_thread(thread_id))
+
+    def copy_thread(self, source_thread_id: ThreadId, target_thread_id: ThreadId) -> None:
+        run_blocking(self.acopy_thread(source_thread_id, target_thread_id))
+
+    def _thread(self, context: str) -> Thread:
+        return Thread(self._ledger, self.serde, context)
+
+    def _namespace(self, config: RunnableConfig) -> Namespace:
+        thread = self._thread(self.context_of(_setting(config, "thread_id")))
+        return thread.namespace(_setting(config, "checkpoint_ns") or "")
+
+    async def _threads(self, config: RunnableConfig | None) -> AsyncGenerator[Thread, None]:
+        if (thread_id := _setting(config, "thread_id")) is not None:
+            yield self._thread(self.context_of(thread_id))
+            return
+        async with aclosing(self._ledger.list(prefix=self._prefix)) as contexts:
+            async for each in contexts:
+                if "/" not in each.context[len(self._prefix) :]:
+                    yield self._thread(each.context)
+
+
+def _setting(config: RunnableConfig | None, name: str) -> Any:
+    return (config or {}).get("configurable", {}).get(name)
+
+
+def _checkpoint_id(config: RunnableConfig | None) -> str:
+    return str(_setting(config, "checkpoint_id") or "")

@@ -1,0 +1,108 @@
+"""Graphs with stand-in models. other_language.mjs has the same ones."""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Sequence
+from typing import Annotated, Any
+
+from langchain_core.messages import AIMessage, ToolMessage
+from langchain_core.runnables import RunnableConfig
+from langgraph.channels import DeltaChannel
+from langgraph.checkpoint.base import BaseCheckpointSaver, Checkpoint, empty_checkpoint
+from langgraph.graph import END, START, MessagesState, StateGraph
+from langgraph.types import Send, interrupt
+from typing_extensions import TypedDict
+
+
+def on(thread_id: object, **more: Any) -> RunnableConfig:
+    return {"configurable": {"thread_id": thread_id, **more}}
+
+
+def said(text: str) -> dict[str, Any]:
+    return {"messages": [{"role": "user", "content": text}]}
+
+
+def checkpoint_with(**values: Any) -> Checkpoint:
+    return {**empty_checkpoint(), "v": 4, "channel_values": values, "channel_versions": dict.fromkeys(values, 1)}
+
+
+def chat(saver: BaseCheckpointSaver[Any]) -> Any:
+    def answer(state: MessagesState) -> dict[str, Any]:
+        return {"messages": [AIMessage(f"about {state['messages'][-1].content}")]}
+
+    return StateGraph(MessagesState).add_node(answer).add_edge(START, "answer").compile(checkpointer=saver)
+
+
+def agent(saver: BaseCheckpointSaver[Any]) -> Any:
+    """Calls a tool once for each question."""
+
+    def model(state: MessagesState) -> dict[str, Any]:
+        last = state["messages"][-1]
+        if last.type == "tool":
+            return {"messages": [AIMessage(f"it is {last.content}")]}
+        call = {"id": f"call-{len(state['messages'])}", "name": "weather", "args": {"city": last.content}}
+        usage = {"input_tokens": 3, "output_tokens": 4, "total_tokens": 7}
+        return {"messages": [AIMessage("", tool_calls=[call], usage_metadata=usage)]}
+
+    def tools(state: MessagesState) -> dict[str, Any]:
+        (call,) = state["messages"][-1].tool_calls
+        return {"messages": [ToolMessage(f"sunny in {call['args']['city']}", tool_call_id=call["id"])]}
+
+    graph = StateGraph(MessagesState).add_node(model).add_node(tools).add_edge(START, "model")
+    graph.add_conditional_edges("model", lambda state: "tools" if state["messages"][-1].tool_calls else END)
+    return graph.add_edge("tools", "model").compile(checkpointer=saver)
+
+
+class Log(TypedDict):
+    log: Annotated[list[str], operator.add]
+
+
+def _note(text: str) -> Any:
+    return lambda _: {"log": [text]}
+
+
+def _ask(_: Log) -> dict[str, Any]:
+    return {"log": [f"answer {interrupt('sure?')}"]}
+
+
+def asking(saver: BaseCheckpointSaver[Any] | None, who: str) -> Any:
+    graph = StateGraph(Log).add_sequence([("first", _note(f"first by {who}")), ("ask", _ask)])
+    return graph.add_edge(START, "first").compile(checkpointer=saver)
+
+
+def nested(saver: BaseCheckpointSaver[Any], who: str) -> Any:
+    return StateGraph(Log).add_node("inner", asking(None, who)).add_edge(START, "inner").compile(checkpointer=saver)
+
+
+def parallel(saver: BaseCheckpointSaver[Any], who: str) -> Any:
+    graph = StateGraph(Log).add_node("ask", _ask).add_node("beside", _note(f"beside by {who}"))
+    return graph.add_edge(START, "ask").add_edge(START, "beside").compile(checkpointer=saver)
+
+
+def sending(saver: BaseCheckpointSaver[Any], who: str) -> Any:
+    """Stops with two packets under way."""
+    graph = StateGraph(Log).add_node("work", lambda item: {"log": [f"{item['name']} by {who}"]})
+    graph.add_conditional_edges(START, lambda _: [Send("work", {"name": name}) for name in "ab"])
+    return graph.compile(checkpointer=saver, interrupt_before=["work"])
+
+
+def joining(saver: BaseCheckpointSaver[Any], who: str) -> Any:
+    """Stops when one of two branches has reached their join."""
+    graph = StateGraph(Log)
+    for name in ("short", "long", "longer", "joined"):
+        graph.add_node(name, _note(f"{name} by {who}"))
+    graph.add_edge(START, "short").add_edge(START, "long").add_edge("long", "longer")
+    return graph.add_edge(["short", "longer"], "joined").compile(checkpointer=saver, interrupt_before=["longer"])
+
+
+def _extended(items: list[str], writes: Sequence[list[str]]) -> list[str]:
+    return [*items, *(item for write in writes for item in write)]
+
+
+class DeltaLog(TypedDict):
+    log: Annotated[list[str], DeltaChannel(_extended, snapshot_frequency=5)]
+
+
+def delta(saver: BaseCheckpointSaver[Any], who: str) -> Any:
+    return StateGraph(DeltaLog).add_node("note", _note(who)).add_edge(START, "note").compile(checkpointer=saver)
