@@ -1,0 +1,52 @@
+"""Verifies one evidence file."""
+
+from collections.abc import Iterable
+
+from .._tlog.evidence_file import parse_evidence
+from .._tlog.opening import open_evidence
+from .._tlog.policy import Policy, parse_policy
+from .._tlog.records import EntryRecord
+from ._proven import ProvenEntry, ProvenEvidence
+from ._signatures import check_quorum, check_signature
+from ._sources import Source, read_keys, read_payload, read_text
+
+
+def verify_evidence(
+    evidence: Source,
+    *,
+    keys: Source | Iterable[Source] = (),
+    policy: Source | None = None,
+    payload: Source | None = None,
+) -> ProvenEvidence:
+    """Returns the facts that evidence proves, or raises VerificationError. Each input is text, bytes or a Path.
+
+    Args:
+        evidence: A `.tlog-proof` file, as `prove` makes it.
+        keys: The verifier keys that you trust, as `converge-ledger key CTX` prints them. Keys of other logs do no harm.
+        policy: A tlog-policy. Its logs are trusted like `keys`, and its quorum of witnesses must have cosigned.
+        payload: The claimed payload of the entry, to compare with the hash in the evidence.
+    """
+    file = parse_evidence(read_text(evidence, "evidence", "EVIDENCE_MALFORMED"))
+    trust = Policy() if policy is None else parse_policy(read_text(policy, "policy", "POLICY_INVALID"))
+    trusted_keys = [*read_keys(keys), *trust.logs]
+    content = None if payload is None else read_payload(payload)
+    cosigners = check_quorum(file.note, trust)
+    opened = open_evidence(file, trusted_keys, content)
+    for key, signature in opened.signatures.items():
+        check_signature(key, file.note.text, signature)
+    signers = tuple(key.signer for key in opened.signatures)
+    verified = {*signers, *(cosigner.signer for cosigner in cosigners)}
+    subject = opened.subject
+    return ProvenEvidence(
+        context=subject.context,
+        generation=opened.generation,
+        entry=ProvenEntry(**vars(subject), payload=content) if isinstance(subject, EntryRecord) else None,
+        head=opened.head,
+        leaf_hash=opened.leaf_hash,
+        leaf_index=opened.leaf_index,
+        checkpoint=file.checkpoint,
+        signers=signers,
+        cosigners=cosigners,
+        unknown_signers=tuple(line.signer for line in file.note.signatures if line.signer not in verified),
+        stamp=opened.stamp,
+    )
