@@ -14,6 +14,7 @@ const entries = [
   "adapters/ai-sdk/index.ts",
   "adapters/claude-agent/index.ts",
   "adapters/langgraph/index.ts",
+  "adapters/openai-agents/index.ts",
 ];
 
 /** The package also exports each module of these folders, by its path in a checkout. */

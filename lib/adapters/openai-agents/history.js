@@ -1,0 +1,93 @@
+import { isItem, isStaged, markerKey, markerOf, ownSdk } from "./layout.js";
+const windowEntriesMax = 10_000;
+export class History {
+    #ledger;
+    #contextId;
+    constructor(ledger, contextId) {
+        this.#ledger = ledger;
+        this.#contextId = contextId;
+    }
+    async head() {
+        for await (const entry of this.#backwards({ key: markerKey }, 1)) {
+            const marker = markerOf(entry);
+            if (marker !== undefined)
+                return { sequence: Number(entry.sequence), start: marker.start };
+        }
+        return { sequence: 0, start: 0 };
+    }
+    async tail(head, limit) {
+        const entries = [];
+        const removed = new Set();
+        const collect = (entry) => {
+            if (isItem(entry) && !removed.has(Number(entry.sequence)))
+                entries.push(entry);
+        };
+        const collectAdded = async ({ adds }) => {
+            for (const [from, to] of adds.toReversed())
+                if (entries.length < limit)
+                    for await (const entry of this.#backwards({ after: from - 1, before: to + 1 }, limit)) {
+                        collect(entry);
+                        if (entries.length === limit)
+                            break;
+                    }
+        };
+        let { start } = head;
+        let through = 0;
+        let waiting;
+        for await (const entry of this.#backwards({ after: start }, limit + 1)) {
+            through ||= Number(entry.sequence);
+            const marker = markerOf(entry);
+            if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
+                await collectAdded(waiting);
+                waiting = undefined;
+            }
+            if (entry.sequence <= start || entries.length === limit)
+                break;
+            if (marker !== undefined) {
+                waiting = marker;
+                start = Math.max(start, marker.start);
+                for (const sequence of marker.removes)
+                    removed.add(sequence);
+            }
+            else if (!isStaged(entry))
+                collect(entry);
+            if (entries.length === limit)
+                break;
+        }
+        if (waiting !== undefined)
+            await collectAdded(waiting);
+        return { through, entries: entries.toReversed() };
+    }
+    async items(entries) {
+        const items = [];
+        for (const entry of entries) {
+            const sdk = entry.metadata["sdk"];
+            if (sdk !== ownSdk)
+                throw new Error(`entry ${entry.sequence} of ${this.#contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`);
+            items.push(await this.#ledger.read(this.#contextId, entry).json());
+        }
+        return items;
+    }
+    async operation({ start }, id) {
+        for await (const entry of this.#backwards({ key: markerKey, after: start }, Infinity)) {
+            const operation = markerOf(entry)?.operation;
+            if (operation?.id === id)
+                return operation;
+        }
+        return undefined;
+    }
+    async *#backwards({ key = "", after = 0, before = 0 }, expected) {
+        const range = { key, after: BigInt(after), before: BigInt(before), newestFirst: true };
+        for (let limit = expected;; limit *= 2) {
+            const window = limit > windowEntriesMax ? {} : { limit };
+            let count = 0;
+            for await (const entry of this.#ledger.get(this.#contextId, { ...range, ...window })) {
+                count += 1;
+                range.before = entry.sequence;
+                yield entry;
+            }
+            if (count !== window.limit)
+                return;
+        }
+    }
+}

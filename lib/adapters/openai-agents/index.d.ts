@@ -1,0 +1,7 @@
+/**
+ * What `converge-ledger/openai-agents` exports: a session for the OpenAI Agents SDK.
+ *
+ * @module
+ */
+export { withAtomicCompaction } from "./compaction.js";
+export { LedgerSession, type LedgerSessionOptions } from "./session.js";

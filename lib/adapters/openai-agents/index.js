@@ -1,0 +1,2 @@
+export { withAtomicCompaction } from "./compaction.js";
+export { LedgerSession } from "./session.js";

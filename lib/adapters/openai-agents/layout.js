@@ -1,0 +1,45 @@
+import { encodeName } from "../names.js";
+export const markerKey = "marker";
+export const ownSdk = "javascript";
+const itemKeyPrefix = "item:";
+const typeLengthMax = 64;
+export function isItem({ key, metadata }) {
+    return key.startsWith(itemKeyPrefix) && metadata["sdk"] !== undefined;
+}
+export function isStaged({ metadata }) {
+    return metadata["staged"] !== undefined;
+}
+export function markerOf(entry) {
+    if (entry.key !== markerKey)
+        return undefined;
+    let marker;
+    try {
+        marker = entry.json() ?? {};
+    }
+    catch {
+        return undefined;
+    }
+    const { start, through, removes, adds } = marker;
+    const areEarlier = (values) => Array.isArray(values) &&
+        values.every((value) => Number.isInteger(value) && value >= 0 && value < entry.sequence);
+    const isValid = areEarlier([start, through]) &&
+        areEarlier(removes) &&
+        Array.isArray(adds) &&
+        adds.every((range) => areEarlier(range) && range.length === 2 && !range.includes(0));
+    return isValid ? marker : undefined;
+}
+export function encodeItems(field, items) {
+    if (!Array.isArray(items))
+        throw new TypeError(`${field} is of type ${typeof items}: give an array of items`);
+    return Array.from(items, (item, at) => {
+        if (typeof item !== "object" || item === null || Array.isArray(item))
+            throw new TypeError(`${field}[${at}] is not an item: give an object such as { role: "user", content: "Hi" }`);
+        const payload = JSON.stringify(item, function (name, value) {
+            if (ArrayBuffer.isView(this[name]) || this[name] instanceof ArrayBuffer)
+                throw new TypeError(`${field}[${at}] has bytes in the field ${name}: give base64 or a data URL`);
+            return value;
+        });
+        const type = "type" in item && typeof item.type === "string" ? item.type : "message";
+        return { key: itemKeyPrefix + encodeName(type).slice(0, typeLengthMax), payload };
+    });
+}

@@ -1,0 +1,31 @@
+import { type AdapterOptions } from "../connect.js";
+import type { HistoryMutation, HistoryTransactionArgs } from "./contract.js";
+export type LedgerSessionOptions = AdapterOptions & {
+    /** A random UUID unless given. */
+    readonly sessionId?: string;
+};
+/** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
+export declare class LedgerSession<Item = any> {
+    #private;
+    constructor(options: LedgerSessionOptions);
+    getSessionId(): Promise<string>;
+    /** Returns the id of the session's context, to watch, search or prove it. */
+    getContextId(): Promise<string>;
+    /** Returns the history, or its last `limit` items, oldest first. */
+    getItems(limit?: number): Promise<Item[]>;
+    /** Adds all of the items or none. */
+    addItems(items: readonly Item[]): Promise<void>;
+    /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
+    popItem(): Promise<Item | undefined>;
+    /** Empties the history. Its entries stay in the ledger: `erase` destroys them. */
+    clearSession(): Promise<void>;
+    /** Replaces the whole history in one step. The former items stay in the ledger. */
+    replaceHistoryWithCompaction(items: readonly Item[]): Promise<void>;
+    /** Appends items or replaces the last ones, once for each `operationId`. */
+    applyHistoryTransaction(args: HistoryTransactionArgs<Item>): Promise<void>;
+    applyHistoryMutations({ mutations }: {
+        mutations: readonly HistoryMutation<Item>[];
+    }): Promise<void>;
+    /** Erases every entry of the session, also popped, cleared and compacted items. The session can be used again. */
+    erase(): Promise<void>;
+}

@@ -1,0 +1,115 @@
+"""Reads the history of a session from its end."""
+
+import json
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
+from dataclasses import dataclass
+from typing import Any
+
+from converge_ledger import AsyncLedger, Entry
+from converge_ledger.openai_agents._layout import MARKER_KEY, OWN_SDK, Marker, is_item, is_staged, marker_of
+
+_WINDOW_ENTRIES_MAX = 10_000
+"""Requests grow up to this size; from then on the client's pages take over."""
+
+
+@dataclass(frozen=True)
+class Head:
+    """The newest marker's sequence and `start`; both 0 if the session has no marker."""
+
+    sequence: int
+    start: int
+
+
+@dataclass(frozen=True)
+class Tail:
+    through: int
+    """The newest sequence that was read."""
+    entries: list[Entry]
+    """The last items of the history, oldest first."""
+
+
+class History:
+    def __init__(self, ledger: AsyncLedger, context: str) -> None:
+        self._ledger = ledger
+        self._context = context
+
+    async def head(self) -> Head:
+        async with aclosing(self._backwards(1, key=MARKER_KEY)) as entries:
+            async for entry in entries:
+                if (marker := marker_of(entry)) is not None:
+                    return Head(entry.sequence, marker.start)
+        return Head(0, 0)
+
+    async def tail(self, head: Head, limit: int | None) -> Tail:
+        """Returns up to `limit` items from the end. Markers that are newer than `head` count too."""
+        found: list[Entry] = []
+        removed: set[int] = set()
+        expected = None if limit is None else limit + 1
+
+        def collect(entry: Entry) -> None:
+            if is_item(entry) and entry.sequence not in removed:
+                found.append(entry)
+
+        async def collect_added(marker: Marker) -> None:
+            for first, last in reversed(marker.adds):
+                if len(found) == limit:
+                    return
+                async with aclosing(self._backwards(expected, after=first - 1, before=last + 1)) as added:
+                    async for entry in added:
+                        collect(entry)
+                        if len(found) == limit:
+                            return
+
+        start, through = head.start, 0
+        # A marker whose items come before those that other writers appended between its read and its write.
+        waiting: Marker | None = None
+        async with aclosing(self._backwards(expected, after=start)) as entries:
+            async for entry in entries:
+                through = through or entry.sequence
+                marker = marker_of(entry)
+                if waiting is not None and (entry.sequence <= waiting.through or marker is not None):
+                    await collect_added(waiting)
+                    waiting = None
+                if entry.sequence <= start or len(found) == limit:
+                    break
+                if marker is not None:
+                    waiting = marker
+                    start = max(start, marker.start)
+                    removed.update(marker.removes)
+                elif not is_staged(entry):
+                    collect(entry)
+                if len(found) == limit:
+                    break
+        if waiting is not None:
+            await collect_added(waiting)
+        return Tail(through, found[::-1])
+
+    async def items(self, entries: list[Entry]) -> list[Any]:
+        """Raises ValueError if the SDK of another language wrote one of the items."""
+        for entry in entries:
+            if (sdk := entry.metadata["sdk"]) != OWN_SDK:
+                raise ValueError(
+                    f"entry {entry.sequence} of {self._context} is an item of the {sdk} SDK, whose format the "
+                    f"{OWN_SDK} SDK cannot use: continue the session in that language, or use another session id"
+                )
+        return [json.loads(await self._ledger.read(self._context, entry)) for entry in entries]
+
+    async def _backwards(
+        self, expected: int | None, *, key: str | None = None, after: int = 0, before: int | None = None
+    ) -> AsyncGenerator[Entry, None]:
+        """Yields entries, the newest first. Asks for `expected` of them at first, then for twice as many each time."""
+        while True:
+            limit = expected if expected is not None and expected <= _WINDOW_ENTRIES_MAX else None
+            count = 0
+            window = self._ledger.get(
+                self._context, key=key, after=after, before=before, limit=limit, newest_first=True
+            )
+            async with aclosing(window):
+                async for entry in window:
+                    count += 1
+                    before = entry.sequence
+                    yield entry
+            if count != limit:
+                return
+            expected = 2 * count

@@ -1,0 +1,90 @@
+"""The entries of a session: items and markers.
+
+The JavaScript adapter has the same layout; test/vectors/openai-session.json has cases.
+"""
+
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Literal
+
+from converge_ledger import Entry
+from converge_ledger._adapters.names import encode_name
+
+MARKER_KEY = "marker"
+OWN_SDK = "python"
+"""The metadata `sdk` of the items that this adapter writes."""
+_ITEM_KEY_PREFIX = "item:"
+_TYPE_LENGTH_MAX = 64
+
+Kind = Literal["add", "pop", "clear", "replace"]
+"""Names a marker's purpose for people: readers use only the other fields."""
+
+
+@dataclass(frozen=True)
+class Marker:
+    """A change of the history other than a plain append."""
+
+    start: int
+    """The history has only items after this sequence, and those that later markers add."""
+    through: int
+    """The newest sequence that the writer had read. The added items stand directly after it."""
+    removes: list[int]
+    adds: list[list[int]]
+    """The first and last sequence of each run of staged items, which count from this marker on."""
+
+
+@dataclass(frozen=True)
+class EncodedItem:
+    key: str
+    payload: bytes
+
+
+def is_item(entry: Entry) -> bool:
+    return entry.key.startswith(_ITEM_KEY_PREFIX) and "sdk" in entry.metadata
+
+
+def is_staged(entry: Entry) -> bool:
+    """A staged item counts only if a marker adds it."""
+    return "staged" in entry.metadata
+
+
+def marker_of(entry: Entry) -> Marker | None:
+    """Returns None for an entry that is not a valid marker."""
+    if entry.key != MARKER_KEY:
+        return None
+    try:
+        fields = json.loads(entry.payload)
+        marker = Marker(fields["start"], fields["through"], fields["removes"], fields["adds"])
+    except (ValueError, TypeError, KeyError, RecursionError):
+        return None
+
+    def are_earlier(values: object) -> bool:
+        return isinstance(values, list) and all(type(value) is int and 0 <= value < entry.sequence for value in values)
+
+    is_valid = (
+        are_earlier([marker.start, marker.through])
+        and are_earlier(marker.removes)
+        and isinstance(marker.adds, list)
+        and all(are_earlier(run) and len(run) == 2 and 0 not in run for run in marker.adds)
+    )
+    return marker if is_valid else None
+
+
+def encode_items(items: Iterable[object]) -> list[EncodedItem]:
+    """Raises TypeError for an item that is not a JSON object."""
+    encoded = []
+    for at, item in enumerate(items):
+        if not isinstance(item, dict):
+            raise TypeError(
+                f"items[{at}] is of type {type(item).__name__}: give a dict such as {{'role': 'user', 'content': 'Hi'}}"
+            )
+        try:
+            text = json.dumps(item, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+        except (TypeError, ValueError) as error:
+            raise TypeError(f"items[{at}] is not JSON ({error}): give only JSON values") from error
+        item_type = item.get("type")
+        name = encode_name(item_type if isinstance(item_type, str) else "message")
+        # A lone surrogate has no UTF-8, and becomes a JSON escape.
+        encoded.append(EncodedItem(_ITEM_KEY_PREFIX + name[:_TYPE_LENGTH_MAX], text.encode(errors="backslashreplace")))
+    return encoded

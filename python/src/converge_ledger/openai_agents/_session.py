@@ -1,0 +1,128 @@
+"""The SDK's Session protocol, and the hooks with which its compaction replaces a history in one step."""
+
+from collections.abc import Callable
+from typing import Any
+
+from agents import TResponseInputItem
+from agents.memory import (
+    SessionABC,
+    SessionSettings,
+    await_session_mutation,
+    coerce_session_settings,
+    resolve_session_limit,
+)
+from agents.memory.session import _CompactionSnapshot
+
+from converge_ledger import Token
+from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._adapters.erase import erase_contexts
+from converge_ledger._adapters.names import required_name_of
+from converge_ledger.openai_agents._history import Head, History
+from converge_ledger.openai_agents._layout import encode_items
+from converge_ledger.openai_agents._writer import Change, Writer
+
+
+class LedgerSession(SessionABC):
+    """A session of the OpenAI Agents SDK whose items are entries of one context.
+
+    As in the SDK's own sessions, a call that changes the history finishes before a cancellation takes effect.
+    """
+
+    def __init__(
+        self,
+        session_id: str,
+        url: Target = None,
+        *,
+        token: Token | None = None,
+        prefix: str = "openai/",
+        session_settings: SessionSettings | dict[str, Any] | None = None,
+    ) -> None:
+        self.session_id = session_id
+        self.session_settings = coerce_session_settings({} if session_settings is None else session_settings)
+        self.context = prefix + required_name_of("session_id", session_id)
+        """The id of the session's context, to watch, search or prove it."""
+        self._ledger = connect(url, token=token)
+        self._history = History(self._ledger, self.context)
+        self._writer = Writer(self._ledger, self.context, self._history)
+
+    async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
+        """Returns the history, or its last `limit` items, oldest first. The default is the limit of the settings."""
+        window = self._take_history_window()
+        limit = resolve_session_limit(limit, self.session_settings)
+        if limit is not None and not isinstance(limit, int):
+            raise TypeError(f"limit is {limit!r}: give a whole number, or None")
+        if window is not None:
+            window.limit = limit
+        if limit is not None and limit <= 0:
+            return []
+        tail = await self._history.tail(await self._history.head(), limit)
+        return await self._history.items(tail.entries)
+
+    # Lets the Runner learn the limit through a wrapper, and drop tool results whose calls the limit cut off.
+    _windowed_get_items = get_items
+
+    async def add_items(self, items: list[TResponseInputItem]) -> None:
+        """Adds all of the items or none."""
+        await await_session_mutation(self._writer.add(encode_items(items)))
+
+    async def pop_item(self) -> TResponseInputItem | None:
+        """Removes the last item from the history and returns it. Its entry stays in the ledger."""
+        items: list[TResponseInputItem] = []
+
+        async def plan(head: Head) -> Change | None:
+            tail = await self._history.tail(head, 1)
+            items[:] = await self._history.items(tail.entries)
+            return Change("pop", tail.through, tail.entries) if items else None
+
+        return items[0] if await await_session_mutation(self._writer.change(plan)) else None
+
+    async def clear_session(self) -> None:
+        """Empties the history. Its entries stay in the ledger: `erase` destroys them."""
+
+        async def plan(head: Head) -> Change | None:
+            tail = await self._history.tail(head, 1)
+            return Change("clear", tail.through, "all") if tail.entries or head.sequence else None
+
+        await await_session_mutation(self._writer.change(plan))
+
+    async def erase(self) -> None:
+        """Erases every entry of the session, also popped, cleared and compacted items. It can be used again."""
+        await await_session_mutation(erase_contexts(self._ledger, [self.context], "session erased"))
+
+    async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
+        """Called by the SDK for a manual compaction. With False it clears and adds instead."""
+        if self._overrides_storage():
+            return False
+        await self._writer.change_at_end("replace", "all", encode_items(items))
+        return True
+
+    async def _get_compaction_snapshot(
+        self, limit: int, *, prune_prefix: Callable[[TResponseInputItem], bool] | None = None
+    ) -> _CompactionSnapshot | None:
+        """Called by the SDK for an automatic compaction.
+
+        `prune_prefix` allows deleting the expired items of an EncryptedSession. They stay, and that session skips them.
+        """
+        if self._overrides_storage():
+            return None
+        with_previous = (await self._history.tail(await self._history.head(), limit + 1)).entries
+        entries = with_previous[max(len(with_previous) - limit, 0) :]
+
+        async def replace_suffix(start: int, output: list[TResponseInputItem]) -> bool:
+            expected = [entry.sequence for entry in entries[start:]]
+
+            async def plan(head: Head) -> Change | None:
+                tail = await self._history.tail(head, len(expected) + 1)
+                suffix = tail.entries[-len(expected) :]
+                if [entry.sequence for entry in suffix] != expected:
+                    return None
+                return Change("replace", tail.through, "all" if len(suffix) == len(tail.entries) else suffix)
+
+            return bool(expected) and await self._writer.change(plan, encode_items(output))
+
+        return _CompactionSnapshot(await self._history.items(entries), len(with_previous) <= limit, replace_suffix)
+
+    def _overrides_storage(self) -> bool:
+        """A subclass may transform items or keep an index, which the compaction hooks must not bypass."""
+        names = ("get_items", "add_items", "pop_item", "clear_session")
+        return any(getattr(type(self), name) is not getattr(LedgerSession, name) for name in names)

@@ -1,0 +1,113 @@
+"""Changes the history of a session, whole or not at all.
+
+The idempotency key of a marker names the marker before it. So the ledger accepts only one of the markers that follow
+from the same state, and the other writers read again.
+"""
+
+import uuid
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import asdict, dataclass
+from typing import Literal
+
+from converge_ledger import AsyncLedger, Entry, LedgerError, NewEntry
+from converge_ledger._runtime import sleep
+from converge_ledger.openai_agents._history import Head, History
+from converge_ledger.openai_agents._layout import MARKER_KEY, OWN_SDK, EncodedItem, Kind, Marker
+
+# Within these limits no item is split, and all fit in one batch.
+_PLAIN_ITEMS_MAX = 1000
+_PLAIN_BYTES_MAX = 4 * 1024 * 1024
+_WAIT_SECONDS_MAX = 17.0
+"""The waits for another writer's marker double up to this limit: about 30 s in all."""
+
+
+@dataclass(frozen=True)
+class Change:
+    kind: Kind
+    through: int
+    """The newest sequence that the change is based on."""
+    removes: Sequence[Entry] | Literal["all"]
+
+
+class Writer:
+    def __init__(self, ledger: AsyncLedger, context: str, history: History) -> None:
+        self._ledger = ledger
+        self._context = context
+        self._history = history
+
+    async def add(self, items: Sequence[EncodedItem]) -> None:
+        if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
+            await self._put(items, {"sdk": OWN_SDK})
+        else:
+            await self.change_at_end("add", (), items)
+
+    async def change_at_end(self, kind: Kind, removes: tuple[()] | Literal["all"], adds: Sequence[EncodedItem]) -> None:
+        """Makes a change that does not depend on the items of the history."""
+
+        async def plan(head: Head) -> Change:
+            return Change(kind, (await self._history.tail(head, 0)).through, removes)
+
+        await self.change(plan, adds)
+
+    async def change(self, plan: Callable[[Head], Awaitable[Change | None]], adds: Sequence[EncodedItem] = ()) -> bool:
+        """Makes the change that `plan` returns, or returns False if that is None.
+
+        Calls `plan` again whenever the history may have changed.
+        """
+        runs: list[list[int]] = []
+        while True:
+            head = await self._history.head()
+            change = await plan(head)
+            if change is None:
+                return False
+            if adds and not runs:
+                runs = await self._put(adds, {"sdk": OWN_SDK, "staged": "true"})
+                continue
+            if change.removes == "all":
+                marker = Marker(change.through, change.through, [], runs)
+            else:
+                marker = Marker(head.start, change.through, [entry.sequence for entry in change.removes], runs)
+            if await self._append_marker(change.kind, marker, head):
+                return True
+
+    async def _put(self, items: Sequence[EncodedItem], metadata: dict[str, str]) -> list[list[int]]:
+        entries = [NewEntry(item.key, item.payload, metadata=metadata) for item in items]
+        runs: list[list[int]] = []
+        for receipt in await self._ledger.put_batch(self._context, entries):
+            if runs and runs[-1][1] == receipt.sequence - 1:
+                runs[-1][1] = receipt.sequence
+            else:
+                runs.append([receipt.sequence, receipt.sequence])
+        return runs
+
+    async def _append_marker(self, kind: Kind, marker: Marker, head: Head) -> bool:
+        """Returns False if another writer's marker follows the head already."""
+        # Without the id, the ledger would take the equal marker of another writer for a retry.
+        payload = {"kind": kind, **asdict(marker), "id": str(uuid.uuid4())}
+        previous, wait = head.sequence, 0.001
+        while wait <= _WAIT_SECONDS_MAX:
+            try:
+                receipt = await self._ledger.append(
+                    self._context, MARKER_KEY, payload, idempotency_key=f"marker-after:{previous}"
+                )
+            except LedgerError as error:
+                if error.reason != "IDEMPOTENCY_KEY_REUSED":
+                    raise
+                # The other marker cannot be read before it is committed.
+                await sleep(wait)
+                if (await self._history.head()).sequence != head.sequence:
+                    return False
+                wait *= 2
+                continue
+            # An erased marker keeps its idempotency key, and answers any payload as a duplicate.
+            if not receipt.duplicate or not await self._is_erased(receipt.sequence):
+                return True
+            previous = receipt.sequence
+        raise RuntimeError(
+            f"an entry of {self._context} has the idempotency key marker-after:{previous}, but is not committed or "
+            "not a marker: try again, or erase that entry"
+        )
+
+    async def _is_erased(self, sequence: int) -> bool:
+        entries = [entry async for entry in self._ledger.get(self._context, after=sequence - 1, limit=1)]
+        return any(entry.erased for entry in entries)

@@ -1,0 +1,134 @@
+from contextlib import closing
+from types import SimpleNamespace
+
+import pytest
+from agents import Agent, OpenAIResponsesCompactionSession, Runner, RunState, SQLiteSession, function_tool
+from agents.testing import ScriptedModel, assistant_message, function_call
+
+from converge_ledger.openai_agents import LedgerSession
+from openai_session.items import entries_of, messages
+
+SUMMARY = {"type": "compaction", "id": "cmp_1", "encrypted_content": "opaque"}
+
+
+@function_tool
+def water() -> str:
+    return "watered"
+
+
+@function_tool(needs_approval=True)
+def cut() -> str:
+    return "cut"
+
+
+def answer(text):
+    return [assistant_message(text, item_id=text)]
+
+
+async def converse(open_session):
+    """Each turn opens the session again, as a new process does. Returns the inputs of the model and the history."""
+    model = ScriptedModel(
+        [
+            [function_call("water", {}, call_id="1")],
+            [function_call("transfer_to_expert", {}, call_id="2")],
+            answer("The fern has water"),
+            [function_call("cut", {}, call_id="3")],
+            answer("It is cut"),
+            [function_call("water", {}, call_id="4")],
+            answer("Streamed"),
+            answer("Last"),
+        ]
+    )
+    agent = Agent(name="gardener", model=model, tools=[water, cut], handoffs=[Agent(name="expert", model=model)])
+    await Runner.run(agent, "Water the fern", session=open_session())
+
+    interrupted = await Runner.run(agent, "Cut it", session=open_session())
+    state = await RunState.from_string(agent, interrupted.to_state().to_string())
+    [approval] = state.get_interruptions()
+    state.approve(approval)
+    await Runner.run(agent, state, session=open_session())
+
+    async for _ in Runner.run_streamed(agent, "Stream", session=open_session()).stream_events():
+        pass
+    await Runner.run(agent, "Go on", session=open_session())
+    model.assert_complete()
+    return [call.input for call in model.calls], await open_session().get_items(1000)
+
+
+def compacting(session, *, automatic=True, during_request=None):
+    async def compact(**_):
+        if during_request is not None:
+            await during_request()
+        return SimpleNamespace(output=[SUMMARY])
+
+    return OpenAIResponsesCompactionSession(
+        "garden",
+        session,
+        client=SimpleNamespace(responses=SimpleNamespace(compact=compact)),
+        compaction_mode="input",
+        should_trigger_compaction=lambda _: automatic,
+    )
+
+
+async def answer_once(session):
+    await Runner.run(Agent(name="gardener", model=ScriptedModel([answer("Hello")])), "Hi", session=session)
+
+
+async def compact_once(session, automatic):
+    wrapper = compacting(session, automatic=automatic)
+    await answer_once(wrapper)
+    if not automatic:
+        await wrapper.run_compaction({"force": True})
+
+
+@pytest.mark.parametrize("settings", [None, {"limit": 2}], ids=["all", "a limit that cuts off a tool call"])
+@pytest.mark.parametrize("wrap", [lambda own: own, lambda own: compacting(own, automatic=False)], ids=["", "wrapped"])
+async def test_tools_handoffs_approvals_and_streams_run_as_with_sqlite(async_ledger, prefix, settings, wrap):
+    ours = await converse(lambda: wrap(LedgerSession("s", async_ledger, prefix=prefix, session_settings=settings)))
+    with closing(SQLiteSession("s", session_settings=settings)) as theirs:
+        assert ours == await converse(lambda: wrap(theirs))
+    assert len((await async_ledger.search("fern", prefix=prefix)).hits) == 2
+
+
+@pytest.mark.parametrize("automatic", [True, False])
+async def test_compaction_erases_nothing_and_later_turns_read_nothing_before_it(session, observed, automatic):
+    await compact_once(session, automatic)
+    keys = [entry.key for entry in await entries_of(observed, session)]
+    assert keys == ["item:message", "item:message", "item:compaction", "marker"]
+    assert await session.get_items() == [SUMMARY]
+    observed.sequences_read.clear()
+    await answer_once(session)
+    assert set(observed.sequences_read) == {3, 4}
+
+
+@pytest.mark.parametrize("automatic", [True, False])
+async def test_until_its_last_write_a_compaction_leaves_the_old_history(session, other, observed, automatic):
+    seen = []
+
+    async def read_and_add():
+        seen.extend(await other.get_items())
+        await other.add_items(messages("meanwhile"))
+
+    observed.before_marker = read_and_add
+    await compact_once(session, automatic)
+    assert [item["role"] for item in seen] == ["user", "assistant"]
+    assert await session.get_items() == [SUMMARY, *messages("meanwhile")]
+
+
+async def test_an_item_added_while_the_api_compacts_keeps_the_history(session, other):
+    await answer_once(compacting(session, during_request=lambda: other.add_items(messages("meanwhile"))))
+    assert [item["role"] for item in await session.get_items()] == ["user", "assistant", "user"]
+
+
+@pytest.mark.parametrize("automatic", [True, False])
+async def test_compaction_calls_the_methods_of_a_subclass(async_ledger, prefix, automatic):
+    added = []
+
+    class Indexed(LedgerSession):
+        async def add_items(self, items):
+            added.extend(items)
+            await super().add_items(items)
+
+    session = Indexed("s", async_ledger, prefix=prefix)
+    await compact_once(session, automatic)
+    assert await session.get_items() == added[-1:] == [SUMMARY]

@@ -1,0 +1,128 @@
+/**
+ * Reads the history of a session from its end.
+ *
+ * @module
+ */
+
+import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
+import { isItem, isStaged, type Marker, markerKey, markerOf, type Operation, ownSdk } from "./layout.ts";
+
+/** The newest marker's sequence and `start`; both 0 if the session has no marker. */
+export interface Head {
+  readonly sequence: number;
+  readonly start: number;
+}
+
+export interface Tail {
+  /** The newest sequence that was read. */
+  readonly through: number;
+  /** The last items of the history, oldest first. */
+  readonly entries: readonly LedgerEntry[];
+}
+
+interface Span {
+  readonly key?: string;
+  readonly after?: number;
+  readonly before?: number;
+}
+
+/** Requests grow up to this size; from then on the client's pages take over. */
+const windowEntriesMax = 10_000;
+
+export class History {
+  readonly #ledger: LedgerClient;
+  readonly #contextId: string;
+
+  constructor(ledger: LedgerClient, contextId: string) {
+    this.#ledger = ledger;
+    this.#contextId = contextId;
+  }
+
+  async head(): Promise<Head> {
+    for await (const entry of this.#backwards({ key: markerKey }, 1)) {
+      const marker = markerOf(entry);
+      if (marker !== undefined) return { sequence: Number(entry.sequence), start: marker.start };
+    }
+    return { sequence: 0, start: 0 };
+  }
+
+  /** Returns up to `limit` items from the end. Markers that are newer than `head` count too. */
+  async tail(head: Head, limit: number): Promise<Tail> {
+    const entries: LedgerEntry[] = [];
+    const removed = new Set<number>();
+    const collect = (entry: LedgerEntry): void => {
+      if (isItem(entry) && !removed.has(Number(entry.sequence))) entries.push(entry);
+    };
+    const collectAdded = async ({ adds }: Marker): Promise<void> => {
+      for (const [from, to] of adds.toReversed())
+        if (entries.length < limit)
+          for await (const entry of this.#backwards({ after: from - 1, before: to + 1 }, limit)) {
+            collect(entry);
+            if (entries.length === limit) break;
+          }
+    };
+
+    let { start } = head;
+    let through = 0;
+    /** A marker whose items come before those that other writers appended between its read and its write. */
+    let waiting: Marker | undefined;
+    for await (const entry of this.#backwards({ after: start }, limit + 1)) {
+      through ||= Number(entry.sequence);
+      const marker = markerOf(entry);
+      if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
+        await collectAdded(waiting);
+        waiting = undefined;
+      }
+      if (entry.sequence <= start || entries.length === limit) break;
+      if (marker !== undefined) {
+        waiting = marker;
+        start = Math.max(start, marker.start);
+        for (const sequence of marker.removes) removed.add(sequence);
+      } else if (!isStaged(entry)) collect(entry);
+      if (entries.length === limit) break;
+    }
+    if (waiting !== undefined) await collectAdded(waiting);
+    return { through, entries: entries.toReversed() };
+  }
+
+  /** Throws if the SDK of another language wrote one of the items. */
+  async items<Item>(entries: readonly LedgerEntry[]): Promise<Item[]> {
+    const items: Item[] = [];
+    for (const entry of entries) {
+      const sdk = entry.metadata["sdk"];
+      if (sdk !== ownSdk)
+        throw new Error(
+          `entry ${entry.sequence} of ${this.#contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`,
+        );
+      items.push(await this.#ledger.read(this.#contextId, entry).json<Item>());
+    }
+    return items;
+  }
+
+  /** Finds a transaction among those since the history was last cleared. */
+  async operation({ start }: Head, id: string): Promise<Operation | undefined> {
+    for await (const entry of this.#backwards({ key: markerKey, after: start }, Infinity)) {
+      const operation = markerOf(entry)?.operation;
+      if (operation?.id === id) return operation;
+    }
+    return undefined;
+  }
+
+  /** Yields entries, the newest first. Asks for `expected` of them at first, and for twice as many each time after that. */
+  async *#backwards(
+    { key = "", after = 0, before = 0 }: Span,
+    expected: number,
+  ): AsyncGenerator<LedgerEntry> {
+    const range = { key, after: BigInt(after), before: BigInt(before), newestFirst: true };
+    for (let limit = expected; ; limit *= 2) {
+      const window = limit > windowEntriesMax ? {} : { limit };
+      let count = 0;
+      for await (const entry of this.#ledger.get(this.#contextId, { ...range, ...window })) {
+        count += 1;
+        range.before = entry.sequence;
+        yield entry;
+      }
+      if (count !== window.limit) return;
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What `converge-ledger/openai-agents` exports: a session for the OpenAI Agents SDK.
+ *
+ * @module
+ */
+
+export { withAtomicCompaction } from "./compaction.ts";
+export { LedgerSession, type LedgerSessionOptions } from "./session.ts";

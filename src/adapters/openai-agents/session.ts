@@ -1,0 +1,117 @@
+import type { LedgerClient } from "../../client/index.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
+import { type AdapterOptions, connect } from "../connect.ts";
+import { eraseContexts } from "../erase.ts";
+import { nameOf } from "../names.ts";
+import type { HistoryMutation, HistoryTransactionArgs } from "./contract.ts";
+import { History } from "./history.ts";
+import { encodeItems } from "./layout.ts";
+import { type Plan, planMutations, planTransaction } from "./rewrites.ts";
+import { Writer } from "./writer.ts";
+
+export type LedgerSessionOptions = AdapterOptions & {
+  /** A random UUID unless given. */
+  readonly sessionId?: string;
+};
+
+/** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
+// oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
+export class LedgerSession<Item = any> {
+  readonly #ledger: LedgerClient;
+  readonly #prefix: string;
+  readonly #sessionId: string;
+  readonly #calls = new SerialQueue();
+
+  constructor(options: LedgerSessionOptions) {
+    this.#ledger = connect(options);
+    const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
+    if (typeof sessionId !== "string" || sessionId === "")
+      throw new TypeError(
+        `sessionId is ${sessionId === "" ? "empty" : `of type ${typeof sessionId}`}: give text of at least one character`,
+      );
+    this.#prefix = prefix;
+    this.#sessionId = sessionId;
+  }
+
+  getSessionId(): Promise<string> {
+    return Promise.resolve(this.#sessionId);
+  }
+
+  /** Returns the id of the session's context, to watch, search or prove it. */
+  async getContextId(): Promise<string> {
+    return this.#prefix + (await nameOf(this.#sessionId));
+  }
+
+  /** Returns the history, or its last `limit` items, oldest first. */
+  async getItems(limit = Infinity): Promise<Item[]> {
+    if (!Number.isInteger(limit) && Math.abs(limit) !== Infinity)
+      throw new TypeError(`limit is ${String(limit)}: give a whole number, or undefined for all items`);
+    if (limit <= 0) return [];
+    return await this.#inOrder(async (history) => {
+      const { entries } = await history.tail(await history.head(), limit);
+      return await history.items<Item>(entries);
+    });
+  }
+
+  /** Adds all of the items or none. */
+  async addItems(items: readonly Item[]): Promise<void> {
+    const encoded = encodeItems("items", items);
+    await this.#inOrder((_, writer) => writer.add(encoded));
+  }
+
+  /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
+  async popItem(): Promise<Item | undefined> {
+    let item: Item | undefined;
+    await this.#change(async (history, head) => {
+      const { through, entries } = await history.tail(head, 1);
+      [item] = await history.items<Item>(entries);
+      return entries.length === 0 ? undefined : { kind: "pop", through, removes: entries };
+    });
+    return item;
+  }
+
+  /** Empties the history. Its entries stay in the ledger: `erase` destroys them. */
+  async clearSession(): Promise<void> {
+    await this.#change(async (history, head) => {
+      const { through, entries } = await history.tail(head, 1);
+      return entries.length === 0 && head.sequence === 0
+        ? undefined
+        : { kind: "clear", through, removes: "all" };
+    });
+  }
+
+  /** Replaces the whole history in one step. The former items stay in the ledger. */
+  async replaceHistoryWithCompaction(items: readonly Item[]): Promise<void> {
+    const adds = encodeItems("items", items);
+    await this.#inOrder((_, writer) => writer.changeAtEnd({ kind: "replace", removes: "all", adds }));
+  }
+
+  /** Appends items or replaces the last ones, once for each `operationId`. */
+  async applyHistoryTransaction(args: HistoryTransactionArgs<Item>): Promise<void> {
+    await this.#change(planTransaction(args));
+  }
+
+  async applyHistoryMutations({ mutations }: { mutations: readonly HistoryMutation<Item>[] }): Promise<void> {
+    await this.#change(planMutations(mutations));
+  }
+
+  /** Erases every entry of the session, also popped, cleared and compacted items. The session can be used again. */
+  async erase(): Promise<void> {
+    await this.#calls.run(async () =>
+      eraseContexts(this.#ledger, [await this.getContextId()], "session erased"),
+    );
+  }
+
+  #change(plan: Plan): Promise<void> {
+    return this.#inOrder((history, writer) => writer.change((head) => plan(history, head)));
+  }
+
+  /** Calls take effect in their order, also if the caller does not await each. */
+  #inOrder<Result>(call: (history: History, writer: Writer) => Promise<Result>): Promise<Result> {
+    return this.#calls.run(async () => {
+      const contextId = await this.getContextId();
+      const history = new History(this.#ledger, contextId);
+      return await call(history, new Writer(this.#ledger, contextId, history));
+    });
+  }
+}

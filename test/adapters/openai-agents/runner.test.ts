@@ -1,0 +1,171 @@
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { copyFile } from "node:fs/promises";
+import * as sdk from "@openai/agents";
+import { assistantMessage, functionCall, modelResponse, ScriptedModel } from "@openai/agents/testing";
+import { projectRoot } from "../../../scripts/steps/project.ts";
+import { LedgerSession, withAtomicCompaction } from "../../../src/adapters/openai-agents/index.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { linkPackages } from "../../support/linked-packages.ts";
+import { startServerProcess } from "../../support/server-process.ts";
+import { beforeMarker, newSession } from "./sessions.ts";
+
+setDefaultTimeout(60_000);
+sdk.setTracingDisabled(true);
+const server = await startServerProcess();
+afterAll(() => server[Symbol.asyncDispose]());
+const ledger = createLedgerClient({ url: server.url });
+
+const scripted = (...outputs: sdk.ModelResponse["output"][]) =>
+  new ScriptedModel(outputs.map((output) => modelResponse(output)));
+const parameters = {
+  type: "object" as const,
+  properties: {},
+  required: [],
+  additionalProperties: false as const,
+};
+const toolOf = (name: string, needsApproval = false) =>
+  sdk.tool({ name, description: name, parameters, needsApproval, execute: () => `${name} succeeded` });
+const summary = { type: "compaction", id: "cmp_1", encrypted_content: "opaque" } as const;
+
+/** Each turn opens the session again, as a new process does. Returns the inputs of the model and the history. */
+async function converse(open: () => sdk.Session): Promise<unknown> {
+  const model = scripted(
+    [functionCall("water", {}, { callId: "1" })],
+    [functionCall("transfer_to_Expert", {}, { callId: "2" })],
+    [assistantMessage("The fern has water")],
+    [functionCall("cut", {}, { callId: "3" })],
+    [assistantMessage("It is cut")],
+    [assistantMessage("Streamed")],
+    [functionCall("water", {}, { callId: "4" })],
+    [assistantMessage("Blocked")],
+    [summary, assistantMessage("Compacted")],
+    [assistantMessage("Last")],
+  );
+  const tools = [toolOf("water"), toolOf("cut", true)];
+  const agent = new sdk.Agent({
+    name: "Gardener",
+    model,
+    tools,
+    handoffs: [new sdk.Agent({ name: "Expert", model })],
+  });
+  await sdk.run(agent, "Water the fern", { session: open() });
+
+  const interrupted = await sdk.run(agent, "Cut it", { session: open() });
+  const state = await sdk.RunState.fromString(agent, interrupted.state.toString());
+  expect(state.getInterruptions()).toHaveLength(1);
+  for (const approval of state.getInterruptions()) state.approve(approval);
+  await sdk.run(agent, state, { session: open() });
+
+  await (
+    await sdk.run(agent, "Stream", { session: open(), stream: true })
+  ).completed;
+
+  const guardrail = {
+    name: "never",
+    execute: () => Promise.resolve({ tripwireTriggered: true, outputInfo: {} }),
+  };
+  const guarded = agent.clone({ outputGuardrails: [guardrail] });
+  await expect(sdk.run(guarded, "Guard", { session: open() })).rejects.toThrow("guardrail");
+
+  await sdk.run(agent, "Compact", { session: open() });
+  await sdk.run(agent, "Go on", { session: open() });
+  model.assertComplete();
+  return { inputs: model.calls.map(({ request }) => request.input), history: await open().getItems() };
+}
+
+test("tools, handoffs, approvals, streams, guardrails and inline compaction run as with MemorySession", async () => {
+  const memory = new sdk.MemorySession();
+  expect(await converse(() => new LedgerSession({ client: ledger, sessionId: "runs" }))).toEqual(
+    await converse(() => memory),
+  );
+  const markers = await ledger.last("openai/runs", { key: "marker" });
+  expect(markers.map((entry) => entry.json())).toMatchObject([
+    { kind: "add", operation: {} },
+    { kind: "replace" },
+  ]);
+  const { hits } = await ledger.search("fern", { prefix: "openai/runs" });
+  expect(hits).toHaveLength(2);
+});
+
+function compacting(underlyingSession: sdk.Session) {
+  const client = { responses: { compact: () => Promise.resolve({ output: [summary] }) } };
+  return new sdk.OpenAIResponsesCompactionSession({
+    client: client as never,
+    underlyingSession,
+    compactionMode: "input",
+    shouldTriggerCompaction: () => true,
+  });
+}
+
+const answerOnce = (session: sdk.Session) =>
+  sdk.run(new sdk.Agent({ name: "Gardener", model: scripted([assistantMessage("Hello")]) }), "Hi", {
+    session,
+  });
+
+test.each([
+  ["by itself", compacting, ["marker", "item:compaction"]],
+  ["in one step", (own: sdk.Session) => withAtomicCompaction(compacting(own)), ["item:compaction", "marker"]],
+])("the SDK's compaction session erases nothing %s", async (_, wrap, keys) => {
+  const session = newSession(ledger);
+  await answerOnce(wrap(session));
+  expect(await session.getItems()).toEqual([summary]);
+  const entries = await ledger.last(await session.getContextId());
+  expect(entries.map(({ key }) => key)).toEqual(["item:message", "item:message", ...keys]);
+});
+
+test("an atomic compaction that stops halfway leaves the old history", async () => {
+  const stopped = Promise.withResolvers<void>();
+  const stopping = beforeMarker(ledger, () => new Promise(() => stopped.resolve()));
+  void answerOnce(withAtomicCompaction(compacting(newSession(stopping, "halfway"))));
+  await stopped.promise;
+  expect(await newSession(ledger, "halfway").getItems()).toMatchObject([
+    { role: "user" },
+    { role: "assistant" },
+  ]);
+  expect(() => withAtomicCompaction(compacting(new sdk.MemorySession()))).toThrow("is a LedgerSession");
+});
+
+test.skipIf(Bun.which("node") === null)(
+  "the example continues after kill -9 of itself and the server (needs node)",
+  async () => {
+    using folder = temporaryDirectory();
+    await linkPackages(folder.path);
+    await copyFile(`${projectRoot}/examples/openai-agents.mjs`, `${folder.path}/agent.mjs`);
+    const asked = Promise.withResolvers<void>();
+    const api = Bun.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      async fetch(request) {
+        const { input } = (await request.json()) as { input: { role: string; content: unknown }[] };
+        if (input.at(-1)?.content === "hang") return await new Promise<Response>(() => asked.resolve());
+        const text = input.map(({ role, content }) => (role === "user" ? content : "answer")).join(" ");
+        const content = [{ type: "output_text", text, annotations: [] }];
+        const id = `msg_${input.length}`;
+        return Response.json({
+          id: "resp",
+          output: [{ id, type: "message", role: "assistant", status: "completed", content }],
+        });
+      },
+    });
+    using _ = { [Symbol.dispose]: () => void api.stop(true) };
+    const env = {
+      PATH: process.env["PATH"],
+      OPENAI_BASE_URL: api.url.href,
+      OPENAI_API_KEY: "stand-in",
+      OPENAI_AGENTS_DISABLE_TRACING: "1",
+    };
+    const ask = (LEDGER_URL: string, prompt: string) =>
+      Bun.spawn(["node", "agent.mjs", prompt], { cwd: folder.path, env: { ...env, LEDGER_URL } });
+
+    const data = `${folder.path}/data`;
+    await using first = await startServerProcess({ data });
+    expect(await ask(first.url, "fern").stdout.text()).toBe("fern\n");
+    await using killed = ask(first.url, "hang");
+    await asked.promise;
+    killed.kill("SIGKILL");
+    await Promise.all([killed.exited, first.kill()]);
+    await using second = await startServerProcess({ data });
+    expect(await ask(second.url, "moss").stdout.text()).toBe("fern answer moss\n");
+  },
+);
