@@ -1,0 +1,50 @@
+"""The context ids of an ADK app."""
+
+from dataclasses import dataclass
+
+from .._adapters.names import name_of
+
+
+@dataclass(frozen=True)
+class Layout:
+    """Builds context ids. Every prefix ends with a slash and no name has one, so prefixes match whole ids only."""
+
+    prefix: str
+
+    def app_state(self, app_name: str) -> str:
+        return f"{self._app(app_name)}state"
+
+    def user_state(self, app_name: str, user_id: str) -> str:
+        return f"{self._user(app_name, user_id)}state"
+
+    def memory(self, app_name: str, user_id: str) -> str:
+        return f"{self._user(app_name, user_id)}memory"
+
+    def session(self, app_name: str, user_id: str, session_id: str) -> str:
+        return self.sessions(app_name, user_id) + _name("session_id", session_id)
+
+    def sessions(self, app_name: str, user_id: str | None) -> str:
+        """Returns the prefix of the sessions of one user, or of all users."""
+        return self._users(app_name) if user_id is None else f"{self._user(app_name, user_id)}sessions/"
+
+    def names_in(self, app_name: str, context: str) -> tuple[str, str] | None:
+        """Returns the names of the user and the session, or None if the app's context is not a session."""
+        match context.removeprefix(self._users(app_name)).split("/"):
+            case [user, "sessions", session]:
+                return user, session
+        return None
+
+    def _app(self, app_name: str) -> str:
+        return f"{self.prefix}{_name('app_name', app_name)}/"
+
+    def _users(self, app_name: str) -> str:
+        return f"{self._app(app_name)}users/"
+
+    def _user(self, app_name: str, user_id: str) -> str:
+        return f"{self._users(app_name)}{_name('user_id', user_id)}/"
+
+
+def _name(field: str, value: object) -> str:
+    if not isinstance(value, str):
+        raise TypeError(f"{field} is of type {type(value).__name__}: give a str")
+    return name_of(value)

@@ -1,0 +1,66 @@
+"""The `app:` state of an app, or the `user:` state of a user."""
+
+import json
+from contextlib import aclosing
+from dataclasses import replace
+from typing import Any
+
+from .. import Entry, LedgerError
+from ._state_log import SNAPSHOT_INTERVAL, Extent, Snapshot, StateLog, best_effort, encode, is_key_reused
+
+_CHANGE = "change:"
+
+
+class SharedState(StateLog):
+    """Has at most one change for each entry of a session, named by the content hash of that entry."""
+
+    async def read(self) -> dict[str, Any]:
+        extent = await self.extent()
+        state, _ = await self._fold(await self.snapshot(extent), extent)
+        return state
+
+    async def change(self, source_hash: str, delta: dict[str, Any]) -> None:
+        key = _CHANGE + source_hash
+        try:
+            receipt = await self.append(key, encode(delta), {}, key)
+        except LedgerError as error:
+            if is_key_reused(error):  # A reader of the session has repaired the change.
+                return
+            raise
+        if receipt.sequence % SNAPSHOT_INTERVAL == 0 and not receipt.duplicate:
+            with best_effort(f"store a snapshot of {self.context}"):
+                await self._compact(receipt.sequence)
+
+    async def repair(self, source: Entry, delta: dict[str, Any]) -> None:
+        """Stores a change that the writer of `source` did not finish, except for names that were set since."""
+        if await self.ledger.last(self.context, key=_CHANGE + source.content_hash, limit=1):
+            return
+        missing = dict(delta)
+        async with aclosing(self.ledger.get(self.context, newest_first=True)) as entries:
+            async for entry in entries:
+                if entry.time < source.time or not missing:
+                    break
+                if entry.key.startswith(_CHANGE):
+                    for name in json.loads(await self.payload(entry)):
+                        missing.pop(name, None)
+        with best_effort(f"complete a change of {self.context}"):
+            await self.change(source.content_hash, missing)
+
+    async def _fold(self, snapshot: Snapshot, extent: Extent) -> tuple[dict[str, Any], int]:
+        """Returns the state, and the bytes of the changes after the snapshot."""
+        state, size = snapshot.value, 0
+        if extent.latest > snapshot.through:
+            async for entry in self.ledger.get(self.context, after=snapshot.through, before=extent.latest + 1):
+                if entry.key.startswith(_CHANGE):
+                    payload = await self.payload(entry)
+                    state.update(json.loads(payload))
+                    size += len(entry.key) + len(payload)
+        return state, size
+
+    async def _compact(self, through: int) -> None:
+        extent = replace(await self.extent(), latest=through)
+        snapshot = await self.snapshot(extent)
+        state, size = await self._fold(snapshot, extent)
+        # Snapshots of a large state are rarer, so that they take about as many bytes as the changes.
+        if size > snapshot.size:
+            await self.store_snapshot(through, state)
