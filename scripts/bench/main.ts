@@ -37,6 +37,7 @@ import { langgraphRows } from "./rows/langgraph.ts";
 import { memory } from "./rows/memory.ts";
 import { postgresRows } from "./rows/postgres.ts";
 import { proofs } from "./rows/proofs.ts";
+import { pythonRows } from "./rows/python.ts";
 import { readWhileAppend } from "./rows/read-while-append.ts";
 import { ready } from "./rows/ready.ts";
 import { search } from "./rows/search.ts";
@@ -62,6 +63,7 @@ const rows: readonly Row[] = [
   otel,
   client,
   ...langgraphRows,
+  ...pythonRows,
   sequential,
   getTail,
   getNewest,
@@ -104,6 +106,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search 10 N entries; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; default 10
+  --turns N          rows python-langgraph and python-langgraph-chat: turns of the thread; default 1000
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
@@ -126,6 +129,7 @@ export async function main(): Promise<number> {
       "postgres-contexts": { type: "string", default: "100000" },
       "agent-contexts": { type: "string", default: "100000" },
       "agent-seconds": { type: "string", default: "10" },
+      turns: { type: "string", default: "1000" },
       messages: { type: "string" },
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
@@ -164,6 +168,7 @@ export async function main(): Promise<number> {
     postgresContexts: Number(values["postgres-contexts"]),
     agentContexts: Number(values["agent-contexts"]),
     agentSeconds: Number(values["agent-seconds"]),
+    turns: Number(values.turns),
     messagesFile: values.messages,
     log: (text: string) => console.error(text),
   };

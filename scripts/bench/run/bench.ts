@@ -25,6 +25,8 @@ export interface Bench {
   readonly agentContexts: number;
   /** Length of one turn of the load of agents. */
   readonly agentSeconds: number;
+  /** Turns of a LangGraph thread in Python. */
+  readonly turns: number;
   /** A file of recorded messages, one a line, to store in place of generated ones. */
   readonly messagesFile: string | undefined;
   log(text: string): void;

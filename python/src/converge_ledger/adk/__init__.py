@@ -7,7 +7,7 @@ except ImportError as error:
     if (error.name or "").partition(".")[0] not in ("google", "pydantic"):
         raise
     raise ImportError(
-        'converge_ledger.adk needs google-adk 2.17 or later: install converge-ledger with the extra "adk"'
+        'converge_ledger.adk needs google-adk 2.11 or later: install converge-ledger with the extra "adk"'
     ) from error
 
 __all__ = ["LedgerMemoryService", "LedgerSessionService"]

@@ -5,7 +5,6 @@ from contextlib import aclosing
 from datetime import datetime
 
 from google.adk.events import Event
-from google.adk.events._rewind_events import get_active_events
 from google.adk.memory import BaseMemoryService
 from google.adk.memory.base_memory_service import SearchMemoryResponse
 from google.adk.memory.memory_entry import MemoryEntry
@@ -59,7 +58,7 @@ class LedgerMemoryService(BaseMemoryService):
         """Adds the events that have text and were not added before. `custom_metadata` is ignored."""
         context = self.context_of(app_name=app_name, user_id=user_id)
         session = _digest(session_id or "")
-        active = get_active_events(list(events))
+        active = _without_rewound(events)
         await self._erase_rewound(context, session, events, active)
         entries: list[NewEntry] = []
         for event in active:
@@ -148,6 +147,21 @@ class LedgerMemoryService(BaseMemoryService):
         for entry in [entry async for entry in self._ledger.get(context, key=key, before=before, newest_first=True)]:
             if session is None or entry.metadata.get("session") == session:
                 await self._ledger.erase_value(context, entry, reason=reason)
+
+
+def _without_rewound(events: Sequence[Event]) -> list[Event]:
+    """Leaves out every rewind, and the events from the beginning of its invocation up to it."""
+    beginnings = {event.invocation_id: index for index, event in reversed(list(enumerate(events)))}
+    active: list[Event] = []
+    end = len(events)
+    for index, event in reversed(list(enumerate(events))):
+        if index >= end:
+            continue
+        if target := event.actions.rewind_before_invocation_id:
+            end = min(index, beginnings.get(target, index))
+        else:
+            active.append(event)
+    return active[::-1]
 
 
 def _memory_of(event: Event) -> MemoryEntry | None:
