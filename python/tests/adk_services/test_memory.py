@@ -1,0 +1,94 @@
+import pytest
+from google.adk.memory.memory_entry import MemoryEntry
+from google.adk.sessions import Session
+from google.genai import types
+
+from adk_services.agent import USER, event
+from converge_ledger.adk import LedgerMemoryService
+
+
+def session_of(*texts, user_id="user"):
+    return Session(app_name="app", user_id=user_id, id="session", events=[event(text) for text in texts])
+
+
+async def found(memory, query, user_id="user"):
+    answer = await memory.search_memory(app_name="app", user_id=user_id, query=query)
+    return [entry.content.parts[0].text for entry in answer.memories]
+
+
+async def test_a_session_that_is_added_again_adds_only_its_new_events(memory, async_ledger):
+    session = session_of("a red kite", "a red fox", "a red deer")
+    await memory.add_session_to_memory(session)
+    session.events[1].content = types.UserContent("a changed red fox")
+    session.events.append(event("a red ant"))
+    await memory.add_session_to_memory(session)
+    assert sorted(await found(memory, "red")) == ["a red ant", "a red deer", "a red fox", "a red kite"]
+    assert (await async_ledger.describe(memory.context_of(**USER))).latest_sequence == 8
+
+
+async def test_memories_are_found_only_for_their_user(memory):
+    users = ["a", "ab", "a/", "a*", "a/memory", "", "*"]
+    for user in users:
+        await memory.add_session_to_memory(session_of(f"secret of {user}", user_id=user))
+    for user in users:
+        assert await found(memory, "secret", user) == [f"secret of {user}"]
+    assert await found(memory, "secret", "b") == []
+    assert not (await memory.search_memory(app_name="ap", user_id="a", query="secret")).memories
+
+
+async def test_only_the_text_matches(memory):
+    await memory.add_session_to_memory(session_of("I bought a kayak", "My role is captain"))
+    assert await found(memory, "What is my role as a user, in plain text?") == ["My role is captain"]
+    assert await found(memory, "What did I buy?") == ["I bought a kayak"]
+
+
+async def test_any_message_is_a_query(memory):
+    await memory.add_session_to_memory(session_of("a kayak", "a kayak with a paddle", "東京に住んでいます"))
+    filler = " ".join(f"filler{n}" for n in range(150))
+    assert await found(memory, f'paddle {filler} "not stored" kayak') == ["a kayak with a paddle", "a kayak"]
+    assert await found(memory, "".join(map(chr, range(0x5000, 0x5200))) + "、東京") == ["東京に住んでいます"]
+    assert await found(memory, '?! ""') == []
+
+
+async def test_delete_erases_permanently(memory, async_ledger):
+    session = session_of("my pin is 4711", "my cat is grey")
+    await memory.add_session_to_memory(session)
+    await memory.delete_memory(**USER, memory_id=session.events[0].id)
+    await memory.delete_memory(**USER, memory_id="unknown")
+    await memory.add_session_to_memory(session)
+    assert await found(memory, "pin cat") == ["my cat is grey"]
+    assert not [e async for e in async_ledger.get(memory.context_of(**USER)) if b"4711" in e.payload]
+
+
+async def test_add_memory_replaces_by_id(memory):
+    def fact(text, **fields):
+        return MemoryEntry(content=types.UserContent(text), **fields)
+
+    await memory.add_memory(**USER, memories=[fact("lives in Oslo", id="home"), fact("likes tea")])
+    newer = fact("lives in Bergen", id="home", author="agent", custom_metadata={"sure": True})
+    await memory.add_memory(**USER, memories=[newer])
+    assert (await memory.search_memory(**USER, query="lives")).memories == [newer]
+    [tea] = (await memory.search_memory(**USER, query="tea")).memories
+    await memory.delete_memory(**USER, memory_id=tea.id)
+    assert await found(memory, "tea") == []
+    with pytest.raises(ValueError, match=r"memories\[1\] has no text"):
+        await memory.add_memory(**USER, memories=[fact("tea"), fact(" ")])
+
+
+async def test_a_memory_over_4_mib(memory, async_ledger):
+    session = session_of("a photo of a heron")
+    session.events[0].content.parts.append(types.Part.from_bytes(data=bytes(4 * 2**20), mime_type="image/png"))
+    for _ in range(2):
+        await memory.add_session_to_memory(session)
+    [heron] = (await memory.search_memory(**USER, query="heron")).memories
+    assert (heron.content == session.events[0].content) is True
+    await memory.delete_memory(**USER, memory_id=heron.id)
+    assert sum([len(entry.payload) async for entry in async_ledger.get(memory.context_of(**USER))]) < 2000
+
+
+async def test_limit(async_ledger, prefix):
+    memory = LedgerMemoryService(async_ledger, prefix=prefix, limit=2)
+    await memory.add_session_to_memory(session_of("owl", "owl", "barn owl"))
+    assert await found(memory, "barn owl") == ["barn owl", "owl"]
+    with pytest.raises(ValueError, match="limit is 101: give a whole number from 1 to 100"):
+        LedgerMemoryService(async_ledger, limit=101)

@@ -1,0 +1,168 @@
+"""Random operations get the same answers from the ledger as from ADK's own services."""
+
+import itertools
+import os
+import random
+from collections import Counter
+
+import pytest
+from google.adk.agents.run_config import RunConfig, StreamingMode
+from google.adk.memory import InMemoryMemoryService
+from google.adk.platform import time as platform_time
+from google.adk.runners import Runner
+from google.adk.sessions import DatabaseSessionService, InMemorySessionService
+from google.adk.sessions.base_session_service import GetSessionConfig
+from google.adk.sessions.sqlite_session_service import SqliteSessionService
+from pydantic import BaseModel
+
+from adk_services.agent import USER, event, noting_agent, say
+
+SEEDS = range(30 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 1)
+NAMES = ["a", "b", "app:a", "app:", "user:a", "user:b/ü", "temp:a"]
+VALUES = [None, 0, -1.5, True, "", "ünï", [], [1, None], {"a": None}, {"b": {"c": 2**53 + 1}}]
+
+
+@pytest.fixture
+def clock():
+    """Every service gets the same time, which advances with each operation."""
+    now = [1_800_000_000.0]
+    platform_time.set_time_provider(lambda: now[0])
+    yield now
+    platform_time.reset_time_provider()
+
+
+@pytest.fixture
+async def recorded():
+    """The events of a streamed turn with a tool call."""
+    runner = Runner(
+        app_name="app", agent=noting_agent(), session_service=InMemorySessionService(), auto_create_session=True
+    )
+    return await say(runner, "hello", run_config=RunConfig(streaming_mode=StreamingMode.SSE))
+
+
+@pytest.fixture(params=["memory", "sqlite", "database"])
+async def reference(request, tmp_path):
+    if request.param == "memory":
+        yield InMemorySessionService()
+    elif request.param == "sqlite":
+        yield SqliteSessionService(str(tmp_path / "sessions.db"))
+    else:
+        async with DatabaseSessionService("sqlite+aiosqlite:///:memory:") as service:
+            yield service
+
+
+async def outcome(call):
+    try:
+        result = await call
+    except Exception as error:
+        return type(error).__name__
+    return result.model_dump() if isinstance(result, BaseModel) else result
+
+
+class Client:
+    """Makes random calls of one service. Clients with the same seed make the same calls."""
+
+    def __init__(self, service, seed, recorded, clock):
+        self.service, self.recorded, self.clock = service, recorded, clock
+        self.random = random.Random(seed)
+        self.numbers = itertools.count()
+        self.held = {}
+        # The in-memory service accepts stale sessions.
+        self.appends_to_stale = True
+
+    def state(self):
+        return {name: self.random.choice(VALUES) for name in self.random.sample(NAMES, self.random.randrange(3))}
+
+    def event(self):
+        template = self.random.choice(self.recorded)
+        made = template.model_copy(deep=True, update={"id": f"e{next(self.numbers):06}", "timestamp": self.clock[0]})
+        made.actions.state_delta.update(self.state())
+        return made
+
+    async def step(self):
+        pick = self.random.choice
+        key = ("app", "u", "s")
+        if self.random.random() < 0.4:
+            key = (pick(["app", "app2"]), pick(["u", "u/sessions"]), pick(["s", "s2"]))
+        ids = dict(zip(("app_name", "user_id", "session_id"), key, strict=True))
+        [kind] = self.random.choices(["create", "get", "list", "user", "delete", "append"], [10, 15, 4, 3, 1, 67])
+        if kind == "create":
+            self.held[key] = await self.service.create_session(**ids, state=self.state())
+            return self.held[key]
+        if kind == "get":
+            since = pick([None, None, self.clock[0] - self.random.randrange(120)])
+            config = GetSessionConfig(num_recent_events=pick([None, 0, 1, 3, 35, 1000]), after_timestamp=since)
+            self.held[key] = await self.service.get_session(**ids, config=pick([None, config, config]))
+            return self.held[key]
+        if kind == "list":
+            return await self.service.list_sessions(app_name=key[0], user_id=pick([None, key[1]]))
+        if kind == "user":
+            return await self.service.get_user_state(app_name=key[0], user_id=key[1])
+        if kind == "delete":
+            return await self.service.delete_session(**ids)
+        return await self.append(self.held.get(key))
+
+    async def append(self, session):
+        if session is None:
+            return None
+        earlier = session.model_copy(deep=True)
+        events = [self.event() for _ in range(self.random.choice([1, 1, 1, 2]))]
+        if len(events) > 1 and hasattr(InMemorySessionService, "append_events"):
+            await self.service.append_events(session, events)
+        else:
+            await self.service.append_event(session, events[0])
+        if self.appends_to_stale and self.random.random() < 0.1:
+            await self.service.append_event(earlier, event(id=f"e{next(self.numbers):06}", invocation_id="late"))
+            session.events, session.last_update_time = earlier.events, earlier.last_update_time
+            session._storage_update_marker = earlier._storage_update_marker
+        return session.model_copy(update={"events": session.events[-2:]})
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+async def test_sessions(sessions, reference, recorded, clock, seed):
+    seed = f"{seed} {type(reference).__name__}"
+    ours, theirs = (Client(service, seed, recorded, clock) for service in (sessions, reference))
+    ours.appends_to_stale = theirs.appends_to_stale = not isinstance(reference, InMemorySessionService)
+    errors = Counter()
+    for step in range(250):
+        clock[0] += 1
+        expected = await outcome(theirs.step())
+        assert await outcome(ours.step()) == expected, f"step {step}"
+        errors[expected if isinstance(expected, str) else None] += 1
+    assert set(errors) <= {None, "AlreadyExistsError", "SessionNotFoundError", "StaleSessionError"}
+    assert errors[None] > 100
+
+
+@pytest.mark.skipif(not hasattr(InMemoryMemoryService, "delete_memory"), reason="needs an ADK with delete_memory")
+@pytest.mark.parametrize("seed", SEEDS)
+async def test_memory(memory, seed):
+    rng = random.Random(seed)
+    words = [f"{first}{second}x" for first in ("ka", "lo", "mi", "nu", "po") for second in ("bar", "dun", "fel", "gor")]
+    source, reference = InMemorySessionService(), InMemoryMemoryService()
+    ids = [{"app_name": "app", "user_id": user} for user in ("user", "user", "user2")]
+    histories = [await source.create_session(**user) for user in ids]
+    compared = 0
+    for step in range(60):
+        session = rng.choice(histories)
+        user = {"app_name": "app", "user_id": session.user_id}
+        turn = [event(" ".join(rng.sample(words, 2)), invocation_id=f"i{step}") for _ in range(2)]
+        if session.events and rng.random() < 0.15:
+            turn = [event(invocation_id=f"i{step}", content=None)]
+            turn[0].actions.rewind_before_invocation_id = rng.choice(session.events[-2:]).invocation_id
+        session.events += turn
+        is_whole, deleted, query = rng.random() < 0.5, rng.choice(session.events[1::2] or turn), rng.choice(words)
+        answers = []
+        for service in memory, reference:
+            if is_whole:
+                await service.add_session_to_memory(session)
+            else:
+                await service.add_events_to_memory(**user, events=turn, session_id=session.id)
+            if step % 7 == 0:
+                await service.delete_memory(**user, memory_id=deleted.id)
+            found = await service.search_memory(**user, query=query)
+            answers.append(sorted((entry.model_dump() for entry in found.memories), key=lambda entry: entry["id"]))
+        if len(answers[1]) < 10:
+            assert answers[0] == answers[1], f"step {step}"
+            compared += len(answers[1])
+    assert compared > 20
+    assert not (await memory.search_memory(**USER, query="")).memories
