@@ -1,5 +1,6 @@
 """Searches the texts of memories with whatever a user or a model wrote."""
 
+import logging
 import re
 
 from .. import AsyncLedger, LedgerError
@@ -10,6 +11,8 @@ _QUERY_CHARACTERS_MAX = 2000
 _HITS_OF_A_PIECE = 100
 # In a search, quoted words are required. In a message they are not meant so.
 _QUOTES = re.compile('["“”„‟＂«»「」]')  # noqa: RUF001
+
+_logger = logging.getLogger("converge_ledger.adk")
 
 
 async def search_texts(ledger: AsyncLedger, context: str, query: str, limit: int) -> list[tuple[str, int]]:
@@ -38,4 +41,6 @@ async def _scores(ledger: AsyncLedger, context: str, text: str, limit: int) -> d
         for hit, score in (await _scores(ledger, context, text[cut:], _HITS_OF_A_PIECE)).items():
             scores[hit] = scores.get(hit, 0) + score
         return scores
+    if page.gaps:
+        _logger.warning("the search of %s may have missed memories: %s", context, "; ".join(page.gaps))
     return {(hit.entry.key, hit.entry.sequence): hit.score for hit in page.hits}

@@ -11,8 +11,9 @@ from google.adk.memory.memory_entry import MemoryEntry
 from google.adk.platform.uuid import new_uuid
 from google.adk.sessions import Session
 
-from .. import Entry, LedgerError, NewEntry
+from .. import Entry, LedgerError, NewEntry, Token
 from .._adapters.connect import Target, connect
+from .._errors import client_error
 from ._concurrent import map_concurrently
 from ._layout import Layout
 from ._memory_search import TEXT_MARK, search_texts
@@ -30,7 +31,7 @@ class LedgerMemoryService(BaseMemoryService):
     JSON such as "role" would match every memory. Keys and metadata are hashes, which match no word.
     """
 
-    def __init__(self, url: Target = None, *, token: str | None = None, prefix: str = "adk/", limit: int = 10) -> None:
+    def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/", limit: int = 10) -> None:
         if not isinstance(limit, int) or not 1 <= limit <= _LIMIT_MAX:
             raise ValueError(f"limit is {limit!r}: give a whole number from 1 to {_LIMIT_MAX}")
         self._ledger = connect(url, token=token)
@@ -144,9 +145,14 @@ class LedgerMemoryService(BaseMemoryService):
     async def _erase(
         self, context: str, key: str, reason: str, *, before: int | None = None, session: str | None = None
     ) -> None:
+        unconfirmed: set[str] = set()
         for entry in [entry async for entry in self._ledger.get(context, key=key, before=before, newest_first=True)]:
             if session is None or entry.metadata.get("session") == session:
-                await self._ledger.erase_value(context, entry, reason=reason)
+                for erasure in await self._ledger.erase_value(context, entry, reason=reason):
+                    unconfirmed.update(pending.node or "the server" for pending in erasure.pending)
+        if unconfirmed:
+            cause = f"the erasure in {context!r} is recorded, but not confirmed by {', '.join(sorted(unconfirmed))}"
+            raise client_error("UNAVAILABLE", cause, "it continues by itself", reason="ERASURE_PENDING")
 
 
 def _without_rewound(events: Sequence[Event]) -> list[Event]:

@@ -69,7 +69,7 @@ class SessionLog(StateLog):
                 state, tail = (head.state, head.tail) if head else ({}, [])
                 state.update(change.session)
                 tail.append((entry.key, payload))
-                head = Head(Position(entry.sequence, entry.content_hash), change.time, state, (entry, change), tail)
+                head = Head(Position(entry.sequence, entry.content_hash.hex()), change.time, state, (entry, change), tail)
         return StoredSession(extent, snapshot, head)
 
     async def events(self, stored: StoredSession, count: int | None = None, since: float | None = None) -> list[Event]:
@@ -115,7 +115,7 @@ class SessionLog(StateLog):
                 if is_key_reused(error):
                     raise ConflictError from error
                 raise
-            position = Position(receipt.sequence, receipt.content_hash)
+            position = Position(receipt.sequence, receipt.content_hash.hex())
             if receipt.sequence == follows.sequence + 1 and not receipt.duplicate:
                 return position
             floor = (await self.extent()).floor

@@ -13,7 +13,7 @@ from google.adk.platform.uuid import new_uuid
 from google.adk.sessions import BaseSessionService, Session, State
 from google.adk.sessions.base_session_service import GetSessionConfig, ListSessionsResponse
 
-from .. import ContextInfo
+from .. import ContextInfo, Token
 from .._adapters.connect import Target, connect
 from .._adapters.erase import erase_contexts
 from .._adapters.names import id_of
@@ -28,7 +28,7 @@ from ._state_log import SNAPSHOT_INTERVAL, Extent, best_effort
 class LedgerSessionService(BaseSessionService):
     """Stores ADK sessions in the ledger: a context for each session, and one each for app and user state."""
 
-    def __init__(self, url: Target = None, *, token: str | None = None, prefix: str = "adk/") -> None:
+    def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/") -> None:
         self._ledger = connect(url, token=token)
         self._layout = Layout(prefix)
         self._locks: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock] = WeakValueDictionary()

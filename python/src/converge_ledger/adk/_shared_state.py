@@ -33,7 +33,7 @@ class SharedState(StateLog):
 
     async def repair(self, source: Entry, delta: dict[str, Any]) -> None:
         """Stores a change that the writer of `source` did not finish, except for names that were set since."""
-        if await self.ledger.last(self.context, key=_CHANGE + source.content_hash, limit=1):
+        if await self.ledger.last(self.context, key=_CHANGE + source.content_hash.hex(), limit=1):
             return
         missing = dict(delta)
         async with aclosing(self.ledger.get(self.context, newest_first=True)) as entries:
@@ -44,7 +44,7 @@ class SharedState(StateLog):
                     for name in json.loads(await self.payload(entry)):
                         missing.pop(name, None)
         with best_effort(f"complete a change of {self.context}"):
-            await self.change(source.content_hash, missing)
+            await self.change(source.content_hash.hex(), missing)
 
     async def _fold(self, snapshot: Snapshot, extent: Extent) -> tuple[dict[str, Any], int]:
         """Returns the state, and the bytes of the changes after the snapshot."""
