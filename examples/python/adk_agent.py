@@ -37,7 +37,8 @@ class StandInModel(BaseLlm):
             part = types.Part(text=newest.function_response.response["result"])
         else:
             part = types.Part.from_function_call(name="add_item", args={"item": newest.text})
-        yield LlmResponse(content=types.Content(role="model", parts=[part]))
+        usage = types.GenerateContentResponseUsageMetadata(prompt_token_count=0, candidates_token_count=0)
+        yield LlmResponse(content=types.Content(role="model", parts=[part]), usage_metadata=usage)
 
 
 def add_item(item: str, tool_context: ToolContext) -> str:
@@ -76,7 +77,7 @@ async def main() -> None:
 
     await memory.add_session_to_memory(await sessions.get_session(app_name=APP, **ids))
     found = await memory.search_memory(app_name=APP, user_id=USER, query="Did I want an apple?")
-    print("remembered:", [entry.content.parts[0].text for entry in found.memories])
+    print("remembered:", sorted(entry.content.parts[0].text for entry in found.memories))
 
 
 if __name__ == "__main__":

@@ -34,7 +34,8 @@ class StandInModel(BaseLlm):
         if stream:
             yield LlmResponse(content=types.ModelContent("no"), partial=True)
         image = types.Part.from_bytes(data=EVERY_BYTE, mime_type="image/png")
-        yield LlmResponse(content=types.ModelContent([types.Part(text="pondering", thought=True), "noted", image]))
+        parts = [types.Part(text="pondering", thought=True), types.Part(text="noted"), image]
+        yield LlmResponse(content=types.Content(role="model", parts=parts))
 
 
 def note(text: str, tool_context: ToolContext) -> dict[str, Any]:

@@ -1,59 +1,90 @@
 """The example, and the statements of docs/adk.md about code, scopes and retention."""
 
 import asyncio
+import importlib.util
+import itertools
 import os
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from google.adk.cli.service_registry import get_service_registry
 
 from adk_services.agent import IDS, USER, event, load, noting_agent, say, texts
-from converge_ledger import Ledger, LedgerError
+from converge_ledger import AsyncLedger, Ledger, LedgerError
 from converge_ledger.adk import LedgerMemoryService, LedgerSessionService
 from support.manual import python_blocks
 from support.server import REPOSITORY, plain_environment
-from support.waiting import eventually
+from support.waiting import eventually, until
 
 PAGE = "docs/adk.md"
+EXAMPLE = REPOSITORY / "examples/python/adk_agent.py"
 
 
-def test_the_example_continues_after_kills(start_server):
-    server = start_server()
-    items = ["apples", *(f"thing{n}" for n in range(11))]
-    environment = {**plain_environment(), "CONVERGE_LEDGER_URL": server.url}
-    environment["PYTHONPATH"] = os.pathsep.join(sys.path)
+@pytest.fixture
+def example():
+    spec = importlib.util.spec_from_file_location("adk_agent", EXAMPLE)
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
 
-    def start_agent(lines):
-        command = [sys.executable, REPOSITORY / "examples/python/adk_agent.py"]
-        agent = subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        agent.stdin.write("".join(f"{line}\n" for line in lines))
-        agent.stdin.flush()
-        return agent
 
-    context = "adk/shopping/users/user-1/sessions/list-1"
-    with start_agent(items[:6]) as first, Ledger(server.url) as ledger:
-        try:
-            assert first.stdout.readline() == "apples is item 1\n"
-            next(entry for entry in ledger.watch(context) if b'"user:total":2' in entry.payload)
-        finally:
-            first.kill()
-    with start_agent(items) as second:
-        try:
-            assert second.stdout.readline()
-            server.kill()
-            server.start()
-            output, _ = second.communicate()
-        finally:
-            second.kill()
-    assert second.returncode == 0
-    assert output.endswith("thing10 is item 12\nremembered: ['apples', 'apples is item 1']\n")
-
-    ids = {"app_name": "shopping", "user_id": "user-1", "session_id": "list-1"}
-    session = asyncio.run(load(LedgerSessionService(server.url), **ids))
-    assert session.state == {"items": items, "user:total": 12}
+def assert_each_item_once(example, url, items):
+    ids = {"app_name": example.APP, "user_id": example.USER, "session_id": example.SESSION}
+    session = asyncio.run(load(LedgerSessionService(url), **ids))
+    assert session.state == {"items": items, "user:total": len(items)}
     said = [part.text for e in session.events if e.content for part in e.content.parts if part.text]
     assert said == [text for n, item in enumerate(items, 1) for text in (item, f"{item} is item {n}")]
+
+
+def test_the_example_continues_after_kills(example, start_server, monkeypatch, capsys):
+    server = start_server()
+    items = ["apples", "pears", "rice", "salt", "tea"]
+    environment = {**plain_environment(), "CONVERGE_LEDGER_URL": server.url, "PYTHONPATH": os.pathsep.join(sys.path)}
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+    with subprocess.Popen([sys.executable, EXAMPLE], env=environment, **pipes) as agent, Ledger(server.url) as ledger:
+        try:
+            print(*items[:3], sep="\n", file=agent.stdin, flush=True)
+            assert agent.stdout.readline() == "apples is item 1\n"
+            context = "adk/shopping/sessions/user-1/list-1"
+            until(lambda: any(b"pears" in entry.payload for entry in ledger.get(context)), "the next turn has begun")
+        finally:
+            agent.kill()
+
+    with ThreadPoolExecutor() as restarts:
+
+        def lines():
+            yield from items[:4]
+            server.kill()
+            restarts.submit(server.start)
+            yield from items[4:]
+
+        monkeypatch.setenv("CONVERGE_LEDGER_URL", server.url)
+        monkeypatch.setattr(sys, "stdin", lines())
+        asyncio.run(example.main())
+    assert capsys.readouterr().out.endswith("tea is item 5\nremembered: ['apples', 'apples is item 1']\n")
+    assert_each_item_once(example, server.url, items)
+
+
+@pytest.mark.parametrize("appends", range(1, 7))
+def test_the_example_continues_after_any_append_of_a_turn(example, url, monkeypatch, appends):
+    example.APP = f"shopping{appends}"
+    monkeypatch.setenv("CONVERGE_LEDGER_URL", url)
+    monkeypatch.setattr(sys, "stdin", ["apples", "pears"])
+    append, calls = AsyncLedger.append, itertools.count()
+
+    async def append_until_killed(*arguments, **options):
+        if next(calls) >= appends:
+            raise ConnectionAbortedError
+        return await append(*arguments, **options)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(AsyncLedger, "append", append_until_killed)
+        with pytest.raises(ConnectionAbortedError):
+            asyncio.run(example.main())
+    asyncio.run(example.main())
+    assert_each_item_once(example, url, ["apples", "pears"])
 
 
 async def test_the_code_of_the_page(url):
@@ -83,7 +114,7 @@ async def test_scopes_and_retention(start_server):
     assert texts(await load(sessions)) == ["hello"]
 
     server.kill()
-    server.flags += ("--retain-idle", "adk/*/users/*/sessions/*/**=1s")
+    server.flags += ("--retain-idle", "adk/app/sessions/*=1s")
     server.start()
     with Ledger(server.url, token=token) as ledger:
         context = sessions.context_of(**IDS)

@@ -62,7 +62,7 @@ async def test_delete_erases_permanently(memory, async_ledger):
 
 async def test_add_memory_replaces_by_id(memory):
     def fact(text, **fields):
-        return MemoryEntry(content=types.UserContent(text), **fields)
+        return MemoryEntry(content=types.Content(parts=[types.Part(text=text)]), **fields)
 
     await memory.add_memory(**USER, memories=[fact("lives in Oslo", id="home"), fact("likes tea")])
     newer = fact("lives in Bergen", id="home", author="agent", custom_metadata={"sure": True})
@@ -81,7 +81,7 @@ async def test_a_memory_over_4_mib(memory, async_ledger):
     for _ in range(2):
         await memory.add_session_to_memory(session)
     [heron] = (await memory.search_memory(**USER, query="heron")).memories
-    assert (heron.content == session.events[0].content) is True
+    assert (heron.content.parts == session.events[0].content.parts) is True
     await memory.delete_memory(**USER, memory_id=heron.id)
     assert sum([len(entry.payload) async for entry in async_ledger.get(memory.context_of(**USER))]) < 2000
 

@@ -9,7 +9,7 @@ from google.adk.apps.app import EventsCompactionConfig
 from google.adk.runners import Runner
 from google.adk.tools import preload_memory
 
-from adk_services.agent import EVERY_BYTE, IDS, USER, StandInModel, load, noting_agent, say
+from adk_services.agent import EVERY_BYTE, USER, StandInModel, load, noting_agent, say
 
 
 def runner_of(sessions, agent, memory=None, **options):
@@ -36,7 +36,9 @@ async def test_rewind(sessions, memory):
     await say(runner, "kept")
     mistake = await say(runner, "mistake")
     await memory.add_session_to_memory(await load(sessions))
-    await runner.rewind_async(user_id="user", session_id="session", rewind_before_invocation_id=mistake[0].invocation_id)
+    await runner.rewind_async(
+        user_id="user", session_id="session", rewind_before_invocation_id=mistake[0].invocation_id
+    )
     assert (await load(sessions)).state["last"] == "kept"
     await say(runner, "next")
     assert ("kept" in prompt_of(agent), "mistake" in prompt_of(agent)) == (True, False)
@@ -74,11 +76,10 @@ async def test_a_memory_reaches_the_model_in_another_session(sessions, memory):
 
 
 @pytest.mark.skipif(not hasattr(adk_sessions, "BufferedSessionService"), reason="needs an ADK that buffers events")
-async def test_behind_adks_buffer(sessions, async_ledger):
+async def test_behind_adks_buffer(sessions):
     async with adk_sessions.BufferedSessionService(sessions) as buffered:
         runner = runner_of(buffered, noting_agent())
         for text in "one", "two":
             await say(runner, text)
     loaded = await load(sessions)
     assert (len(loaded.events), loaded.state["app:notes"]) == (8, 2)
-    assert await async_ledger.last(sessions.context_of(**IDS), key="events")

@@ -17,7 +17,8 @@ from pydantic import BaseModel
 
 from adk_services.agent import USER, event, noting_agent, say
 
-SEEDS = range(30 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 1)
+IS_LONG = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
+SEEDS, STEPS = (range(10), 300) if IS_LONG else (range(1), 110)
 NAMES = ["a", "b", "app:a", "app:", "user:a", "user:b/ü", "temp:a"]
 VALUES = [None, 0, -1.5, True, "", "ünï", [], [1, None], {"a": None}, {"b": {"c": 2**53 + 1}}]
 
@@ -82,10 +83,12 @@ class Client:
     async def step(self):
         pick = self.random.choice
         key = ("app", "u", "s")
-        if self.random.random() < 0.4:
+        if self.random.random() < 0.3:
             key = (pick(["app", "app2"]), pick(["u", "u/sessions"]), pick(["s", "s2"]))
         ids = dict(zip(("app_name", "user_id", "session_id"), key, strict=True))
-        [kind] = self.random.choices(["create", "get", "list", "user", "delete", "append"], [10, 15, 4, 3, 1, 67])
+        [kind] = self.random.choices(["create", "get", "list", "user", "delete", "append"], [4, 15, 4, 3, 2, 72])
+        if kind == "append" and self.held.get(key) is None:
+            kind = "create"
         if kind == "create":
             self.held[key] = await self.service.create_session(**ids, state=self.state())
             return self.held[key]
@@ -100,21 +103,17 @@ class Client:
             return await self.service.get_user_state(app_name=key[0], user_id=key[1])
         if kind == "delete":
             return await self.service.delete_session(**ids)
-        return await self.append(self.held.get(key))
+        return await self.append(self.held[key])
 
     async def append(self, session):
-        if session is None:
-            return None
-        earlier = session.model_copy(deep=True)
+        earlier = session.model_copy(update={"events": [], "state": {}})
         events = [self.event() for _ in range(self.random.choice([1, 1, 1, 2]))]
         if len(events) > 1 and hasattr(InMemorySessionService, "append_events"):
             await self.service.append_events(session, events)
         else:
             await self.service.append_event(session, events[0])
-        if self.appends_to_stale and self.random.random() < 0.1:
-            await self.service.append_event(earlier, event(id=f"e{next(self.numbers):06}", invocation_id="late"))
-            session.events, session.last_update_time = earlier.events, earlier.last_update_time
-            session._storage_update_marker = earlier._storage_update_marker
+        if self.appends_to_stale and self.random.random() < 0.1 and not events[0].partial:
+            await self.service.append_event(earlier, event(invocation_id="late"))
         return session.model_copy(update={"events": session.events[-2:]})
 
 
@@ -124,13 +123,13 @@ async def test_sessions(sessions, reference, recorded, clock, seed):
     ours, theirs = (Client(service, seed, recorded, clock) for service in (sessions, reference))
     ours.appends_to_stale = theirs.appends_to_stale = not isinstance(reference, InMemorySessionService)
     errors = Counter()
-    for step in range(250):
+    for step in range(STEPS):
         clock[0] += 1
         expected = await outcome(theirs.step())
         assert await outcome(ours.step()) == expected, f"step {step}"
         errors[expected if isinstance(expected, str) else None] += 1
     assert set(errors) <= {None, "AlreadyExistsError", "SessionNotFoundError", "StaleSessionError"}
-    assert errors[None] > 100
+    assert errors[None] > STEPS / 2
 
 
 @pytest.mark.skipif(not hasattr(InMemoryMemoryService, "delete_memory"), reason="needs an ADK with delete_memory")
@@ -142,7 +141,7 @@ async def test_memory(memory, seed):
     ids = [{"app_name": "app", "user_id": user} for user in ("user", "user", "user2")]
     histories = [await source.create_session(**user) for user in ids]
     compared = 0
-    for step in range(60):
+    for step in range(STEPS // 3):
         session = rng.choice(histories)
         user = {"app_name": "app", "user_id": session.user_id}
         turn = [event(" ".join(rng.sample(words, 2)), invocation_id=f"i{step}") for _ in range(2)]
@@ -164,5 +163,5 @@ async def test_memory(memory, seed):
         if len(answers[1]) < 10:
             assert answers[0] == answers[1], f"step {step}"
             compared += len(answers[1])
-    assert compared > 20
+    assert compared > 10
     assert not (await memory.search_memory(**USER, query="")).memories

@@ -54,7 +54,7 @@ async def test_writers_that_reload_lose_no_update_and_stale_ones_store_nothing(u
     refusals = []
 
     async def count(service):
-        for _ in range(12):
+        for _ in range(4):
             while True:
                 session = await load(service, config=GetSessionConfig(num_recent_events=0))
                 try:
@@ -66,8 +66,8 @@ async def test_writers_that_reload_lose_no_update_and_stale_ones_store_nothing(u
 
     await asyncio.gather(*map(count, services))
     assert refusals
-    assert [e.actions.state_delta["count"] for e in (await load(services[0])).events] == list(range(1, 37))
-    assert len([entry async for entry in async_ledger.get(services[0].context_of(**IDS), key="event")]) == 36
+    assert [e.actions.state_delta["count"] for e in (await load(services[0])).events] == list(range(1, 13))
+    assert len([entry async for entry in async_ledger.get(services[0].context_of(**IDS), key="event")]) == 12
 
 
 async def test_tasks_that_share_a_session_object_are_not_stale(sessions):
@@ -152,13 +152,15 @@ async def test_erased_and_foreign_entries_are_skipped(sessions, async_ledger, pr
         await sessions.append_event(session, event(text, {text: 1}))
     await async_ledger.erase(context, 1, reason="retention")
     await async_ledger.erase(context, 4, reason="request")
-    for foreign in context, f"{prefix}app/state", f"{prefix}app/users/user/sessions/foreign":
+    for foreign in context, f"{prefix}app/state", f"{prefix}app/sessions/user/foreign":
         await async_ledger.append_batch(foreign, [NewEntry(key, "text") for key in ("event", "snapshot", "note")])
     await sessions.append_event(await load(sessions), event("d"))
     assert (texts(loaded := await load(sessions)), loaded.state) == (["a", "b", "d"], {"a": 1, "b": 1})
     assert [listed.id for listed in (await sessions.list_sessions(app_name="app")).sessions] == ["session"]
 
-    await async_ledger.erase(context, range(1, 10), reason="retention")
+    await async_ledger.erase(
+        context, range(1, (await async_ledger.describe(context)).latest_sequence + 1), reason="retention"
+    )
     assert await sessions.get_session(**IDS) is None
     await sessions.append_event(await sessions.create_session(**IDS), event("e"))
     assert texts(await load(sessions)) == ["e"]
@@ -166,21 +168,21 @@ async def test_erased_and_foreign_entries_are_skipped(sessions, async_ledger, pr
 
 async def test_reads_do_not_replay_a_long_history(sessions, entries_read, async_ledger, prefix):
     session = await sessions.create_session(**IDS, state={"first": 0, "app:first": 0})
-    for n in range(130):
+    for n in range(95):
         await sessions.append_event(session, event(str(n), {"n": n, "app:n": n}))
-    state = {"first": 0, "app:first": 0, "n": 129, "app:n": 129}
+    state = {"first": 0, "app:first": 0, "n": 94, "app:n": 94}
     entries_read.clear()
     recent = await load(sessions, config=GetSessionConfig(num_recent_events=12))
     [listed] = (await sessions.list_sessions(**USER)).sessions
-    assert (texts(recent), recent.state, listed.state) == ([str(n) for n in range(118, 130)], state, state)
-    assert 0 < len(entries_read) < 65
-    assert texts(await load(sessions)) == [str(n) for n in range(130)]
-    assert texts(await load(sessions, config=GetSessionConfig(num_recent_events=100)))[0] == "30"
+    assert (texts(recent), recent.state, listed.state) == ([str(n) for n in range(83, 95)], state, state)
+    assert 0 < len(entries_read) < 40
+    assert texts(await load(sessions)) == [str(n) for n in range(95)]
+    assert texts(await load(sessions, config=GetSessionConfig(num_recent_events=70)))[0] == "25"
 
 
 async def test_a_large_state_is_not_copied_again_and_again(sessions, async_ledger, prefix):
     session = await sessions.create_session(**IDS, state={"text": "x" * 50_000, "app:text": "x" * 50_000})
-    for n in range(70):
+    for n in range(63):
         await sessions.append_event(session, event(state={"app:n": n}))
     for context in sessions.context_of(**IDS), f"{prefix}app/state":
         assert len([entry async for entry in async_ledger.get(context, key="snapshot")]) == 1

@@ -25,23 +25,21 @@ class Layout:
 
     def sessions(self, app_name: str, user_id: str | None) -> str:
         """Returns the prefix of the sessions of one user, or of all users."""
-        return self._users(app_name) if user_id is None else f"{self._user(app_name, user_id)}sessions/"
+        user = "" if user_id is None else f"{_name('user_id', user_id)}/"
+        return f"{self._app(app_name)}sessions/{user}"
 
     def names_in(self, app_name: str, context: str) -> tuple[str, str] | None:
         """Returns the names of the user and the session, or None if the app's context is not a session."""
-        match context.removeprefix(self._users(app_name)).split("/"):
-            case [user, "sessions", session]:
+        match context.removeprefix(self.sessions(app_name, None)).split("/"):
+            case [user, session]:
                 return user, session
         return None
 
     def _app(self, app_name: str) -> str:
         return f"{self.prefix}{_name('app_name', app_name)}/"
 
-    def _users(self, app_name: str) -> str:
-        return f"{self._app(app_name)}users/"
-
     def _user(self, app_name: str, user_id: str) -> str:
-        return f"{self._users(app_name)}{_name('user_id', user_id)}/"
+        return f"{self._app(app_name)}users/{_name('user_id', user_id)}/"
 
 
 def _name(field: str, value: object) -> str:

@@ -31,7 +31,9 @@ class LedgerMemoryService(BaseMemoryService):
     JSON such as "role" would match every memory. Keys and metadata are hashes, which match no word.
     """
 
-    def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/", limit: int = 10) -> None:
+    def __init__(
+        self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/", limit: int = 10
+    ) -> None:
         if not isinstance(limit, int) or not 1 <= limit <= _LIMIT_MAX:
             raise ValueError(f"limit is {limit!r}: give a whole number from 1 to {_LIMIT_MAX}")
         self._ledger = connect(url, token=token)

@@ -69,7 +69,9 @@ class SessionLog(StateLog):
                 state, tail = (head.state, head.tail) if head else ({}, [])
                 state.update(change.session)
                 tail.append((entry.key, payload))
-                head = Head(Position(entry.sequence, entry.content_hash.hex()), change.time, state, (entry, change), tail)
+                head = Head(
+                    Position(entry.sequence, entry.content_hash.hex()), change.time, state, (entry, change), tail
+                )
         return StoredSession(extent, snapshot, head)
 
     async def events(self, stored: StoredSession, count: int | None = None, since: float | None = None) -> list[Event]:
