@@ -46,7 +46,12 @@ class Load:
 
 def connect_redis(port: int, connections: int) -> Redis:
     pool = BlockingConnectionPool(
-        host="127.0.0.1", port=port, max_connections=connections, timeout=None, socket_timeout=None
+        host="127.0.0.1",
+        port=port,
+        max_connections=connections,
+        timeout=None,
+        socket_timeout=None,
+        socket_connect_timeout=None,
     )
     return Redis.from_pool(pool)
 
