@@ -4,3 +4,4 @@
  * @module
  */
 export { LedgerSaver, type LedgerSaverOptions } from "./saver.js";
+export { LedgerStore, type LedgerStoreOptions } from "./store/store.js";

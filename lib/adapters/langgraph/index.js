@@ -1,1 +1,2 @@
 export { LedgerSaver } from "./saver.js";
+export { LedgerStore } from "./store/store.js";

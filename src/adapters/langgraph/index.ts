@@ -5,3 +5,4 @@
  */
 
 export { LedgerSaver, type LedgerSaverOptions } from "./saver.ts";
+export { LedgerStore, type LedgerStoreOptions } from "./store/store.ts";

@@ -1,0 +1,22 @@
+const lanesMax = 16;
+export async function concurrently(inputs, call) {
+    const results = [];
+    const errors = [];
+    const waiting = inputs.entries();
+    const lane = async () => {
+        for (const [at, input] of waiting) {
+            if (errors.length > 0)
+                return;
+            try {
+                results[at] = await call(input);
+            }
+            catch (error) {
+                errors.push(error);
+            }
+        }
+    };
+    await Promise.all(Array.from({ length: Math.min(lanesMax, inputs.length) }, lane));
+    if (errors.length > 0)
+        throw errors[0];
+    return results;
+}

@@ -1,0 +1,55 @@
+import { partListOf, readFailure } from "../../../client/index.js";
+import { quote } from "../../../core/errors.js";
+import { concurrently } from "./concurrently.js";
+import { stateOf } from "./items.js";
+import { hasKind, itemKinds, kinds, stateKinds } from "./layout.js";
+const options = { reason: "the item was deleted from a LangGraph store" };
+export async function deleteItem(ledger, context, key, erases) {
+    const state = await stateOf(ledger, context, key);
+    if (state === undefined)
+        return;
+    const { sequence } = hasKind(state, itemKinds)
+        ? await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } })
+        : state;
+    if (!erases)
+        return;
+    try {
+        await eraseThrough(ledger, context, key, sequence);
+    }
+    catch (cause) {
+        const { reason, message } = readFailure(cause);
+        const remedy = reason === "SCOPE_MISSING"
+            ? "delete it again with a token that may erase, or set the option erase to false"
+            : "delete it again";
+        throw new Error(`the item ${quote(key)} of ${quote(context)} is deleted, but its versions are not all erased (${message}): ${remedy}`, { cause });
+    }
+}
+async function eraseThrough(ledger, context, key, marker) {
+    const ranges = [];
+    const splitValues = [];
+    for await (const entry of ledger.get(context, { key, before: marker + 1n })) {
+        if (!hasKind(entry, [...stateKinds, kinds.text]))
+            continue;
+        const last = ranges.at(-1);
+        if (partListOf(entry) !== undefined)
+            splitValues.push(entry);
+        else if (last?.to === entry.sequence - 1n)
+            last.to = entry.sequence;
+        else
+            ranges.push({ from: entry.sequence, to: entry.sequence });
+    }
+    // The newest version and the marker go last, so that no reader takes an older version for the current one.
+    const newest = ranges.splice(-2);
+    const answers = [
+        ...(await concurrently(splitValues, (entry) => ledger.eraseValue(context, entry, options))),
+        ...(await concurrently(ranges, (range) => ledger.erase(context, range, options))),
+    ];
+    requireConfirmed(answers);
+    for (const range of newest)
+        requireConfirmed([await ledger.erase(context, range, options)]);
+}
+function requireConfirmed(answers) {
+    const nodes = answers.flatMap(({ pending }) => pending.map(({ node, why }) => `${node || "the server"}: ${why}`));
+    if (nodes.length > 0)
+        throw new Error(`not confirmed by ${[...new Set(nodes)].join(", ")}`);
+}

@@ -1,0 +1,190 @@
+import { readFailure, } from "../../../client/index.js";
+import { pause } from "../../../client/pause.js";
+import { compareCodePoints } from "../../../core/entry.js";
+import { quote } from "../../../core/errors.js";
+import { limits } from "../../../core/limits.js";
+import { concurrently } from "./concurrently.js";
+import { matchesFilter, requiredStrings } from "./filter.js";
+import { currentItem, itemOf } from "./items.js";
+import { fieldFilters, hasKind, itemKinds, kinds, namespaceOf, stateKinds } from "./layout.js";
+const rejectedMax = 300;
+const rankedHitsMax = 1000;
+const indexPollMs = 500;
+const filterValuesMax = 64;
+const queryWordsMax = 64;
+const rankedKinds = [kinds.indexedItem, kinds.text];
+export function wordsOf(query) {
+    const words = new Set(query.toWellFormed().split(/[\s"“”„‟＂«»「」]+/));
+    words.delete("");
+    return [...words].slice(0, queryWordsMax).join(" ");
+}
+export async function searchItems(scope, ranking, offset, limit) {
+    if (limit === 0 || ranking.text === "")
+        return [];
+    const wanted = offset + limit;
+    let matches = await new Search(scope, ranking).first(wanted);
+    if (ranking.vector !== undefined && matches.length < wanted) {
+        // As in InMemoryStore, items without a vector follow.
+        const scored = new Set(matches.map(itemNameOf));
+        const newest = await new Search(scope, {}).first(wanted);
+        matches = matches.concat(newest.filter((match) => !scored.has(itemNameOf(match))));
+    }
+    return await concurrently(matches.slice(offset, wanted), async (match) => ({
+        ...(await itemOf(scope.ledger, namespaceOf(scope.storePrefix, match.context) ?? [], match)),
+        ...(match.score !== undefined && { score: match.score }),
+    }));
+}
+class Search {
+    #scope;
+    #isRanked;
+    #fields;
+    #ranking;
+    constructor(scope, ranking) {
+        this.#scope = scope;
+        this.#ranking = ranking;
+        this.#isRanked = ranking.text !== undefined || ranking.vector !== undefined;
+        this.#fields = fieldFilters(requiredStrings(scope.filter));
+    }
+    async first(wanted) {
+        const found = this.#isRanked && wanted > rankedHitsMax ? undefined : await this.#fromIndex(wanted);
+        if (found !== undefined)
+            return found.sort(bestFirst);
+        const items = await this.#readAll();
+        return (this.#isRanked ? await this.#scored(items, wanted) : items).sort(bestFirst);
+    }
+    async #fromIndex(wanted) {
+        const where = { "meta.kind": this.#isRanked ? rankedKinds : stateKinds, ...this.#fields };
+        const states = new Map();
+        const matches = new Map();
+        const updated = new Map();
+        let checked = 0;
+        for await (const { hits, complete } of pages(wanted, (limit, token) => this.#page(where, limit, token))) {
+            if (!complete)
+                return undefined;
+            for (const match of await concurrently(hits, (hit) => this.#check(hit, states))) {
+                const kept = this.#isRanked && match?.score === undefined ? updated : matches;
+                if (match !== undefined && !kept.has(itemNameOf(match)))
+                    kept.set(itemNameOf(match), match);
+            }
+            if (matches.size >= wanted)
+                break;
+            checked += hits.length;
+            if (checked - matches.size > rejectedMax + matches.size)
+                return undefined;
+        }
+        // An update during the search must not hide an item of which both versions match.
+        const unscored = [...updated.values()].filter((item) => !matches.has(itemNameOf(item)));
+        return [...matches.values(), ...(await this.#scored(unscored, wanted))];
+    }
+    async #check(hit, states) {
+        const { ledger, storePrefix } = this.#scope;
+        const { context } = hit;
+        if (namespaceOf(storePrefix, context) === undefined)
+            return undefined;
+        // If all states come newest first, the first one of a key is current.
+        const isCurrent = !this.#isRanked && Object.keys(this.#fields).length === 0 && !hit.shortened;
+        const name = itemNameOf(hit);
+        if (!states.has(name))
+            states.set(name, isCurrent ? Promise.resolve(hit.entry) : currentItem(ledger, context, hit.entry.key));
+        const entry = await states.get(name);
+        if (entry === undefined || !hasKind(entry, itemKinds))
+            return undefined;
+        if (!(await this.#passes({ context, entry })))
+            return undefined;
+        const isScored = this.#isRanked &&
+            (hit.entry.sequence === entry.sequence || (await this.#versionOf(hit)) === entry.metadata["version"]);
+        return { context, entry, ...(isScored && { score: hit.score }) };
+    }
+    async #versionOf({ context, entry, shortened }) {
+        if (!shortened)
+            return entry.metadata["version"];
+        const [whole] = await this.#scope.ledger.last(context, { before: entry.sequence + 1n, limit: 1 });
+        return whole?.metadata["version"];
+    }
+    async #passes({ context, entry }) {
+        const { ledger, filter } = this.#scope;
+        return (Object.keys(filter).length === 0 || matchesFilter(await ledger.read(context, entry).json(), filter));
+    }
+    async #readAll() {
+        const { ledger, storePrefix, prefix } = this.#scope;
+        const items = new Map();
+        for await (const { contextId: context, entry } of ledger.scan({
+            prefix,
+            where: { "meta.kind": stateKinds },
+            keepParts: true,
+        })) {
+            const item = { context, entry };
+            if (hasKind(entry, itemKinds) && namespaceOf(storePrefix, context))
+                items.set(itemNameOf(item), item);
+            else
+                items.delete(itemNameOf(item));
+        }
+        const all = [...items.values()];
+        const passes = await concurrently(all, (item) => this.#passes(item));
+        return all.filter((_, at) => passes[at]);
+    }
+    async #scored(items, wanted) {
+        const groups = Array.from({ length: Math.ceil(items.length / filterValuesMax) }, (_, at) => items.slice(at * filterValuesMax, (at + 1) * filterValuesMax));
+        const matches = [];
+        for (const group of groups) {
+            const waiting = new Map(group.map((item) => [itemNameOf(item), item]));
+            const versions = group.map(({ entry }) => entry.metadata["version"] ?? "");
+            const where = { "meta.kind": rankedKinds, "meta.version": versions };
+            for await (const { hits } of pages(wanted, (limit, token) => this.#completePage(where, limit, token))) {
+                for (const hit of hits) {
+                    const item = waiting.get(itemNameOf(hit));
+                    if (item !== undefined)
+                        matches.push({ ...item, score: hit.score });
+                    waiting.delete(itemNameOf(hit));
+                }
+                if (waiting.size === 0 || group.length - waiting.size >= wanted)
+                    break;
+            }
+        }
+        return matches;
+    }
+    async #completePage(where, limit, pageToken) {
+        const { prefix, indexWaitMs } = this.#scope;
+        const endMs = performance.now() + indexWaitMs;
+        for (;;) {
+            const page = await this.#page(where, limit, pageToken);
+            if (page.complete)
+                return page;
+            if (performance.now() >= endMs)
+                throw new Error(`the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`);
+            await pause(indexPollMs, undefined);
+        }
+    }
+    async #page(where, limit, pageToken) {
+        const { ledger, prefix } = this.#scope;
+        const { text = "", vector } = this.#ranking;
+        try {
+            const meaning = vector !== undefined;
+            return await ledger.search({ ...this.#ranking, prefix, where, near: false, meaning, limit, pageToken });
+        }
+        catch (error) {
+            const { reason, field } = readFailure(error);
+            if (reason !== "PARAMETER_INVALID" || field !== "text" || text.length < 2)
+                throw error;
+            this.#ranking = { text: text.slice(0, text.length / 2).toWellFormed() };
+            return await this.#page(where, limit, pageToken);
+        }
+    }
+}
+async function* pages(wanted, read) {
+    let page = await read(Math.min(wanted, limits.searchHitsMax), "");
+    yield page;
+    while (page.nextPageToken !== "") {
+        page = await read(limits.searchHitsMax, page.nextPageToken);
+        yield page;
+    }
+}
+function itemNameOf({ context, entry }) {
+    return context + entry.key;
+}
+function bestFirst(a, b) {
+    return ((b.score ?? 0) - (a.score ?? 0) ||
+        b.entry.time.getTime() - a.entry.time.getTime() ||
+        compareCodePoints(b.context, a.context) ||
+        Number(b.entry.sequence - a.entry.sequence));
+}

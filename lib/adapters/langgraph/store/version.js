@@ -1,0 +1,70 @@
+import { vectorMetadata } from "../../../client/index.js";
+import { randomId } from "../../../client/random-id.js";
+import { quote } from "../../../core/errors.js";
+import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.js";
+import { textsAt } from "./paths.js";
+const pieceLength = 500_000;
+const pieceOverlap = 1000;
+const jsonType = { "content-type": "application/json" };
+export class Version {
+    texts;
+    #key;
+    #json;
+    #fields;
+    #isIndexedWhole;
+    constructor({ key, value, index }, defaultPaths) {
+        keyMetadata(key, "");
+        this.#key = key;
+        this.#json = jsonOf(key, value);
+        const stored = JSON.parse(this.#json);
+        const paths = index === false ? [] : (index ?? defaultPaths);
+        this.#fields = fieldMetadata(stored);
+        this.#isIndexedWhole = paths.length === 1 && paths[0] === "$" && this.#json.length <= pieceLength;
+        this.texts = [...new Set(paths.flatMap((path) => textsAt(stored, path)))].filter((text) => text !== "");
+    }
+    async entries(previous, vectors) {
+        const key = await entryKeyOf(this.#key);
+        const shared = { version: randomId(), ...this.#fields };
+        const vectorOf = (text = "") => {
+            const vector = vectors.byText.get(text);
+            return hasDirection(vector) ? vectorMetadata(vector, vectors.model) : {};
+        };
+        const texts = (this.#isIndexedWhole ? [] : this.texts).flatMap((text) => piecesOf(text).map((piece, at) => ({
+            key,
+            payload: JSON.stringify(piece),
+            metadata: { kind: kinds.text, ...jsonType, ...shared, ...(at === 0 && vectorOf(text)) },
+        })));
+        const metadata = {
+            kind: this.#isIndexedWhole ? kinds.indexedItem : kinds.plainItem,
+            ...jsonType,
+            ...shared,
+            ...keyMetadata(this.#key, key),
+            ...(previous && { created: String(createdNsOf(previous)) }),
+            ...(this.#isIndexedWhole && vectorOf(this.texts[0])),
+        };
+        return [...texts, { key, payload: this.#json, metadata }];
+    }
+}
+export function createdNsOf({ metadata, appendedAtNs }) {
+    const { created = "" } = metadata;
+    return /^\d{1,19}$/.test(created) ? BigInt(created) : appendedAtNs;
+}
+export function hasDirection(vector) {
+    return vector?.some((part) => part !== 0) ?? false;
+}
+function jsonOf(key, value) {
+    const subject = `the value of ${quote(key)}`;
+    let json;
+    try {
+        json = JSON.stringify(value);
+    }
+    catch (cause) {
+        throw new TypeError(`${subject} is no JSON (${String(cause)}): convert it first`, { cause });
+    }
+    if (json?.startsWith("{") && !(value instanceof Map || value instanceof Set || value instanceof Promise))
+        return json;
+    throw new TypeError(`${subject} is no JSON object: give one, such as { text: "…" }`);
+}
+function piecesOf(text) {
+    return Array.from({ length: Math.ceil(text.length / pieceLength) }, (_, at) => text.slice(at * pieceLength, (at + 1) * pieceLength + pieceOverlap));
+}

@@ -1,0 +1,90 @@
+"""One batch of operations.
+
+As in LangGraph's own stores, reads see the state before the batch, and the last put of an item counts.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+
+from langgraph.store.base import GetOp, ListNamespacesOp, Op, PutOp, Result, SearchOp
+
+from converge_ledger import AsyncLedger
+
+from ._check_operation import check_operation
+from ._concurrently import concurrently
+from ._deletion import delete_item
+from ._items import current_item, item_of
+from ._layout import context_of, entry_key_of
+from ._namespaces import list_namespaces
+from ._search import Ranking, SearchScope, search_items, words_of
+from ._version import Vectors, Version
+
+
+@dataclass(frozen=True)
+class Settings:
+    ledger: AsyncLedger
+    prefix: str
+    paths: Sequence[str]
+    vector_model: str
+    erases: bool
+    index_wait: float
+
+
+class Batch:
+    """Checks the operations. The caller may embed `texts` and `queries` before `run`."""
+
+    def __init__(self, settings: Settings, ops: Iterable[Op]) -> None:
+        self._settings = settings
+        self._ops = list(ops)
+        # By context and the entries' key. None stands for a deletion.
+        self._changes: dict[str, dict[str, Version | None]] = {}
+        for op in self._ops:
+            check_operation(settings.prefix, op)
+            if isinstance(op, PutOp) and op.namespace:
+                changes = self._changes.setdefault(context_of(settings.prefix, op.namespace), {})
+                changes[entry_key_of(op.key)] = None if op.value is None else Version(op, settings.paths)
+        versions = (version for changes in self._changes.values() for version in changes.values() if version)
+        self.texts = list(dict.fromkeys(text for version in versions for text in version.texts))
+        self.queries = list(dict.fromkeys(op.query for op in self._ops if isinstance(op, SearchOp) and op.query))
+
+    async def run(
+        self, text_vectors: Sequence[Sequence[float]] | None, query_vectors: Mapping[str, Sequence[float]]
+    ) -> list[Result]:
+        if text_vectors is not None and len(text_vectors) != len(self.texts):
+            raise ValueError(f"index['embed'] returned {len(text_vectors)} vectors for {len(self.texts)} texts")
+        by_text = {} if text_vectors is None else dict(zip(self.texts, text_vectors, strict=True))
+        vectors = Vectors(self._settings.vector_model, by_text)
+        results = await concurrently(self._ops, lambda op: self._answer(op, query_vectors))
+        await concurrently(list(self._changes), lambda context: self._apply(context, vectors))
+        return results
+
+    async def _answer(self, op: Op, query_vectors: Mapping[str, Sequence[float]]) -> Result:
+        ledger, prefix = self._settings.ledger, self._settings.prefix
+        if isinstance(op, GetOp) and op.namespace:
+            entry = await current_item(ledger, context_of(prefix, op.namespace), entry_key_of(op.key))
+            return None if entry is None else await item_of(ledger, op.namespace, entry)
+        if isinstance(op, SearchOp):
+            below = context_of(prefix, op.namespace_prefix)
+            scope = SearchScope(ledger, prefix, below, op.filter or {}, self._settings.index_wait)
+            return await search_items(scope, self._ranking_of(op.query, query_vectors), op.offset, op.limit)
+        if isinstance(op, ListNamespacesOp):
+            return await list_namespaces(ledger, prefix, op)
+        return None
+
+    def _ranking_of(self, query: str | None, query_vectors: Mapping[str, Sequence[float]]) -> Ranking:
+        if not query:
+            return Ranking()
+        vector = query_vectors.get(query)
+        if vector is None:
+            return Ranking(text=words_of(query))
+        return Ranking(vector=vector, vector_model=self._settings.vector_model) if any(vector) else Ranking()
+
+    async def _apply(self, context: str, vectors: Vectors) -> None:
+        ledger, changes = self._settings.ledger, self._changes[context]
+        versions = {key: version for key, version in changes.items() if version is not None}
+        replaced = await concurrently(list(versions), lambda key: current_item(ledger, context, key))
+        pairs = zip(versions.values(), replaced, strict=True)
+        if versions:
+            await ledger.put_batch(context, [entry for new, old in pairs for entry in new.entries(old, vectors)])
+        deleted = [key for key in changes if key not in versions]
+        await concurrently(deleted, lambda key: delete_item(ledger, context, key, erases=self._settings.erases))

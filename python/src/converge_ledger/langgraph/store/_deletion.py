@@ -1,0 +1,64 @@
+"""Deletes an item: a marker hides it at once, then its versions are erased, and the marker last.
+
+A deletion that broke off is finished by the next one.
+"""
+
+from collections.abc import Iterable
+
+from converge_ledger import AsyncLedger, Entry, Erasure, LedgerError, part_list_of
+
+from ._concurrently import concurrently
+from ._items import state_of
+from ._layout import DELETION, ITEM_KINDS, STATE_KINDS, TEXT, has_kind
+
+_REASON = "the item was deleted from a LangGraph store"
+
+
+class _UnconfirmedError(Exception):
+    """A node may still have erased contents."""
+
+
+async def delete_item(ledger: AsyncLedger, context: str, key: str, *, erases: bool) -> None:
+    state = await state_of(ledger, context, key)
+    if state is None:
+        return
+    marker = state.sequence
+    if has_kind(state, ITEM_KINDS):
+        marker = (await ledger.append(context, key, {}, metadata={"kind": DELETION})).sequence
+    if not erases:
+        return
+    try:
+        await _erase_through(ledger, context, key, marker)
+    except (LedgerError, _UnconfirmedError) as error:
+        remedy = "delete it again"
+        if isinstance(error, LedgerError) and error.reason == "SCOPE_MISSING":
+            remedy += " with a token that may erase, or give erase=False"
+        raise RuntimeError(
+            f"the item {key!r} of {context!r} is deleted, but its versions are not all erased ({error}): {remedy}"
+        ) from error
+
+
+async def _erase_through(ledger: AsyncLedger, context: str, key: str, marker: int) -> None:
+    """Entries after the marker belong to a later put, and stay."""
+    ranges: list[range] = []
+    split_values: list[Entry] = []
+    async for entry in ledger.get(context, key=key, before=marker + 1):
+        if not has_kind(entry, (*STATE_KINDS, TEXT)):
+            continue
+        if part_list_of(entry) is not None:
+            split_values.append(entry)
+        else:
+            start = ranges.pop().start if ranges and ranges[-1].stop == entry.sequence else entry.sequence
+            ranges.append(range(start, entry.sequence + 1))
+    for answers in await concurrently(split_values, lambda each: ledger.erase_value(context, each, reason=_REASON)):
+        _require_confirmed(answers)
+    _require_confirmed(await concurrently(ranges[:-2], lambda each: ledger.erase(context, each, reason=_REASON)))
+    # The newest version and the marker go last, so that no reader takes an older version for the current one.
+    for newest in ranges[-2:]:
+        _require_confirmed([await ledger.erase(context, newest, reason=_REASON)])
+
+
+def _require_confirmed(answers: Iterable[Erasure]) -> None:
+    nodes = {f"{each.node or 'the server'}: {each.why}" for answer in answers for each in answer.pending}
+    if nodes:
+        raise _UnconfirmedError(f"not confirmed by {', '.join(sorted(nodes))}")

@@ -1,0 +1,76 @@
+"""Reads the current state of items."""
+
+import json
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
+from typing import Any
+
+from langgraph.store.base import Item
+
+from converge_ledger import AsyncLedger, Entry, LedgerError
+from converge_ledger._client.entry import time_of
+
+from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, item_key_of
+from ._version import created_ns_of
+
+_PAGE_MAX = 4096
+
+
+async def state_of(ledger: AsyncLedger, context: str, key: str) -> Entry | None:
+    """Returns the newest item or deletion marker of a key."""
+    async with aclosing(_newest_states(ledger, context, key)) as states:
+        return await anext(states, None)
+
+
+async def current_item(ledger: AsyncLedger, context: str, key: str) -> Entry | None:
+    """Returns None if the key has no item, or the item is deleted."""
+    state = await state_of(ledger, context, key)
+    return state if state is not None and has_kind(state, ITEM_KINDS) else None
+
+
+async def has_items(ledger: AsyncLedger, context: str) -> bool:
+    deleted: set[str] = set()
+    async with aclosing(_newest_states(ledger, context, None)) as states:
+        async for entry in states:
+            if not has_kind(entry, ITEM_KINDS):
+                deleted.add(entry.key)
+            elif entry.key not in deleted:
+                return True
+    return False
+
+
+async def value_of(ledger: AsyncLedger, entry: Entry) -> dict[str, Any]:
+    value = json.loads(await ledger.read(entry.context, entry))
+    if not isinstance(value, dict):
+        raise TypeError(f"entry {entry.sequence} of {entry.context!r} is marked as an item, but is no JSON object")
+    return value
+
+
+async def item_of(ledger: AsyncLedger, namespace: tuple[str, ...], entry: Entry) -> Item:
+    return Item(
+        value=await value_of(ledger, entry),
+        key=item_key_of(entry),
+        namespace=namespace,
+        created_at=time_of(created_ns_of(entry)),
+        updated_at=entry.time,
+    )
+
+
+async def _newest_states(ledger: AsyncLedger, context: str, key: str | None) -> AsyncGenerator[Entry, None]:
+    """Yields items and deletion markers, the newest first. The first entry mostly is enough, so pages begin small."""
+    before, limit = None, 1
+    while True:
+        count = 0
+        try:
+            async with aclosing(ledger.get(context, key=key, before=before, limit=limit, newest_first=True)) as page:
+                async for entry in page:
+                    count += 1
+                    before = entry.sequence
+                    if has_kind(entry, STATE_KINDS):
+                        yield entry
+        except LedgerError as error:
+            if error.reason != "CONTEXT_NOT_FOUND":
+                raise
+        if count < limit:
+            return
+        limit = min(limit * 16, _PAGE_MAX)

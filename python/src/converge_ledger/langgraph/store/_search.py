@@ -1,0 +1,231 @@
+"""One search of a store. The index names candidates, and each is checked against the current version of its item.
+
+If the index is incomplete or most candidates fail, the items are read instead. So an answer is never short.
+"""
+
+import re
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import compress
+from typing import Any, NamedTuple
+
+from langgraph.store.base import SearchItem
+
+from converge_ledger import AsyncLedger, Entry, LedgerError, SearchHit, SearchResult
+from converge_ledger._runtime import sleep
+
+from ._concurrently import concurrently
+from ._filter import matches_filter, required_strings
+from ._items import current_item, item_of, value_of
+from ._layout import INDEXED_ITEM, ITEM_KINDS, STATE_KINDS, TEXT, field_filters, has_kind, namespace_of
+
+_REJECTED_MAX = 300
+"""After so many failed candidates, reading the items is quicker than further pages."""
+_RANKED_HITS_MAX = 1000
+"""The server ranks earlier pages again for each page."""
+_PAGE_HITS_MAX = 100
+_INDEX_POLL_SECONDS = 0.5
+_FILTER_VALUES_MAX = 64
+_QUERY_WORDS_MAX = 64
+_RANKED_KINDS = (INDEXED_ITEM, TEXT)
+
+_Where = Mapping[str, Sequence[str]]
+_ItemName = tuple[str, str]
+
+
+@dataclass(frozen=True)
+class Ranking:
+    """Words, a vector, or neither for the newest first."""
+
+    text: str | None = None
+    vector: Sequence[float] | None = None
+    vector_model: str | None = None
+
+
+@dataclass(frozen=True)
+class SearchScope:
+    ledger: AsyncLedger
+    store_prefix: str
+    prefix: str
+    """Of the contexts to search."""
+    filter: Mapping[str, Any]
+    index_wait: float
+
+
+class _Match(NamedTuple):
+    entry: Entry
+    score: float | None
+
+
+def words_of(query: str) -> str:
+    """Returns the first 64 different words, without the quotation marks that would make a phrase required."""
+    words = dict.fromkeys(re.findall('[^\\s"\u201c-\u201f\uff02«»「」\ud800-\udfff]+', query))
+    return " ".join(list(words)[:_QUERY_WORDS_MAX])
+
+
+async def search_items(scope: SearchScope, ranking: Ranking, offset: int, limit: int) -> list[SearchItem]:
+    if limit == 0 or ranking.text == "":
+        return []
+    wanted = offset + limit
+    matches = await _Search(scope, ranking).first(wanted)
+    if ranking.vector is not None and len(matches) < wanted:
+        # As in InMemoryStore, items without a vector follow.
+        scored = {_name_of(match.entry) for match in matches}
+        newest = await _Search(scope, Ranking()).first(wanted)
+        matches += [match for match in newest if _name_of(match.entry) not in scored]
+
+    async def search_item(match: _Match) -> SearchItem:
+        item = await item_of(scope.ledger, namespace_of(scope.store_prefix, match.entry.context), match.entry)
+        return SearchItem(item.namespace, item.key, item.value, item.created_at, item.updated_at, match.score)
+
+    return await concurrently(matches[offset:wanted], search_item)
+
+
+class _Search:
+    def __init__(self, scope: SearchScope, ranking: Ranking) -> None:
+        self._scope = scope
+        self._ranking = ranking
+        self._is_ranked = ranking.text is not None or ranking.vector is not None
+        self._fields = field_filters(required_strings(scope.filter))
+        self._states: dict[_ItemName, Entry | None] = {}
+
+    async def first(self, wanted: int) -> list[_Match]:
+        """Returns at least `wanted` matches in their order, or all that exist."""
+        found = None if self._is_ranked and wanted > _RANKED_HITS_MAX else await self._from_index(wanted)
+        if found is None:
+            items = await self._read_all()
+            found = await self._scored(items, wanted) if self._is_ranked else [_Match(item, None) for item in items]
+        return sorted(found, key=_rank_of, reverse=True)
+
+    async def _from_index(self, wanted: int) -> list[_Match] | None:
+        """Returns None if the index does not lead to the answer."""
+        where = {"meta.kind": _RANKED_KINDS if self._is_ranked else STATE_KINDS, **self._fields}
+        matches: dict[_ItemName, _Match] = {}
+        updated: dict[_ItemName, _Match] = {}
+        checked = 0
+        page = await self._page(where, min(wanted, _PAGE_HITS_MAX), None)
+        while page.complete:
+            hits = [hit for hit in page.hits if namespace_of(self._scope.store_prefix, hit.entry.context)]
+            await self._read_states(hits)
+            for match in filter(None, await concurrently(hits, self._check)):
+                kept = updated if self._is_ranked and match.score is None else matches
+                kept.setdefault(_name_of(match.entry), match)
+            if len(matches) >= wanted or not page.next_page_token:
+                # An update during the search must not hide an item of which both versions match.
+                unscored = [match.entry for name, match in updated.items() if name not in matches]
+                return [*matches.values(), *await self._scored(unscored, wanted)]
+            checked += len(page.hits)
+            if checked - len(matches) > _REJECTED_MAX + len(matches):
+                break
+            page = await self._page(where, _PAGE_HITS_MAX, page.next_page_token)
+        return None
+
+    async def _read_states(self, hits: Sequence[SearchHit]) -> None:
+        unknown: list[_ItemName] = []
+        for hit in hits:
+            name = _name_of(hit.entry)
+            if name in self._states or name in unknown:
+                continue
+            # If all states come newest first, the first one of a key is current.
+            if self._is_ranked or self._fields or hit.shortened:
+                unknown.append(name)
+            else:
+                self._states[name] = hit.entry
+        states = await concurrently(unknown, lambda name: current_item(self._scope.ledger, *name))
+        self._states.update(zip(unknown, states, strict=True))
+
+    async def _check(self, hit: SearchHit) -> _Match | None:
+        """Returns the current item of a hit if it passes the filter, with the score if the hit is of that version."""
+        item = self._states[_name_of(hit.entry)]
+        if item is None or not has_kind(item, ITEM_KINDS) or not await self._passes(item):
+            return None
+        is_scored = self._is_ranked and (
+            hit.entry.sequence == item.sequence or await self._version_of(hit) == item.metadata.get("version")
+        )
+        return _Match(item, hit.score if is_scored else None)
+
+    async def _version_of(self, hit: SearchHit) -> str | None:
+        entry = hit.entry
+        if hit.shortened:
+            [entry] = await self._scope.ledger.last(entry.context, before=entry.sequence + 1, limit=1)
+        return entry.metadata.get("version")
+
+    async def _passes(self, item: Entry) -> bool:
+        conditions = self._scope.filter
+        return not conditions or matches_filter(await value_of(self._scope.ledger, item), conditions)
+
+    async def _read_all(self) -> list[Entry]:
+        """Returns the current items that pass the filter. Needs no index."""
+        scope = self._scope
+        current: dict[_ItemName, Entry] = {}
+        async for entry in scope.ledger.scan(prefix=scope.prefix, where={"meta.kind": STATE_KINDS}, keep_parts=True):
+            if has_kind(entry, ITEM_KINDS):
+                current[_name_of(entry)] = entry
+            else:
+                current.pop(_name_of(entry), None)
+        items = [item for item in current.values() if namespace_of(scope.store_prefix, item.context)]
+        return list(compress(items, await concurrently(items, self._passes)))
+
+    async def _scored(self, items: Sequence[Entry], wanted: int) -> list[_Match]:
+        """Asks the index for exactly these versions. A filter changes no score, so all answers can be compared."""
+        matches: list[_Match] = []
+        for at in range(0, len(items), _FILTER_VALUES_MAX):
+            matches += await self._scored_group(items[at : at + _FILTER_VALUES_MAX], wanted)
+        return matches
+
+    async def _scored_group(self, items: Sequence[Entry], wanted: int) -> list[_Match]:
+        waiting = {_name_of(item): item for item in items}
+        where = {"meta.kind": _RANKED_KINDS, "meta.version": [item.metadata.get("version", "") for item in items]}
+        matches: list[_Match] = []
+        page = await self._complete_page(where, min(wanted, _PAGE_HITS_MAX), None)
+        while True:
+            for hit in page.hits:
+                if (item := waiting.pop(_name_of(hit.entry), None)) is not None:
+                    matches.append(_Match(item, hit.score))
+            if not waiting or len(matches) >= wanted or not page.next_page_token:
+                return matches
+            page = await self._complete_page(where, _PAGE_HITS_MAX, page.next_page_token)
+
+    async def _complete_page(self, where: _Where, limit: int, page_token: str | None) -> SearchResult:
+        """Waits for an index that lags, as it does after many puts."""
+        end = time.monotonic() + self._scope.index_wait
+        while not (page := await self._page(where, limit, page_token)).complete:
+            if time.monotonic() >= end:
+                raise RuntimeError(
+                    f"the search below {self._scope.prefix!r} would miss items ({'; '.join(page.gaps)}): "
+                    "try again later, or check the server's --index"
+                )
+            await sleep(_INDEX_POLL_SECONDS)
+        return page
+
+    async def _page(self, where: _Where, limit: int, page_token: str | None) -> SearchResult:
+        """A query is often a whole message. One that the server finds too long is halved."""
+        text, vector = self._ranking.text or "", self._ranking.vector
+        try:
+            return await self._scope.ledger.search(
+                text,
+                prefix=self._scope.prefix,
+                where=where,
+                near=False,
+                meaning=vector is not None,
+                vector=vector,
+                vector_model=self._ranking.vector_model,
+                limit=limit,
+                page_token=page_token,
+            )
+        except LedgerError as error:
+            if (error.reason, error.field) != ("PARAMETER_INVALID", "text") or len(text) < 2:
+                raise
+        self._ranking = Ranking(text=text[: len(text) // 2])
+        return await self._page(where, limit, page_token)
+
+
+def _name_of(entry: Entry) -> _ItemName:
+    return entry.context, entry.key
+
+
+def _rank_of(match: _Match) -> tuple[float, int, str, int]:
+    """The server's search has the greatest first."""
+    entry = match.entry
+    return match.score or 0, entry.appended_at_ns // 1_000_000, entry.context, entry.sequence

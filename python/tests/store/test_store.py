@@ -1,0 +1,235 @@
+"""What the store does beyond InMemoryStore."""
+
+import asyncio
+import dataclasses
+import json
+from collections.abc import Callable, Iterable
+from typing import Any
+
+import pytest
+from langgraph.store.base import Item, PutOp, SearchOp
+
+from converge_ledger import AsyncLedger, Ledger, NewEntry
+from converge_ledger.langgraph.store import LedgerStore
+from store.letters import embed_letters
+from support.server import REPOSITORY
+
+LAYOUT = json.loads((REPOSITORY / "test/vectors/store-layout.json").read_text(encoding="utf-8"))
+
+
+@pytest.fixture
+def store(ledger: Ledger, prefix: str) -> LedgerStore:
+    return LedgerStore(ledger, prefix=prefix)
+
+
+def keys_of(items: Iterable[Item]) -> list[str]:
+    return [item.key for item in items]
+
+
+def kept_keys(ledger: Ledger, context: str) -> list[str]:
+    """Returns the keys of the entries that are neither erased nor records of an erasure."""
+    return [entry.key for entry in ledger.get(context) if entry.key not in ("", "converge-ledger/erasure")]
+
+
+def own_metadata(metadata: Any) -> dict[str, str]:
+    return {name: text for name, text in metadata.items() if name != "version" and "/" not in name}
+
+
+def store_with_search(url: str, prefix: str, change: Callable[[Any, dict[str, Any]], Any]) -> LedgerStore:
+    """Returns a store whose search results pass through `change`."""
+
+    class Changed(AsyncLedger):
+        async def search(self, *arguments: Any, **options: Any) -> Any:
+            return change(await super().search(*arguments, **options), options)
+
+    return LedgerStore(Changed(url), prefix=prefix, index_wait=0)
+
+
+@pytest.mark.parametrize("case", LAYOUT["items"], ids=lambda case: case["context"])
+def test_entries_have_the_layout_of_the_javascript_store(ledger: Ledger, prefix: str, case: Any) -> None:
+    store = LedgerStore(ledger, prefix=prefix, index={"embed": embed_letters} if case["embeds"] else None)
+    namespace = tuple(case["namespace"])
+    store.put(namespace, case["key"], case["value"], case["index"])
+    assert case["entries"] == [
+        {"key": entry.key, "payload": entry.json(), "metadata": own_metadata(entry.metadata)}
+        for entry in ledger.get(prefix + case["context"])
+    ]
+    [item] = store.search(namespace)
+    assert (item.namespace, item.key, item.value) == (namespace, case["key"], case["value"])
+
+
+async def test_created_at_stays_over_updates_by_two_writers(
+    store: LedgerStore, ledger: Ledger, url: str, prefix: str
+) -> None:
+    other = LedgerStore(url, prefix=prefix)
+    store.put(("a",), "k", {"n": 0})
+    first = store.get(("a",), "k")
+    await asyncio.gather(
+        *(other.aput(("a",), "k", {"n": n}) for n in (1, 2, 3)),
+        *(asyncio.to_thread(store.put, ("a",), "k", {"n": n}) for n in (4, 5, 6)),
+    )
+    [newest] = ledger.last(store.context_of(("a",)), limit=1)
+    [item] = await other.asearch(("a",))
+    assert (item.value, item.created_at) == (newest.json(), first.updated_at)
+    assert item.updated_at > item.created_at
+    await other.adelete(("a",), "k")
+    store.put(("a",), "k", {})
+    assert store.get(("a",), "k").created_at > item.updated_at
+
+
+def test_a_query_finds_the_words_of_current_versions(store: LedgerStore) -> None:
+    user = ("u", "7")
+    store.put(user, "all", {"text": "bought a red bicycle", "place": "Oslo"})
+    store.put(user, "path", {"text": "a bicycle, or a bicycle bell", "place": "Oslo"}, ["text"])
+    store.put(user, "hidden", {"text": "bicycle"}, False)
+    store.put(("u", "77"), "neighbour", {"text": "bicycle"})
+    assert keys_of(store.search(user, query="bicycles")) == ["path", "all"]
+    assert keys_of(store.search(user, query="bicycles", offset=1)) == ["all"]
+    assert keys_of(store.search((), query="bell", filter={"place": "Oslo"})) == ["path"]
+    for query, keys in {
+        "oslo": ["all"],
+        'What did I buy in "the old town"?': ["all"],
+        "indexed item version json": [],
+        " ": [],
+        "bell \ud800 " + " ".join(f"w{at}" for at in range(300)): ["path"],
+        "bell " + "".join(map(chr, range(0x4E00, 0x6000))): ["path"],
+    }.items():
+        assert keys_of(store.search((), query=query)) == keys
+    store.put(user, "all", {"text": "sold the kayak"})
+    store.put(user, "path", {"text": "bell"}, False)
+    assert keys_of(store.search((), query="bicycle bell")) == ["neighbour"]
+
+
+def test_an_update_leaves_no_old_vector_behind(ledger: Ledger, prefix: str) -> None:
+    index: Any = {"embed": embed_letters, "fields": ["text", "copy"]}
+    store = LedgerStore(ledger, prefix=prefix, index=index)
+    for key, text in {"k": "aaa", "l": "abb", "zeros": "zz"}.items():
+        store.put(("a",), key, {"text": text, "copy": text})
+    store.put(("a",), "k", {"text": "aaa"}, False)
+    scored = [(item.key, item.score is not None) for item in store.search(("a",), query="a")]
+    assert scored == [("l", True), ("k", False), ("zeros", False)]
+    assert keys_of(store.search(("a",), query="a", offset=2)) == ["zeros"]
+    other = LedgerStore(ledger, prefix=prefix, index=index, vector_model="other")
+    assert [item.score for item in other.search(("a",), query="a")] == [None] * 3
+
+
+def test_many_superseded_versions_hide_no_other_item(store: LedgerStore, ledger: Ledger) -> None:
+    context = store.context_of(("a",))
+    store.put(("a",), "old", {"text": "a bicycle"})
+    store.put(("a",), "busy", {"text": "bicycle bicycle"})
+    [last] = ledger.last(context, limit=1)
+    copies = [NewEntry("busy", last.payload, {**own_metadata(last.metadata), "version": f"v{at}"}) for at in range(600)]
+    ledger.put_batch(context, copies)
+    store.put(("a",), "busy", {"text": "a kayak"})
+    assert keys_of(store.search(("a",), query="bicycle")) == ["old"]
+    assert keys_of(store.search(("a",))) == ["busy", "old"]
+    store.delete(("a",), "busy")
+    assert kept_keys(ledger, context) == ["old"]
+
+
+def test_an_incomplete_index_gives_the_same_answer_or_an_error(store: LedgerStore, url: str, prefix: str) -> None:
+    store.batch(PutOp(("a", str(n % 3)), str(n), {"n": n, "text": "bell " * (1 + n % 7)}) for n in range(150))
+    store.put(("a", "0"), "6", {"n": 6, "text": "kayak"})
+    LedgerStore(url, prefix=prefix, erase=False).delete(("a", "1"), "139")
+
+    def cut(result: Any, _options: Any) -> Any:
+        return dataclasses.replace(result, hits=[], gaps=["the index lags"], next_page_token="")
+
+    def answer(asked: LedgerStore, query: str | None) -> list[dict[str, Any]]:
+        return [
+            item.dict() for item in asked.search(("a",), query=query, filter={"n": {"$gte": 5}}, offset=3, limit=120)
+        ]
+
+    lagging = store_with_search(url, prefix, cut)
+    assert len(answer(store, None)) == 120
+    assert answer(lagging, None) == answer(store, None)
+    limited = store_with_search(
+        url, prefix, lambda result, options: result if "meta.version" in options["where"] else cut(result, options)
+    )
+    assert answer(limited, "bell") == answer(store, "bell")
+    with pytest.raises(RuntimeError, match=r"would miss items \(the index lags\)"):
+        answer(lagging, "bell")
+
+
+@pytest.mark.parametrize("options", [{"query": "bell"}, {"filter": {"text": "bell"}}])
+async def test_an_item_that_is_updated_during_a_search_is_found(
+    store: LedgerStore, url: str, prefix: str, options: Any
+) -> None:
+    store.put(("a",), "k", {"text": "bell", "n": 0})
+    overtaken = store_with_search(
+        url, prefix, lambda result, _: store.put(("a",), "k", {"text": "bell", "n": 1}) or result
+    )
+    assert [item.value["n"] for item in await overtaken.asearch(("a",), **options)] == [1]
+
+
+def test_a_deletion_erases_all_and_an_emptied_namespace_is_not_listed(
+    store: LedgerStore, ledger: Ledger, prefix: str
+) -> None:
+    for key in "klklklkl":
+        store.put(("a", "b"), key, {"text": "t"}, ["text"])
+    store.put(("c",), "k", {})
+    store.delete(("a", "b"), "k")
+    assert kept_keys(ledger, store.context_of(("a", "b"))) == ["l"] * 8
+    assert store.list_namespaces() == [("a", "b"), ("c",)]
+    store.delete(("a", "b"), "l")
+    assert store.list_namespaces(max_depth=1, limit=1) == [("c",)]
+    store.delete(("never",), "k")
+    assert list(ledger.list(prefix=f"{prefix}never")) == []
+
+
+def test_foreign_entries_and_contexts_are_ignored_and_kept(store: LedgerStore, ledger: Ledger, prefix: str) -> None:
+    store.put(("a",), "k", {"text": "bell"})
+    for context in ("a/", "a/x", "b/"):
+        ledger.append(prefix + context, "k", "bell")
+    assert store.get(("a",), "k").value == {"text": "bell"}
+    assert keys_of(store.search((), query="bell")) == keys_of(store.search(())) == ["k"]
+    assert store.list_namespaces() == [("a",)]
+    store.delete(("a",), "k")
+    assert kept_keys(ledger, f"{prefix}a/") == ["k"]
+
+
+def test_a_value_over_4_mib_is_found_by_its_last_word_and_erased(store: LedgerStore, ledger: Ledger) -> None:
+    value = {"topic": "x", "text": "-" * 4_300_000 + " \ud800 zebra"}
+    store.put(("a",), "big", value)
+    assert [item.value == value for item in store.search(("a",), query="zebra", filter={"topic": "x"})] == [True]
+    store.delete(("a",), "big")
+    assert kept_keys(ledger, store.context_of(("a",))) == []
+
+
+def test_an_ordering_skips_values_that_are_no_numbers(store: LedgerStore) -> None:
+    store.batch(PutOp(("a",), key, value) for key, value in {"none": {}, "word": {"n": "x"}, "two": {"n": 2}}.items())
+    assert keys_of(store.search((), filter={"n": {"$gt": 1}})) == ["two"]
+
+
+@pytest.mark.parametrize(
+    ("bad", "message"),
+    [
+        (PutOp(("a",) * 600, "k", {}), "more than 1024: use fewer or shorter labels"),
+        (PutOp(("a.b",), "k", {}), "without periods"),
+        (PutOp((), "k", {}), "the namespace is empty"),
+        (PutOp(("a",), "k" * 8193, {}), "more than 8192"),
+        (PutOp(("a",), "k", {"n": {1}}), "is no JSON"),
+        (PutOp(("a",), "k", {"n": float("nan")}), "is no JSON"),
+        (PutOp(("a",), "k", "text"), "give a dict"),
+        (PutOp(("a",), "k", {}, "text"), "give a list of paths"),
+        (PutOp(("a",), "k", {}, ttl=5), "--retain"),
+        (SearchOp("users"), "give a tuple"),
+        (SearchOp((), {"n": {"m": {"$regex": "x"}}}), "the operator '.regex'"),
+        (SearchOp((), {"n": {"$gt": "x"}}), "give a number"),
+        (SearchOp((), limit=-1), "limit is -1"),
+    ],
+)
+def test_a_mistake_is_refused_before_its_batch_changes_anything(store: LedgerStore, bad: Any, message: str) -> None:
+    with pytest.raises((TypeError, ValueError, NotImplementedError), match=message):
+        store.batch([PutOp(("a",), "good", {}), bad])
+    assert store.get(("a",), "good") is None
+
+
+async def test_a_ttl_is_refused_with_the_remedy(store: LedgerStore, url: str) -> None:
+    assert not store.supports_ttl
+    with pytest.raises(NotImplementedError, match="--retain"):
+        store.put(("a",), "k", {}, ttl=0)
+    with pytest.raises(NotImplementedError, match="--retain"):
+        await store.aput(("a",), "k", {}, ttl=5)
+    with pytest.raises(NotImplementedError, match="--retain"):
+        LedgerStore(url, ttl={"default_ttl": 5})

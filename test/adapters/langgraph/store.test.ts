@@ -1,0 +1,292 @@
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { copyFile } from "node:fs/promises";
+import type { Item } from "@langchain/langgraph-checkpoint";
+import { projectRoot } from "../../../scripts/steps/project.ts";
+import { LedgerStore, type LedgerStoreOptions } from "../../../src/adapters/langgraph/index.ts";
+import { createLedgerClient, type LedgerClient, type SearchOptions } from "../../../src/client/index.ts";
+import { startGuarded } from "../../access/guarded-server.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { linkPackages } from "../../support/linked-packages.ts";
+import { startServerProcess } from "../../support/server-process.ts";
+import { patienceMs } from "../../support/until.ts";
+import layout from "../../vectors/store-layout.json";
+import { LetterEmbeddings } from "./store-embeddings.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startGuarded();
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url, token: await server.issue("read:*", "append:*", "erase:*") });
+
+function open(options: Partial<LedgerStoreOptions> = {}): { store: LedgerStore; prefix: string } {
+  const prefix = `${crypto.randomUUID()}/`;
+  return { store: new LedgerStore({ client, prefix, ...options }), prefix };
+}
+
+const keysOf = (items: readonly Item[]): string[] => items.map(({ key }) => key);
+const found = async (store: LedgerStore, query: string): Promise<string[]> =>
+  keysOf(await store.search([], { query }));
+
+/** Returns the keys of the entries that are neither erased nor records of an erasure. */
+async function keptKeys(context: string): Promise<string[]> {
+  const keys = await Array.fromAsync(client.get(context), ({ key }) => key);
+  return keys.filter((key) => key !== "" && key !== "converge-ledger/erasure");
+}
+
+/** Stores versions of an item as the store wrote its last one, without a call for each. */
+async function repeatLast(context: string, count: number): Promise<void> {
+  const [last] = await client.last(context, { limit: 1 });
+  const metadata = Object.fromEntries(
+    Object.entries(last?.metadata ?? {}).filter(([name]) => !name.includes("/")),
+  );
+  const copy = (_: unknown, at: number) => ({
+    key: last?.key ?? "",
+    payload: last?.payload ?? "",
+    metadata: { ...metadata, version: `v${at}` },
+  });
+  await client.putBatch(context, Array.from({ length: count }, copy));
+}
+
+test("entries have the layout that the Python store has too", async () => {
+  for (const { namespace, key, value, index, embeds, context, entries } of layout.items) {
+    const { store, prefix } = open(embeds ? { index: { embeddings: new LetterEmbeddings() } } : {});
+    await store.put(namespace, key, value, (index ?? undefined) as false | string[] | undefined);
+    const stored = await Array.fromAsync(client.get(prefix + context), (entry) => ({
+      key: entry.key,
+      payload: entry.json(),
+      metadata: Object.fromEntries(
+        Object.entries(entry.metadata).filter(([name]) => name !== "version" && !name.includes("/")),
+      ),
+    }));
+    expect<unknown>(stored).toEqual(entries);
+    expect(await store.search(namespace)).toMatchObject([{ namespace, key, value }]);
+  }
+});
+
+test("createdAt stays over updates by two writers, and begins again after a deletion", async () => {
+  const { store, prefix } = open();
+  const other = new LedgerStore({ client, prefix });
+  await store.put(["a"], "k", { n: 0 });
+  const first = await store.get(["a"], "k");
+  await Promise.all([1, 2, 3, 4, 5, 6].map((n) => (n % 2 === 0 ? store : other).put(["a"], "k", { n })));
+  const [newest] = await client.last(store.contextOf(["a"]), { limit: 1 });
+  const expected = { value: newest?.json(), createdAt: first?.updatedAt, updatedAt: newest?.time };
+  expect(await other.get(["a"], "k")).toMatchObject(expected);
+  expect(await store.search(["a"])).toMatchObject([expected]);
+  await other.delete(["a"], "k");
+  await store.put(["a"], "k", { n: 7 });
+  const again = await store.get(["a"], "k");
+  expect(again?.createdAt).toEqual(again?.updatedAt);
+});
+
+test("a query finds the words of current versions, within index and whole labels", async () => {
+  const { store } = open();
+  await store.put(["u", "7"], "all", { text: "bought a red bicycle", place: "Oslo" });
+  await store.put(["u", "7"], "path", { text: "a bicycle, or a bicycle bell", place: "Oslo" }, ["text"]);
+  await store.put(["u", "7"], "hidden", { text: "bicycle" }, false);
+  await store.put(["u", "77"], "neighbour", { text: "bicycle" });
+  expect(keysOf(await store.search(["u", "7"], { query: "bicycles" }))).toEqual(["path", "all"]);
+  expect(keysOf(await store.search(["u", "7"], { query: "bicycles", offset: 1 }))).toEqual(["all"]);
+  expect(keysOf(await store.search([], { query: "bell", filter: { place: "Oslo" } }))).toEqual(["path"]);
+  expect(await found(store, "oslo")).toEqual(["all"]);
+  expect(await found(store, 'What did I buy in "the old town"?')).toEqual(["all"]);
+  for (const query of ["indexed item version json", "?", " "]) expect(await found(store, query)).toEqual([]);
+  const message = `bell ${Array.from({ length: 300 }, (_, at) => `w${at}`).join(" ")}`;
+  for (const query of [
+    message,
+    `bell ${String.fromCodePoint(...Array.from({ length: 5000 }, (_, at) => 0x4e_00 + at))}`,
+  ])
+    expect(await found(store, query)).toEqual(["path"]);
+  await store.put(["u", "7"], "all", { text: "sold the kayak" });
+  await store.put(["u", "7"], "path", { text: "bell" }, false);
+  expect(await found(store, "bicycle bell")).toEqual(["neighbour"]);
+});
+
+test("an update leaves no old vector behind, and other models are not compared", async () => {
+  const index = { embeddings: new LetterEmbeddings(), fields: ["text"] };
+  const { store, prefix } = open({ index });
+  await store.put(["a"], "k", { text: "aaa" });
+  await store.put(["a"], "l", { text: "abb" });
+  await store.put(["a"], "zeros", { text: "zz" });
+  await store.put(["a"], "k", { text: "aaa" }, false);
+  const scored = async (from: LedgerStore, offset = 0) =>
+    (await from.search(["a"], { query: "a", offset })).map(({ key, score }) => [key, score !== undefined]);
+  expect(await scored(store)).toEqual([
+    ["l", true],
+    ["k", false],
+    ["zeros", false],
+  ]);
+  expect(await scored(store, 2)).toEqual([["zeros", false]]);
+  const other = new LedgerStore({ client, prefix, index, vectorModel: "other" });
+  expect((await scored(other)).filter(([, has]) => has)).toEqual([]);
+});
+
+test("many superseded versions hide no other item, and one deletion erases them", async () => {
+  const { store } = open();
+  await store.put(["a"], "old", { text: "a bicycle" });
+  await store.put(["a"], "busy", { text: "bicycle bicycle" });
+  await repeatLast(store.contextOf(["a"]), process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 10_000 : 600);
+  await store.put(["a"], "busy", { text: "a kayak" });
+  expect(await found(store, "bicycle")).toEqual(["old"]);
+  expect(keysOf(await store.search(["a"]))).toEqual(["busy", "old"]);
+  await store.delete(["a"], "busy");
+  expect(await keptKeys(store.contextOf(["a"]))).toEqual(["old"]);
+});
+
+test("an incomplete index gives the same answer, or an error", async () => {
+  const { store, prefix } = open();
+  const puts = Array.from({ length: 150 }, (_, n) => ({
+    namespace: ["a", `${n % 3}`],
+    key: `${n}`,
+    value: { n, text: "bell ".repeat(1 + (n % 7)) },
+  }));
+  await store.batch(puts);
+  await store.put(["a", "0"], "6", { n: 6, text: "kayak" });
+  const withGaps = (hasGap: (options: SearchOptions) => boolean): LedgerStore => {
+    const search = async (options: SearchOptions) =>
+      hasGap(options)
+        ? { hits: [], complete: false, gaps: ["the index lags"], nextPageToken: "" }
+        : await client.search(options);
+    return new LedgerStore({ client: { ...client, search } as LedgerClient, prefix, indexWaitMs: 0 });
+  };
+  const asked = { filter: { n: { $gte: 5 } }, offset: 3, limit: 120 };
+  const expected = await store.search(["a"], asked);
+  expect(expected).toHaveLength(120);
+  expect(await withGaps(() => true).search(["a"], asked)).toEqual(expected);
+  const ranked = { ...asked, query: "bell" };
+  const cut = withGaps(({ where }) => where?.["meta.version"] === undefined);
+  expect(await cut.search(["a"], ranked)).toEqual(await store.search(["a"], ranked));
+  await expect(withGaps(() => true).search(["a"], ranked)).rejects.toThrow(
+    "would miss items (the index lags)",
+  );
+});
+
+test("an item that is updated during a search is found", async () => {
+  const { store, prefix } = open();
+  await store.put(["a"], "k", { text: "bell", n: 0 });
+  const search = async (options: SearchOptions) => {
+    const result = await client.search(options);
+    await store.put(["a"], "k", { text: "bell", n: 1 });
+    return result;
+  };
+  const overtaken = new LedgerStore({ client: { ...client, search } as LedgerClient, prefix });
+  for (const options of [{ query: "bell" }, { filter: { text: "bell" } }])
+    expect(await overtaken.search(["a"], options)).toMatchObject([{ value: { n: 1 } }]);
+});
+
+test("a deletion erases texts, versions and the key, and an emptied namespace is not listed", async () => {
+  const { store } = open();
+  for (const n of [1, 2, 3])
+    for (const key of ["k", "l"]) await store.put(["a", "b"], key, { text: `t${n}` }, ["text"]);
+  await store.put(["c"], "k", {});
+  await store.delete(["a", "b"], "k");
+  expect(await keptKeys(store.contextOf(["a", "b"]))).toEqual(Array.from({ length: 6 }, () => "l"));
+  expect(await store.listNamespaces()).toEqual([["a", "b"], ["c"]]);
+  await store.delete(["a", "b"], "l");
+  expect(await store.listNamespaces({ maxDepth: 1, limit: 1 })).toEqual([["c"]]);
+  await store.delete(["never"], "k");
+  await expect(client.describe(store.contextOf(["never"]))).rejects.toThrow();
+});
+
+test("a token without erase hides the item and is told so; a later deletion erases it", async () => {
+  const { store, prefix } = open();
+  const token = await server.issue(`read:${prefix}a/*`, `append:${prefix}a/*`);
+  const limited = new LedgerStore({ url, token, prefix });
+  await store.put(["ab"], "foreign", { text: "bell" });
+  for (const key of ["k", "l"]) await limited.put(["a"], key, { text: "bell" });
+  await expect(limited.delete(["a"], "k")).rejects.toThrow(/is deleted, but .* a token that may erase/);
+  await new LedgerStore({ url, token, prefix, erase: false }).delete(["a"], "l");
+  expect(await limited.get(["a"], "k")).toBeNull();
+  expect([await found(limited, "bell"), await limited.search([]), await limited.listNamespaces()]).toEqual([
+    [],
+    [],
+    [],
+  ]);
+  await store.delete(["a"], "k");
+  expect(await keptKeys(store.contextOf(["a"]))).toEqual(["l", "l"]);
+});
+
+test("foreign entries and contexts are ignored, and kept", async () => {
+  const { store, prefix } = open();
+  await store.put(["a"], "k", { text: "bell" });
+  for (const context of [`${prefix}a/`, `${prefix}a/x`, `${prefix}b/`])
+    await client.append(context, "k", "bell");
+  expect((await store.get(["a"], "k"))?.value).toEqual({ text: "bell" });
+  expect([await found(store, "bell"), keysOf(await store.search([]))]).toEqual([["k"], ["k"]]);
+  expect(await store.listNamespaces()).toEqual([["a"]]);
+  await store.delete(["a"], "k");
+  expect(await keptKeys(`${prefix}a/`)).toEqual(["k"]);
+});
+
+test("a value over 4 MiB is read, filtered, found by its last word, and erased with its parts", async () => {
+  const { store } = open();
+  const value = { topic: "x", text: `${"-".repeat(4_300_000)} zebra` };
+  await store.put(["a"], "big", value);
+  const [item] = await store.search(["a"], { query: "zebra", filter: { topic: "x" } });
+  expect(item?.value["text"] === value.text).toBe(true);
+  expect(keysOf(await store.search(["a"]))).toEqual(["big"]);
+  await store.delete(["a"], "big");
+  expect(await keptKeys(store.contextOf(["a"]))).toEqual([]);
+});
+
+test("filters compare lists and objects by their contents, and see through shared hashes", async () => {
+  const { store } = open();
+  const many = Object.fromEntries(
+    Array.from({ length: 80 }, (_, at) => [`f${at}`, `${"x".repeat(70)}${at}`]),
+  );
+  await store.put(["a"], "k", { tags: ["x"], owner: { id: 7 }, ...many });
+  const count = async (filter: object): Promise<number> => (await store.search([], { filter })).length;
+  const filters = [
+    { tags: ["x"], owner: { id: 7 } },
+    many,
+    { tags: [] },
+    { owner: { id: 8 } },
+    { f1: many["f2"] },
+  ];
+  expect(await Promise.all(filters.map(count))).toEqual([1, 1, 0, 0, 0]);
+});
+
+test("a mistake is refused before its batch changes anything", async () => {
+  const { store } = open();
+  const good = { namespace: ["a"], key: "k", value: {} };
+  for (const [bad, message] of [
+    [
+      { ...good, namespace: Array.from({ length: 600 }, () => "a") },
+      "more than 1024: use fewer or shorter labels",
+    ],
+    [{ ...good, namespace: ["a.b"] }, "periods"],
+    [{ ...good, key: "k".repeat(8193) }, "more than 8192"],
+    [{ ...good, key: 7 }, "the key is of type number"],
+    [{ ...good, value: { n: 1n } }, "is no JSON"],
+    [{ ...good, value: ["x"] }, "is no JSON object"],
+    [{ ...good, index: "text" }, "give a list of paths"],
+    [{ namespacePrefix: [], filter: { n: { $regex: "x" } } }, 'the operator "$regex"'],
+    [{ namespacePrefix: [], limit: -1 }, "limit is -1"],
+  ] as const)
+    await expect(store.batch([good, bad as never])).rejects.toThrow(message);
+  expect(await store.search([])).toEqual([]);
+  expect(() => open({ ttl: { defaultTtl: 5 } } as never)).toThrow("--retain");
+});
+
+test.skipIf(Bun.which("node") === null)(
+  "the example remembers through kill -9 of the server (needs node)",
+  async () => {
+    using folder = temporaryDirectory();
+    await linkPackages(folder.path);
+    await copyFile(`${projectRoot}/examples/langgraph-store.mjs`, `${folder.path}/example.mjs`);
+    const run = async (...said: string[]): Promise<string> => {
+      await using own = await startServerProcess({ data: `${folder.path}/data` });
+      const env = { PATH: process.env["PATH"], LEDGER_URL: own.url };
+      const printed = await Bun.spawn(["node", "example.mjs", ...said], {
+        cwd: folder.path,
+        env,
+      }).stdout.text();
+      await own.kill();
+      return printed;
+    };
+    expect(await run("I bought a bicycle", "I like tea")).toBe("Noted.\nNoted.\n");
+    expect(await run("I like tea", "What did I buy?", "Any tea?")).toBe(
+      "Noted.\nYou said: I bought a bicycle\nYou said: I like tea\n",
+    );
+  },
+);
