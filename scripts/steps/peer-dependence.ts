@@ -10,7 +10,7 @@ import { projectRoot } from "./project.ts";
 
 /** Looks a program up, or can start any program. */
 const lookup =
-  /\bBun\.(?:which\b|\$)|["']node:child_process["']|\{[^}]*(?:\$|\bspawn|\bwhich)[^}]*\} from "bun"/;
+  /\bBun\.(?:which\b|\$)|\bfindPython\(|["']node:child_process["']|\{[^}]*(?:\$|\bspawn|\bwhich)[^}]*\} from "bun"/;
 /** Starts a program other than Bun or the built executable. A command in a variable may be any program. */
 const foreignStart =
   /(?:\bBun\.spawn(?:Sync)?\(|\b(?:capture|mustRun)\(|(?<![.\w])run\((?=\s*\[))(?!\s*\[\s*(?:process\.execPath|bun|executable|await builtExecutable)\b)/;

@@ -3,6 +3,7 @@ import { peerDependent, usesPeer } from "../../scripts/steps/peer-dependence.ts"
 
 test.each([
   ['Bun.which("go")', true],
+  ["await findPython()", true],
   ["await Bun.$`curl`", true],
   ['import { exec } from "node:child_process";', true],
   ['import { $ } from "bun";', true],
