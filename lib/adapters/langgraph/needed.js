@@ -1,4 +1,5 @@
 import { TASKS } from "@langchain/langgraph-checkpoint";
+import { isErased } from "./checkpoints.js";
 import { keyOf } from "./layout.js";
 import { hasValue, hasVersion, readStored } from "./writer.js";
 export class IncompleteCheckpointError extends Error {
@@ -18,6 +19,17 @@ export class NeededEntries {
         return this.#sequences.has(sequence) || this.#keys.has(key);
     }
     async add(checkpoint) {
+        try {
+            await this.#addWithAncestors(checkpoint);
+            return true;
+        }
+        catch (error) {
+            if (await isErased(this.#outline.thread, checkpoint))
+                return false;
+            throw error;
+        }
+    }
+    async #addWithAncestors(checkpoint) {
         const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
         let entry = checkpoint;
         let stored = await this.#addOne(entry);

@@ -17,7 +17,7 @@ export async function pruneThreads(threads) {
                 break;
             }
             catch (error) {
-                // Another prune may have erased the checkpoint, or its writer may be about to store it again.
+                // Another prune may be about to erase the checkpoint, or its writer to store it again.
                 if (!(error instanceof IncompleteCheckpointError) || attempt === attemptsMax)
                     throw error;
             }
@@ -32,8 +32,8 @@ async function pruneThread(thread, erase) {
     const { end } = outline;
     const needed = new NeededEntries(outline);
     for (const { newest } of outline.namespaces.values())
-        if (newest !== undefined)
-            await needed.add(newest);
+        if (newest !== undefined && !(await needed.add(newest)))
+            return await pruneThread(thread, erase);
     const fence = fenceOf(outline, needed);
     for (const { sequence } of fence)
         await erase({ from: sequence, to: sequence });

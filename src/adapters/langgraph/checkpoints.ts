@@ -37,7 +37,10 @@ export async function findCheckpoint(namespace: Namespace, id: string): Promise<
   return undefined;
 }
 
-export async function isErased({ ledger, contextId }: Thread, { sequence }: LedgerEntry): Promise<boolean> {
+export async function isErased(
+  { ledger, contextId }: Thread,
+  { sequence }: Pick<LedgerEntry, "sequence">,
+): Promise<boolean> {
   for await (const entry of ledger.get(contextId, { after: sequence - 1n, limit: 1 }))
     return entry.erased !== undefined;
   return false;

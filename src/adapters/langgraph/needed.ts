@@ -6,6 +6,7 @@
  */
 
 import { TASKS } from "@langchain/langgraph-checkpoint";
+import { isErased } from "./checkpoints.ts";
 import { keyOf } from "./layout.ts";
 import type { Outline, OutlineEntry } from "./outline.ts";
 import { hasValue, hasVersion, readStored, type Stored } from "./writer.ts";
@@ -35,7 +36,18 @@ export class NeededEntries {
     return this.#sequences.has(sequence) || this.#keys.has(key);
   }
 
-  async add(checkpoint: OutlineEntry): Promise<void> {
+  /** Returns false if the checkpoint has been erased since the outline was read, as by another prune. */
+  async add(checkpoint: OutlineEntry): Promise<boolean> {
+    try {
+      await this.#addWithAncestors(checkpoint);
+      return true;
+    } catch (error) {
+      if (await isErased(this.#outline.thread, checkpoint)) return false;
+      throw error;
+    }
+  }
+
+  async #addWithAncestors(checkpoint: OutlineEntry): Promise<void> {
     const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
     let entry = checkpoint;
     let stored = await this.#addOne(entry);

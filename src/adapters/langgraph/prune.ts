@@ -38,7 +38,7 @@ export async function pruneThreads(threads: readonly Thread[]): Promise<void> {
         await pruneThread(thread, erase);
         break;
       } catch (error) {
-        // Another prune may have erased the checkpoint, or its writer may be about to store it again.
+        // Another prune may be about to erase the checkpoint, or its writer to store it again.
         if (!(error instanceof IncompleteCheckpointError) || attempt === attemptsMax) throw error;
       }
     }
@@ -54,7 +54,8 @@ async function pruneThread(thread: Thread, erase: (range: Range) => Promise<void
   await outline.readOn();
   const { end } = outline;
   const needed = new NeededEntries(outline);
-  for (const { newest } of outline.namespaces.values()) if (newest !== undefined) await needed.add(newest);
+  for (const { newest } of outline.namespaces.values())
+    if (newest !== undefined && !(await needed.add(newest))) return await pruneThread(thread, erase);
 
   const fence = fenceOf(outline, needed);
   for (const { sequence } of fence) await erase({ from: sequence, to: sequence });

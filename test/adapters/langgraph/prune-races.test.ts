@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, test } from "bun:test";
+import assert from "node:assert";
 import { emptyCheckpoint } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
@@ -39,11 +40,10 @@ describe("a prune that breaks off", () => {
 
   test("leaves only whole checkpoints, and the next prune finishes it", async () => {
     const texts = await chat(newSaver(), "killed", 12);
-    const whole = new Map((await historyOf("killed")).map(({ checkpoint }) => [checkpoint.id, checkpoint]));
+    const whole = (await historyOf("killed")).map(({ checkpoint }) => checkpoint);
     const attempts = await pruneInSteps("killed", async () => {
       expect(await textsOf(newSaver(), "killed")).toEqual(texts);
-      for (const { checkpoint } of await historyOf("killed"))
-        expect(checkpoint).toEqual(whole.get(checkpoint.id)!);
+      for (const { checkpoint } of await historyOf("killed")) expect(whole).toContainEqual(checkpoint);
     });
     expect(attempts).toBeGreaterThan(1);
     const kinds = (await liveEntries(ledger, "killed")).map(({ key }) => key.split(":")[0]);
@@ -76,7 +76,9 @@ describe("during a prune", () => {
     const saver = newSaver();
     for (const said of ["first", "second", "third"])
       await countingGraph(saver).invoke({ said: long(said) }, onThread(name));
-    const { config, checkpoint } = (await saver.getTuple((await historyOf(name))[3]!.config))!;
+    const second = (await Array.fromAsync(saver.list(onThread(name))))[3];
+    assert(second !== undefined);
+    const { config, checkpoint } = second;
     let branch: Promise<unknown> | undefined;
     const put = () => (branch ??= saver.put(config, { ...checkpoint, id: emptyCheckpoint().id }, loop, {}));
     await newSaver(beforeErasures(ledger, (count) => count === moment && put())).prune([name]);
@@ -89,6 +91,23 @@ describe("during a prune", () => {
     const client = beforeErasures(ledger, (count) => count === 0 && newSaver().deleteThread("deleted"));
     await newSaver(client).prune(["deleted"]);
     expect(await Array.fromAsync(ledger.list({ prefix: "langgraph/deleted" }))).toEqual([]);
+  });
+
+  test("other prunes may erase the checkpoint that it was about to keep, any number of times", async () => {
+    const texts = await chat(newSaver(), "overtaken", 1);
+    const client: LedgerClient = {
+      ...ledger,
+      async *get(contextId, options) {
+        if (options?.key === "checkpoint:" && texts.length < 10) {
+          texts.push(...(await chat(newSaver(), "overtaken", 1)));
+          await newSaver().prune(["overtaken"]);
+        }
+        yield* ledger.get(contextId, options);
+      },
+    };
+    await newSaver(client).prune(["overtaken"]);
+    expect(texts).toHaveLength(10);
+    expect(await textsOf(newSaver(), "overtaken")).toEqual(texts);
   });
 
   test("a reader whose checkpoint is erased gets the next one, and a list skips it", async () => {

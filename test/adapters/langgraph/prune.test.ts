@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, setSystemTime, test } from "bun:test";
+import assert from "node:assert";
 import { randomBytes } from "node:crypto";
 import { Annotation, Command, interrupt, START, StateGraph } from "@langchain/langgraph";
 import { TASKS } from "@langchain/langgraph-checkpoint";
@@ -21,9 +22,9 @@ describe("an idle thread", () => {
   test("keeps its newest checkpoint, continues, and gets no entry from a second prune", async () => {
     const warm = newSaver();
     const texts = await chat(warm, "idle", 12);
-    const [newest] = await historyOf("idle");
+    const newest = (await historyOf("idle")).slice(0, 1);
     await newSaver().prune(["idle", "unknown"]);
-    expect(await historyOf("idle")).toEqual([newest!]);
+    expect(await historyOf("idle")).toEqual(newest);
     const bytes = (await liveEntries(ledger, "idle")).reduce((sum, { payload }) => sum + payload.length, 0);
     expect(bytes).toBeLessThan(JSON.stringify(newest).length + 200);
 
@@ -51,17 +52,18 @@ describe("an idle thread", () => {
   });
 
   test("keeps the parts of its newest value and foreign entries, and frees the other parts", async () => {
-    const [old, kept, foreign] = [0, 1, 2].map(() => Uint8Array.from(randomBytes(4_300_000)));
+    const file = () => new Uint8Array(randomBytes(4_300_000));
+    const [old, kept, foreign] = [file(), file(), file()];
     const saver = newSaver();
     await saver.put(onThread("parts"), checkpointWith("1", { file: old }), loop, {});
-    const { sequence } = await ledger.put("langgraph/parts", "attachment", foreign!);
+    const { sequence } = await ledger.put("langgraph/parts", "attachment", foreign);
     await ledger.append("langgraph/parts", "checkpoint:mine", "a note");
     await saver.put(at("parts", "1"), checkpointWith("2", { file: kept }), loop, {});
     const before = await ledger.describe("langgraph/parts");
     await saver.prune(["parts"]);
     expect(before.bytes - (await ledger.describe("langgraph/parts")).bytes).toBeGreaterThan(4_290_000);
     expect((await newSaver().get(onThread("parts")))?.channel_values).toEqual({ file: kept });
-    expect(await ledger.read("langgraph/parts", sequence).bytes()).toEqual(foreign!);
+    expect(await ledger.read("langgraph/parts", sequence).bytes()).toEqual(foreign);
     expect(await ledger.last("langgraph/parts", { key: "checkpoint:mine" })).toHaveLength(1);
   });
 
@@ -93,9 +95,10 @@ describe("an idle thread", () => {
   test("is left alone if its newest checkpoint has an erased value", async () => {
     await chat(newSaver(), "damaged", 2);
     const value = (await liveEntries(ledger, "damaged")).findLast(({ key }) => key.startsWith("value:"));
-    await ledger.erase("langgraph/damaged", value!.sequence);
+    assert(value !== undefined);
+    await ledger.erase("langgraph/damaged", value.sequence);
     const before = await liveEntries(ledger, "damaged");
-    await expect(newSaver().prune(["damaged"])).rejects.toThrow(`needs the entry ${value!.key}`);
+    await expect(newSaver().prune(["damaged"])).rejects.toThrow(`needs the entry ${value.key}`);
     expect(await liveEntries(ledger, "damaged")).toHaveLength(before.length);
   });
 });
@@ -118,7 +121,7 @@ test("a thread that waits in a subgraph resumes without repeating finished tasks
       .compile({ checkpointer: newSaver() });
   const thread = onThread("waiting");
   for (const input of [{ log: [] }, new Command({ resume: "A" })]) {
-    await graph().invoke(input as { log: string[] }, thread);
+    await graph().invoke(input, thread);
     const before = await graph().getState(thread, { subgraphs: true });
     await newSaver().prune(["waiting"]);
     expect(await historyOf("waiting")).toHaveLength(2);
@@ -167,11 +170,11 @@ describe("a DeltaChannel", () => {
     const thread = onThread("cut");
     const graph = ordersGraph(newSaver(), 3);
     for (const order of [1, -2, 3]) await graph.invoke({ order }, thread);
-    const first = (await historyOf("cut")).at(-3)!;
+    const first = (await historyOf("cut")).slice(-3, -2);
     await newSaver().prune(["cut"]);
     // This ancestor is kept for `returns`.
-    const oldest = (await historyOf("cut")).at(-1)!;
-    for (const { config } of [first, oldest])
+    const oldest = (await historyOf("cut")).slice(-1);
+    for (const { config } of [...first, ...oldest])
       await expect(newSaver().getDeltaChannelHistory({ config, channels: ["orders"] })).rejects.toThrow(
         "was pruned",
       );
