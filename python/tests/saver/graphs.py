@@ -6,7 +6,7 @@ import operator
 from collections.abc import Sequence
 from typing import Annotated, Any
 
-from langchain_core.messages import AIMessage, ToolMessage
+from langchain_core.messages import AIMessage, BaseMessage, ToolMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.channels import DeltaChannel
 from langgraph.checkpoint.base import BaseCheckpointSaver, Checkpoint, empty_checkpoint
@@ -21,6 +21,12 @@ def on(thread_id: object, **more: Any) -> RunnableConfig:
 
 def said(text: str) -> dict[str, Any]:
     return {"messages": [{"role": "user", "content": text}]}
+
+
+def summary_of(message: BaseMessage) -> dict[str, Any]:
+    calls = [[call["id"], call["name"], call["args"]] for call in getattr(message, "tool_calls", [])]
+    names = ("type", "id", "content", "tool_call_id", "usage_metadata")
+    return {"calls": calls, **{name: getattr(message, name, None) for name in names}}
 
 
 def checkpoint_with(**values: Any) -> Checkpoint:

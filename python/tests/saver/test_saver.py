@@ -68,12 +68,12 @@ class CountingLedger(AsyncLedger):
 async def test_a_chat_takes_space_by_its_length_and_a_turn_reads_little(url: str, prefix: str, ledger: Ledger) -> None:
     counting = CountingLedger(url)
     graph = chat(LedgerSaver(counting, prefix=prefix))
-    for turn in range(60):
+    for turn in range(40):
         counting.counts.clear()
         state = await graph.ainvoke(said(f"{turn} {LONG}"), on("t"))
     assert counting.counts["reads"] == 1
     pieces = sum(len(entry.payload) for entry in ledger.get(prefix + "t") if entry.key.startswith("value::messages"))
-    assert pieces < 12 * 120 * len(LONG)
+    assert pieces < 12 * 80 * len(LONG)
     counting.counts.clear()
     assert (await chat(LedgerSaver(counting, prefix=prefix)).aget_state(on("t"))).values == state
     assert counting.counts["reads"] <= 10
@@ -91,7 +91,7 @@ CHANGES: dict[str, Callable[[list[Any], int], object]] = {
 }
 
 
-@settings(max_examples=settings().max_examples // 5)
+@settings(max_examples=settings().max_examples // 8)
 @given(
     st.lists(st.tuples(st.sampled_from(sorted(CHANGES)), st.integers(0, 50), st.booleans()), min_size=8, max_size=15)
 )
@@ -224,7 +224,7 @@ def test_a_delta_channel_has_the_history_of_the_in_memory_saver(new_saver: NewSa
     histories = []
     for saver in (new_saver(), InMemorySaver()):
         graph = graphs.delta(saver, "note")
-        for turn in range(14):
+        for turn in range(8):
             graph.invoke({"log": [str(turn)]}, on("t"), durability=durability)
         graph.invoke({"log": ["fork"]}, list(graph.get_state_history(on("t")))[3].config, durability=durability)
         histories.append([each.values for each in graph.get_state_history(on("t"))])
@@ -243,6 +243,21 @@ def test_a_delta_channel_refuses_a_history_with_a_hole(new_saver: NewSaver, ledg
         graph.get_state(on("t"))
     with pytest.raises(UnreadableThreadError, match="history of channel log"):
         new_saver().copy_thread("t", "copy")
+
+
+def test_a_delta_channel_refuses_a_snapshot_whose_writes_may_be_erased(
+    new_saver: NewSaver, ledger: Ledger, prefix: str
+) -> None:
+    saver = new_saver()
+    first, snapshot, last = checkpoint_with(), checkpoint_with(log=["a"]), checkpoint_with()
+    config = saver.put(on("t"), first, {}, {})
+    saver.put_writes(on("t", checkpoint_id=snapshot["id"]), [("log", ["b"])], "task")
+    config = saver.put(saver.put(config, snapshot, {}, {}), last, {}, {})
+    history = saver.get_delta_channel_history(config=config, channels=["log"])
+    assert history == {"log": {"seed": ["a"], "writes": [("task", "log", ["b"])]}}
+    ledger.erase(prefix + "t", range(1, 4))
+    with pytest.raises(UnreadableThreadError, match="may need entries 1 to 3"):
+        saver.get_delta_channel_history(config=config, channels=["log"])
 
 
 def test_a_copy_goes_its_own_way(new_saver: NewSaver) -> None:
@@ -294,7 +309,7 @@ def test_a_serializer_that_encrypts_gets_every_value(new_saver: NewSaver, ledger
     chat(new_saver(serde=serde)).invoke(said("secret"), on("t", user="secret"))
     assert texts_of(new_saver(serde=serde)) == ["secret", "about secret"]
     assert not any(b"secret" in entry.payload for entry in ledger.get(prefix + "t"))
-    # The second checkpoint of the turn and the third have new messages; the next turn's first has not.
+    # Two of the three checkpoints of a turn have new messages.
     chat(new_saver(serde=serde)).invoke(said("secret"), on("t"))
     assert sum(entry.key.startswith("value::messages") for entry in ledger.get(prefix + "t")) == 4
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from langgraph.checkpoint.serde.types import INTERRUPT, TASKS
+from langgraph.checkpoint.serde.types import INTERRUPT, TASKS, _DeltaSnapshot
 from langgraph.types import Interrupt, Send
 
 
@@ -22,6 +22,9 @@ def stored_form(channel: str, value: Any) -> Any:
 
 
 def live_form(channel: str, value: Any) -> Any:
+    if type(value) is dict and value.keys() == {"lg_name", "value"} and value["lg_name"] == "DeltaSnapshot":
+        # JavaScript writes this form if a program has two copies of LangGraph's checkpoint package.
+        return _DeltaSnapshot(value["value"])
     if channel.startswith("join:"):
         match value:
             case [list(seen), bool(finished)]:

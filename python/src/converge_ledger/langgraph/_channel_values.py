@@ -68,7 +68,7 @@ class ChannelValues:
         self, namespace: Namespace, channel: str, value: Any, earlier: list[str], has_same_version: bool
     ) -> Inline | Separate:
         """`earlier` are the keys that the channel has in the parent checkpoint, as is the version to compare with."""
-        if value is None or type(value) is bool:
+        if _is_small_scalar(value):
             return Inline(value)
         subject = f"the value of channel {channel!r}"
         pieces = [self._pieces.get((namespace.context, key)) for key in earlier]
@@ -153,6 +153,14 @@ async def _fetch(thread: Thread, key: str) -> Serialized:
         f"the checkpoint needs the entry {key} of {thread.context}, which is erased: "
         "call delete_thread to begin the thread again"
     )
+
+
+def _is_small_scalar(value: Any) -> bool:
+    """Such a value cannot change in place, and is serialized with its checkpoint."""
+    cls = type(value)
+    if cls is str:
+        return len(value) <= _INLINE_BYTES_MAX - 2 and bool(value.isascii())
+    return value is None or cls is bool or (cls is int and abs(value) < 2**63)
 
 
 def _new_key(namespace: Namespace, channel: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 from typing import Any, NamedTuple
@@ -11,6 +12,7 @@ from langgraph.checkpoint.base import DeltaChannelHistory
 from converge_ledger import Entry
 from converge_ledger._adapters.erase import ERASURE_KEY, erased_range_of, is_erasure_record
 
+from ._channel_forms import live_form
 from ._channel_values import ChannelValues
 from ._checkpoints import find_checkpoint, id_of_entry, newest_checkpoint
 from ._layout import Namespace, Stored, UnreadableThreadError, checkpoint_key, key_of, read_stored
@@ -44,7 +46,7 @@ async def read_history(
         for write in await writes_in(namespace, written, ancestor.channels):
             history[write[1]]["writes"].append(write)
     for channel, seed in seeds.items():
-        history[channel]["seed"] = seed
+        history[channel]["seed"] = live_form(channel, seed)
     if ancestors:
         # An erasure is recorded before it is carried out, so a check after the read misses none.
         sequences = [each.entry.sequence for each in ancestors] + [each[0].sequence for each in entries if each]
@@ -116,32 +118,37 @@ async def _write_entries(namespace: Namespace, ancestors: Sequence[_Ancestor]) -
 
 async def _check_erasures(namespace: Namespace, channels: Sequence[str], line: Sequence[Entry], start: int) -> None:
     """An erased entry has no key, so any erasure in the history of a line of checkpoints may have removed a write."""
-    found = namespace.ledger.get(namespace.context, key=ERASURE_KEY, after=start)
+    found = namespace.ledger.get(namespace.context, key=ERASURE_KEY, newest_first=True)
     records = [record async for record in found if is_erasure_record(record)]
     if not records:
         return
-    start = min(start, await _start_of_writes(namespace, line[-1]))
+    sequences = sorted(entry.sequence for entry in line)
+    writes_start, is_open = await _start_of_writes(namespace, line[-1])
     for record in records:
         erased = erased_range_of(record)
         if record.json().get("reason") == PRUNE_REASON:
             # `prune` erases a checkpoint before its writes, so only one that runs during this read does harm.
-            is_needed = any(entry.sequence in erased for entry in line)
+            is_needed = bisect_left(sequences, erased.start) < bisect_left(sequences, erased.stop)
+            is_open = False
         else:
-            is_needed = erased[-1] >= start
+            is_needed = is_open or erased[-1] >= min(start, writes_start)
         if is_needed:
             raise _erased(namespace, channels, f"entries {erased[0]} to {erased[-1]}")
 
 
-async def _start_of_writes(namespace: Namespace, checkpoint: Entry) -> int:
-    """Writes can be stored long before their checkpoint, but not before the writes of an ancestor."""
+async def _start_of_writes(namespace: Namespace, checkpoint: Entry) -> tuple[int, bool]:
+    """
+    Writes can be stored long before their checkpoint, but not before the writes of an ancestor. Returns that sequence,
+    and whether a missing ancestor has ended the search for it.
+    """
     start = checkpoint.sequence
     async with aclosing(_parents_of(namespace, checkpoint)) as parents:
-        async for parent in parents:
-            start = min(start, parent.sequence)
-            key = key_of("write", namespace, id_of_entry(parent))
+        async for checkpoint in parents:
+            start = min(start, checkpoint.sequence)
+            key = key_of("write", namespace, id_of_entry(checkpoint))
             if writes := [entry async for entry in namespace.ledger.get(namespace.context, key=key, limit=1)]:
-                return min(start, writes[0].sequence)
-    return start
+                return min(start, writes[0].sequence), False
+    return start, "parent" in checkpoint.metadata
 
 
 def _erased(namespace: Namespace, channels: Sequence[str], missing: str) -> UnreadableThreadError:
