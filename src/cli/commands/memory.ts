@@ -19,26 +19,42 @@ export function memoryCommand(run: Run, io: CliIo, tools: Tools): Command {
   return new Command("memory")
     .description("run a command on the local memory of mcp, or open its console")
     .argument("[COMMAND...]", "a command that talks to a server, with its arguments")
+    .option("--until-input-ends", "without a command: keep the memory open only until standard input ends")
     .addHelpText("after", examples)
-    .action(async (args: string[]) => {
+    .action(async (args: string[], flags: { untilInputEnds?: true }) => {
       await using memory = await tools.localMemory();
       const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
       const exitCode = await (args.length === 0
-        ? keepOpen(io, memory)
+        ? keepOpen(io, memory, flags.untilInputEnds ?? false)
         : run(args, { ...io, env, memory }, tools));
       if (exitCode !== 0) throw new Ended(exitCode);
     });
 }
 
 /** The address changes when another process takes the memory over. */
-async function keepOpen(io: CliIo, memory: LocalMemory): Promise<number> {
-  const interrupt = new AbortController();
-  io.onInterrupt(() => interrupt.abort());
+async function keepOpen(io: CliIo, memory: LocalMemory, untilInputEnds: boolean): Promise<number> {
+  let exitCode: number | undefined;
+  io.onInterrupt(() => (exitCode ??= interruptedExitCode));
+  if (untilInputEnds) {
+    io.onInterrupt(() => (exitCode ??= 0), "SIGTERM");
+    endOfInput(io)
+      .then(() => (exitCode ??= 0))
+      .catch(reportError);
+  }
   await io.stderr.write(`sign in with the token in ${memory.tokenFile}; Ctrl-C ends\n`);
-  for (let shown = ""; !interrupt.signal.aborted; await Bun.sleep(250)) {
+  for (let shown = ""; exitCode === undefined; await Bun.sleep(250)) {
     const url = await memory.address();
     if (url !== shown) await io.stdout.write(`${url}/console/\n`);
     shown = url;
   }
-  return interruptedExitCode;
+  io.stdin.close();
+  return exitCode;
+}
+
+async function endOfInput({ stdin }: CliIo): Promise<void> {
+  try {
+    for await (const _ of stdin.bytes());
+  } catch {
+    // Input that cannot be read has ended too.
+  }
 }

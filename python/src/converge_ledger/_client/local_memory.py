@@ -30,7 +30,7 @@ _LOOK_AGAIN_SECONDS = 0.02
 
 
 class _Host:
-    """A `converge-ledger mcp` of this process. It ends when its input closes, however this process ends."""
+    """A `converge-ledger memory` of this process. It ends when its input closes, however this process ends."""
 
     def __init__(self) -> None:
         # Settings for other servers would lead the command away from the local memory.
@@ -38,7 +38,7 @@ class _Host:
         self._pid = os.getpid()
         self._errors = tempfile.TemporaryFile()  # noqa: SIM115
         self._process = subprocess.Popen(
-            [_executable(), "mcp"],
+            [_executable(), "memory", "--until-input-ends"],
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
             stderr=self._errors,

@@ -109,6 +109,5 @@ def base64(data: bytes) -> str:
 def too_large(reason: str, field: str, size: int, limit: int, remedy: str) -> LedgerError:
     """Returns the server's refusal, for a request that is not worth sending."""
     message = f"{field} has {size} bytes, the limit is {limit}; {remedy}"
-    return LedgerError(
-        message, code="INVALID_ARGUMENT", reason=reason, remedy=remedy, field=field, value=str(size), limit=str(limit)
-    )
+    code = "INVALID_ARGUMENT" if reason.endswith("_TOO_LONG") else "RESOURCE_EXHAUSTED"
+    return LedgerError(message, code=code, reason=reason, remedy=remedy, field=field, value=str(size), limit=str(limit))

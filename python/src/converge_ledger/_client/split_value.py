@@ -6,6 +6,7 @@ import contextlib
 import dataclasses
 import io
 import os
+import re
 from collections.abc import AsyncGenerator, AsyncIterable, Iterator
 from typing import NamedTuple
 from urllib.parse import quote
@@ -91,23 +92,19 @@ async def _split(entry: EncodedEntry, source: object, has_key: bool) -> AsyncGen
 def _check_before_parts(listing: EncodedEntry) -> None:
     """The server would refuse the last entry only after all parts are stored."""
     key_bytes = len(listing.key.encode())
-    for reason, field, size, limit in (
-        ("KEY_INVALID", "key", key_bytes, _KEY_BYTES_MAX),
-        ("METADATA_TOO_LARGE", "metadata", listing.size() - key_bytes, _METADATA_BYTES_MAX),
-        (
-            "IDEMPOTENCY_KEY_TOO_LONG",
-            "idempotency_key",
-            len(listing.idempotency_key.encode()),
-            _IDEMPOTENCY_KEY_BYTES_MAX,
-        ),
+    for field, size, limit in (
+        ("key", key_bytes, _KEY_BYTES_MAX),
+        ("metadata", listing.size() - key_bytes, _METADATA_BYTES_MAX),
+        ("idempotency_key", len(listing.idempotency_key.encode()), _IDEMPOTENCY_KEY_BYTES_MAX),
     ):
         if size > limit:
-            raise too_large(reason, field, size, limit, "shorten it for a value that is split")
-    if not listing.key or any(ord(character) < 0x20 or 0x7F <= ord(character) <= 0x9F for character in listing.key):
+            raise too_large(f"{field.upper()}_TOO_LONG", field, size, limit, "shorten it for a value that is split")
+    if not re.fullmatch(r"[^\x00-\x1f\x7f-\x9f]+", listing.key):
         raise ValueError(f"key is {listing.key!r}: give text without control characters")
-    names = listing.metadata
-    if len(names) > _METADATA_PAIRS_MAX or any(not name or name.startswith("converge-ledger/") for name in names):
-        remedy = f"give at most {_METADATA_PAIRS_MAX - 1} names, none empty or beginning with converge-ledger/"
+    # The server drops the salt of an entry whose metadata is passed on.
+    names = listing.metadata.keys() - {"converge-ledger/salt"}
+    if len(names) > _METADATA_PAIRS_MAX or any(name.startswith("converge-ledger/") for name in names):
+        remedy = f"give at most {_METADATA_PAIRS_MAX - 1} names, none beginning with converge-ledger/"
         raise ValueError(f"the metadata of a value that is split cannot be stored: {remedy}")
 
 
