@@ -1,9 +1,9 @@
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { checkText } from "../core/validate.ts";
+import type { ContextTable } from "./context-state.ts";
 import type { ContextInfo } from "./ledger-api.ts";
 import { checkListLimit } from "./request-checks.ts";
-import type { Sharing } from "./sharing.ts";
 import { fromStoreError } from "./store-failure.ts";
 import type { ListRange, Store, StoredContext } from "./store-port.ts";
 
@@ -12,7 +12,7 @@ type Listed = StoredContext & Pick<ContextInfo, "hiddenAt">;
 /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. Rejects with LedgerError. */
 export async function listContexts(
   { store, clock }: { readonly store: Store; readonly clock: Pick<Clock, "yield"> },
-  sharing: Sharing | undefined,
+  table: Pick<ContextTable, "visible">,
   range: ListRange,
 ): Promise<{ readonly contexts: readonly Listed[]; readonly more: boolean }> {
   checkText("prefix", range.prefix);
@@ -23,7 +23,7 @@ export async function listContexts(
   try {
     for (let { startAfter } = range, size = limit + 1; ; size = limits.listContextsMax) {
       const stored = await store.list({ prefix: range.prefix, startAfter, limit: size });
-      const visible = sharing === undefined ? stored : await sharing.visible(stored);
+      const visible = await table.visible(stored);
       contexts.push(...(await afterErasures(store, visible, range.withErased === true)));
       const more = contexts.length > limit;
       if (more || stored.length < size) return { contexts: contexts.slice(0, limit), more };

@@ -1,7 +1,7 @@
 import { ChurnMap } from "../core/churn-map.ts";
 import { limits } from "../core/limits.ts";
 import type { SharedState, Sharing } from "./sharing.ts";
-import type { Head, NewRow, SignedHead, Store, StoredEntry } from "./store-port.ts";
+import type { Head, NewRow, SignedHead, Store, StoredContext, StoredEntry } from "./store-port.ts";
 import type { ContextTree } from "../proofs/context-tree.ts";
 
 /** Learns how the heads that anybody may see move. */
@@ -173,6 +173,17 @@ export class ContextTable {
   /** Returns the context if it is in memory. */
   peek(contextId: string): ContextState | undefined {
     return this.#states.get(contextId);
+  }
+
+  /** Takes contexts as the store has them, and returns them as far as a read sees them. The store is ahead while a commit ends. */
+  async visible(contexts: readonly StoredContext[]): Promise<readonly StoredContext[]> {
+    if (this.sharing !== undefined) return await this.sharing.visible(contexts);
+    if (this.hasOtherWriters) return contexts;
+    return contexts.flatMap((stored) => {
+      const state = this.#states.get(stored.contextId);
+      if (state === undefined || (state.head?.latest ?? 0) >= stored.head.latest) return stored;
+      return state.head === undefined ? [] : { contextId: stored.contextId, head: state.head };
+    });
   }
 
   /** Returns the context with all that was acknowledged before the call, by whichever process. Throws StoreError. */

@@ -325,11 +325,11 @@ export class Ledger implements LedgerApi {
 
   /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. */
   list(range: ListRange): Promise<ContextPage> {
-    return listContexts(this.inside, this.#contexts.sharing, range);
+    return listContexts(this.inside, this.#contexts, range);
   }
 
   listRecent(range: LastChangedRange): Promise<RecentPage> {
-    return listRecent(this.inside, this.#contexts.sharing, range);
+    return listRecent(this.inside, this.#contexts, range);
   }
 
   onChange(listener: (contextId: string) => void): () => void {

@@ -10,16 +10,16 @@ import { compareRecent, type RecentPosition } from "../core/recent-position.ts";
 import { checkText } from "../core/validate.ts";
 import { endsWithWholeErasure, pendingRecords } from "../erasure/pending-records.ts";
 import { afterErasures } from "./context-lists.ts";
+import type { ContextTable } from "./context-state.ts";
 import type { ContextInfo, RecentPage } from "./ledger-api.ts";
 import { checkListLimit } from "./request-checks.ts";
-import type { Sharing } from "./sharing.ts";
 import { fromStoreError } from "./store-failure.ts";
 import type { LastChangedRange, Store, StoredContext } from "./store-port.ts";
 
 /** Lists the contexts of one store, each as far as its entries may be seen. Rejects with LedgerError. */
 export async function listRecent(
   { store, clock }: { readonly store: Store; readonly clock: Pick<Clock, "yield"> },
-  sharing: Sharing | undefined,
+  table: Pick<ContextTable, "visible">,
   range: LastChangedRange,
 ): Promise<RecentPage> {
   const limit = checkRecentRange(range);
@@ -27,7 +27,7 @@ export async function listRecent(
   try {
     for (let { before } = range, size = limit + 1, searched = 0; ; size = limits.listContextsMax) {
       const stored = await store.lastChanged({ prefix: range.prefix, before, limit: size });
-      const visible = sharing === undefined ? stored : await sharing.visible(stored);
+      const visible = await table.visible(stored);
       contexts.push(...(await withoutErased(store, visible)));
       const last = stored.at(size - 1);
       if (contexts.length > limit || last === undefined) return firstPage(contexts, limit, undefined);

@@ -22,6 +22,7 @@ from .entry import Entry, FollowedEntry, Receipt
 from .local_memory import LocalMemory
 from .new_entry import NewEntry, base64, encode_entry
 from .notice import OnNotice
+from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .reads import Range, Reader
 from .scan import GapTeller, scan
 from .search import SearchResult, read_result
@@ -323,6 +324,16 @@ class AsyncLedger:
     async def delete_consumer(self, name: str) -> bool:
         """Returns False if there is no such consumer."""
         return await consumers.delete_consumer(self._transport, name)
+
+    async def prove(
+        self, context: str, sequence: int, *, unwitnessed: bool = False, wait_for_witnesses: float = WITNESS_WAIT_SECONDS
+    ) -> str:
+        """Returns the evidence of an entry, which `converge_ledger.verify.verify_evidence` checks offline."""
+        return await prove(self._transport, context, sequence, unwitnessed=unwitnessed, wait_for_witnesses=wait_for_witnesses)
+
+    async def keys(self, context: str | None = None) -> builtins.list[str]:
+        """Returns the public keys that verify evidence of a context, or without one those of the log of logs."""
+        return await verifier_keys(self._transport, context)
 
     async def erase(self, context: str, entries: erasure.ErasedEntries, *, reason: str = "") -> erasure.Erasure:
         """Destroys the contents of one entry, a `range` or "all", and keeps their hashes. All readers see `reason`."""

@@ -111,5 +111,7 @@ class Ledger:
     get_consumer = _call(AsyncLedger.get_consumer)
     save_consumer = _call(AsyncLedger.save_consumer)
     delete_consumer = _call(AsyncLedger.delete_consumer)
+    prove = _call(AsyncLedger.prove)
+    keys = _call(AsyncLedger.keys)
     erase = _call(AsyncLedger.erase)
     erase_value = _call(AsyncLedger.erase_value)
