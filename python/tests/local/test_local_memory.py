@@ -1,5 +1,7 @@
 """`Ledger.local()`."""
 
+import asyncio
+import contextlib
 import os
 import subprocess
 import sys
@@ -37,17 +39,17 @@ def start_agent() -> subprocess.Popen[bytes]:
     return agent
 
 
-async def test_the_memory_outlasts_its_server_and_the_command_line_shares_it(memory: Path) -> None:
+def test_the_memory_outlasts_its_server_and_the_command_line_shares_it(memory: Path) -> None:
     with Ledger.local() as ledger:
         ledger.append("notes", "k", "We deploy on Tuesdays.")
         assert memory.stat().st_mode & 0o777 == 0o700
         with pytest.raises(LedgerError, match="needs a token"):
             Ledger((memory / "address").read_text(), token="").last("notes")
     assert not _is_locked(memory / "address.lock")
-    async with AsyncLedger.local() as again:
-        assert [hit.entry.text() for hit in await again.search("deploy")] == ["We deploy on Tuesdays."]
+    with contextlib.closing(AsyncLedger.local()) as again:
+        assert [hit.entry.text() for hit in asyncio.run(again.search("deploy"))] == ["We deploy on Tuesdays."]
         command = [EXECUTABLE, "memory", "get", "notes"]
-        assert b"Tuesdays" in subprocess.check_output(command, env={"HOME": str(memory.parent)})  # noqa: ASYNC221
+        assert b"Tuesdays" in subprocess.check_output(command, env={"HOME": str(memory.parent)})
 
 
 def test_another_process_takes_over_after_a_kill() -> None:
