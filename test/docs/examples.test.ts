@@ -14,9 +14,15 @@ const pages: { readonly path: string; readonly blocks: readonly CodeBlock[] }[] 
 for (const path of documents().toSorted())
   pages.push({ path, blocks: codeBlocks(await Bun.file(`${projectRoot}/${path}`).text()) });
 
+/** The Python blocks of such a page need the package, and perhaps a framework: pytest runs them. */
+function usesPythonPackage(blocks: readonly CodeBlock[]): boolean {
+  return blocks.some(({ language, text }) => language === "python" && text.includes("converge_ledger"));
+}
+
 describe("the examples of", () => {
   for (const { path, blocks } of pages) {
-    const runnable = blocks.filter((block) => isRunnable(block) && block.notRun === undefined);
+    const own = usesPythonPackage(blocks) ? blocks.filter(({ language }) => language !== "python") : blocks;
+    const runnable = own.filter((block) => isRunnable(block) && block.notRun === undefined);
     if (runnable.length === 0) continue;
     describe(path, () => {
       let folder: PageFolder;
@@ -31,6 +37,13 @@ describe("the examples of", () => {
       }
     });
   }
+});
+
+test("a test of python/tests reads every page that uses the Python package", async () => {
+  const files = new Bun.Glob("python/tests/**/test_*.py").scanSync({ cwd: projectRoot, absolute: true });
+  const tests = (await Promise.all(Array.from(files, (file) => Bun.file(file).text()))).join();
+  const unread = pages.filter(({ path, blocks }) => usesPythonPackage(blocks) && !tests.includes(`"${path}"`));
+  expect(unread.map(({ path }) => path)).toEqual([]);
 });
 
 test("every block says what it is", () => {

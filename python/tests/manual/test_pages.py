@@ -17,7 +17,10 @@ from support.server import EXECUTABLE, Server
     [
         ("README.md", ["Tuesdays"]),
         ("python/README.md", ["1 {'any': 'json'}"]),
-        ("docs/python.md", ["{'city': 'Oslo'}", "demo 1 city: Oslo", " 100 4950", "5000000", "Tuesdays", "KEY_MISSING"]),
+        (
+            "docs/python.md",
+            ["{'city': 'Oslo'}", "demo 1 city: Oslo", " 100 4950", "5000000", "Tuesdays", "KEY_MISSING"],
+        ),
     ],
 )
 def test_the_examples_run(page: str, printed: list[str], start_server: Callable[..., Server], tmp_path: Path) -> None:

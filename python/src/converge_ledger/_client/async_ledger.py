@@ -326,10 +326,17 @@ class AsyncLedger:
         return await consumers.delete_consumer(self._transport, name)
 
     async def prove(
-        self, context: str, sequence: int, *, unwitnessed: bool = False, wait_for_witnesses: float = WITNESS_WAIT_SECONDS
+        self,
+        context: str,
+        sequence: int,
+        *,
+        unwitnessed: bool = False,
+        wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
     ) -> str:
         """Returns the evidence of an entry, which `converge_ledger.verify.verify_evidence` checks offline."""
-        return await prove(self._transport, context, sequence, unwitnessed=unwitnessed, wait_for_witnesses=wait_for_witnesses)
+        return await prove(
+            self._transport, context, sequence, unwitnessed=unwitnessed, wait_for_witnesses=wait_for_witnesses
+        )
 
     async def keys(self, context: str | None = None) -> builtins.list[str]:
         """Returns the public keys that verify evidence of a context, or without one those of the log of logs."""
