@@ -1,0 +1,167 @@
+"""The `SessionStore` of the Claude Agent SDK."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Callable
+from contextlib import aclosing
+from weakref import WeakValueDictionary
+
+from claude_agent_sdk import (
+    SessionKey,
+    SessionListSubkeysKey,
+    SessionStore,
+    SessionStoreEntry,
+    SessionStoreListEntry,
+    SessionSummaryEntry,
+)
+
+from converge_ledger import Token
+from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._adapters.erase import erase_contexts, erased_range_of, is_erasure_record
+from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
+from converge_ledger._errors import client_error
+from converge_ledger._runtime import gather
+
+from ._summaries import STALE_SUMMARY_REASON, read_summary, update_summary
+from ._transcript import LineWriter, is_line, read_line
+
+_SUMMARIES_AT_ONCE = 16
+_logger = logging.getLogger("converge_ledger.claude_agent")
+
+
+class IncompleteTranscriptError(Exception):
+    """A part of a transcript is erased."""
+
+
+class LedgerSessionStore(SessionStore):
+    """Keeps each transcript in a context, in the layout of the JavaScript store.
+
+    `on_erased` is called when a transcript is loaded of which a part is erased. By default a warning is logged.
+    If `on_erased` raises, the load fails.
+    """
+
+    def __init__(
+        self,
+        url: Target = None,
+        *,
+        token: Token | None = None,
+        prefix: str = "claude/",
+        on_erased: Callable[[IncompleteTranscriptError], object] = _logger.warning,
+    ) -> None:
+        self._ledger = connect(url, token=token)
+        self._prefix = prefix
+        self._on_erased = on_erased
+        self._lines = LineWriter(self._ledger)
+        self._write_locks: WeakValueDictionary[tuple[object, str], asyncio.Lock] = WeakValueDictionary()
+
+    def context_of(self, key: SessionKey) -> str:
+        """Returns the id of the context of a transcript, to watch or prove it."""
+        session, subpath = self._session_of(key), key.get("subpath")
+        return session if subpath is None else f"{session}/{required_name_of('subpath', subpath)}"
+
+    async def append(self, key: SessionKey, entries: list[SessionStoreEntry]) -> None:
+        lines = list(entries)
+        if not lines:
+            return
+        context, subpath = self.context_of(key), key.get("subpath")
+        own_id = subpath or key["session_id"]
+        name = encode_name(own_id)
+        async with self._write_lock(key):
+            receipts = await self._lines.append(context, lines, {} if name == name_of(own_id) else {"name": name})
+            if subpath is not None:
+                return
+            try:
+                await update_summary(self._ledger, context, key, receipts)
+            except Exception as error:
+                # The lines are stored, and the SDK must not send them again. A list only reads more of them.
+                _logger.warning("the summary of %s was not updated: %s", context, error)
+
+    async def load(self, key: SessionKey) -> list[SessionStoreEntry] | None:
+        context = self.context_of(key)
+        lines: list[SessionStoreEntry] = []
+        erased: list[int] = []
+        deleted_through = 0
+        async for entry in self._ledger.get(context):
+            if is_line(entry):
+                lines.append(await read_line(self._ledger, entry))
+            elif is_erasure_record(entry) and entry.json()["whole"]:
+                deleted_through = erased_range_of(entry)[-1]
+            elif entry.erased is not None and entry.erased.reason != STALE_SUMMARY_REASON:
+                erased.append(entry.sequence)
+        if not lines:
+            return None
+        first = next((sequence for sequence in erased if sequence > deleted_through), None)
+        if first is not None:
+            self._on_erased(
+                IncompleteTranscriptError(
+                    f"the transcript {context} is incomplete, because entry {first} is erased: "
+                    "delete the session, or set on_erased to accept this"
+                )
+            )
+        return lines
+
+    async def list_sessions(self, project_key: str) -> list[SessionStoreListEntry]:
+        sessions = await self._below(self._project_of(project_key))
+        return [{"session_id": session_id, "mtime": mtime} for session_id, mtime in sessions]
+
+    async def list_session_summaries(self, project_key: str) -> list[SessionSummaryEntry]:
+        sessions = iter(await self.list_sessions(project_key))
+        found: list[SessionSummaryEntry] = []
+
+        async def read_some() -> None:
+            for session in sessions:
+                key: SessionKey = {"project_key": project_key, "session_id": session["session_id"]}
+                data = (await read_summary(self._ledger, self.context_of(key), key)).data
+                if data is not None:
+                    found.append({"session_id": session["session_id"], "mtime": session["mtime"], "data": data})
+
+        await gather(*(read_some() for _ in range(_SUMMARIES_AT_ONCE)))
+        return found
+
+    async def list_subkeys(self, key: SessionListSubkeysKey) -> list[str]:
+        return [subpath for subpath, _ in await self._below(self._session_of(key))]
+
+    async def delete(self, key: SessionKey) -> None:
+        """Erases a transcript; without `subpath`, those of the session's subagents too."""
+        own = self.context_of(key)
+        subagents: list[str] = []
+        unanswered: list[str] = []
+        async with self._write_lock(key):
+            if key.get("subpath") is None:
+                # With the erased ones, because an earlier erasure may not be confirmed yet.
+                below = self._ledger.list(prefix=f"{own}/", with_erased=True, on_unanswered=unanswered.extend)
+                subagents = [listed.context async for listed in below]
+            await erase_contexts(self._ledger, [*subagents, own], "session deleted")
+        if unanswered:
+            cause = f"{', '.join(unanswered)} did not answer, and may have transcripts of subagents"
+            remedy = "delete the session again later"
+            raise client_error("UNAVAILABLE", cause, remedy, reason="ERASURE_PENDING", transient=True)
+
+    def _project_of(self, project_key: str) -> str:
+        return self._prefix + required_name_of("project_key", project_key)
+
+    def _session_of(self, key: SessionListSubkeysKey) -> str:
+        return f"{self._project_of(key['project_key'])}/{required_name_of('session_id', key['session_id'])}"
+
+    def _write_lock(self, key: SessionKey) -> asyncio.Lock:
+        """Keeps the writes to a session in the order of their calls. Only calls in one event loop have an order."""
+        return self._write_locks.setdefault((asyncio.get_running_loop(), self._session_of(key)), asyncio.Lock())
+
+    async def _below(self, parent: str) -> list[tuple[str, int]]:
+        """Lists the sessions of a project or the subpaths of a session, each with its last change in milliseconds."""
+        found = []
+        async for listed in self._ledger.list(prefix=f"{parent}/"):
+            name = listed.context[len(parent) + 1 :]
+            if "/" not in name and (own_id := id_of(name) or await self._long_id_in(listed.context)):
+                found.append((own_id, int(listed.last_appended_at.timestamp() * 1000)))
+        return found
+
+    async def _long_id_in(self, context: str) -> str | None:
+        """A name that was cut is whole in the metadata of each line."""
+        async with aclosing(self._ledger.get(context, newest_first=True)) as entries:
+            async for entry in entries:
+                if "name" in entry.metadata:
+                    return id_of(entry.metadata["name"])
+        return None

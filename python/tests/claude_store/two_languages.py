@@ -1,0 +1,78 @@
+"""Runs both examples on the same sessions, each time with an empty home, and prints their answers.
+
+Start it in a network namespace, with a folder as its argument.
+"""
+
+import asyncio
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from claude_agent_sdk import list_sessions_from_store, project_key_for_directory
+
+import converge_ledger
+from claude_store.javascript import link_packages
+from claude_store.messages_api import MessagesApi
+from converge_ledger import Ledger
+from converge_ledger.claude_agent import LedgerSessionStore
+from support.server import REPOSITORY, Server
+from support.waiting import PATIENCE, until
+
+assert [name for _, name in socket.if_nameindex()] == ["lo"], "this needs a network with only loopback"
+folder = Path(sys.argv[1])
+link_packages(folder)
+PYTHON = [sys.executable, REPOSITORY / "examples/python/claude_agent.py"]
+JAVASCRIPT = ["node", shutil.copy(REPOSITORY / "examples/claude-agent.mjs", folder)]
+api, server = MessagesApi(), Server()
+
+
+def start(example, project, prompt):
+    (folder / project).mkdir(exist_ok=True)
+    home = tempfile.mkdtemp(dir=folder)
+    environment = {
+        "PATH": os.environ["PATH"],
+        "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
+        "HOME": home,
+        "TMPDIR": home,
+        "LEDGER_URL": server.url,
+        "CONVERGE_LEDGER_URL": server.url,
+        "ANTHROPIC_BASE_URL": api.url,
+        "ANTHROPIC_API_KEY": "dummy",
+        "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1",
+        "CLAUDE_AGENT_SDK_SKIP_VERSION_CHECK": "1",
+    }
+    return subprocess.Popen([*example, prompt], cwd=folder / project, env=environment, start_new_session=True)
+
+
+def stored_lines(project):
+    prefix = f"claude/{project_key_for_directory(folder / project)}/"
+    with Ledger(server.url) as ledger:
+        return [entry.text() for each in ledger.list(prefix) for entry in ledger.get(each.context, key="line:user")]
+
+
+try:
+    start(PYTHON, "first", "plant-fern").wait(PATIENCE)
+    start(JAVASCRIPT, "first", "plant-moss").wait(PATIENCE)
+
+    start(JAVASCRIPT, "second", "plant-ivy").wait(PATIENCE)
+    api.answering.clear()
+    killed = start(PYTHON, "second", "plant-oak")
+    try:
+        until(lambda: any("plant-oak" in line for line in stored_lines("second")), "the prompt is stored")
+    finally:
+        os.killpg(killed.pid, signal.SIGKILL)
+    server.kill()
+    api.answering.set()
+    server.start()
+    start(PYTHON, "second", "plant-elm").wait(PATIENCE)
+
+    for project in ["first", "second"]:
+        sessions = asyncio.run(list_sessions_from_store(LedgerSessionStore(server.url), str(folder / project)))
+        print([session.first_prompt for session in sessions])
+finally:
+    server.remove()
