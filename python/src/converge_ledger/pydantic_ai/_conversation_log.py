@@ -1,0 +1,67 @@
+"""The versions of a conversation's record, in the context that also has its messages.
+
+The idempotency key of a version names the version that it replaces. The ledger takes one entry for each idempotency
+key, so of two writers that replace the same version exactly one succeeds.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pydantic import TypeAdapter
+from pydantic_ai.conversation_store import ConversationRecord
+
+from converge_ledger import AsyncLedger, LedgerError, NewEntry
+
+from ._entries import last_erased, newest, read_json
+
+_RECORD_KEY = "record"
+# A deletion is the version `null`.
+_RECORD: TypeAdapter[ConversationRecord | None] = TypeAdapter(ConversationRecord | None)
+
+
+class Version(NamedTuple):
+    record: ConversationRecord | None
+    # The sequence of the record, or a higher one that is erased. 0 for a conversation that was never stored.
+    position: int
+
+
+async def read_stored_record(ledger: AsyncLedger, context: str) -> ConversationRecord | None:
+    entry = await newest(ledger, context, _RECORD_KEY)
+    return None if entry is None else _RECORD.validate_python(await read_json(ledger, entry))
+
+
+async def read_version(ledger: AsyncLedger, context: str) -> Version:
+    # In the other order, a record could get the position of its own deletion.
+    erased = await last_erased(ledger, context)
+    entry = await newest(ledger, context, _RECORD_KEY)
+    if entry is None:
+        return Version(None, erased)
+    return Version(_RECORD.validate_python(await read_json(ledger, entry)), max(entry.sequence, erased))
+
+
+async def replace_version(
+    ledger: AsyncLedger,
+    context: str,
+    replaced: Version,
+    record: ConversationRecord | None,
+    messages: Sequence[NewEntry] = (),
+) -> bool:
+    """Appends messages and a version, and returns False if another writer has replaced `replaced` first."""
+    payload = _RECORD.dump_python(record, mode="json")
+    version = NewEntry(_RECORD_KEY, payload, idempotency_key=f"after:{replaced.position}")
+    try:
+        *appended, receipt = await ledger.put_batch(context, [*messages, version])
+    except LedgerError as error:
+        if error.reason != "IDEMPOTENCY_KEY_REUSED":
+            raise
+        return False
+    # The ledger answers any retry of an erased entry as a duplicate, whatever its contents.
+    if receipt.duplicate and any(
+        entry.erased for entry in await ledger.last(context, before=receipt.sequence + 1, limit=1)
+    ):
+        for message in appended:
+            await ledger.erase_value(context, message, reason="message of a deleted conversation")
+        return False
+    return True
