@@ -152,7 +152,7 @@ async function httpAddress(output: ReadableStream<Uint8Array>): Promise<string> 
   let text = "";
   for await (const bytes of output.values({ preventCancel: true })) {
     text += Buffer.from(bytes).toString();
-    const address = /http:\/\/(127\.0\.0\.1:\d+)[^]*^ready in/m.exec(text)?.[1];
+    const address = /http:\/\/(127\.0\.0\.1:\d+)\/readyz[^]*^ready in/m.exec(text)?.[1];
     if (address !== undefined) return address;
   }
   throw new Error(`the installed server did not start:\n${text}`);
