@@ -1,0 +1,114 @@
+"""
+Erases the entries of a thread that its newest checkpoints do not need. The other entries stay where they are: without
+conditional writes, a copy could hide a checkpoint that is appended at the same time, or restore a deleted thread.
+
+A graph that continues the newest checkpoint needs only kept entries and later ones. A graph that continues an older
+checkpoint is protected by the first erasure, the fence: checkpoints from before its record are read and kept, and a
+saver that appends after the record stores all values again (see `Writer.put`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta, timezone
+from itertools import groupby
+
+from converge_ledger._errors import client_error
+
+from ._delta_history import PRUNE_REASON
+from ._layout import Thread
+from ._needed import IncompleteCheckpointError, NeededEntries
+from ._outline import Outline, OutlineEntry
+
+ABANDONED_AFTER = timedelta(hours=1)
+"""Values and parts that nothing names after this time belong to a call that broke off."""
+_ATTEMPTS_MAX = 3
+
+
+async def prune_threads(threads: Iterable[Thread]) -> None:
+    """Raises, after all erasures are recorded, if a node has not confirmed one."""
+    unconfirmed: set[str] = set()
+    for thread in threads:
+        for attempt in range(1, _ATTEMPTS_MAX + 1):
+            try:
+                await _prune(thread, unconfirmed)
+                break
+            except IncompleteCheckpointError:
+                # Another prune may be about to erase the checkpoint, or its writer to store it again.
+                if attempt == _ATTEMPTS_MAX:
+                    raise
+    if unconfirmed:
+        cause = f"the erasure is recorded, but not confirmed for {', '.join(sorted(unconfirmed))}"
+        raise client_error("UNAVAILABLE", cause, "it continues by itself", reason="ERASURE_PENDING", transient=True)
+
+
+async def _prune(thread: Thread, unconfirmed: set[str]) -> None:
+    async def erase(first: int, last: int) -> None:
+        erasure = await thread.ledger.erase(thread.context, range(first, last + 1), reason=PRUNE_REASON)
+        unconfirmed.update(f"{thread.context!r} on {node or 'the server'} ({why})" for node, why in erasure.pending)
+
+    outline, needed = await _read_newest(thread)
+    end = outline.end
+    fence = _fence_of(outline, needed)
+    for sequence in sorted(fence):
+        await erase(sequence, sequence)
+    await outline.read_on()
+    for namespace in outline.namespaces.values():
+        for checkpoint in namespace.checkpoints.values():
+            if checkpoint.sequence > end:
+                await needed.add(checkpoint)
+
+    entries = [entry for entry in outline.entries if entry.sequence <= end and entry.sequence not in fence]
+    # From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.
+    for is_obsolete, run in groupby(reversed(entries), lambda entry: _is_obsolete(outline, needed, entry)):
+        if is_obsolete:
+            sequences = [entry.sequence for entry in run]
+            await erase(sequences[-1], sequences[0])
+
+
+async def _read_newest(thread: Thread) -> tuple[Outline, NeededEntries]:
+    """Begins again if another prune erases one of the newest checkpoints meanwhile."""
+    while True:
+        outline = Outline(thread)
+        await outline.read_on()
+        needed = NeededEntries(outline)
+        for namespace in outline.namespaces.values():
+            if namespace.checkpoints and not await needed.add(namespace.checkpoints[namespace.newest_id]):
+                break
+        else:
+            return outline, needed
+
+
+def _fence_of(outline: Outline, needed: NeededEntries) -> set[int]:
+    """
+    Returns the sequences of the checkpoints to erase first: the oldest one, and those that a writer with a slow clock
+    has overtaken. One of these would become the newest if a prune broke off after erasing later entries.
+    """
+    obsolete = [entry for entry in outline.entries if entry.kind == "checkpoint" and entry not in needed]
+    overtaken = [entry for entry in obsolete if entry.checkpoint_id > outline.namespaces[entry.namespace].newest_id]
+    return {entry.sequence for entry in obsolete[:1] + overtaken}
+
+
+def _is_obsolete(outline: Outline, needed: NeededEntries, entry: OutlineEntry) -> bool:
+    """Entries can be stored before their checkpoint, so an entry that is not needed yet may have to stay."""
+    if entry in needed:
+        return False
+    namespace = outline.namespaces[entry.namespace]
+    match entry.kind:
+        case "checkpoint":
+            return True
+        case "write":
+            return entry.checkpoint_id in namespace.checkpoints or entry.checkpoint_id < namespace.newest_id
+        case "id" | "value":
+            return entry.sequence < namespace.last_sequence or _is_abandoned(entry)
+        case "parts":
+            owner = outline.part_owners.get(entry.key)
+            if owner is None:
+                return _is_abandoned(entry)
+            return owner.kind != "parts" and _is_obsolete(outline, needed, owner)
+        case "foreign":
+            return False
+
+
+def _is_abandoned(entry: OutlineEntry) -> bool:
+    return datetime.now(timezone.utc) - entry.time > ABANDONED_AFTER

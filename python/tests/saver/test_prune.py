@@ -1,0 +1,141 @@
+from __future__ import annotations
+
+import os
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from langgraph.checkpoint.serde.types import TASKS
+from langgraph.types import Command
+
+from converge_ledger import Ledger
+from converge_ledger.langgraph import LedgerSaver, UnreadableThreadError
+from saver import graphs
+from saver.graphs import checkpoint_with, on
+from saver.pruning import NewSaver, chat, keep_latest, live_entries, long, put, texts_of
+
+
+@pytest.fixture
+def new(url: str, prefix: str) -> NewSaver:
+    return lambda: LedgerSaver(url, prefix=prefix)
+
+
+def test_an_idle_thread_keeps_its_state_and_a_second_prune_adds_nothing(
+    new: NewSaver, ledger: Ledger, prefix: str
+) -> None:
+    warm = new()
+    texts = chat(warm, 12)
+    newest = new().get_tuple(on("t"))
+    keep_latest(new(), ["t", "unknown"])
+    assert list(new().list(on("t"))) == [newest]
+    kept = live_entries(ledger, warm)
+    assert [entry.key.split(":")[0] for entry in kept if not entry.key.startswith("value:")] == ["id", "checkpoint"]
+    assert sum(len(entry.json()) for entry in kept if entry.key.startswith("value:")) == len(texts)
+
+    last = ledger.last(warm.context_of("t"), limit=1)
+    keep_latest(new(), ["t"])
+    assert ledger.last(warm.context_of("t"), limit=1) == last
+    assert [each.context for each in ledger.list(prefix=prefix)] == [warm.context_of("t")]
+
+    for saver in (warm, new()):
+        texts += chat(saver, 1)
+        keep_latest(saver, ["t"])
+        assert texts_of(new()) == texts
+
+
+def test_erased_words_leave_search(new: NewSaver, ledger: Ledger, prefix: str) -> None:
+    put(new(), "1", said=long("walrus"))
+    put(new(), "2", said=long("heron"))
+    assert ledger.search("walrus", prefix=prefix).hits
+    keep_latest(new(), ["t"])
+    assert not ledger.search("walrus", prefix=prefix).hits
+    assert ledger.search("heron", prefix=prefix).hits
+
+
+def test_parts_are_freed_unless_they_are_needed_or_foreign(new: NewSaver, ledger: Ledger) -> None:
+    old, kept, foreign = (os.urandom(4_300_000) for _ in range(3))
+    saver = new()
+    context = saver.context_of("t")
+    put(saver, "1", file=old)
+    attachment = ledger.put(context, "attachment", foreign)
+    put(saver, "2", file=kept)
+    keep_latest(saver, ["t"])
+    assert sum(len(entry.payload) for entry in live_entries(ledger, saver)) < 8_610_000
+    assert (new().get(on("t")) or {})["channel_values"] == {"file": kept}
+    assert ledger.read(context, attachment.sequence) == foreign
+
+
+def test_entries_whose_checkpoint_may_still_come_stay_for_a_time(
+    new: NewSaver, ledger: Ledger, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    saver = new()
+    put(saver, "1")
+    saver.put_writes(on("t", checkpoint_id="2"), [("said", "early")], "task")
+    ledger.append(saver.context_of("t"), "value::said:0", [])
+    ledger.append(saver.context_of("t"), "parts:0", "part", metadata={"part": "1"})
+    keep_latest(saver, ["t"])
+    assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2", "value::said:0", "parts:0"]
+    monkeypatch.setattr("converge_ledger.langgraph._prune.ABANDONED_AFTER", timedelta(hours=-1))
+    keep_latest(saver, ["t"])
+    assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2"]
+
+
+def test_a_checkpoint_of_format_3_keeps_what_was_sent_to_nodes(new: NewSaver, ledger: Ledger) -> None:
+    saver = new()
+    first = put(saver, "1")
+    saver.put_writes(first, [(TASKS, "sent")], "task")
+    saver.put(first, {**checkpoint_with(), "id": "2", "v": 3}, {}, {})
+    keep_latest(saver, ["t"])
+    assert [entry.key for entry in live_entries(ledger, saver)] == ["write::1", "id::2", "checkpoint:"]
+
+
+@pytest.mark.parametrize(
+    ("name", "namespaces", "log"),
+    [("nested", 2, ["first by before", "answer yes"]), ("parallel", 1, ["answer yes", "beside by before"])],
+)
+def test_a_thread_at_an_interrupt_resumes(new: NewSaver, name: str, namespaces: int, log: list[str]) -> None:
+    graph = getattr(graphs, name)
+    graph(new(), "before").invoke({"log": []}, on("t"))
+    state = graph(new(), "").get_state(on("t"), subgraphs=True)
+    keep_latest(new(), ["t"])
+    assert len(list(new().list(on("t")))) == namespaces
+    assert graph(new(), "").get_state(on("t"), subgraphs=True) == state
+    assert graph(new(), "after").invoke(Command(resume="yes"), on("t")) == {"log": log}
+
+
+@pytest.mark.parametrize("durability", ["async", "exit"])
+def test_a_delta_channel_keeps_its_values(new: NewSaver, durability: str) -> None:
+    # An earlier use of the id leaves a record that is not of a prune.
+    chat(new(), 1)
+    new().delete_thread("t")
+    log: list[str] = []
+    counts = []
+    for turn in range(6):
+        log += [f"asked {turn}", f"noted {turn}"]
+        graphs.delta(new(), log[-1]).invoke({"log": [log[-2]]}, on("t"), durability=durability)
+        keep_latest(new(), ["t"])
+        assert graphs.delta(new(), "").get_state(on("t")).values == {"log": log}
+        counts.append(len(list(new().list(on("t")))))
+    assert counts[2] < counts[1]
+
+
+@pytest.mark.parametrize(("node", "values"), [("note", {"log": ["edit"]}), ("__copy__", None), ("__end__", None)])
+def test_a_delta_channel_keeps_its_values_after_an_update(new: NewSaver, node: str, values: Any) -> None:
+    graph = graphs.delta(new(), "noted")
+    for _ in range(3):
+        graph.invoke({"log": ["asked"]}, on("t"))
+    graph.update_state(on("t"), values, node)
+    keep_latest(new(), ["t"])
+    log = ["asked", "noted"] * 3 + (values["log"] if values else [])
+    assert graphs.delta(new(), "").get_state(on("t")).values == {"log": log}
+
+
+def test_a_thread_whose_newest_checkpoint_has_an_erased_value_is_left_alone(new: NewSaver, ledger: Ledger) -> None:
+    saver = new()
+    chat(saver, 2)
+    value = [entry for entry in live_entries(ledger, saver) if entry.key.startswith("value:")][-1]
+    ledger.erase(saver.context_of("t"), value.sequence)
+    before = live_entries(ledger, saver)
+    with pytest.raises(UnreadableThreadError, match=f"needs the entry {value.key}"):
+        keep_latest(saver, ["t"])
+    assert live_entries(ledger, saver) == before
