@@ -90,5 +90,7 @@ async def test_limit(async_ledger, prefix):
     memory = LedgerMemoryService(async_ledger, prefix=prefix, limit=2)
     await memory.add_session_to_memory(session_of("owl", "owl", "barn owl"))
     assert await found(memory, "barn owl") == ["barn owl", "owl"]
+    # Names in the JSON of memories must not use up the limit.
+    assert len(await found(memory, "owl role author parts content")) == 2
     with pytest.raises(ValueError, match="limit is 101: give a whole number from 1 to 100"):
         LedgerMemoryService(async_ledger, limit=101)

@@ -169,7 +169,7 @@ async def test_erased_and_foreign_entries_are_skipped(sessions, async_ledger, pr
 async def test_reads_do_not_replay_a_long_history(sessions, entries_read, async_ledger, prefix):
     session = await sessions.create_session(**IDS, state={"first": 0, "app:first": 0})
     for n in range(95):
-        await sessions.append_event(session, event(str(n), {"n": n, "app:n": n}))
+        await sessions.append_event(session, event(str(n), {"n": n, "app:n": n}, timestamp=n % 40))
     state = {"first": 0, "app:first": 0, "n": 94, "app:n": 94}
     entries_read.clear()
     recent = await load(sessions, config=GetSessionConfig(num_recent_events=12))
@@ -178,6 +178,9 @@ async def test_reads_do_not_replay_a_long_history(sessions, entries_read, async_
     assert 0 < len(entries_read) < 40
     assert texts(await load(sessions)) == [str(n) for n in range(95)]
     assert texts(await load(sessions, config=GetSessionConfig(num_recent_events=70)))[0] == "25"
+    for count, expected in (None, ["38", "39", "78", "79"]), (3, ["39", "78", "79"]):
+        config = GetSessionConfig(num_recent_events=count, after_timestamp=38)
+        assert texts(await load(sessions, config=config)) == expected
 
 
 async def test_a_large_state_is_not_copied_again_and_again(sessions, async_ledger, prefix):
