@@ -13,12 +13,13 @@ import time
 import uuid
 from typing import Annotated, Any, TypedDict
 
-from converge_ledger.langgraph import LedgerSaver
 from langchain_core.messages import AIMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.graph import START, MessagesState, StateGraph
+
+from converge_ledger.langgraph import LedgerSaver
 
 _words = random.Random(0)
 VOCABULARY = ["".join(_words.choices(string.ascii_lowercase + string.digits, k=5)) for _ in range(2000)]
