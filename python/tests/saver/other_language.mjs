@@ -94,5 +94,7 @@ async function answerTo({ url, prefix, graph: name, thread, inputs }) {
   return { log: values.log, messages: values.messages?.map(summaryOf), next, interrupts };
 }
 
-for await (const line of createInterface({ input: process.stdin }))
-  console.log(JSON.stringify(await answerTo(JSON.parse(line)).catch((error) => ({ error: String(error) }))));
+for await (const line of createInterface({ input: process.stdin })) {
+  const answer = await answerTo(JSON.parse(line)).catch((error) => ({ error: String(error) }));
+  process.stdout.write(`${JSON.stringify(answer)}\n`);
+}

@@ -42,7 +42,7 @@ test("pieces", () => {
 
 function summaryOf(message: BaseMessage): unknown {
   const { tool_calls = [], usage_metadata = null } = message as AIMessage;
-  const { type, id, content, tool_call_id = null } = message as ToolMessage;
+  const { type, id, content, tool_call_id = null } = message as Partial<ToolMessage>;
   const calls = tool_calls.map((call) => [call.id, call.name, call.args]);
   return { type, id, content, calls, tool_call_id, usage_metadata };
 }

@@ -39,5 +39,6 @@ def live_form(channel: str, value: Any) -> Any:
         case {"node": str(node), **rest} if channel == TASKS:
             return Send(node, rest.get("args"))
         case {"id": str(), **rest} if channel == INTERRUPT and rest.keys() <= {"value", "response_schema"}:
-            return Interrupt(**{"value": None, **value})
+            fields: dict[str, Any] = {"value": None, **value}
+            return Interrupt(**fields)
     return value

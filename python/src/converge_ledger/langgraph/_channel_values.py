@@ -103,7 +103,7 @@ class ChannelValues:
         if kind != "json":
             key = _new_key(namespace, channel)
             return Separate([key], entry_of(key, value))
-        kept, added = growth_of(payload, [piece and piece.text for piece in pieces])
+        kept, added = growth_of(payload, [piece.text if piece else None for piece in pieces])
         if added is None:
             return Separate(earlier[:kept])
         return self._replace(namespace, channel, earlier, kept, _piece_of(namespace, added))
@@ -127,7 +127,7 @@ class ChannelValues:
             except Exception as cause:
                 raise unreadable(thread, key, cause) from cause
             self._pieces.set((thread.context, key), piece)
-        pieces = [piece for key in keys if (piece := cached[key])]
+        pieces = [each for key in keys if (each := cached[key])]
         if not (isinstance(thread.serde, LedgerSerializer) and all(piece.templates for piece in pieces)):
             return self._load(thread, keys, ("json", join_pieces([piece.text for piece in pieces])))
         try:
