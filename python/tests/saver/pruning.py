@@ -9,18 +9,12 @@ from langchain_core.runnables import RunnableConfig
 
 from converge_ledger import Entry, Ledger
 from converge_ledger._adapters.erase import is_erasure_record
-from converge_ledger._runtime import run_blocking
 from converge_ledger.langgraph import LedgerSaver
-from converge_ledger.langgraph._prune import prune_threads
 from saver import graphs
 from saver.graphs import checkpoint_with, on, said
 
 NewSaver = Callable[[], LedgerSaver]
 """Returns a saver that has nothing in memory, like one of another process."""
-
-
-def keep_latest(saver: LedgerSaver, thread_ids: list[str]) -> None:
-    run_blocking(prune_threads(saver._thread(saver.context_of(each)) for each in thread_ids))
 
 
 def long(text: str) -> str:

@@ -6,7 +6,7 @@ from langgraph.checkpoint.conformance import checkpointer_test, validate
 
 from converge_ledger.langgraph import LedgerSaver
 
-CLAIMED = {"put", "put_writes", "get_tuple", "list", "delete_thread", "copy_thread"}
+CLAIMED = {"put", "put_writes", "get_tuple", "list", "delete_thread", "copy_thread", "prune"}
 
 
 async def test_the_conformance_suite_passes(url: str, prefix: str) -> None:

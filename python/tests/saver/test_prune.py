@@ -12,7 +12,7 @@ from converge_ledger import Ledger
 from converge_ledger.langgraph import LedgerSaver, UnreadableThreadError
 from saver import graphs
 from saver.graphs import checkpoint_with, on
-from saver.pruning import NewSaver, chat, keep_latest, live_entries, long, put, texts_of
+from saver.pruning import NewSaver, chat, live_entries, long, put, texts_of
 
 
 @pytest.fixture
@@ -26,28 +26,28 @@ def test_an_idle_thread_keeps_its_state_and_a_second_prune_adds_nothing(
     warm = new()
     texts = chat(warm, 12)
     newest = new().get_tuple(on("t"))
-    keep_latest(new(), ["t", "unknown"])
+    new().prune(["t", "unknown"])
     assert list(new().list(on("t"))) == [newest]
     kept = live_entries(ledger, warm)
     assert [entry.key.split(":")[0] for entry in kept if not entry.key.startswith("value:")] == ["id", "checkpoint"]
     assert sum(len(entry.json()) for entry in kept if entry.key.startswith("value:")) == len(texts)
 
     last = ledger.last(warm.context_of("t"), limit=1)
-    keep_latest(new(), ["t"])
+    new().prune(["t"])
     assert ledger.last(warm.context_of("t"), limit=1) == last
     assert [each.context for each in ledger.list(prefix=prefix)] == [warm.context_of("t")]
 
     for saver in (warm, new()):
         texts += chat(saver, 1)
-        keep_latest(saver, ["t"])
+        saver.prune(["t"])
         assert texts_of(new()) == texts
 
 
-def test_erased_words_leave_search(new: NewSaver, ledger: Ledger, prefix: str) -> None:
+async def test_erased_words_leave_search(new: NewSaver, ledger: Ledger, prefix: str) -> None:
     put(new(), "1", said=long("walrus"))
     put(new(), "2", said=long("heron"))
     assert ledger.search("walrus", prefix=prefix).hits
-    keep_latest(new(), ["t"])
+    await new().aprune(["t"])
     assert not ledger.search("walrus", prefix=prefix).hits
     assert ledger.search("heron", prefix=prefix).hits
 
@@ -59,7 +59,7 @@ def test_parts_are_freed_unless_they_are_needed_or_foreign(new: NewSaver, ledger
     put(saver, "1", file=old)
     attachment = ledger.put(context, "attachment", foreign)
     put(saver, "2", file=kept)
-    keep_latest(saver, ["t"])
+    saver.prune(["t"])
     assert sum(len(entry.payload) for entry in live_entries(ledger, saver)) < 8_610_000
     assert (new().get(on("t")) or {})["channel_values"] == {"file": kept}
     assert ledger.read(context, attachment.sequence) == foreign
@@ -73,10 +73,10 @@ def test_entries_whose_checkpoint_may_still_come_stay_for_a_time(
     saver.put_writes(on("t", checkpoint_id="2"), [("said", "early")], "task")
     ledger.append(saver.context_of("t"), "value::said:0", [])
     ledger.append(saver.context_of("t"), "parts:0", "part", metadata={"part": "1"})
-    keep_latest(saver, ["t"])
+    saver.prune(["t"])
     assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2", "value::said:0", "parts:0"]
     monkeypatch.setattr("converge_ledger.langgraph._prune.ABANDONED_AFTER", timedelta(hours=-1))
-    keep_latest(saver, ["t"])
+    saver.prune(["t"])
     assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2"]
 
 
@@ -85,7 +85,7 @@ def test_a_checkpoint_of_format_3_keeps_what_was_sent_to_nodes(new: NewSaver, le
     first = put(saver, "1")
     saver.put_writes(first, [(TASKS, "sent")], "task")
     saver.put(first, {**checkpoint_with(), "id": "2", "v": 3}, {}, {})
-    keep_latest(saver, ["t"])
+    saver.prune(["t"])
     assert [entry.key for entry in live_entries(ledger, saver)] == ["write::1", "id::2", "checkpoint:"]
 
 
@@ -97,7 +97,7 @@ def test_a_thread_at_an_interrupt_resumes(new: NewSaver, name: str, namespaces: 
     graph = getattr(graphs, name)
     graph(new(), "before").invoke({"log": []}, on("t"))
     state = graph(new(), "").get_state(on("t"), subgraphs=True)
-    keep_latest(new(), ["t"])
+    new().prune(["t"])
     assert len(list(new().list(on("t")))) == namespaces
     assert graph(new(), "").get_state(on("t"), subgraphs=True) == state
     assert graph(new(), "after").invoke(Command(resume="yes"), on("t")) == {"log": log}
@@ -113,7 +113,7 @@ def test_a_delta_channel_keeps_its_values(new: NewSaver, durability: str) -> Non
     for turn in range(6):
         log += [f"asked {turn}", f"noted {turn}"]
         graphs.delta(new(), log[-1]).invoke({"log": [log[-2]]}, on("t"), durability=durability)
-        keep_latest(new(), ["t"])
+        new().prune(["t"])
         assert graphs.delta(new(), "").get_state(on("t")).values == {"log": log}
         counts.append(len(list(new().list(on("t")))))
     assert counts[2] < counts[1]
@@ -125,7 +125,7 @@ def test_a_delta_channel_keeps_its_values_after_an_update(new: NewSaver, node: s
     for _ in range(3):
         graph.invoke({"log": ["asked"]}, on("t"))
     graph.update_state(on("t"), values, node)
-    keep_latest(new(), ["t"])
+    new().prune(["t"])
     log = ["asked", "noted"] * 3 + (values["log"] if values else [])
     assert graphs.delta(new(), "").get_state(on("t")).values == {"log": log}
 
@@ -137,5 +137,17 @@ def test_a_thread_whose_newest_checkpoint_has_an_erased_value_is_left_alone(new:
     ledger.erase(saver.context_of("t"), value.sequence)
     before = live_entries(ledger, saver)
     with pytest.raises(UnreadableThreadError, match=f"needs the entry {value.key}"):
-        keep_latest(saver, ["t"])
+        saver.prune(["t"])
     assert live_entries(ledger, saver) == before
+
+
+def test_bad_input_erases_nothing(new: NewSaver) -> None:
+    saver = new()
+    chat(saver, 1)
+    with pytest.raises(TypeError, match="thread_ids is of type str: give a list"):
+        saver.prune("t")
+    with pytest.raises(ValueError, match="strategy is 'all': give"):
+        saver.prune(["t"], strategy="all")
+    with pytest.raises((TypeError, ValueError), match="thread_id is empty"):
+        saver.prune(["t", ""], strategy="delete")
+    assert len(list(saver.list(on("t")))) == 3

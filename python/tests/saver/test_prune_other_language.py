@@ -9,7 +9,6 @@ from typing import Any
 from converge_ledger.langgraph import LedgerSaver
 from saver import test_other_language
 from saver.graphs import on, said
-from saver.pruning import keep_latest
 from saver.test_other_language import Run
 from support.server import plain_environment
 
@@ -37,10 +36,7 @@ def test_a_thread_continues_in_the_language_that_did_not_prune_it(
         command = ["node", "--input-type=module", "--eval", PRUNE, url, prefix, *threads]
         subprocess.run(command, cwd=Path(node.args[1]).parent, env=plain_environment(), check=True)
 
-    for language, run, prune in (
-        ("js", js, lambda threads: keep_latest(saver, threads)),
-        ("py", py, prune_in_javascript),
-    ):
+    for language, run, prune in (("js", js, saver.prune), ("py", py, prune_in_javascript)):
         threads = {f"{name}-{language}": name for name in TURNS}
         states = {thread: run(name, *TURNS[name][0], thread=thread) for thread, name in threads.items()}
         lengths = {thread: len(list(saver.list(on(thread)))) for thread in threads}

@@ -13,7 +13,7 @@ import pytest
 from converge_ledger import AsyncLedger, Erasure, Ledger, LedgerError, PendingNode
 from converge_ledger.langgraph import LedgerSaver
 from saver.graphs import on
-from saver.pruning import NewSaver, chat, keep_latest, live_entries, long, put, texts_of
+from saver.pruning import NewSaver, chat, live_entries, long, put, texts_of
 
 Prune = Callable[[Callable[[int], object]], None]
 """Prunes the thread, and calls a function before each erasure with the number of that erasure from 0."""
@@ -38,7 +38,7 @@ def prune(url: str, prefix: str) -> Prune:
                 before(next(numbers))
                 return await super().erase(*given, **options)
 
-        keep_latest(LedgerSaver(Interrupted(url), prefix=prefix), ["t"])
+        LedgerSaver(Interrupted(url), prefix=prefix).prune(["t"])
 
     return run
 
@@ -105,7 +105,7 @@ def test_a_thread_that_is_deleted_meanwhile_stays_deleted(
     new: NewSaver, prune: Prune, ledger: Ledger, prefix: str
 ) -> None:
     chat(new(), 2)
-    prune(lambda number: number == 0 and new().delete_thread("t"))
+    prune(lambda number: number == 0 and new().prune(["t"], strategy="delete"))
     assert list(ledger.list(prefix=prefix)) == []
 
 
@@ -116,11 +116,11 @@ def test_other_prunes_may_erase_the_checkpoint_to_keep_any_number_of_times(
         async def last(self, *given: Any, **options: Any) -> Any:
             if len(texts) < 18:
                 texts.extend(chat(new(), 1))
-                keep_latest(new(), ["t"])
+                new().prune(["t"])
             return await super().last(*given, **options)
 
     texts = chat(new(), 1)
-    keep_latest(LedgerSaver(Overtaken(url), prefix=prefix), ["t"])
+    LedgerSaver(Overtaken(url), prefix=prefix).prune(["t"])
     assert len(texts) == 18
     assert texts_of(new()) == texts
 
@@ -128,7 +128,7 @@ def test_other_prunes_may_erase_the_checkpoint_to_keep_any_number_of_times(
 def test_two_prunes_and_a_running_graph_lose_nothing(new: NewSaver) -> None:
     def prune_while_running() -> None:
         while not running.done():
-            keep_latest(new(), ["t"])
+            new().prune(["t"])
 
     with ThreadPoolExecutor() as pool:
         running = pool.submit(chat, new(), 6)
@@ -146,5 +146,5 @@ def test_an_erasure_that_a_node_has_not_confirmed_is_reported_at_the_end(new: Ne
 
     chat(new(), 1)
     with pytest.raises(LedgerError, match=r"not confirmed for .* on n-1 \(no answer\)"):
-        keep_latest(LedgerSaver(Unconfirmed(url), prefix=prefix), ["t"])
+        LedgerSaver(Unconfirmed(url), prefix=prefix).prune(["t"])
     assert len(list(new().list(on("t")))) == 1

@@ -30,6 +30,7 @@ from ._channel_values import ChannelValues
 from ._copy import copy_thread
 from ._delta_history import read_history
 from ._layout import Namespace, Stored, Thread
+from ._prune import prune_threads
 from ._reader import Reader, config_of
 from ._serde.allowed import loaded_classes
 from ._serde.serializer import LedgerSerializer
@@ -141,9 +142,24 @@ class LedgerSaver(BaseCheckpointSaver[int]):
 
     async def adelete_thread(self, thread_id: ThreadId) -> None:
         """Erases the thread. Raises if a node has not confirmed that."""
-        context = self.context_of(thread_id)
-        self._writer.forget(context)
-        await erase_contexts(self._ledger, [context], "thread deleted")
+        await self.aprune([thread_id], strategy="delete")
+
+    async def aprune(self, thread_ids: Sequence[ThreadId], *, strategy: str = "keep_latest") -> None:
+        """
+        `keep_latest` erases all but the newest checkpoint of each namespace and what it needs. `delete` erases the
+        whole threads. Raises if a node has not confirmed that. See docs/langgraph.md#prune.
+        """
+        if isinstance(thread_ids, (str, bytes)) or not isinstance(thread_ids, Iterable):
+            raise TypeError(f"thread_ids is of type {type(thread_ids).__name__}: give a list of thread ids")
+        if strategy not in ("keep_latest", "delete"):
+            raise ValueError(f"strategy is {strategy!r}: give 'keep_latest' or 'delete'")
+        contexts = [self.context_of(each) for each in thread_ids]
+        if strategy == "keep_latest":
+            await prune_threads(map(self._thread, contexts))
+            return
+        for context in contexts:
+            self._writer.forget(context)
+        await erase_contexts(self._ledger, contexts, "thread deleted")
 
     async def acopy_thread(self, source_thread_id: ThreadId, target_thread_id: ThreadId) -> None:
         """Copies all checkpoints and writes to a thread that has no checkpoint."""
@@ -185,6 +201,9 @@ class LedgerSaver(BaseCheckpointSaver[int]):
 
     def delete_thread(self, thread_id: ThreadId) -> None:
         run_blocking(self.adelete_thread(thread_id))
+
+    def prune(self, thread_ids: Sequence[ThreadId], *, strategy: str = "keep_latest") -> None:
+        run_blocking(self.aprune(thread_ids, strategy=strategy))
 
     def copy_thread(self, source_thread_id: ThreadId, target_thread_id: ThreadId) -> None:
         run_blocking(self.acopy_thread(source_thread_id, target_thread_id))
