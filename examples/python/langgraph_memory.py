@@ -16,7 +16,7 @@ from langchain_core.messages import AIMessage, HumanMessage
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.store.base import BaseStore
 
-from converge_ledger.langgraph.store import LedgerStore
+from converge_ledger.langgraph import LedgerStore
 
 NOTES = ("users", "7", "notes")
 

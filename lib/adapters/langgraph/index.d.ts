@@ -3,5 +3,5 @@
  *
  * @module
  */
-export { LedgerSaver, type LedgerSaverOptions } from "./saver.js";
+export { LedgerSaver, type LedgerSaverOptions, type PruneOptions } from "./saver.js";
 export { LedgerStore, type LedgerStoreOptions } from "./store/store.js";

@@ -4,5 +4,5 @@
  * @module
  */
 
-export { LedgerSaver, type LedgerSaverOptions } from "./saver.ts";
+export { LedgerSaver, type LedgerSaverOptions, type PruneOptions } from "./saver.ts";
 export { LedgerStore, type LedgerStoreOptions } from "./store/store.ts";

@@ -8,5 +8,6 @@ except ImportError as error:
 from ._layout import UnreadableThreadError
 from ._serde.serializer import LedgerSerializer
 from .saver import LedgerSaver
+from .store import LedgerStore
 
-__all__ = ["LedgerSaver", "LedgerSerializer", "UnreadableThreadError"]
+__all__ = ["LedgerSaver", "LedgerSerializer", "LedgerStore", "UnreadableThreadError"]
