@@ -65,7 +65,7 @@ def content_of(answer: Any) -> Any:
 
 def expected_answer(op: Op, memory: InMemoryStore, store: BaseStore) -> Any:
     if isinstance(op, SearchOp):
-        [found], [wanted] = (content_of(each.batch([op._replace(limit=1000, offset=0)])) for each in (store, memory))
+        [found], [wanted] = (content_of(each.batch([op._replace(limit=2000, offset=0)])) for each in (store, memory))
         assert sorted(found) == sorted(wanted), op
         return found[op.offset : op.offset + op.limit]
     copy = InMemoryStore()

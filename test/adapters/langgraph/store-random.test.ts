@@ -1,6 +1,6 @@
 /**
  * Compares with InMemoryStore. Left out are times, the order of a search without a query, which LangGraph does not specify, and
- * namespaces without items, which InMemoryStore goes on listing.
+ * namespaces without items, which InMemoryStore goes on listing. A search with a large limit reads the items, and pages use the index.
  */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
@@ -72,7 +72,7 @@ async function checkFor(
     return (answer) => expect(contentOf(answer as Item | null)).toBe(expected);
   }
   if ("namespacePrefix" in op) {
-    const everything = { filter: op.filter ?? {}, limit: 1000 };
+    const everything = { filter: op.filter ?? {}, limit: 2000 };
     const all = (await store.search(op.namespacePrefix, everything)).map(contentOf);
     expect(all.toSorted()).toEqual(
       (await memory.search(op.namespacePrefix, everything)).map(contentOf).toSorted(),

@@ -8,7 +8,7 @@ import { matchesFilter, requiredStrings } from "./filter.js";
 import { currentItem, itemOf } from "./items.js";
 import { fieldFilters, hasKind, itemKinds, kinds, namespaceOf, stateKinds } from "./layout.js";
 const rejectedMax = 300;
-const rankedHitsMax = 1000;
+const indexHitsMax = 1000;
 const indexPollMs = 500;
 const filterValuesMax = 64;
 const queryWordsMax = 64;
@@ -46,7 +46,7 @@ class Search {
         this.#fields = fieldFilters(requiredStrings(scope.filter));
     }
     async first(wanted) {
-        const found = this.#isRanked && wanted > rankedHitsMax ? undefined : await this.#fromIndex(wanted);
+        const found = wanted > indexHitsMax ? undefined : await this.#fromIndex(wanted);
         if (found !== undefined)
             return found.sort(bestFirst);
         const items = await this.#readAll();

@@ -43,8 +43,8 @@ type Where = Record<string, readonly string[]>;
 
 /** After so many failed candidates, reading the items is quicker than further pages. */
 const rejectedMax = 300;
-/** The server ranks earlier pages again for each page. */
-const rankedHitsMax = 1000;
+/** For more hits, reading the items is quicker than pages of the index. */
+const indexHitsMax = 1000;
 const indexPollMs = 500;
 const filterValuesMax = 64;
 const queryWordsMax = 64;
@@ -93,7 +93,7 @@ class Search {
 
   /** Returns at least `wanted` matches in their order, or all that exist. */
   async first(wanted: number): Promise<Match[]> {
-    const found = this.#isRanked && wanted > rankedHitsMax ? undefined : await this.#fromIndex(wanted);
+    const found = wanted > indexHitsMax ? undefined : await this.#fromIndex(wanted);
     if (found !== undefined) return found.sort(bestFirst);
     const items = await this.#readAll();
     return (this.#isRanked ? await this.#scored(items, wanted) : items).sort(bestFirst);

@@ -22,8 +22,8 @@ from ._layout import INDEXED_ITEM, ITEM_KINDS, STATE_KINDS, TEXT, field_filters,
 
 _REJECTED_MAX = 300
 """After so many failed candidates, reading the items is quicker than further pages."""
-_RANKED_HITS_MAX = 1000
-"""The server ranks earlier pages again for each page."""
+_INDEX_HITS_MAX = 1000
+"""For more hits, reading the items is quicker than pages of the index."""
 _PAGE_HITS_MAX = 100
 _INDEX_POLL_SECONDS = 0.5
 _FILTER_VALUES_MAX = 64
@@ -92,7 +92,7 @@ class _Search:
 
     async def first(self, wanted: int) -> list[_Match]:
         """Returns at least `wanted` matches in their order, or all that exist."""
-        found = None if self._is_ranked and wanted > _RANKED_HITS_MAX else await self._from_index(wanted)
+        found = None if wanted > _INDEX_HITS_MAX else await self._from_index(wanted)
         if found is None:
             items = await self._read_all()
             found = await self._scored(items, wanted) if self._is_ranked else [_Match(item, None) for item in items]
