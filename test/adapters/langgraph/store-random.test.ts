@@ -106,7 +106,7 @@ test("random batches get the answers of InMemoryStore", async () => {
 });
 
 test("with embeddings, random items get the scores of InMemoryStore for every form of path", async () => {
-  const text = fc.string({ unit: fc.constantFrom(..."abcdefgh"), minLength: 1, maxLength: 8 });
+  const text = fc.string({ unit: fc.constantFrom(..."abcdefgh".split("")), minLength: 1, maxLength: 8 });
   const paths = [
     "title",
     "parts[*].text",

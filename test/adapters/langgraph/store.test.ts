@@ -51,14 +51,14 @@ test("entries have the layout that the Python store has too", async () => {
   for (const { namespace, key, value, index, embeds, context, entries } of layout.items) {
     const { store, prefix } = open(embeds ? { index: { embeddings: new LetterEmbeddings() } } : {});
     await store.put(namespace, key, value, (index ?? undefined) as false | string[] | undefined);
-    const stored = await Array.fromAsync(client.get(prefix + context), (entry) => ({
+    const stored: unknown = await Array.fromAsync(client.get(prefix + context), (entry) => ({
       key: entry.key,
       payload: entry.json(),
       metadata: Object.fromEntries(
         Object.entries(entry.metadata).filter(([name]) => name !== "version" && !name.includes("/")),
       ),
     }));
-    expect<unknown>(stored).toEqual(entries);
+    expect(stored).toEqual(entries);
     expect(await store.search(namespace)).toMatchObject([{ namespace, key, value }]);
   }
 });

@@ -20,7 +20,7 @@ interface Group {
 export async function listNamespaces(
   ledger: LedgerClient,
   prefix: string,
-  operation: ListNamespacesOperation,
+  operation: Partial<ListNamespacesOperation>,
 ): Promise<string[][]> {
   const { limit = Infinity, offset = 0 } = operation;
   const groups = await sortedGroups(ledger, prefix, operation);
@@ -41,7 +41,7 @@ export async function listNamespaces(
 async function sortedGroups(
   ledger: LedgerClient,
   prefix: string,
-  { matchConditions = [], maxDepth }: ListNamespacesOperation,
+  { matchConditions = [], maxDepth }: Partial<ListNamespacesOperation>,
 ): Promise<Group[]> {
   const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
   const fixed = path.includes("*") ? path.slice(0, path.indexOf("*")) : path;
