@@ -4,8 +4,10 @@
  * @module
  */
 
+import { visitWords } from "../text/words.ts";
 import { documentLimits } from "./document-limits.ts";
 import type { Content, FrameworkEntry } from "./formats/format.ts";
+import { recordValue } from "./formats/langgraph.ts";
 import { embeddedJson, isJsonObject, type JsonObject, readableText, scalarText } from "./payload.ts";
 
 export interface Passage {
@@ -30,6 +32,7 @@ export const plainMessage: PassageMessage = { id: "", mayRepeat: false };
 
 /** Every passage of a message is compared by its id. */
 const idLengthMax = 128;
+const [base64LengthMin, base64SampleLength] = [72, 1024];
 
 const namesOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 const structuralNames =
@@ -47,12 +50,14 @@ const partType =
 export class PassageWriter {
   readonly passages: Passage[] = [];
   readonly #framework: FrameworkEntry["framework"] | undefined;
+  readonly #isVerbatim: boolean;
   /** Instrumentations put one message into several attributes of a span. */
   readonly #telemetryTexts = new Set<string>();
   #room: number = documentLimits.textLengthMax;
 
-  constructor(framework: FrameworkEntry["framework"] | undefined) {
-    this.#framework = framework;
+  constructor(source: FrameworkEntry | undefined) {
+    this.#framework = source?.framework;
+    this.#isVerbatim = source?.isVerbatim === true;
   }
 
   addText(text: string): void {
@@ -73,10 +78,12 @@ export class PassageWriter {
     if (text !== undefined) {
       const embedded = embeddings < documentLimits.embeddingsMax ? embeddedJson(text) : undefined;
       if (embedded !== undefined) this.#walk(embedded, name, message, embeddings + 1);
-      else if (text !== "") this.#add(name, readableText(text), message);
+      else if (this.#framework !== undefined && isBase64(text)) {
+        if (this.#isVerbatim) this.#add(name, "", message);
+      } else if (text !== "") this.#add(name, readableText(text), message);
     } else if (Array.isArray(value)) this.#walkList(value, name, message, embeddings);
     else if (isJsonObject(value)) {
-      if (message.mayRepeat) this.#walkFrameworkObject(value, name, message, embeddings);
+      if (message.mayRepeat && !this.#isVerbatim) this.#walkFrameworkObject(value, name, message, embeddings);
       else {
         this.#add(name, "", message);
         for (const member in value) this.#walk(value[member], member, message, embeddings);
@@ -86,7 +93,7 @@ export class PassageWriter {
 
   #walkList(items: readonly unknown[], name: string, message: PassageMessage, embeddings: number): void {
     if (items.length === 0 || isVector(items)) return;
-    if (!message.mayRepeat || !isJsonObject(items[0])) this.#add(name, "", message);
+    if (!message.mayRepeat || this.#isVerbatim || !isJsonObject(items[0])) this.#add(name, "", message);
     // In the input of a model, all before the user's last message is from earlier traces.
     const hasHistory = this.#framework === "telemetry" && message.mayRepeat;
     const historyEnd = hasHistory
@@ -97,6 +104,11 @@ export class PassageWriter {
   }
 
   #walkFrameworkObject(object: JsonObject, name: string, outer: PassageMessage, embeddings: number): void {
+    const recorded = this.#framework === "langgraph" ? recordValue(object) : undefined;
+    if (recorded !== undefined) {
+      if (embeddings < documentLimits.embeddingsMax) this.#walk(recorded, name, outer, embeddings + 1);
+      return;
+    }
     // LangChain wraps a message in the path of its class.
     const kwargs = object["lc"] === undefined ? undefined : object["kwargs"];
     const members = isJsonObject(kwargs) ? kwargs : object;
@@ -115,6 +127,7 @@ export class PassageWriter {
       if (isOfMessage || (isCall && callBookkeeping.has(member))) continue;
       if ((isMessage || isPart || isCall || member === "finish_reason") && messageBookkeeping.has(member))
         continue;
+      if (isMessage && member === "status" && members[member] === "success") continue;
       const isInstruction = isCall && member === "system";
       this.#walk(members[member], member, isInstruction ? { id: "", mayRepeat: true } : message, embeddings);
     }
@@ -137,6 +150,19 @@ export class PassageWriter {
     });
     this.#room -= label.length + text.length;
   }
+}
+
+/** Base64 has no words, and would only fill an excerpt. */
+function isBase64(text: string): boolean {
+  if (text.length < base64LengthMin) return false;
+  const data = text.replace(/^data:[\w/+.-]+;base64,/, "");
+  if (/[^\w+/=-]/.test(data)) return false;
+  if (data.length < text.length) return true;
+  let hasWords = false;
+  visitWords(data.slice(0, base64SampleLength), () => {
+    hasWords = true;
+  });
+  return !hasWords;
 }
 
 /** The numbers of an embedding are no words. */

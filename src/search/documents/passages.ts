@@ -28,20 +28,19 @@ export function labelledText({ label, text }: Passage): string {
 export const entryTextOf: (entry: Entry) => EntryText = lastResult((entry: Entry): EntryText => {
   const { json, text } = decodedPayload(entry);
   const source = frameworkEntryOf(entry, json ?? text);
-  const writer = new PassageWriter(source?.framework);
+  const writer = new PassageWriter(source);
   if (source !== undefined) for (const content of source.contents) writer.addContent(content);
   else if (json !== undefined) writer.addJson(json);
   else writer.addText(text ?? "");
   const { passages } = writer;
-  // These keys and metadata are ids of the adapter. The metadata of messages and transcripts may be the user's.
-  const hasOwnHeader = isPart(entry) || source?.framework === "langgraph" || source?.stream !== undefined;
-  if (!hasOwnHeader) passages.push(...headerPassages(entry));
+  for (const header of source?.header ?? (isPart(entry) ? [] : headerOf(entry)))
+    passages.push({ label: "", text: header, kind: "header", message: plainMessage });
   return { passages, source };
 });
 
-function headerPassages({ key, metadata }: Entry): Passage[] {
+function headerOf({ key, metadata }: Entry): string[] {
   const texts = [key];
   for (const [name, value] of metadata)
     if (!wordlessMetadata.has(name) && !name.startsWith(reservedMetadataPrefix)) texts.push(value);
-  return texts.map((text) => ({ label: "", text, kind: "header", message: plainMessage }));
+  return texts;
 }

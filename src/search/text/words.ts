@@ -8,7 +8,7 @@ import { cachedWord } from "./word-cache.ts";
 import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 
 /** Raise it with every change to the words or fields of an entry: indexes of another version are built again. */
-export const tokenizerVersion: number = 3;
+export const tokenizerVersion: number = 4;
 
 /** `start` and `end` are positions in the text as it was given. */
 export type WordVisitor = (word: Word, start: number, end: number) => void;

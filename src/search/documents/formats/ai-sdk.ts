@@ -13,7 +13,12 @@ export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefi
     const producer = metadataValue(entry, "producer");
     if (producer === undefined || !/^\d+$/.test(producer) || metadataValue(entry, "batch") === undefined)
       return undefined;
-    return { framework: "ai-sdk", contents: joinedEvents(json).map(withoutId), stream: Number(producer) };
+    return {
+      framework: "ai-sdk",
+      contents: joinedEvents(json).map(withoutId),
+      header: [],
+      stream: Number(producer),
+    };
   }
   if (entry.key !== "message" || !isJsonObject(json)) return undefined;
   const { id, role, parts, metadata, ...others } = json;

@@ -1,5 +1,5 @@
 /**
- * The lines of Claude's transcripts, and the summaries of `adapters/claude-agent/`. Lines about the queue quote the user's
+ * The lines of Claude's transcripts, and the summaries of both session stores. Lines about the queue quote the user's
  * prompts. A summary only repeats lines, so it has no contents of its own.
  *
  * @module
@@ -7,18 +7,20 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, objectAt } from "../payload.ts";
-import type { Content, FrameworkEntry } from "./format.ts";
+import { type Content, type FrameworkEntry, hasOnlyMetadata } from "./format.ts";
 
 const bookkeeping: ReadonlySet<string> = new Set(
   `type subtype operation timestamp createdAt cwd version gitBranch userType entrypoint slug permissionMode level
   isSidechain isMeta`.split(/\s+/),
 );
 
-export function claudeEntry({ key }: Entry, json: unknown): FrameworkEntry | undefined {
+export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
+  const { key } = entry;
   if (!isJsonObject(json)) return undefined;
-  const isSummary = key === "summary" && typeof json["through"] === "number" && isJsonObject(json["data"]);
+  const isSummary =
+    /^summary(?::python)?$/.test(key) && typeof json["through"] === "number" && isJsonObject(json["data"]);
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
-  if (isSummary) return { framework: "claude", contents: [] };
+  if (isSummary && hasOnlyMetadata(entry)) return { framework: "claude", contents: [], header: [] };
   if (!isLine) return undefined;
   const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
   const message = objectAt(json, "message")["content"];

@@ -4,7 +4,9 @@
  * @module
  */
 
-import type { Entry } from "../../../core/entry.ts";
+import { type Entry, reservedMetadataPrefix } from "../../../core/entry.ts";
+import { typeName } from "../../../core/readable-payload.ts";
+import { isJsonObject, type JsonObject } from "../payload.ts";
 
 /** One value of the payload. */
 export interface Content {
@@ -17,8 +19,20 @@ export interface Content {
 }
 
 export interface FrameworkEntry {
-  readonly framework: "langgraph" | "ai-sdk" | "claude" | "telemetry";
+  readonly framework:
+    | "langgraph"
+    | "langgraph-store"
+    | "ai-sdk"
+    | "claude"
+    | "openai-agents"
+    | "pydantic-ai"
+    | "adk"
+    | "telemetry";
   readonly contents: readonly Content[];
+  /** The texts that have words in place of the key and the metadata, where these are the adapter's. */
+  readonly header?: readonly string[];
+  /** True if the contents have no bookkeeping left, so that a member such as `role` is the user's. */
+  readonly isVerbatim?: boolean;
   /** Of a span or log record. Copies in different conversations are different messages. */
   readonly conversation?: string | undefined;
   /** True for the span of a tool, whose name, arguments and result are shown together. */
@@ -29,4 +43,21 @@ export interface FrameworkEntry {
 
 export function metadataValue({ metadata }: Entry, wanted: string): string | undefined {
   return metadata.find(([name]) => name === wanted)?.[1];
+}
+
+/** An entry with further metadata is not the adapter's, whatever its key is. */
+export function hasOnlyMetadata({ metadata }: Entry, ...names: string[]): boolean {
+  return metadata.every(
+    ([name]) => names.includes(name) || name === typeName || name.startsWith(reservedMetadataPrefix),
+  );
+}
+
+/** `names` are separated by spaces. */
+export function hasMembers(object: JsonObject, names: string): boolean {
+  return names.split(" ").every((name) => name in object);
+}
+
+/** Returns the objects of a list; none for any other value. */
+export function objectsIn(list: unknown): JsonObject[] {
+  return Array.isArray(list) ? list.filter(isJsonObject) : [];
 }

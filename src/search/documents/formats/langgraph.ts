@@ -1,19 +1,38 @@
 /**
- * The entries of `adapters/langgraph/`. Writes, values and checkpoints all have copies of the channels' values.
+ * The entries of the LangGraph savers of both languages. Writes, values and checkpoints all have copies of the channels' values.
  *
  * @module
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, objectAt } from "../payload.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../payload.ts";
 import { type Content, type FrameworkEntry, metadataValue } from "./format.ts";
+import { unpacked } from "./langgraph-msgpack.ts";
 
 const valueKey = /^value:[^:]*:([^:]+):[\da-z]{8,13}$/;
+const packedKey = /^(?:checkpoint|write|value):/;
 const markKey = /^id:[^:]*:[\da-f-]{36}$/;
 
 export function langGraphEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
-  const channels = channelsOf(entry, json);
-  return channels && { framework: "langgraph", contents: channels.flatMap(contentOf) };
+  const isPacked = packedKey.test(entry.key) && metadataValue(entry, "type") === "msgpack";
+  const channels = channelsOf(entry, isPacked ? unpacked(entry.payload) : json);
+  return channels && { framework: "langgraph", contents: channels.flatMap(contentOf), header: [] };
+}
+
+/** Returns the value that a record of the serializers stands for, or null if it has no words; undefined for any other object. */
+export function recordValue(record: JsonObject): unknown {
+  const { lc, type, id } = record;
+  if (lc === 2 && type === "delta_snapshot") return record["value"] ?? null;
+  if (lc === 2 && type === "undefined") return null;
+  if (lc === undefined || type !== "constructor" || !Array.isArray(id)) return undefined;
+  if (id[0] === "Set") return record["args"] ?? null;
+  const { base64 } = objectAt(record, "kwargs");
+  if (id[0] !== "converge_ledger" || id[1] !== "msgpack" || typeof base64 !== "string") return undefined;
+  try {
+    return unpacked(Uint8Array.fromBase64(base64)) ?? null;
+  } catch {
+    return null;
+  }
 }
 
 function channelsOf(entry: Entry, json: unknown): [channel: string, value: unknown][] | undefined {

@@ -1,0 +1,89 @@
+/**
+ * The sessions and memories of Google's ADK. The entries of app and user state have only the user's values, and are plain.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../../core/entry.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../payload.ts";
+import {
+  type Content,
+  type FrameworkEntry,
+  hasMembers,
+  hasOnlyMetadata,
+  metadataValue,
+  objectsIn,
+} from "./format.ts";
+
+const memoryKey = /^[\da-f]{32}$/;
+
+export function adkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
+  const contents = memoryKey.test(entry.key) ? memoryContents(entry, json) : sessionContents(entry, json);
+  return contents && { framework: "adk", contents, header: [], isVerbatim: true };
+}
+
+/** A memory is two entries: its JSON and its text. The memory service searches the texts, so no two memories may fold. */
+function memoryContents(entry: Entry, json: unknown): Content[] | undefined {
+  if (!hasOnlyMetadata(entry, "session", "invocation", "text")) return undefined;
+  const messageId = entry.key + (metadataValue(entry, "session") ?? "");
+  if (metadataValue(entry, "text") === "+") return [{ value: json, messageId }];
+  if (!isJsonObject(json) || !hasMembers(json, "id custom_metadata")) return undefined;
+  const { parts } = objectAt(json, "content");
+  if (!Array.isArray(parts)) return undefined;
+  const texts = objectsIn(parts).flatMap(({ text }) => (typeof text === "string" ? [text] : []));
+  return [{ value: [texts.join("\n"), json["custom_metadata"]], messageId }];
+}
+
+function sessionContents(entry: Entry, json: unknown): Content[] | undefined {
+  const { key } = entry;
+  const link = key === "snapshot" ? "through" : "follows";
+  if (metadataValue(entry, link) === undefined || !hasOnlyMetadata(entry, link)) return undefined;
+  if (key === "event" || key === "events") {
+    const events: unknown[] = Array.isArray(json) ? json : [json];
+    return events.length > 0 && events.every(isEvent) ? events.map(eventContent) : undefined;
+  }
+  if (!isJsonObject(json)) return undefined;
+  if (key === "created" && hasMembers(json, "app_name user_id state attempt"))
+    return [{ value: json["state"], messageId: "", isUnique: true }];
+  // A snapshot only repeats values of events.
+  const isSnapshot = key === "snapshot" && Object.keys(json).join() === "hash,timestamp,state";
+  return isSnapshot ? [] : undefined;
+}
+
+function isEvent(value: unknown): value is JsonObject {
+  return isJsonObject(value) && hasMembers(value, "id invocation_id author actions timestamp");
+}
+
+function eventContent(event: JsonObject): Content {
+  const actions = objectAt(event, "actions");
+  const contents = [
+    objectAt(event, "content"),
+    objectAt(objectAt(actions, "compaction"), "compacted_content"),
+  ];
+  const value = [
+    ...contents.flatMap(({ parts }) => objectsIn(parts).flatMap(partValues)),
+    ...["input_transcription", "output_transcription"].map((name) => objectAt(event, name)["text"]),
+    ...["output", "error_code", "error_message", "custom_metadata"].map((name) => event[name]),
+    actions["state_delta"],
+    Object.keys(objectAt(actions, "artifact_delta")),
+  ];
+  return { value, messageId: "", isUnique: true };
+}
+
+function partValues(part: JsonObject): unknown[] {
+  const [call, answer] = [objectAt(part, "function_call"), objectAt(part, "function_response")];
+  // ADK puts a result that is no object into the member `result`.
+  const { result, ...members } = objectAt(answer, "response");
+  return [
+    part["text"],
+    call["name"],
+    call["args"],
+    answer["name"],
+    result,
+    members,
+    objectAt(part, "executable_code")["code"],
+    objectAt(part, "code_execution_result")["output"],
+    objectAt(part, "file_data")["file_uri"],
+    ...["file_data", "inline_data"].map((name) => objectAt(part, name)["display_name"]),
+  ];
+}

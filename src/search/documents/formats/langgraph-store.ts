@@ -1,0 +1,31 @@
+/**
+ * The entries of LangGraph's store: an item, and before it copies of its indexed texts. The store answers its queries with
+ * searches, so a value keeps all its words, and only entries of one version fold.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../../core/entry.ts";
+import { type FrameworkEntry, metadataValue } from "./format.ts";
+
+const versionKinds: ReadonlySet<string> = new Set(["indexeditem", "plainitem", "indexedtext"]);
+
+export function langGraphStoreEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
+  const [kind = "", version] = [metadataValue(entry, "kind"), metadataValue(entry, "version")];
+  const framework = "langgraph-store";
+  if (kind === "deleteditem" && entry.payload.length === "{}".length)
+    return { framework, contents: [], header: [] };
+  if (!versionKinds.has(kind) || version === undefined) return undefined;
+  const header = [decodedKey(metadataValue(entry, "key") ?? entry.key)];
+  const content = { value: json, messageId: version, isUnique: kind === "indexeditem" };
+  return { framework, contents: [content], header, isVerbatim: true };
+}
+
+/** A long key may be cut inside an escape. */
+function decodedKey(key: string): string {
+  try {
+    return decodeURIComponent(key);
+  } catch {
+    return key;
+  }
+}
