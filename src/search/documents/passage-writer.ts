@@ -4,7 +4,7 @@
  * @module
  */
 
-import { visitWords } from "../text/words.ts";
+import { wordsOf } from "../text/words.ts";
 import { documentLimits } from "./document-limits.ts";
 import type { Content, FrameworkEntry } from "./formats/format.ts";
 import { recordValue } from "./formats/langgraph.ts";
@@ -157,12 +157,7 @@ function isBase64(text: string): boolean {
   if (text.length < base64LengthMin) return false;
   const data = text.replace(/^data:[\w/+.-]+;base64,/, "");
   if (/[^\w+/=-]/.test(data)) return false;
-  if (data.length < text.length) return true;
-  let hasWords = false;
-  visitWords(data.slice(0, base64SampleLength), () => {
-    hasWords = true;
-  });
-  return !hasWords;
+  return data.length < text.length || wordsOf(data.slice(0, base64SampleLength)).length === 0;
 }
 
 /** The numbers of an embedding are no words. */

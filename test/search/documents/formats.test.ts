@@ -30,6 +30,13 @@ test("an entry with further metadata is plain, though its key and payload are th
   expect(hitsOf("user", [entryWith(message, "item:message", { sdk: "python", shop: "7" })])).toHaveLength(1);
 });
 
+test("an excerpt of a framework's entry has no base64, and a long hash stays a word", () => {
+  const image = Uint8Array.from({ length: 256 }, (_, at) => at).toBase64();
+  const hash = "0123456789abcdef".repeat(8);
+  const entry = entryWith({ text: "tea", image, hash }, "value::notes:abcdefgh");
+  expect(hitsOf("tea", [entry])).toEqual([`notes: tea · hash: ${hash}`]);
+});
+
 test("msgpack that is cut off, too deep or too long has no value", () => {
   const nested = (depth: number) => Uint8Array.from([...new Uint8Array(depth).fill(0x91), 1]);
   const ones = (count: number) =>
