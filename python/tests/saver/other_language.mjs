@@ -84,8 +84,10 @@ function summaryOf({ type, id, content, tool_calls = [], tool_call_id = null, us
   };
 }
 
-async function answerTo({ url, prefix, graph: name, thread, inputs }) {
-  const graph = graphs[name](new LedgerSaver({ url, prefix }));
+async function answerTo({ url, prefix, graph: name, thread, inputs, prune }) {
+  const saver = new LedgerSaver({ url, prefix });
+  if (prune) await saver.prune([thread]);
+  const graph = graphs[name](saver);
   const config = { configurable: { thread_id: thread } };
   for (const input of inputs)
     await graph.invoke(input?.resume === undefined ? input : new Command(input), config);

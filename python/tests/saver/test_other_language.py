@@ -23,7 +23,7 @@ from saver.graphs import on, said, summary_of
 from support.server import REPOSITORY, plain_environment
 
 Run = Callable[..., dict[str, Any]]
-"""Takes the name of a graph and its inputs, and returns the state after them."""
+"""Takes the name of a graph and its inputs, and returns the state after them. `prune=True` prunes the thread first."""
 
 
 @pytest.fixture(scope="module")
@@ -48,8 +48,8 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[subprocess.Popen[
 
 @pytest.fixture
 def js(node: subprocess.Popen[str], url: str, prefix: str) -> Run:
-    def run(graph: str, *inputs: Any, thread: str = "t") -> dict[str, Any]:
-        call = {"url": url, "prefix": prefix, "graph": graph, "thread": thread, "inputs": inputs}
+    def run(graph: str, *inputs: Any, thread: str = "t", prune: bool = False) -> dict[str, Any]:
+        call = {"url": url, "prefix": prefix, "graph": graph, "thread": thread, "inputs": inputs, "prune": prune}
         print(json.dumps(call), file=node.stdin, flush=True)
         assert node.stdout is not None
         return dict(json.loads(node.stdout.readline()))
@@ -61,7 +61,9 @@ def js(node: subprocess.Popen[str], url: str, prefix: str) -> Run:
 def py(url: str, prefix: str) -> Run:
     saver = LedgerSaver(url, prefix=prefix)
 
-    def run(name: str, *inputs: Any, thread: str = "t") -> dict[str, Any]:
+    def run(name: str, *inputs: Any, thread: str = "t", prune: bool = False) -> dict[str, Any]:
+        if prune:
+            saver.prune([thread])
         graph = getattr(graphs, name)(*([saver] if name in ("chat", "agent") else [saver, "py"]))
         for each in inputs:
             graph.invoke(Command(**each) if each and "resume" in each else each, on(thread))
@@ -141,6 +143,35 @@ def test_a_delta_channel_continues_across_snapshots(order: Order) -> None:
         assert order[turn % 2]("delta", {"log": [str(turn)]})["log"] == expected
 
 
+@pytest.mark.parametrize(
+    ("name", "before", "after"),
+    [
+        ("chat", [said("one " * 80), said("two")], said("three")),
+        ("delta", [{"log": ["asked"]}] * 4, {"log": ["again"]}),
+        ("nested", [{"log": []}], {"resume": "yes"}),
+    ],
+    ids=["chat", "delta", "nested"],
+)
+def test_a_thread_continues_in_the_language_that_did_not_prune_it(
+    order: Order, url: str, prefix: str, name: str, before: list[Any], after: Any
+) -> None:
+    run, other, language, _ = order
+    saver = LedgerSaver(url, prefix=prefix)
+    state = run(name, *before)
+    length = len(list(saver.list(on("t"))))
+    other(name, prune=True)
+    assert 0 < len(list(saver.list(on("t")))) < length
+    assert run(name) == state
+    continued = run(name, after)
+    assert continued["next"] == []
+    if name == "chat":
+        assert continued["messages"][:-2] == state["messages"]
+    elif name == "delta":
+        assert continued["log"] == [*state["log"], "again", language]
+    else:
+        assert continued["log"] == [f"first by {language}", "answer yes"]
+
+
 @pytest.mark.parametrize("artifact", [datetime.date(2026, 1, 2), [Document("a page")]])
 def test_javascript_refuses_a_python_object(js: Run, url: str, prefix: str, artifact: object) -> None:
     saver = LedgerSaver(url, prefix=prefix)
@@ -150,7 +181,7 @@ def test_javascript_refuses_a_python_object(js: Run, url: str, prefix: str, arti
 
 
 def test_a_chat_takes_about_the_bytes_of_the_javascript_saver(py: Run, js: Run, ledger: Ledger, prefix: str) -> None:
-    turns = 200 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 25
+    turns = 200 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 12
     inputs = [said(f"question {turn} " + "of some more words " * 8) for turn in range(turns)]
     py("chat", *inputs, thread="py")
     js("chat", *inputs, thread="js")

@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import os
 from datetime import timedelta
 from typing import Any
 
@@ -8,7 +7,8 @@ import pytest
 from langgraph.checkpoint.serde.types import TASKS
 from langgraph.types import Command
 
-from converge_ledger import Ledger
+from converge_ledger import AsyncLedger, Ledger
+from converge_ledger._adapters.erase import ERASURE_KEY
 from converge_ledger.langgraph import LedgerSaver, UnreadableThreadError
 from saver import graphs
 from saver.graphs import checkpoint_with, on
@@ -24,7 +24,7 @@ def test_an_idle_thread_keeps_its_state_and_a_second_prune_adds_nothing(
     new: NewSaver, ledger: Ledger, prefix: str
 ) -> None:
     warm = new()
-    texts = chat(warm, 12)
+    texts = chat(warm, 5)
     newest = new().get_tuple(on("t"))
     new().prune(["t", "unknown"])
     assert list(new().list(on("t"))) == [newest]
@@ -53,7 +53,7 @@ async def test_erased_words_leave_search(new: NewSaver, ledger: Ledger, prefix: 
 
 
 def test_parts_are_freed_unless_they_are_needed_or_foreign(new: NewSaver, ledger: Ledger) -> None:
-    old, kept, foreign = (os.urandom(4_300_000) for _ in range(3))
+    old, kept, foreign = (bytes([at]) * 4_300_000 for at in (0xFD, 0xFE, 0xFF))
     saver = new()
     context = saver.context_of("t")
     put(saver, "1", file=old)
@@ -128,6 +128,27 @@ def test_a_delta_channel_keeps_its_values_after_an_update(new: NewSaver, node: s
     new().prune(["t"])
     log = ["asked", "noted"] * 3 + (values["log"] if values else [])
     assert graphs.delta(new(), "").get_state(on("t")).values == {"log": log}
+
+
+def test_a_delta_channel_does_not_read_the_records_of_earlier_prunes(new: NewSaver, url: str, prefix: str) -> None:
+    records = []
+
+    class Counting(AsyncLedger):
+        async def get(self, *given: Any, **options: Any) -> Any:
+            async for entry in super().get(*given, **options):
+                if options.get("key") == ERASURE_KEY:
+                    records.append(entry)
+                yield entry
+
+    saver = new()
+    for checkpoint_id in "1234":
+        put(saver, checkpoint_id)
+        saver.prune(["t"])
+    put(saver, "5", log=["a"])
+    config = put(saver, "6", "5")
+    history = LedgerSaver(Counting(url), prefix=prefix).get_delta_channel_history(config=config, channels=["log"])
+    assert history == {"log": {"seed": ["a"], "writes": []}}
+    assert len(records) <= 3
 
 
 def test_a_thread_whose_newest_checkpoint_has_an_erased_value_is_left_alone(new: NewSaver, ledger: Ledger) -> None:

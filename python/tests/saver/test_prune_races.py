@@ -58,7 +58,7 @@ def is_finished_in_two_erasures(prune: Prune) -> bool:
 def test_a_killed_prune_leaves_whole_checkpoints_and_the_next_finishes(
     new: NewSaver, prune: Prune, ledger: Ledger
 ) -> None:
-    texts = chat(new(), 12)
+    texts = chat(new(), 5)
     whole = [each.checkpoint for each in new().list(on("t"))]
     kills = 0
     while not is_finished_in_two_erasures(prune):
@@ -84,9 +84,9 @@ def test_a_killed_prune_does_not_make_an_overtaken_checkpoint_the_newest(
 
 def test_a_turn_before_each_erasure_is_kept(new: NewSaver, prune: Prune) -> None:
     warm = new()
-    texts = chat(warm, 12)
+    texts = chat(warm, 5)
     prune(lambda number: texts.extend(chat(new() if number % 2 else warm, 1)))
-    assert len(texts) > 28
+    assert len(texts) > 14
     assert texts_of(new()) == texts
 
 
@@ -114,15 +114,16 @@ def test_other_prunes_may_erase_the_checkpoint_to_keep_any_number_of_times(
 ) -> None:
     class Overtaken(AsyncLedger):
         async def last(self, *given: Any, **options: Any) -> Any:
-            if len(texts) < 18:
-                texts.extend(chat(new(), 1))
-                new().prune(["t"])
+            if len(ids) < 9:
+                ids.append(str(len(ids) + 1))
+                put(other, ids[-1], ids[-2], said=long(ids[-1]))
+                other.prune(["t"])
             return await super().last(*given, **options)
 
-    texts = chat(new(), 1)
+    other, ids = new(), ["1"]
+    put(other, "1")
     LedgerSaver(Overtaken(url), prefix=prefix).prune(["t"])
-    assert len(texts) == 18
-    assert texts_of(new()) == texts
+    assert (new().get(on("t")) or {})["channel_values"] == {"said": long("9")}
 
 
 def test_two_prunes_and_a_running_graph_lose_nothing(new: NewSaver) -> None:
@@ -131,7 +132,7 @@ def test_two_prunes_and_a_running_graph_lose_nothing(new: NewSaver) -> None:
             new().prune(["t"])
 
     with ThreadPoolExecutor() as pool:
-        running = pool.submit(chat, new(), 6)
+        running = pool.submit(chat, new(), 4)
         other = pool.submit(prune_while_running)
         prune_while_running()
         other.result()

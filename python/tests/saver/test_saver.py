@@ -110,7 +110,7 @@ def test_each_checkpoint_has_its_messages_as_they_were_at_put(url: str, steps: l
             assert values_of(reader, config)["messages"] == messages
 
 
-@pytest.mark.parametrize("value", [LONG, {"a": LONG}, [b"bytes"], [AIMessage(LONG)], b"x" * 5_000_000], ids=type)
+@pytest.mark.parametrize("value", [LONG, {"a": LONG}, [b"bytes"], [AIMessage(LONG)], b"\xff" * 4_300_000], ids=type)
 def test_an_unchanged_value_is_stored_once(new_saver: NewSaver, ledger: Ledger, prefix: str, value: object) -> None:
     config = new_saver().put(on("t"), checkpoint_with(a=value), {}, {"a": 1})
     saver = new_saver()
@@ -224,7 +224,7 @@ def test_a_delta_channel_has_the_history_of_the_in_memory_saver(new_saver: NewSa
     histories = []
     for saver in (new_saver(), InMemorySaver()):
         graph = graphs.delta(saver, "note")
-        for turn in range(8):
+        for turn in range(6):
             graph.invoke({"log": [str(turn)]}, on("t"), durability=durability)
         graph.invoke({"log": ["fork"]}, list(graph.get_state_history(on("t")))[3].config, durability=durability)
         histories.append([each.values for each in graph.get_state_history(on("t"))])

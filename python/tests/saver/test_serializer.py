@@ -6,7 +6,6 @@ import datetime as dt
 import enum
 import json
 import pathlib
-import re
 import sys
 import uuid
 from collections import deque
@@ -67,7 +66,20 @@ class Note(HumanMessage):
     pass
 
 
-serde = LedgerSerializer([State, Note])
+class Label(BaseModel):
+    cls: str
+    score: float = 0.0
+
+
+@dataclasses.dataclass
+class Price:
+    cents: int
+
+    def __post_init__(self) -> None:
+        self.cents *= 100
+
+
+serde = LedgerSerializer([State, Note, Label, Price])
 
 
 def assert_same(value: Any, kind: str | None = None) -> None:
@@ -105,12 +117,13 @@ def test_json_gives_these_back(value: Any) -> None:
     "value",
     [
         *(float("inf"), {1: "a"}, [b"a"], {(1, 2), (3, 4)}, frozenset("a"), {(1, 2): 3}, {Colour.RED: 1}),
-        *(Colour.RED, Point(1, 2), Decimal("1.10"), uuid.UUID(int=1), pathlib.Path("/a"), re.compile("a+")),
+        *(Colour.RED, Point(1, 2), Decimal("1.10"), uuid.UUID(int=1), pathlib.Path("/a")),
         *(dt.datetime(2026, 1, 2, tzinfo=dt.timezone.utc), {dt.date.min: dt.timedelta(1)}, dt.time(1, 2)),
         *(Send("a", Point(1, 2), timeout=3), Interrupt("a", "1"), Command(goto="a"), Overwrite([1]), Note("a")),
         Order(Title="a", lines=[Line((Point(0, 0), Point(1, 1)))], anything=[HumanMessage("a"), Names(["b"])]),
         {"lc": 1, "type": "constructor", "id": ["langchain_core", "messages", "AIMessage"], "kwargs": {"content": ""}},
         *({"lc": 2, "type": "undefined"}, [{"__lc_escaped__": 1}]),
+        *([bytearray(b"1")], Label(cls="cat"), Price(2)),
     ],
     ids=lambda value: type(value).__name__,
 )
@@ -125,15 +138,17 @@ def test_a_deque_keeps_its_bound_and_a_tuple_of_plain_data_becomes_a_list() -> N
 
 texts = st.sampled_from(["lc", "type", "constructor", "id", "__lc_escaped__"]) | st.text(max_size=3)
 leaves = st.none() | st.booleans() | st.integers(-2, 2) | st.floats(allow_nan=False) | texts | st.binary(max_size=2)
-values = st.recursive(
-    leaves | st.dates() | st.just(Colour.RED) | st.just(Point(1, 2)),
-    lambda inner: (
+
+
+def containers_of(inner: st.SearchStrategy[Any]) -> st.SearchStrategy[Any]:
+    return (
         st.lists(inner, max_size=3)
         | st.dictionaries(texts | st.integers(0, 2) | st.just(Colour.RED), inner, max_size=3)
         | st.builds(lambda each: ToolMessage("a", tool_call_id="1", id="1", artifact=each), inner)
-    ),
-    max_leaves=8,
-)
+    )
+
+
+values = st.recursive(leaves | st.dates() | st.just(Colour.RED) | st.just(Point(1, 2)), containers_of, max_leaves=8)
 
 
 @given(values)
@@ -147,6 +162,14 @@ def test_a_class_that_is_not_allowed_is_neither_written_nor_read(value: Any) -> 
         LedgerSerializer().dumps_typed(value)
     with pytest.raises(TypeError, match="is not allowed"):
         LedgerSerializer().loads_typed(serde.dumps_typed(value))
+
+
+def test_a_class_is_not_taken_for_another_of_its_name() -> None:
+    class Colour(enum.Enum):
+        RED = "red"
+
+    with pytest.raises(TypeError, match=r"<locals>\.Colour is not allowed"):
+        serde.dumps_typed(Colour.RED)
 
 
 @pytest.fixture
@@ -207,3 +230,17 @@ def test_deeply_nested_data_is_an_error_and_no_crash() -> None:
 
 def test_a_time_zone_is_kept() -> None:
     assert_same(dt.time(1, tzinfo=ZoneInfo("UTC")))
+
+
+def test_a_date_keeps_its_time_zone_across_a_change_of_the_clocks() -> None:
+    winter = dt.datetime(2026, 3, 28, 9, tzinfo=ZoneInfo("Europe/Oslo"))
+    assert serde.loads_typed(serde.dumps_typed(winter)) + dt.timedelta(1) == winter + dt.timedelta(1)
+
+
+def test_an_array_is_refused_unless_it_comes_back_whole() -> None:
+    numpy = pytest.importorskip("numpy")
+    table = numpy.arange(6).reshape(2, 3).T
+    assert numpy.array_equal(serde.loads_typed(serde.dumps_typed(table)), table)
+    for array in (numpy.array([{}]), numpy.array([(1, 2.0)], dtype="i4,f4"), numpy.ma.array([1], mask=[True])):
+        with pytest.raises((TypeError, ValueError), match=r"OBJECT array|would lose"):
+            serde.dumps_typed(array)

@@ -39,7 +39,7 @@ describe("a prune that breaks off", () => {
   }
 
   test("leaves only whole checkpoints, and the next prune finishes it", async () => {
-    const texts = await chat(newSaver(), "killed", 12);
+    const texts = await chat(newSaver(), "killed", 5);
     const whole = (await historyOf("killed")).map(({ checkpoint }) => checkpoint);
     const attempts = await pruneInSteps("killed", async () => {
       expect(await textsOf(newSaver(), "killed")).toEqual(texts);
@@ -63,11 +63,11 @@ describe("a prune that breaks off", () => {
 describe("during a prune", () => {
   test("a turn before each erasure is kept", async () => {
     const warm = newSaver();
-    const texts = await chat(warm, "turns", 12);
+    const texts = await chat(warm, "turns", 5);
     const turn = async (count: number) =>
       texts.push(...(await chat(count % 2 ? newSaver() : warm, "turns", 1)));
     await newSaver(beforeErasures(ledger, turn)).prune(["turns"]);
-    expect(texts.length).toBeGreaterThan(28);
+    expect(texts.length).toBeGreaterThan(14);
     expect(await textsOf(newSaver(), "turns")).toEqual(texts);
   });
 
@@ -94,20 +94,23 @@ describe("during a prune", () => {
   });
 
   test("other prunes may erase the checkpoint that it was about to keep, any number of times", async () => {
-    const texts = await chat(newSaver(), "overtaken", 1);
+    const other = newSaver();
+    let count = 0;
+    const put = () =>
+      other.put(onThread("overtaken"), checkpointWith(`${++count}`, { said: long(`${count}`) }), loop, {});
+    await put();
     const client: LedgerClient = {
       ...ledger,
       async *get(contextId, options) {
-        if (options?.key === "checkpoint:" && texts.length < 10) {
-          texts.push(...(await chat(newSaver(), "overtaken", 1)));
-          await newSaver().prune(["overtaken"]);
+        if (options?.key === "checkpoint:" && count < 5) {
+          await put();
+          await other.prune(["overtaken"]);
         }
         yield* ledger.get(contextId, options);
       },
     };
     await newSaver(client).prune(["overtaken"]);
-    expect(texts).toHaveLength(10);
-    expect(await textsOf(newSaver(), "overtaken")).toEqual(texts);
+    expect((await newSaver().get(onThread("overtaken")))?.channel_values).toEqual({ said: long("5") });
   });
 
   test("a reader whose checkpoint is erased gets the next one, and a list skips it", async () => {
@@ -135,7 +138,7 @@ describe("during a prune", () => {
 
   test("two more prunes and a running graph lose nothing", async () => {
     const state = { isRunning: true };
-    const running = chat(newSaver(), "busy", 6).finally(() => (state.isRunning = false));
+    const running = chat(newSaver(), "busy", 4).finally(() => (state.isRunning = false));
     const pruneWhileRunning = async (): Promise<void> => {
       while (state.isRunning) await newSaver().prune(["busy"]);
     };

@@ -20,7 +20,8 @@ export const long = (text: string): string => `${text} `.padEnd(300, ".");
 
 export async function chat(saver: BaseCheckpointSaver, thread: string, turns: number): Promise<string[]> {
   const said = Array.from({ length: turns }, (_, turn) => long(`turn ${turn}`));
-  for (const text of said) await chatGraph(saver).invoke(say(text), onThread(thread));
+  const graph = chatGraph(saver);
+  for (const text of said) await graph.invoke(say(text), onThread(thread));
   return said.flatMap((text) => [text, `about ${text}`]);
 }
 

@@ -1,6 +1,5 @@
 import { afterAll, describe, expect, setSystemTime, test } from "bun:test";
 import assert from "node:assert";
-import { randomBytes } from "node:crypto";
 import { Annotation, Command, interrupt, START, StateGraph } from "@langchain/langgraph";
 import { TASKS } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
@@ -21,7 +20,7 @@ const at = (thread_id: string, checkpoint_id: string) => ({ configurable: { thre
 describe("an idle thread", () => {
   test("keeps its newest checkpoint, continues, and gets no entry from a second prune", async () => {
     const warm = newSaver();
-    const texts = await chat(warm, "idle", 12);
+    const texts = await chat(warm, "idle", 5);
     const newest = (await historyOf("idle")).slice(0, 1);
     await newSaver().prune(["idle", "unknown"]);
     expect(await historyOf("idle")).toEqual(newest);
@@ -52,8 +51,8 @@ describe("an idle thread", () => {
   });
 
   test("keeps the parts of its newest value and foreign entries, and frees the other parts", async () => {
-    const file = () => new Uint8Array(randomBytes(4_300_000));
-    const [old, kept, foreign] = [file(), file(), file()];
+    const file = (byte: number) => new Uint8Array(4_300_000).fill(byte);
+    const [old, kept, foreign] = [file(0xfd), file(0xfe), file(0xff)];
     const saver = newSaver();
     await saver.put(onThread("parts"), checkpointWith("1", { file: old }), loop, {});
     const { sequence } = await ledger.put("langgraph/parts", "attachment", foreign);

@@ -118,22 +118,29 @@ async def _write_entries(namespace: Namespace, ancestors: Sequence[_Ancestor]) -
 
 async def _check_erasures(namespace: Namespace, channels: Sequence[str], line: Sequence[Entry], start: int) -> None:
     """An erased entry has no key, so any erasure in the history of a line of checkpoints may have removed a write."""
-    found = namespace.ledger.get(namespace.context, key=ERASURE_KEY, newest_first=True)
-    records = [record async for record in found if is_erasure_record(record)]
-    if not records:
+    ledger, context = namespace.ledger, namespace.context
+    if not await ledger.last(context, key=ERASURE_KEY, limit=1):
         return
     sequences = sorted(entry.sequence for entry in line)
     writes_start, is_open = await _start_of_writes(namespace, line[-1])
-    for record in records:
-        erased = erased_range_of(record)
-        if record.json().get("reason") == PRUNE_REASON:
-            # `prune` erases a checkpoint before its writes, so only one that runs during this read does harm.
-            is_needed = bisect_left(sequences, erased.start) < bisect_left(sequences, erased.stop)
-            is_open = False
-        else:
-            is_needed = is_open or erased[-1] >= min(start, writes_start)
-        if is_needed:
-            raise _erased(namespace, channels, f"entries {erased[0]} to {erased[-1]}")
+    start = min(start, writes_start)
+    # A record follows the entries that it names, so earlier records count only if the history may begin earlier.
+    found = ledger.get(context, key=ERASURE_KEY, after=0 if is_open else start - 1, newest_first=True)
+    async with aclosing(found) as records:
+        async for record in records:
+            if record.sequence < start and not is_open:
+                return
+            if not is_erasure_record(record):
+                continue
+            erased = erased_range_of(record)
+            if record.json().get("reason") == PRUNE_REASON:
+                # `prune` erases a checkpoint before its writes, so only one that runs during this read does harm.
+                is_needed = bisect_left(sequences, erased.start) < bisect_left(sequences, erased.stop)
+                is_open = False
+            else:
+                is_needed = is_open or erased[-1] >= start
+            if is_needed:
+                raise _erased(namespace, channels, f"entries {erased[0]} to {erased[-1]}")
 
 
 async def _start_of_writes(namespace: Namespace, checkpoint: Entry) -> tuple[int, bool]:

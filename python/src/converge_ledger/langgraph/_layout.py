@@ -5,13 +5,15 @@ from __future__ import annotations
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Literal, TypedDict
+from typing import Any, Literal, TypedDict, TypeGuard
 
 from langgraph.checkpoint.base import Checkpoint, CheckpointMetadata
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from converge_ledger import AsyncLedger, Entry, NewEntry
 from converge_ledger._adapters.names import name_of
+
+from ._pieces import PIECES_MAX
 
 CHECKPOINT_KEY_PREFIX = "checkpoint:"
 Serialized = tuple[str, bytes]
@@ -99,12 +101,27 @@ async def read_serialized(thread: Thread, entry: Entry) -> Serialized:
 
 async def read_stored(thread: Thread, entry: Entry) -> Stored:
     stored = deserialize(thread, entry.key, await read_serialized(thread, entry))
-    if not isinstance(stored, dict) or not stored.keys() >= Stored.__required_keys__:
+    if not _is_stored(stored):
         raise UnreadableThreadError(
             f"entry {entry.sequence} of {thread.context} is not a checkpoint: "
             "run the graph from an earlier checkpoint_id, or call delete_thread"
         )
-    return stored  # type: ignore[return-value]
+    return stored
+
+
+def _is_stored(stored: Any) -> TypeGuard[Stored]:
+    match stored:
+        case {
+            "thread_id": _,
+            "checkpoint_ns": str(),
+            "checkpoint": {"channel_values": dict(), "channel_versions": dict()},
+            "metadata": dict(),
+            "values": dict(values),
+        } if all(type(keys) is list and 0 < len(keys) <= PIECES_MAX for keys in values.values()):
+            # A key that is named again would multiply the memory that its entry takes.
+            named = [key for keys in values.values() for key in keys]
+            return len({key for key in named if type(key) is str}) == len(named)
+    return False
 
 
 def random_name() -> str:

@@ -6,11 +6,13 @@ import dataclasses
 import datetime
 import ipaddress
 import pathlib
+import re
 import sys
 import typing
 from collections import deque
 from collections.abc import Iterable
 from decimal import Decimal
+from enum import Enum
 from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
@@ -27,11 +29,12 @@ _GRAPH_CLASS_NAMES = ("Command", "Interrupt", "Overwrite", "Send", "TimeoutPolic
 _BUILT_IN: tuple[type, ...] = (
     *(dict, tuple, set, frozenset, deque, Decimal, UUID, ZoneInfo, pathlib.PosixPath, pathlib.WindowsPath),
     *(datetime.date, datetime.datetime, datetime.time, datetime.timedelta, datetime.timezone),
-    *(ipaddress.IPv4Address, ipaddress.IPv4Interface, ipaddress.IPv4Network),
-    *(ipaddress.IPv6Address, ipaddress.IPv6Interface, ipaddress.IPv6Network),
+    *(ipaddress.IPv4Address, ipaddress.IPv4Interface, ipaddress.IPv6Address, ipaddress.IPv6Interface),
     *(getattr(graph_types, name) for name in _GRAPH_CLASS_NAMES if hasattr(graph_types, name)),
     *(Item, Document, *MESSAGE_CLASSES),
 )
+_COSTLY = (re.Pattern, ipaddress.IPv4Network, ipaddress.IPv6Network)
+"""A few stored bytes can take long to compile or to iterate, so these need `types`."""
 
 
 class TypeNotAllowedError(TypeError):
@@ -59,7 +62,8 @@ class AllowedTypes:
 
     def require(self, cls: type) -> None:
         # A notebook defines a class again whenever its cell runs, so the name counts and not the identity.
-        self.named(cls.__module__, cls.__name__)
+        if self.named(cls.__module__, cls.__name__).__qualname__ != cls.__qualname__:
+            raise TypeNotAllowedError(f"{cls.__module__}.{cls.__qualname__}")
 
     def _add(self, annotation: Any, seen: set[type]) -> None:
         """Allows the classes in an annotation, and in the annotations of their fields."""
@@ -67,6 +71,8 @@ class AllowedTypes:
             self._add(argument, seen)
         cls = typing.get_origin(annotation) or annotation
         if not isinstance(cls, type) or cls in seen or cls.__module__ in ("builtins", "typing", "types"):
+            return
+        if cls not in self.given and not _holds_data(cls):
             return
         seen.add(cls)
         known = self._classes.setdefault(_name_of(cls.__module__, cls.__name__), cls)
@@ -85,6 +91,16 @@ def loaded_classes(names: Iterable[tuple[str, ...]]) -> list[type]:
 def _name_of(module: str, name: str) -> tuple[str, str]:
     # Only Python 3.13 has its paths in this submodule.
     return ("pathlib" if module == "pathlib._local" else module, name)
+
+
+def _holds_data(cls: type) -> bool:
+    """A field can also be a connection or a file, whose constructor must not get stored arguments."""
+    is_secret_or_pydantic_v1 = hasattr(cls, "get_secret_value") or hasattr(cls, "__fields_set__")
+    return (
+        issubclass(cls, (BaseModel, Enum, *_BUILT_IN, *_COSTLY))
+        or dataclasses.is_dataclass(cls)
+        or is_secret_or_pydantic_v1
+    )
 
 
 def _field_annotations(cls: type) -> list[Any]:

@@ -25,6 +25,8 @@ from .allowed import AllowedTypes, TypeNotAllowedError
 
 _ONE_ARGUMENT, _ARGUMENTS, _KEYWORDS, _METHOD, _PYDANTIC_V1, _PYDANTIC, _NUMPY_ARRAY, _DELTA_SNAPSHOT = range(8)
 _SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
+_CONTAINERS = (dict, tuple, set, frozenset, deque)
+_DATETIME_FIELDS = ("year", "month", "day", "hour", "minute", "second", "microsecond", "tzinfo", "fold")
 _LANGGRAPH = JsonPlusSerializer()
 
 
@@ -46,6 +48,8 @@ def _packable(value: Any, allowed: AllowedTypes) -> Any:
     cls = type(value)
     if cls in _SCALARS:
         return value
+    if isinstance(value, (bytes, bytearray)) and not isinstance(value, Enum):
+        return bytes(value)
     if isinstance(value, list):
         return [_packable(item, allowed) for item in value]
     if isinstance(value, dict):
@@ -59,8 +63,10 @@ def _packable(value: Any, allowed: AllowedTypes) -> Any:
         allowed.require(cls)
         code, *rest = parts
         return ormsgpack.Ext(code, pack([cls.__module__, cls.__name__, *rest], allowed))
-    _, data = _LANGGRAPH.dumps_typed(bytes(value) if cls is bytearray else value)
-    unpack(data, allowed)
+    _, data = _LANGGRAPH.dumps_typed(value)
+    loaded = unpack(data, allowed)
+    if hasattr(loaded, "dtype") and (type(loaded) is not cls or loaded.dtype != value.dtype):
+        raise TypeError(f"a {cls.__name__} of dtype {value.dtype} would lose its fields or its class: use plain arrays")
     return ormsgpack.unpackb(data, ext_hook=ormsgpack.Ext)
 
 
@@ -81,6 +87,9 @@ def _parts_of(value: Any) -> tuple[Any, ...] | None:
         return _ARGUMENTS, [list(value), value.maxlen]
     if isinstance(value, Send):
         return _KEYWORDS, {name: getattr(value, name) for name in Send.__slots__}
+    if type(value) is datetime.datetime and type(zone := value.tzinfo) is zoneinfo.ZoneInfo and zone.key:
+        # The ISO text has only the offset.
+        return _KEYWORDS, {name: getattr(value, name) for name in _DATETIME_FIELDS}
     return None
 
 
@@ -96,16 +105,24 @@ def _rebuilt(value: Any, allowed: AllowedTypes) -> Any:
     if value.code == _DELTA_SNAPSHOT:
         return _DeltaSnapshot(content)
     if value.code == _NUMPY_ARRAY:
-        return _array_of(*content)
+        return _array_of(*_list_of(content))
     if value.code > _DELTA_SNAPSHOT:
         raise ValueError(f"the msgpack extension type {value.code} is not supported")
-    return _object_of(value.code, content, allowed)
+    return _object_of(value.code, _list_of(content), allowed)
+
+
+def _list_of(value: Any) -> list[Any]:
+    """Another iterable, such as an IP network, can have far more items than stored bytes."""
+    if type(value) is not list:
+        raise ValueError(f"stored data has a {type(value).__name__} in place of a list")
+    return value
 
 
 def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
     module, name, argument, *rest = content
     if (code, module, name) == (_ARGUMENTS, "re", "compile"):
-        return re.compile(*argument)
+        allowed.require(re.Pattern)
+        return re.compile(*_list_of(argument))
     cls = allowed.named(module, name)
     if code == _METHOD:
         if cls is not datetime.datetime or rest != ["fromisoformat"]:
@@ -117,21 +134,33 @@ def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
             raise ValueError(f"the time zone {argument!r:.200} is unknown")
         return zoneinfo.ZoneInfo(argument)
     if issubclass(cls, BaseModel):
-        return cls.model_construct(_fields_set=set(rest[0]), **argument)
+        return _model_of(cls, argument, set(_list_of(rest[0])))
     if dataclasses.is_dataclass(cls):
         return _dataclass_of(cls, argument)
+    if issubclass(cls, _CONTAINERS) and not hasattr(cls, "_asdict"):
+        items, *bound = _list_of(argument) if code == _ARGUMENTS else [argument]
+        return cls([_list_of(pair) for pair in _list_of(items)] if issubclass(cls, dict) else _list_of(items), *bound)
     if code in (_KEYWORDS, _PYDANTIC_V1):
         return cls(**argument)
-    return cls(*argument) if code == _ARGUMENTS else cls(argument)
+    return cls(*_list_of(argument)) if code == _ARGUMENTS else cls(argument)
+
+
+def _model_of(cls: type[BaseModel], fields: dict[str, Any], fields_set: set[str]) -> BaseModel:
+    # `model_construct` has a parameter with this name.
+    model = cls.model_construct(_fields_set=fields_set, **{name: fields[name] for name in fields if name != "cls"})
+    if "cls" in fields:
+        extra = model.__pydantic_extra__
+        (model.__dict__ if extra is None or "cls" in cls.model_fields else extra)["cls"] = fields["cls"]
+    return model
 
 
 def _dataclass_of(cls: type[Any], fields: dict[str, Any]) -> Any:
-    later = {
-        each.name: fields.pop(each.name) for each in dataclasses.fields(cls) if not each.init and each.name in fields
-    }
-    instance = cls(**fields)
-    for name, value in later.items():
-        object.__setattr__(instance, name, value)
+    declared = [each for each in dataclasses.fields(cls) if each.name in fields]
+    later = {each.name for each in declared if not each.init}
+    instance = cls(**{name: fields[name] for name in fields if name not in later})
+    # `__post_init__` has changed the stored values once already.
+    for each in declared:
+        object.__setattr__(instance, each.name, fields[each.name])
     return instance
 
 
@@ -139,7 +168,7 @@ def _array_of(dtype: str, shape: list[int], order: str, data: bytes) -> Any:
     numpy = sys.modules.get("numpy")
     if numpy is None:
         raise TypeNotAllowedError("numpy.ndarray")
-    return numpy.frombuffer(data, dtype=numpy.dtype(dtype)).reshape(shape, order=order).copy(order="K")
+    return numpy.frombuffer(data, dtype=numpy.dtype(dtype)).reshape(_list_of(shape), order=order).copy(order="K")
 
 
 @functools.cache
