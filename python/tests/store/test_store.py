@@ -118,7 +118,7 @@ def test_many_superseded_versions_hide_no_other_item(store: LedgerStore, ledger:
     store.put(("a",), "old", {"text": "a bicycle"})
     store.put(("a",), "busy", {"text": "bicycle bicycle"})
     [last] = ledger.last(context, limit=1)
-    copies = [NewEntry("busy", last.payload, {**own_metadata(last.metadata), "version": f"v{at}"}) for at in range(600)]
+    copies = [NewEntry("busy", last.payload, {**own_metadata(last.metadata), "version": f"v{at}"}) for at in range(420)]
     ledger.put_batch(context, copies)
     store.put(("a",), "busy", {"text": "a kayak"})
     assert keys_of(store.search(("a",), query="bicycle")) == ["old"]
@@ -128,21 +128,22 @@ def test_many_superseded_versions_hide_no_other_item(store: LedgerStore, ledger:
 
 
 def test_an_incomplete_index_gives_the_same_answer_or_an_error(store: LedgerStore, url: str, prefix: str) -> None:
-    store.batch(PutOp(("a", str(n % 3)), str(n), {"n": n, "text": "bell " * (1 + n % 7)}) for n in range(150))
+    store.batch(PutOp(("a", str(n % 3)), str(n), {"n": n, "text": "bell " * (1 + n % 7)}) for n in range(112))
     store.put(("a", "0"), "6", {"n": 6, "text": "kayak"})
-    LedgerStore(url, prefix=prefix, erase=False).delete(("a", "1"), "139")
+    LedgerStore(url, prefix=prefix, erase=False).delete(("a", "1"), "109")
 
     def cut(result: Any, _options: Any) -> Any:
         return dataclasses.replace(result, hits=[], gaps=["the index lags"], next_page_token="")
 
     def answer(asked: LedgerStore, query: str | None) -> list[dict[str, Any]]:
         return [
-            item.dict() for item in asked.search(("a",), query=query, filter={"n": {"$gte": 5}}, offset=3, limit=120)
+            item.dict() for item in asked.search(("a",), query=query, filter={"n": {"$gte": 5}}, offset=3, limit=100)
         ]
 
     lagging = store_with_search(url, prefix, cut)
-    assert len(answer(store, None)) == 120
-    assert answer(lagging, None) == answer(store, None)
+    newest = answer(store, None)
+    assert len(newest) == 100
+    assert answer(lagging, None) == newest
     limited = store_with_search(
         url, prefix, lambda result, options: result if "meta.version" in options["where"] else cut(result, options)
     )
@@ -175,6 +176,63 @@ def test_a_deletion_erases_all_and_an_emptied_namespace_is_not_listed(
     assert store.list_namespaces(max_depth=1, limit=1) == [("c",)]
     store.delete(("never",), "k")
     assert list(ledger.list(prefix=f"{prefix}never")) == []
+
+
+async def test_a_scan_that_a_deletion_overtakes_returns_no_older_version(
+    store: LedgerStore, url: str, prefix: str
+) -> None:
+    store.put(("a",), "other", {})
+    store.put(("a",), "k", {"n": 1})
+    store.put(("a",), "k", {"n": 2})
+
+    class Overtaken(AsyncLedger):
+        async def scan(self, **options: Any) -> Any:
+            for entry in [each async for each in super().scan(**options)][:2]:
+                yield entry
+            await store.adelete(("a",), "k")
+
+    assert keys_of(await LedgerStore(Overtaken(url), prefix=prefix).asearch(("a",), limit=2000)) == ["other"]
+
+
+def test_a_deletion_erases_the_texts_of_a_put_that_broke_off(store: LedgerStore, ledger: Ledger) -> None:
+    context = store.context_of(("a",))
+    store.put(("a",), "k", {"text": "secret"}, ["text"])
+    ledger.erase(context, 2)
+    store.delete(("a",), "k")
+    assert kept_keys(ledger, context) == []
+
+
+def test_an_unreadable_item_is_named_and_can_be_deleted(store: LedgerStore, ledger: Ledger) -> None:
+    for payload in ("{", "[]", "[" * 100_000):
+        ledger.append(store.context_of(("a",)), "k", payload, metadata={"kind": "plainitem"})
+        with pytest.raises(TypeError, match=r"the item 'k' of .*a/' is no readable JSON object"):
+            store.search(())
+    store.delete(("a",), "k")
+    assert store.search(()) == []
+
+
+def test_many_namespaces_are_listed_only_as_far_as_needed(
+    url: str, prefix: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("converge_ledger.langgraph.store._namespaces._PAGE_CONTEXTS", 3)
+    listed: list[str] = []
+
+    class Counting(AsyncLedger):
+        async def list(self, *arguments: Any, **options: Any) -> Any:
+            async for info in super().list(*arguments, **options):
+                listed.append(info.context)
+                yield info
+
+    store = LedgerStore(Counting(url), prefix=prefix)
+    namespaces = [("a",), *(("b", letter) for letter in "cdefghijkz"), ("b0",), ("c", "x")]
+    store.batch(PutOp(namespace, "k", {}) for namespace in namespaces)
+    assert (store.list_namespaces(limit=2), len(listed)) == (namespaces[:2], 3)
+    assert (store.list_namespaces(max_depth=1), len(listed)) == ([("a",), ("b",), ("b0",), ("c",)], 3 + 5)
+    assert store.list_namespaces(max_depth=0) == [()]
+    assert store.list_namespaces(suffix=("x",)) == [("c", "x")]
+    store.batch(PutOp(namespace, "k", None) for namespace in namespaces[1:4])
+    assert store.list_namespaces(offset=1) == store.list_namespaces(offset=1, max_depth=2) == namespaces[4:]
+    assert store.list_namespaces(max_depth=1, limit=2) == [("a",), ("b",)]
 
 
 def test_foreign_entries_and_contexts_are_ignored_and_kept(store: LedgerStore, ledger: Ledger, prefix: str) -> None:

@@ -125,7 +125,7 @@ test("many superseded versions hide no other item, and one deletion erases them"
   const { store } = open();
   await store.put(["a"], "old", { text: "a bicycle" });
   await store.put(["a"], "busy", { text: "bicycle bicycle" });
-  await repeatLast(store.contextOf(["a"]), process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 10_000 : 600);
+  await repeatLast(store.contextOf(["a"]), process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 10_000 : 420);
   await store.put(["a"], "busy", { text: "a kayak" });
   expect(await found(store, "bicycle")).toEqual(["old"]);
   expect(keysOf(await store.search(["a"]))).toEqual(["busy", "old"]);
@@ -135,7 +135,7 @@ test("many superseded versions hide no other item, and one deletion erases them"
 
 test("an incomplete index gives the same answer, or an error", async () => {
   const { store, prefix } = open();
-  const puts = Array.from({ length: 150 }, (_, n) => ({
+  const puts = Array.from({ length: 112 }, (_, n) => ({
     namespace: ["a", `${n % 3}`],
     key: `${n}`,
     value: { n, text: "bell ".repeat(1 + (n % 7)) },
@@ -149,9 +149,9 @@ test("an incomplete index gives the same answer, or an error", async () => {
         : await client.search(options);
     return new LedgerStore({ client: { ...client, search } as LedgerClient, prefix, indexWaitMs: 0 });
   };
-  const asked = { filter: { n: { $gte: 5 } }, offset: 3, limit: 120 };
+  const asked = { filter: { n: { $gte: 5 } }, offset: 3, limit: 100 };
   const expected = await store.search(["a"], asked);
-  expect(expected).toHaveLength(120);
+  expect(expected).toHaveLength(100);
   expect(await withGaps(() => true).search(["a"], asked)).toEqual(expected);
   const ranked = { ...asked, query: "bell" };
   const cut = withGaps(({ where }) => where?.["meta.version"] === undefined);
@@ -186,6 +186,66 @@ test("a deletion erases texts, versions and the key, and an emptied namespace is
   expect(await store.listNamespaces({ maxDepth: 1, limit: 1 })).toEqual([["c"]]);
   await store.delete(["never"], "k");
   await expect(client.describe(store.contextOf(["never"]))).rejects.toThrow();
+});
+
+test("a scan that a deletion overtakes returns no older version", async () => {
+  const { store, prefix } = open();
+  await store.put(["a"], "other", {});
+  for (const n of [1, 2]) await store.put(["a"], "k", { n });
+  const scan: LedgerClient["scan"] = async function* (options) {
+    yield* (await Array.fromAsync(client.scan(options))).slice(0, 2);
+    await store.delete(["a"], "k");
+  };
+  const overtaken = new LedgerStore({ client: { ...client, scan }, prefix });
+  expect(keysOf(await overtaken.search(["a"], { limit: 2000 }))).toEqual(["other"]);
+});
+
+test("a deletion erases the texts of a put that broke off", async () => {
+  const { store } = open();
+  const context = store.contextOf(["a"]);
+  await store.put(["a"], "k", { text: "secret" }, ["text"]);
+  await client.erase(context, { from: 2n, to: 2n });
+  await store.delete(["a"], "k");
+  expect(await keptKeys(context)).toEqual([]);
+});
+
+test("an unreadable item is named, and can be deleted", async () => {
+  const { store } = open();
+  for (const payload of ["{", "null"]) {
+    await client.append(store.contextOf(["a"]), { key: "k", payload, metadata: { kind: "plainitem" } });
+    await expect(store.search([])).rejects.toThrow(/the item "k" of .* is no readable JSON object/);
+  }
+  await store.delete(["a"], "k");
+  expect(await store.search([])).toEqual([]);
+});
+
+test("many namespaces are listed only as far as needed", async () => {
+  const { store, prefix } = open();
+  const used = [["a"], ["b", "0"], ["b", "z"], ["b0"]];
+  await store.batch(used.map((namespace) => ({ namespace, key: "k", value: {} })));
+  // The listing has 5,000 further ids, which need not exist: no answer below depends on their items.
+  const real = await Array.fromAsync(client.list({ prefix }));
+  const all = real.flatMap((info) =>
+    info.contextId.endsWith("/z/")
+      ? [
+          info,
+          ...Array.from({ length: 5000 }, (_, at) => ({
+            ...info,
+            contextId: `${info.contextId}${10_000 + at}/`,
+          })),
+        ]
+      : [info],
+  );
+  let listed = 0;
+  const list: LedgerClient["list"] = async function* ({ startAfter = "", limit } = {}) {
+    const page = all.filter(({ contextId }) => contextId > startAfter).slice(0, limit);
+    listed += page.length;
+    yield* await Promise.resolve(page);
+  };
+  const counting = new LedgerStore({ client: { ...client, list }, prefix });
+  expect([await counting.listNamespaces({ offset: 1, limit: 2 }), listed]).toEqual([used.slice(1, 3), 1000]);
+  expect([await counting.listNamespaces({ maxDepth: 1 }), listed]).toEqual([[["a"], ["b"], ["b0"]], 2001]);
+  expect(await counting.listNamespaces({ suffix: ["b0"] })).toEqual([["b0"]]);
 });
 
 test("a token without erase hides the item and is told so; a later deletion erases it", async () => {

@@ -1,16 +1,17 @@
 import { partListOf, readFailure } from "../../../client/index.js";
 import { quote } from "../../../core/errors.js";
 import { concurrently } from "./concurrently.js";
-import { stateOf } from "./items.js";
-import { hasKind, itemKinds, kinds, stateKinds } from "./layout.js";
+import { newestOf } from "./items.js";
+import { allKinds, hasKind, kinds } from "./layout.js";
 const options = { reason: "the item was deleted from a LangGraph store" };
 export async function deleteItem(ledger, context, key, erases) {
-    const state = await stateOf(ledger, context, key);
-    if (state === undefined)
+    // A put that broke off may have left texts without their item.
+    const newest = await newestOf(ledger, context, key, allKinds);
+    if (newest === undefined)
         return;
-    const { sequence } = hasKind(state, itemKinds)
-        ? await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } })
-        : state;
+    const { sequence } = hasKind(newest, [kinds.deletion])
+        ? newest
+        : await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } });
     if (!erases)
         return;
     try {
@@ -28,7 +29,7 @@ async function eraseThrough(ledger, context, key, marker) {
     const ranges = [];
     const splitValues = [];
     for await (const entry of ledger.get(context, { key, before: marker + 1n })) {
-        if (!hasKind(entry, [...stateKinds, kinds.text]))
+        if (!hasKind(entry, allKinds))
             continue;
         const last = ranges.at(-1);
         if (partListOf(entry) !== undefined)

@@ -1,18 +1,19 @@
 import { readFailure } from "../../../client/index.js";
+import { quote } from "../../../core/errors.js";
 import { hasKind, itemKeyOf, itemKinds, stateKinds } from "./layout.js";
 import { createdNsOf } from "./version.js";
-export async function stateOf(ledger, context, key) {
-    for await (const entry of newestStates(ledger, context, { key }))
+export async function newestOf(ledger, context, key, kinds) {
+    for await (const entry of newestFirst(ledger, context, { key }, kinds))
         return entry;
     return undefined;
 }
 export async function currentItem(ledger, context, key) {
-    const state = await stateOf(ledger, context, key);
+    const state = await newestOf(ledger, context, key, stateKinds);
     return state !== undefined && hasKind(state, itemKinds) ? state : undefined;
 }
 export async function hasItems(ledger, context) {
     const deleted = new Set();
-    for await (const entry of newestStates(ledger, context, {})) {
+    for await (const entry of newestFirst(ledger, context, {}, stateKinds)) {
         if (!hasKind(entry, itemKinds))
             deleted.add(entry.key);
         else if (!deleted.has(entry.key))
@@ -20,16 +21,29 @@ export async function hasItems(ledger, context) {
     }
     return false;
 }
+export async function valueOf(ledger, { context, entry }) {
+    const text = await ledger.read(context, entry).text();
+    let value;
+    try {
+        value = JSON.parse(text);
+    }
+    catch {
+        value = undefined;
+    }
+    if (typeof value === "object" && value !== null && !Array.isArray(value))
+        return value;
+    throw new TypeError(`the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`);
+}
 export async function itemOf(ledger, namespace, { context, entry }) {
     return {
-        value: await ledger.read(context, entry).json(),
+        value: await valueOf(ledger, { context, entry }),
         key: itemKeyOf(entry),
         namespace: [...namespace],
         createdAt: new Date(Number(createdNsOf(entry) / 1000000n)),
         updatedAt: entry.time,
     };
 }
-async function* newestStates(ledger, context, filter) {
+async function* newestFirst(ledger, context, filter, kinds) {
     let range = {};
     for (let limit = 1;; limit = Math.min(limit * 16, 4096)) {
         let count = 0;
@@ -37,7 +51,7 @@ async function* newestStates(ledger, context, filter) {
             for await (const entry of ledger.get(context, { ...filter, ...range, limit, newestFirst: true })) {
                 count += 1;
                 range = { before: entry.sequence };
-                if (hasKind(entry, stateKinds))
+                if (hasKind(entry, kinds))
                     yield entry;
             }
         }

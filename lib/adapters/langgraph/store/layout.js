@@ -11,12 +11,16 @@ export const kinds = {
 };
 export const itemKinds = [kinds.indexedItem, kinds.plainItem];
 export const stateKinds = [...itemKinds, kinds.deletion];
+export const allKinds = [...stateKinds, kinds.text];
 const encodedKeyLengthMax = 8192;
 const emptyKeyName = "%";
 const fieldSlots = 12;
 const anyValue = "*";
 export function hasKind({ metadata }, wanted) {
     return wanted.includes(metadata["kind"] ?? "");
+}
+export function itemNameOf({ context, entry }) {
+    return JSON.stringify([context, entry.key]);
 }
 export function contextOf(prefix, namespace) {
     const context = prefix + namespace.map((label) => `${encodeName(label)}/`).join("");

@@ -1,39 +1,63 @@
 import { concurrently } from "./concurrently.js";
 import { hasItems } from "./items.js";
 import { contextOf, namespaceOf } from "./layout.js";
+const pageContexts = 1000;
 export async function listNamespaces(ledger, prefix, operation) {
-    const { limit = Infinity, offset = 0 } = operation;
-    const groups = await sortedGroups(ledger, prefix, operation);
+    const { limit = Infinity, offset = 0, matchConditions = [], maxDepth } = operation;
+    const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
+    const below = contextOf(prefix, path.includes("*") ? path.slice(0, path.indexOf("*")) : path);
+    const found = [];
+    for (let startAfter = ""; found.length < offset + limit;) {
+        const page = [];
+        for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts, onUnanswered }))
+            page.push(info.contextId);
+        const groups = groupsOf(prefix, page, operation);
+        const isLast = page.length < pageContexts;
+        if (isLast && startAfter === "")
+            groups.sort((a, b) => a.name.localeCompare(b.name));
+        found.push(...(await firstUsed(ledger, groups, offset + limit - found.length)));
+        const last = found.at(-1);
+        if (isLast || last?.length === 0)
+            break;
+        startAfter = page.at(-1) ?? "";
+        if (last === undefined || last.length !== maxDepth)
+            continue;
+        // The other contexts below this namespace add nothing. "0" is the character after "/".
+        const end = `${contextOf(prefix, last).slice(0, -1)}0`;
+        if (end > startAfter)
+            startAfter = end;
+    }
+    return found.slice(offset);
+}
+function groupsOf(prefix, contexts, { matchConditions = [], maxDepth }) {
+    const groups = new Map();
+    for (const context of contexts) {
+        const labels = namespaceOf(prefix, context);
+        if (labels === undefined || !matchConditions.every((condition) => matches(labels, condition)))
+            continue;
+        const namespace = labels.slice(0, maxDepth);
+        const id = contextOf(prefix, namespace);
+        const group = groups.get(id) ?? { name: namespace.join(":"), namespace, contexts: [] };
+        group.contexts.push(context);
+        groups.set(id, group);
+    }
+    return [...groups.values()];
+}
+async function firstUsed(ledger, groups, count) {
     const isUsed = async ({ contexts }) => {
         for (const context of contexts)
             if (await hasItems(ledger, context))
                 return true;
         return false;
     };
-    let found = [];
-    while (found.length < offset + limit && groups.length > 0) {
-        const next = groups.splice(0, offset + limit - found.length);
+    const waiting = [...groups];
+    const found = [];
+    while (found.length < count && waiting.length > 0) {
+        const next = waiting.splice(0, count - found.length);
         const used = await concurrently(next, isUsed);
-        found = found.concat(next.filter((_, at) => used[at]));
+        found.push(...next.filter((_, at) => used[at]));
     }
-    return found.slice(offset).map(({ namespace }) => namespace);
-}
-async function sortedGroups(ledger, prefix, { matchConditions = [], maxDepth }) {
-    const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
-    const fixed = path.includes("*") ? path.slice(0, path.indexOf("*")) : path;
-    const groups = new Map();
-    for await (const { contextId } of ledger.list({ prefix: contextOf(prefix, fixed), onUnanswered })) {
-        const labels = namespaceOf(prefix, contextId);
-        if (labels === undefined || !matchConditions.every((condition) => matches(labels, condition)))
-            continue;
-        const namespace = labels.slice(0, maxDepth);
-        const id = contextOf(prefix, namespace);
-        const group = groups.get(id) ?? { name: namespace.join(":"), namespace, contexts: [] };
-        group.contexts.push(contextId);
-        groups.set(id, group);
-    }
-    const collator = new Intl.Collator();
-    return [...groups.values()].sort((a, b) => collator.compare(a.name, b.name));
+    return found.map(({ namespace }) => namespace);
 }
 function onUnanswered(nodes) {
     throw new Error(`namespaces may be missing, because ${nodes.join(", ")} did not answer: try again later`);

@@ -5,8 +5,9 @@ import { quote } from "../../../core/errors.js";
 import { limits } from "../../../core/limits.js";
 import { concurrently } from "./concurrently.js";
 import { matchesFilter, requiredStrings } from "./filter.js";
-import { currentItem, itemOf } from "./items.js";
-import { fieldFilters, hasKind, itemKinds, kinds, namespaceOf, stateKinds } from "./layout.js";
+import { currentItem, itemOf, valueOf } from "./items.js";
+import { fieldFilters, hasKind, itemKinds, itemNameOf, kinds, namespaceOf, stateKinds, } from "./layout.js";
+import { ItemScan } from "./scan.js";
 const rejectedMax = 300;
 const indexHitsMax = 1000;
 const indexPollMs = 500;
@@ -49,8 +50,13 @@ class Search {
         const found = wanted > indexHitsMax ? undefined : await this.#fromIndex(wanted);
         if (found !== undefined)
             return found.sort(bestFirst);
-        const items = await this.#readAll();
-        return (this.#isRanked ? await this.#scored(items, wanted) : items).sort(bestFirst);
+        const { ledger, storePrefix, prefix } = this.#scope;
+        const scan = new ItemScan(ledger, storePrefix, (item) => this.#passes(item));
+        const items = await scan.read(prefix);
+        const matches = this.#isRanked
+            ? await this.#scored(items, wanted)
+            : await scan.confirmed(items.sort(bestFirst), wanted);
+        return matches.sort(bestFirst);
     }
     async #fromIndex(wanted) {
         const where = { "meta.kind": this.#isRanked ? rankedKinds : stateKinds, ...this.#fields };
@@ -101,27 +107,9 @@ class Search {
         const [whole] = await this.#scope.ledger.last(context, { before: entry.sequence + 1n, limit: 1 });
         return whole?.metadata["version"];
     }
-    async #passes({ context, entry }) {
+    async #passes(item) {
         const { ledger, filter } = this.#scope;
-        return (Object.keys(filter).length === 0 || matchesFilter(await ledger.read(context, entry).json(), filter));
-    }
-    async #readAll() {
-        const { ledger, storePrefix, prefix } = this.#scope;
-        const items = new Map();
-        for await (const { contextId: context, entry } of ledger.scan({
-            prefix,
-            where: { "meta.kind": stateKinds },
-            keepParts: true,
-        })) {
-            const item = { context, entry };
-            if (hasKind(entry, itemKinds) && namespaceOf(storePrefix, context))
-                items.set(itemNameOf(item), item);
-            else
-                items.delete(itemNameOf(item));
-        }
-        const all = [...items.values()];
-        const passes = await concurrently(all, (item) => this.#passes(item));
-        return all.filter((_, at) => passes[at]);
+        return Object.keys(filter).length === 0 || matchesFilter(await valueOf(ledger, item), filter);
     }
     async #scored(items, wanted) {
         const groups = Array.from({ length: Math.ceil(items.length / filterValuesMax) }, (_, at) => items.slice(at * filterValuesMax, (at + 1) * filterValuesMax));
@@ -178,9 +166,6 @@ async function* pages(wanted, read) {
         page = await read(limits.searchHitsMax, page.nextPageToken);
         yield page;
     }
-}
-function itemNameOf({ context, entry }) {
-    return context + entry.key;
 }
 function bestFirst(a, b) {
     return ((b.score ?? 0) - (a.score ?? 0) ||

@@ -9,8 +9,8 @@ import { type LedgerClient, type LedgerEntry, partListOf, readFailure } from "..
 import type { ErasedValue } from "../../../client/value-calls.ts";
 import { quote } from "../../../core/errors.ts";
 import { concurrently } from "./concurrently.ts";
-import { stateOf } from "./items.ts";
-import { hasKind, itemKinds, kinds, stateKinds } from "./layout.ts";
+import { newestOf } from "./items.ts";
+import { allKinds, hasKind, kinds } from "./layout.ts";
 
 interface Range {
   readonly from: bigint;
@@ -25,11 +25,12 @@ export async function deleteItem(
   key: string,
   erases: boolean,
 ): Promise<void> {
-  const state = await stateOf(ledger, context, key);
-  if (state === undefined) return;
-  const { sequence } = hasKind(state, itemKinds)
-    ? await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } })
-    : state;
+  // A put that broke off may have left texts without their item.
+  const newest = await newestOf(ledger, context, key, allKinds);
+  if (newest === undefined) return;
+  const { sequence } = hasKind(newest, [kinds.deletion])
+    ? newest
+    : await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } });
   if (!erases) return;
   try {
     await eraseThrough(ledger, context, key, sequence);
@@ -56,7 +57,7 @@ async function eraseThrough(
   const ranges: Range[] = [];
   const splitValues: LedgerEntry[] = [];
   for await (const entry of ledger.get(context, { key, before: marker + 1n })) {
-    if (!hasKind(entry, [...stateKinds, kinds.text])) continue;
+    if (!hasKind(entry, allKinds)) continue;
     const last = ranges.at(-1);
     if (partListOf(entry) !== undefined) splitValues.push(entry);
     else if (last?.to === entry.sequence - 1n) last.to = entry.sequence;

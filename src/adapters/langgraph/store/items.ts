@@ -6,16 +6,17 @@
 
 import type { Item } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../../client/index.ts";
+import { quote } from "../../../core/errors.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
 import { createdNsOf } from "./version.ts";
 
-/** Returns the newest item or deletion marker of a key. */
-export async function stateOf(
+export async function newestOf(
   ledger: LedgerClient,
   context: string,
   key: string,
+  kinds: readonly string[],
 ): Promise<LedgerEntry | undefined> {
-  for await (const entry of newestStates(ledger, context, { key })) return entry;
+  for await (const entry of newestFirst(ledger, context, { key }, kinds)) return entry;
   return undefined;
 }
 
@@ -25,17 +26,31 @@ export async function currentItem(
   context: string,
   key: string,
 ): Promise<LedgerEntry | undefined> {
-  const state = await stateOf(ledger, context, key);
+  const state = await newestOf(ledger, context, key, stateKinds);
   return state !== undefined && hasKind(state, itemKinds) ? state : undefined;
 }
 
 export async function hasItems(ledger: LedgerClient, context: string): Promise<boolean> {
   const deleted = new Set<string>();
-  for await (const entry of newestStates(ledger, context, {})) {
+  for await (const entry of newestFirst(ledger, context, {}, stateKinds)) {
     if (!hasKind(entry, itemKinds)) deleted.add(entry.key);
     else if (!deleted.has(entry.key)) return true;
   }
   return false;
+}
+
+export async function valueOf(ledger: LedgerClient, { context, entry }: Located): Promise<Item["value"]> {
+  const text = await ledger.read(context, entry).text();
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    value = undefined;
+  }
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+  throw new TypeError(
+    `the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`,
+  );
 }
 
 export async function itemOf(
@@ -44,7 +59,7 @@ export async function itemOf(
   { context, entry }: Located,
 ): Promise<Item> {
   return {
-    value: await ledger.read(context, entry).json(),
+    value: await valueOf(ledger, { context, entry }),
     key: itemKeyOf(entry),
     namespace: [...namespace],
     createdAt: new Date(Number(createdNsOf(entry) / 1_000_000n)),
@@ -52,11 +67,12 @@ export async function itemOf(
   };
 }
 
-/** Yields items and deletion markers, the newest first. The first entry mostly is enough, so pages begin small. */
-async function* newestStates(
+/** The first entry mostly is enough, so pages begin small. */
+async function* newestFirst(
   ledger: LedgerClient,
   context: string,
   filter: { readonly key?: string },
+  kinds: readonly string[],
 ): AsyncGenerator<LedgerEntry, void> {
   let range = {};
   for (let limit = 1; ; limit = Math.min(limit * 16, 4096)) {
@@ -65,7 +81,7 @@ async function* newestStates(
       for await (const entry of ledger.get(context, { ...filter, ...range, limit, newestFirst: true })) {
         count += 1;
         range = { before: entry.sequence };
-        if (hasKind(entry, stateKinds)) yield entry;
+        if (hasKind(entry, kinds)) yield entry;
       }
     } catch (error) {
       if (readFailure(error).reason !== "CONTEXT_NOT_FOUND") throw error;

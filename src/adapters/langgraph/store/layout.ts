@@ -25,6 +25,7 @@ export const kinds = {
 export const itemKinds: readonly string[] = [kinds.indexedItem, kinds.plainItem];
 /** The newest entry of these kinds is the state of its key. */
 export const stateKinds: readonly string[] = [...itemKinds, kinds.deletion];
+export const allKinds: readonly string[] = [...stateKinds, kinds.text];
 
 /** An entry and its context. */
 export interface Located {
@@ -42,6 +43,10 @@ const anyValue = "*";
 
 export function hasKind({ metadata }: LedgerEntry, wanted: readonly string[]): boolean {
   return wanted.includes(metadata["kind"] ?? "");
+}
+
+export function itemNameOf({ context, entry }: Located): string {
+  return JSON.stringify([context, entry.key]);
 }
 
 /** Every label ends with a slash, so the id is also the prefix of exactly this namespace and those below it. */

@@ -20,8 +20,18 @@ import { quote } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
 import { concurrently } from "./concurrently.ts";
 import { type Filter, matchesFilter, requiredStrings } from "./filter.ts";
-import { currentItem, itemOf } from "./items.ts";
-import { fieldFilters, hasKind, itemKinds, kinds, type Located, namespaceOf, stateKinds } from "./layout.ts";
+import { currentItem, itemOf, valueOf } from "./items.ts";
+import {
+  fieldFilters,
+  hasKind,
+  itemKinds,
+  itemNameOf,
+  kinds,
+  type Located,
+  namespaceOf,
+  stateKinds,
+} from "./layout.ts";
+import { ItemScan } from "./scan.ts";
 
 /** Words, a vector, or neither for the newest first. */
 export type Ranking = Pick<SearchOptions, "text" | "vector" | "vectorModel">;
@@ -95,8 +105,13 @@ class Search {
   async first(wanted: number): Promise<Match[]> {
     const found = wanted > indexHitsMax ? undefined : await this.#fromIndex(wanted);
     if (found !== undefined) return found.sort(bestFirst);
-    const items = await this.#readAll();
-    return (this.#isRanked ? await this.#scored(items, wanted) : items).sort(bestFirst);
+    const { ledger, storePrefix, prefix } = this.#scope;
+    const scan = new ItemScan(ledger, storePrefix, (item) => this.#passes(item));
+    const items = await scan.read(prefix);
+    const matches = this.#isRanked
+      ? await this.#scored(items, wanted)
+      : await scan.confirmed(items.sort(bestFirst), wanted);
+    return matches.sort(bestFirst);
   }
 
   /** Returns undefined if the index does not lead to the answer. */
@@ -149,29 +164,9 @@ class Search {
     return whole?.metadata["version"];
   }
 
-  async #passes({ context, entry }: Located): Promise<boolean> {
+  async #passes(item: Located): Promise<boolean> {
     const { ledger, filter } = this.#scope;
-    return (
-      Object.keys(filter).length === 0 || matchesFilter(await ledger.read(context, entry).json(), filter)
-    );
-  }
-
-  /** Returns the current items that pass the filter. Needs no index. */
-  async #readAll(): Promise<Match[]> {
-    const { ledger, storePrefix, prefix } = this.#scope;
-    const items = new Map<string, Match>();
-    for await (const { contextId: context, entry } of ledger.scan({
-      prefix,
-      where: { "meta.kind": stateKinds },
-      keepParts: true,
-    })) {
-      const item = { context, entry };
-      if (hasKind(entry, itemKinds) && namespaceOf(storePrefix, context)) items.set(itemNameOf(item), item);
-      else items.delete(itemNameOf(item));
-    }
-    const all = [...items.values()];
-    const passes = await concurrently(all, (item) => this.#passes(item));
-    return all.filter((_, at) => passes[at]);
+    return Object.keys(filter).length === 0 || matchesFilter(await valueOf(ledger, item), filter);
   }
 
   /** Asks the index for exactly these versions. A filter changes no score, so the scores of all questions can be compared. */
@@ -237,10 +232,6 @@ async function* pages(
     page = await read(limits.searchHitsMax, page.nextPageToken);
     yield page;
   }
-}
-
-function itemNameOf({ context, entry }: Located): string {
-  return context + entry.key;
 }
 
 /** The order of the server's search. */

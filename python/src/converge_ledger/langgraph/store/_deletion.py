@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from converge_ledger import AsyncLedger, Entry, Erasure, LedgerError, part_list_of
 
 from ._concurrently import concurrently
-from ._items import state_of
-from ._layout import DELETION, ITEM_KINDS, STATE_KINDS, TEXT, has_kind
+from ._items import newest_of
+from ._layout import ALL_KINDS, DELETION, has_kind
 
 _REASON = "the item was deleted from a LangGraph store"
 
@@ -19,11 +19,12 @@ class _UnconfirmedError(Exception):
 
 
 async def delete_item(ledger: AsyncLedger, context: str, key: str, *, erases: bool) -> None:
-    state = await state_of(ledger, context, key)
-    if state is None:
+    # A put that broke off may have left texts without their item.
+    newest = await newest_of(ledger, context, key, ALL_KINDS)
+    if newest is None:
         return
-    marker = state.sequence
-    if has_kind(state, ITEM_KINDS):
+    marker = newest.sequence
+    if not has_kind(newest, [DELETION]):
         marker = (await ledger.append(context, key, {}, metadata={"kind": DELETION})).sequence
     if not erases:
         return
@@ -43,7 +44,7 @@ async def _erase_through(ledger: AsyncLedger, context: str, key: str, marker: in
     ranges: list[range] = []
     split_values: list[Entry] = []
     async for entry in ledger.get(context, key=key, before=marker + 1):
-        if not has_kind(entry, (*STATE_KINDS, TEXT)):
+        if not has_kind(entry, ALL_KINDS):
             continue
         if part_list_of(entry) is not None:
             split_values.append(entry)

@@ -1,7 +1,7 @@
 """Reads the current state of items."""
 
 import json
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 from typing import Any
 
@@ -16,21 +16,20 @@ from ._version import created_ns_of
 _PAGE_MAX = 4096
 
 
-async def state_of(ledger: AsyncLedger, context: str, key: str) -> Entry | None:
-    """Returns the newest item or deletion marker of a key."""
-    async with aclosing(_newest_states(ledger, context, key)) as states:
-        return await anext(states, None)
+async def newest_of(ledger: AsyncLedger, context: str, key: str, kinds: Sequence[str]) -> Entry | None:
+    async with aclosing(_newest_first(ledger, context, key, kinds)) as entries:
+        return await anext(entries, None)
 
 
 async def current_item(ledger: AsyncLedger, context: str, key: str) -> Entry | None:
     """Returns None if the key has no item, or the item is deleted."""
-    state = await state_of(ledger, context, key)
+    state = await newest_of(ledger, context, key, STATE_KINDS)
     return state if state is not None and has_kind(state, ITEM_KINDS) else None
 
 
 async def has_items(ledger: AsyncLedger, context: str) -> bool:
     deleted: set[str] = set()
-    async with aclosing(_newest_states(ledger, context, None)) as states:
+    async with aclosing(_newest_first(ledger, context, None, STATE_KINDS)) as states:
         async for entry in states:
             if not has_kind(entry, ITEM_KINDS):
                 deleted.add(entry.key)
@@ -40,9 +39,15 @@ async def has_items(ledger: AsyncLedger, context: str) -> bool:
 
 
 async def value_of(ledger: AsyncLedger, entry: Entry) -> dict[str, Any]:
-    value = json.loads(await ledger.read(entry.context, entry))
+    payload = await ledger.read(entry.context, entry)
+    try:
+        value = json.loads(payload)
+    except (ValueError, RecursionError):
+        value = None
     if not isinstance(value, dict):
-        raise TypeError(f"entry {entry.sequence} of {entry.context!r} is marked as an item, but is no JSON object")
+        raise TypeError(
+            f"the item {item_key_of(entry)!r} of {entry.context!r} is no readable JSON object: put or delete it"
+        )
     return value
 
 
@@ -56,8 +61,10 @@ async def item_of(ledger: AsyncLedger, namespace: tuple[str, ...], entry: Entry)
     )
 
 
-async def _newest_states(ledger: AsyncLedger, context: str, key: str | None) -> AsyncGenerator[Entry, None]:
-    """Yields items and deletion markers, the newest first. The first entry mostly is enough, so pages begin small."""
+async def _newest_first(
+    ledger: AsyncLedger, context: str, key: str | None, kinds: Sequence[str]
+) -> AsyncGenerator[Entry, None]:
+    """The first entry mostly is enough, so pages begin small."""
     before, limit = None, 1
     while True:
         count = 0
@@ -66,7 +73,7 @@ async def _newest_states(ledger: AsyncLedger, context: str, key: str | None) -> 
                 async for entry in page:
                     count += 1
                     before = entry.sequence
-                    if has_kind(entry, STATE_KINDS):
+                    if has_kind(entry, kinds):
                         yield entry
         except LedgerError as error:
             if error.reason != "CONTEXT_NOT_FOUND":

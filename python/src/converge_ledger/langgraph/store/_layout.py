@@ -23,6 +23,7 @@ DELETION = "deleteditem"
 ITEM_KINDS = (INDEXED_ITEM, PLAIN_ITEM)
 STATE_KINDS = (*ITEM_KINDS, DELETION)
 """The newest entry of these kinds is the state of its key."""
+ALL_KINDS = (*STATE_KINDS, TEXT)
 
 _CONTEXT_BYTES_MAX = 1024
 _ENCODED_KEY_LENGTH_MAX = 8192

@@ -7,7 +7,6 @@ import re
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from itertools import compress
 from typing import Any, NamedTuple
 
 from langgraph.store.base import SearchItem
@@ -19,6 +18,7 @@ from ._concurrently import concurrently
 from ._filter import matches_filter, required_strings
 from ._items import current_item, item_of, value_of
 from ._layout import INDEXED_ITEM, ITEM_KINDS, STATE_KINDS, TEXT, field_filters, has_kind, namespace_of
+from ._scan import ItemScan
 
 _REJECTED_MAX = 300
 """After so many failed candidates, reading the items is quicker than further pages."""
@@ -94,8 +94,13 @@ class _Search:
         """Returns at least `wanted` matches in their order, or all that exist."""
         found = None if wanted > _INDEX_HITS_MAX else await self._from_index(wanted)
         if found is None:
-            items = await self._read_all()
-            found = await self._scored(items, wanted) if self._is_ranked else [_Match(item, None) for item in items]
+            scan = ItemScan(self._scope.ledger, self._scope.store_prefix, self._passes)
+            items = await scan.read(self._scope.prefix)
+            if self._is_ranked:
+                found = await self._scored(items, wanted)
+            else:
+                items.sort(key=lambda item: _rank_of(_Match(item, None)), reverse=True)
+                found = [_Match(item, None) for item in await scan.confirmed(items, wanted)]
         return sorted(found, key=_rank_of, reverse=True)
 
     async def _from_index(self, wanted: int) -> list[_Match] | None:
@@ -154,18 +159,6 @@ class _Search:
     async def _passes(self, item: Entry) -> bool:
         conditions = self._scope.filter
         return not conditions or matches_filter(await value_of(self._scope.ledger, item), conditions)
-
-    async def _read_all(self) -> list[Entry]:
-        """Returns the current items that pass the filter. Needs no index."""
-        scope = self._scope
-        current: dict[_ItemName, Entry] = {}
-        async for entry in scope.ledger.scan(prefix=scope.prefix, where={"meta.kind": STATE_KINDS}, keep_parts=True):
-            if has_kind(entry, ITEM_KINDS):
-                current[_name_of(entry)] = entry
-            else:
-                current.pop(_name_of(entry), None)
-        items = [item for item in current.values() if namespace_of(scope.store_prefix, item.context)]
-        return list(compress(items, await concurrently(items, self._passes)))
 
     async def _scored(self, items: Sequence[Entry], wanted: int) -> list[_Match]:
         """Asks the index for exactly these versions. A filter changes no score, so all answers can be compared."""
