@@ -167,3 +167,32 @@ async def test_a_deletion_fails_if_a_node_may_have_other_subagents(store, async_
     with pytest.raises(LedgerError, match="n-1 did not answer"):
         await store.delete(KEY)
     assert await store.load(KEY) is None
+
+
+@pytest.mark.parametrize(
+    "summary", ["text", [], {"through": -1, "data": {}}, {"through": 99, "data": {}}, {"through": 0, "data": 1}]
+)
+async def test_a_list_ignores_a_summary_that_is_not_valid(store, async_ledger, summary):
+    await store.append(KEY, lines(1))
+    await async_ledger.append(store.context_of(KEY), "summary:python", summary)
+    [listed] = await store.list_session_summaries("garden")
+    assert listed["data"]["first_prompt"] == "line 0"
+
+
+@pytest.mark.parametrize("broken", ["text", [1], "x" * 4_200_000], ids=["not JSON", "no object", "an erased part"])
+async def test_a_line_that_cannot_be_read_is_reported_and_skipped(store, async_ledger, prefix, broken):
+    context = store.context_of(KEY)
+    if (await async_ledger.put(context, "line:user", broken)).sequence > 1:
+        await async_ledger.erase(context, 1)
+    await store.append(KEY, lines(1))
+    [listed] = await store.list_session_summaries("garden")
+    assert listed["data"]["first_prompt"] == "line 0"
+    with pytest.raises(IncompleteTranscriptError, match="entry 1 is erased or unreadable"):
+        await store.load(KEY)
+    assert await LedgerSessionStore(async_ledger, prefix=prefix).load(KEY) == lines(1)
+
+
+async def test_a_foreign_context_is_not_listed_under_the_id_in_its_metadata(store, async_ledger, prefix):
+    for name in ["my notes", "notes~1"]:
+        await async_ledger.append(f"{prefix}garden/{name}", "note", "text", metadata={"name": "first"})
+    assert await store.list_sessions("garden") == []

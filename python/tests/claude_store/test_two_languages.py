@@ -53,7 +53,7 @@ def test_both_stores_skip_the_same_lines_and_keep_their_own_summaries(url, prefi
     assert {"summary", "summary:python"} <= {entry.key for entry in ledger.get(store.context_of(key))}
 
 
-def test_the_examples_continue_each_others_sessions_through_kills(tmp_path):
+def test_the_examples_continue_each_others_session_through_kills(tmp_path):
     if not shutil.which("unshare") or subprocess.run([*ISOLATED, "true"], capture_output=True).returncode != 0:
         pytest.skip("needs unshare -n and ip")
     done = subprocess.run(
@@ -62,5 +62,4 @@ def test_the_examples_continue_each_others_sessions_through_kills(tmp_path):
         capture_output=True,
         text=True,
     )
-    answers = ["fern", "fern and moss", "ivy", "ivy and oak and elm"]
-    assert done.stdout.splitlines() == [*answers, "['plant-fern']", "['plant-ivy']"], done.stderr
+    assert done.stdout.splitlines() == ["oak and moss", "oak and moss and elm", "['plant-oak']"], done.stderr

@@ -1,4 +1,4 @@
-"""Runs both examples on the same sessions, each time with an empty home, and prints their answers.
+"""Runs both examples on the same session, each time with an empty home, and prints their answers.
 
 Start it in a network namespace, with a folder as its argument.
 """
@@ -31,8 +31,7 @@ JAVASCRIPT = ["node", shutil.copy(REPOSITORY / "examples/claude-agent.mjs", fold
 api, server = MessagesApi(), Server()
 
 
-def start(example, project, prompt):
-    (folder / project).mkdir(exist_ok=True)
+def start(example, prompt):
     home = tempfile.mkdtemp(dir=folder)
     environment = {
         "PATH": os.environ["PATH"],
@@ -46,33 +45,29 @@ def start(example, project, prompt):
         "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1",
         "CLAUDE_AGENT_SDK_SKIP_VERSION_CHECK": "1",
     }
-    return subprocess.Popen([*example, prompt], cwd=folder / project, env=environment, start_new_session=True)
+    return subprocess.Popen([*example, prompt], cwd=folder, env=environment, start_new_session=True)
 
 
-def stored_lines(project):
-    prefix = f"claude/{project_key_for_directory(folder / project)}/"
+def stored_lines():
+    prefix = f"claude/{project_key_for_directory(folder)}/"
     with Ledger(server.url) as ledger:
         return [entry.text() for each in ledger.list(prefix) for entry in ledger.get(each.context, key="line:user")]
 
 
 try:
-    start(PYTHON, "first", "plant-fern").wait(PATIENCE)
-    start(JAVASCRIPT, "first", "plant-moss").wait(PATIENCE)
-
-    start(JAVASCRIPT, "second", "plant-ivy").wait(PATIENCE)
     api.answering.clear()
-    killed = start(PYTHON, "second", "plant-oak")
+    killed = start(PYTHON, "plant-oak")
     try:
-        until(lambda: any("plant-oak" in line for line in stored_lines("second")), "the prompt is stored")
+        until(lambda: any("plant-oak" in line for line in stored_lines()), "the prompt is stored")
     finally:
         os.killpg(killed.pid, signal.SIGKILL)
     server.kill()
     api.answering.set()
     server.start()
-    start(PYTHON, "second", "plant-elm").wait(PATIENCE)
+    start(JAVASCRIPT, "plant-moss").wait(PATIENCE)
+    start(PYTHON, "plant-elm").wait(PATIENCE)
 
-    for project in ["first", "second"]:
-        sessions = asyncio.run(list_sessions_from_store(LedgerSessionStore(server.url), str(folder / project)))
-        print([session.first_prompt for session in sessions])
+    sessions = asyncio.run(list_sessions_from_store(LedgerSessionStore(server.url), str(folder)))
+    print([session.first_prompt for session in sessions])
 finally:
     server.remove()

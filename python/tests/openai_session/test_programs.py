@@ -3,12 +3,15 @@
 import asyncio
 import json
 import os
+import runpy
 import shutil
 import subprocess
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -47,28 +50,29 @@ def api_url():
         api.shutdown()
 
 
-def test_the_example_continues_after_a_kill_of_itself_and_the_server(start_server, api_url):
+def test_the_example_continues_after_a_kill_of_itself_and_the_server(start_server, api_url, monkeypatch, capsys):
     server = start_server()
     asyncio.run(LedgerSession("garden", server.url).add_items(messages("fern")))
-
-    def ask(prompt):
-        env = {
-            "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
-            "LEDGER_URL": server.url,
-            "OPENAI_BASE_URL": api_url,
-            "OPENAI_API_KEY": "stand-in",
-            "OPENAI_AGENTS_DISABLE_TRACING": "1",
-        }
-        command = [sys.executable, Path(REPOSITORY, "examples/python/openai_agent.py"), prompt]
-        return subprocess.Popen(command, env=env, stdout=subprocess.PIPE, text=True)
-
-    with ask("hang") as killed:
+    example = str(REPOSITORY / "examples/python/openai_agent.py")
+    env = {
+        "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
+        "LEDGER_URL": server.url,
+        "OPENAI_BASE_URL": api_url,
+        "OPENAI_API_KEY": "stand-in",
+        "OPENAI_AGENTS_DISABLE_TRACING": "1",
+    }
+    with subprocess.Popen([sys.executable, example, "hang"], env=env) as killed:
         was_asked = EchoingApi.asked_to_hang.wait(120)
         killed.kill()
     assert was_asked
     server.kill()
     server.start()
-    assert ask("moss").communicate()[0] == "fern hang moss\n"
+
+    # Importing the SDK in a second process takes seconds. The example's event loop gets a thread of its own.
+    monkeypatch.setattr(sys, "argv", [example, "moss"])
+    with patch.dict(os.environ, env, clear=True), ThreadPoolExecutor() as pool:
+        pool.submit(runpy.run_path, example).result()
+    assert capsys.readouterr().out == "fern hang moss\n"
     history = asyncio.run(LedgerSession("garden", server.url).get_items())
     assert [item["role"] for item in history] == ["user", "user", "user", "assistant"]
 

@@ -1,11 +1,13 @@
+import runpy
 from contextlib import closing
 from types import SimpleNamespace
 
 import pytest
 from agents import Agent, OpenAIResponsesCompactionSession, Runner, RunState, SQLiteSession, function_tool
+from agents.memory import SessionABC
 from agents.testing import ScriptedModel, assistant_message, function_call
 
-from converge_ledger.openai_agents import LedgerSession
+from converge_ledger.openai_agents import LedgerSession, _session
 from openai_session.items import entries_of, messages
 
 SUMMARY = {"type": "compaction", "id": "cmp_1", "encrypted_content": "opaque"}
@@ -132,3 +134,13 @@ async def test_compaction_calls_the_methods_of_a_subclass(async_ledger, prefix, 
     session = Indexed("s", async_ledger, prefix=prefix)
     await compact_once(session, automatic)
     assert await session.get_items() == added[-1:] == [SUMMARY]
+
+
+async def test_an_sdk_without_the_private_members_still_runs_and_compacts(async_ledger, prefix, monkeypatch):
+    monkeypatch.delattr("agents.memory.session._CompactionSnapshot")
+    # The wrapper of the installed SDK still needs the method.
+    monkeypatch.setattr(OpenAIResponsesCompactionSession, "_take_history_window", SessionABC._take_history_window)
+    monkeypatch.delattr(SessionABC, "_take_history_window")
+    session = runpy.run_path(_session.__file__)["LedgerSession"]("s", async_ledger, prefix=prefix)
+    await compact_once(session, automatic=True)
+    assert await session.get_items() == [SUMMARY]

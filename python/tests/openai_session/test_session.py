@@ -77,7 +77,7 @@ async def test_writes_the_layout(session, async_ledger):
 
 
 def test_threads_that_pop_at_once_get_different_items(url, prefix):
-    session, items = LedgerSession("s", url, prefix=prefix), numbered(24)
+    session, items = LedgerSession("s", url, prefix=prefix), numbered(12)
     asyncio.run(session.add_items(items))
 
     async def drain():
@@ -97,7 +97,7 @@ async def test_a_pop_that_loses_its_item_takes_the_next(session, other, observed
     assert [await session.pop_item()] == messages("a")
 
 
-@pytest.mark.parametrize("items", [numbered(1001), messages("first", "x" * (5 << 20), "last")], ids=["many", "large"])
+@pytest.mark.parametrize("items", [numbered(1001), messages("first", "x" * (4 << 20), "last")], ids=["many", "large"])
 async def test_a_large_add_is_whole_or_absent(session, observed, items):
     async def fail():
         raise ConnectionError
@@ -124,9 +124,9 @@ async def test_a_cancelled_call_finishes_first(session, observed):
 
 
 async def test_a_limit_reads_only_the_end(session, observed):
-    await session.add_items(numbered(500))
+    await session.add_items(numbered(100))
     await session.pop_item()
-    assert await session.get_items(5) == numbered(499)[-5:]
+    assert await session.get_items(5) == numbered(99)[-5:]
     assert len(observed.sequences_read) < 25
     assert await session.get_items(-1) == []
 

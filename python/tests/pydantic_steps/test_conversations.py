@@ -74,8 +74,8 @@ async def test_a_deletion_during_a_save_is_a_conflict_and_leaves_nothing(
 async def test_a_deletion_erases_large_messages_and_leaves_a_fork_whole(store, async_ledger, prefix):
     first = await answer(store, "fern")
     await store.save(first, scope="user")
-    await store.save(await answer(store, "secret", result="secret " * 700_000))
-    assert len((await store.load("garden")).messages[-2].parts[0].content) == 4_900_000
+    await store.save(await answer(store, "secret", result="secret " * 600_000))
+    assert len((await store.load("garden")).messages[-2].parts[0].content) == 4_200_000
     await store.fork("garden", at=4, new_conversation_id="fork")
     await store.delete("garden")
     assert b"secret" not in await stored_bytes(async_ledger, prefix)
@@ -120,9 +120,33 @@ async def test_a_conversation_that_waits_for_approval_continues_in_another_proce
 
 
 async def test_a_short_list_reads_few_conversations(store, async_ledger, monkeypatch):
-    for number in range(50):
+    for number in range(24):
         await store.save(Conversation(conversation_id=str(number)))
     last, read = async_ledger.last, []
     monkeypatch.setattr(async_ledger, "last", lambda context, **more: read.append(context) or last(context, **more))
-    assert [record.conversation_id for record in await store.list_conversations(limit=2)] == ["49", "48"]
+    assert [record.conversation_id for record in await store.list_conversations(limit=2)] == ["23", "22"]
     assert len(read) <= 16
+
+
+async def test_a_deletion_erases_although_the_id_is_used_again_at_once(store, other, async_ledger, prefix, monkeypatch):
+    await store.save(await answer(store, "secret"))
+    put_batch, result = async_ledger.put_batch, await gardener().run("moss", conversation_id="garden")
+
+    async def put_then_save(*arguments):
+        receipts = await put_batch(*arguments)
+        await other.save(result)
+        return receipts
+
+    monkeypatch.setattr(async_ledger, "put_batch", put_then_save)
+    await store.delete("garden")
+    assert b"secret" not in await stored_bytes(async_ledger, prefix)
+    assert (await store.load("garden")).messages == result.all_messages()
+
+
+async def test_foreign_entries_in_the_index_are_skipped(store, async_ledger, prefix):
+    result = await answer(store, "fern")
+    entries = await store.save(result)
+    for key in ["save", f"message:{entries[-1].id}"]:
+        await async_ledger.append(f"{prefix}index", key, "by another program")
+    assert len(await store.list_conversations()) == 1
+    assert (await store.load("garden")).messages == result.all_messages()

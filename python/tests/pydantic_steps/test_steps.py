@@ -141,3 +141,10 @@ async def test_a_snapshot_is_whole_if_shared_messages_are_erased_while_it_is_sav
     monkeypatch.setattr(async_ledger, "put_batch", put_after_erasure)
     await store.save_snapshot(snapshot)
     assert await store.latest_snapshot(run_id="second") == snapshot
+
+
+async def test_erasing_a_conversation_erases_the_parents_copy_of_an_expired_run(store, async_ledger, prefix):
+    await store.register_run(RunRecord(run_id="run", conversation_id="garden", parent_run_id="parent"))
+    await async_ledger.erase(store.context_of("run"), "all")
+    await store.erase_conversation("garden")
+    assert await store.list_runs(parent_run_id="parent") == []

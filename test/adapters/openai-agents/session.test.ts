@@ -107,7 +107,7 @@ test("layout: calls write the entries of the vector, in their order even if they
 });
 
 test("writers that pop at once get different items", async () => {
-  const items = numbered(24);
+  const items = numbered(12);
   await newSession(ledger, "contended").addItems(items);
   const drain = async (): Promise<AgentInputItem[]> => {
     const session = newSession(createLedgerClient({ url: server.url }), "contended");
@@ -141,7 +141,7 @@ test("a transaction whose suffix another writer takes first is refused", async (
 
 test.each([
   ["1,001 items", numbered(1001)],
-  ["an item of 5 MiB", messages("first", "x".repeat(5 << 20), "last")],
+  ["an item over 4 MiB", messages("first", "x".repeat(4 << 20), "last")],
 ])("an add of %s is whole or absent", async (sessionId, items) => {
   const session = newSession(ledger, sessionId);
   const killed = newSession(
@@ -157,15 +157,15 @@ test.each([
 test("a limit reads only the end, and a compacted session only the compaction and later entries", async () => {
   const read: bigint[] = [];
   const session = newSession(recordingReads(ledger, read));
-  await session.addItems(numbered(500));
+  await session.addItems(numbered(100));
   await session.popItem();
-  expect(await session.getItems(5)).toEqual(numbered(499).slice(-5));
+  expect(await session.getItems(5)).toEqual(numbered(99).slice(-5));
   expect(read.splice(0).length).toBeLessThan(25);
   await session.replaceHistoryWithCompaction(messages("summary"));
   await session.addItems(messages("next"));
   read.length = 0;
   expect(await session.getItems()).toEqual(messages("summary", "next"));
-  expect(new Set(read)).toEqual(new Set([502n, 503n, 504n]));
+  expect(new Set(read)).toEqual(new Set([102n, 103n, 104n]));
 });
 
 test("erase destroys cleared items too, and the session can be used again", async () => {

@@ -18,6 +18,7 @@ from claude_agent_sdk import (
 )
 
 from converge_ledger import Token
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts, erased_range_of, is_erasure_record
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
@@ -32,7 +33,7 @@ _logger = logging.getLogger("converge_ledger.claude_agent")
 
 
 class IncompleteTranscriptError(Exception):
-    """A part of a transcript is erased."""
+    """A part of a transcript is erased or unreadable."""
 
 
 class LedgerSessionStore(SessionStore):
@@ -81,22 +82,25 @@ class LedgerSessionStore(SessionStore):
     async def load(self, key: SessionKey) -> list[SessionStoreEntry] | None:
         context = self.context_of(key)
         lines: list[SessionStoreEntry] = []
-        erased: list[int] = []
+        lost: list[int] = []
         deleted_through = 0
         async for entry in self._ledger.get(context):
             if is_line(entry):
-                lines.append(await read_line(self._ledger, entry))
+                if (line := await read_line(self._ledger, entry)) is None:
+                    lost.append(entry.sequence)
+                else:
+                    lines.append(line)
             elif is_erasure_record(entry) and entry.json()["whole"]:
                 deleted_through = erased_range_of(entry)[-1]
             elif entry.erased is not None and entry.erased.reason != STALE_SUMMARY_REASON:
-                erased.append(entry.sequence)
+                lost.append(entry.sequence)
         if not lines:
             return None
-        first = next((sequence for sequence in erased if sequence > deleted_through), None)
+        first = next((sequence for sequence in lost if sequence > deleted_through), None)
         if first is not None:
             self._on_erased(
                 IncompleteTranscriptError(
-                    f"the transcript {context} is incomplete, because entry {first} is erased: "
+                    f"the transcript {context} is incomplete, because entry {first} is erased or unreadable: "
                     "delete the session, or set on_erased to accept this"
                 )
             )
@@ -154,14 +158,16 @@ class LedgerSessionStore(SessionStore):
         found = []
         async for listed in self._ledger.list(prefix=f"{parent}/"):
             name = listed.context[len(parent) + 1 :]
-            if "/" not in name and (own_id := id_of(name) or await self._long_id_in(listed.context)):
+            if "/" not in name and (own_id := id_of(name) or await self._long_id_in(listed.context, name)):
                 found.append((own_id, int(listed.last_appended_at.timestamp() * 1000)))
         return found
 
-    async def _long_id_in(self, context: str) -> str | None:
+    async def _long_id_in(self, context: str, name: str) -> str | None:
         """A name that was cut is whole in the metadata of each line."""
-        async with aclosing(self._ledger.get(context, newest_first=True)) as entries:
+        if "~" not in name:
+            return None
+        async with aclosing(read_backwards(self._ledger, context, expected=2)) as entries:
             async for entry in entries:
-                if "name" in entry.metadata:
-                    return id_of(entry.metadata["name"])
+                if (own_id := id_of(entry.metadata.get("name", ""))) and name_of(own_id) == name:
+                    return own_id
         return None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from contextlib import aclosing
 from typing import Any, NamedTuple
@@ -12,7 +11,7 @@ from claude_agent_sdk import SessionKey, SessionSummaryEntry, fold_session_summa
 from converge_ledger import AsyncLedger, Receipt
 from converge_ledger._adapters.erase import ERASURE_KEY, is_erasure_record
 
-from ._transcript import is_line, read_line
+from ._transcript import is_line, read_line, read_object
 
 # The two SDKs spell the fields of a summary differently. The JavaScript store has the key `summary`.
 _SUMMARY_KEY = "summary:python"
@@ -30,8 +29,10 @@ class Folded(NamedTuple):
 async def read_summary(ledger: AsyncLedger, context: str, key: SessionKey) -> Folded:
     known = Folded()
     for entry in await ledger.last(context, key=_SUMMARY_KEY, limit=1):
-        stored = json.loads(await ledger.read(context, entry))
-        known = Folded(stored["through"], stored["data"])
+        stored = await read_object(ledger, entry) or {}
+        through, data = stored.get("through"), stored.get("data")
+        if type(through) is int and 0 < through < entry.sequence and isinstance(data, dict):
+            known = Folded(through, data)
     return await _fold_after(ledger, context, key, known)
 
 
@@ -57,7 +58,7 @@ async def _fold_after(ledger: AsyncLedger, context: str, key: SessionKey, known:
             if known.through > 0 and is_erasure_record(entry):
                 return await _fold_after(ledger, context, key, Folded())
             through = entry.sequence
-            if is_line(entry):
+            if is_line(entry) and (line := await read_line(ledger, entry)) is not None:
                 previous: SessionSummaryEntry = {"session_id": key["session_id"], "mtime": 0, "data": data or {}}
-                data = fold_session_summary(previous, key, [await read_line(ledger, entry)])["data"]
+                data = fold_session_summary(previous, key, [line])["data"]
     return Folded(through, data)

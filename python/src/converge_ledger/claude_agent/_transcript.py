@@ -6,6 +6,7 @@ import json
 import threading
 import uuid
 from collections.abc import Sequence
+from typing import Any, cast
 
 from claude_agent_sdk import SessionStoreEntry
 
@@ -23,9 +24,21 @@ def is_line(entry: Entry) -> bool:
     return entry.key.startswith(_LINE_KEY_PREFIX)
 
 
-async def read_line(ledger: AsyncLedger, entry: Entry) -> SessionStoreEntry:
-    line: SessionStoreEntry = json.loads(await ledger.read(entry.context, entry))
-    return line
+async def read_object(ledger: AsyncLedger, entry: Entry) -> dict[str, Any] | None:
+    """Returns None if the value is not a JSON object, or if one of its parts is erased."""
+    try:
+        value = json.loads(await ledger.read(entry.context, entry))
+    except (ValueError, RecursionError):
+        return None
+    except LedgerError as error:
+        if error.reason != "DATA_LOSS":
+            raise
+        return None
+    return value if isinstance(value, dict) else None
+
+
+async def read_line(ledger: AsyncLedger, entry: Entry) -> SessionStoreEntry | None:
+    return cast("SessionStoreEntry | None", await read_object(ledger, entry))
 
 
 class LineWriter:

@@ -1,16 +1,13 @@
 """Reads the history of a session from its end."""
 
 import json
-from collections.abc import AsyncGenerator
 from contextlib import aclosing
 from dataclasses import dataclass
 from typing import Any
 
 from converge_ledger import AsyncLedger, Entry
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger.openai_agents._layout import MARKER_KEY, OWN_SDK, Marker, is_item, is_staged, marker_of
-
-_WINDOW_ENTRIES_MAX = 10_000
-"""Requests grow up to this size; from then on the client's pages take over."""
 
 
 @dataclass(frozen=True)
@@ -35,7 +32,7 @@ class History:
         self._context = context
 
     async def head(self) -> Head:
-        async with aclosing(self._backwards(1, key=MARKER_KEY)) as entries:
+        async with aclosing(read_backwards(self._ledger, self._context, key=MARKER_KEY, expected=1)) as entries:
             async for entry in entries:
                 if (marker := marker_of(entry)) is not None:
                     return Head(entry.sequence, marker.start)
@@ -55,7 +52,8 @@ class History:
             for first, last in reversed(marker.adds):
                 if len(found) == limit:
                     return
-                async with aclosing(self._backwards(expected, after=first - 1, before=last + 1)) as added:
+                added = read_backwards(self._ledger, self._context, after=first - 1, before=last + 1, expected=expected)
+                async with aclosing(added):
                     async for entry in added:
                         collect(entry)
                         if len(found) == limit:
@@ -64,7 +62,7 @@ class History:
         start, through = head.start, 0
         # A marker whose items come before those that other writers appended between its read and its write.
         waiting: Marker | None = None
-        async with aclosing(self._backwards(expected, after=start)) as entries:
+        async with aclosing(read_backwards(self._ledger, self._context, after=start, expected=expected)) as entries:
             async for entry in entries:
                 through = through or entry.sequence
                 marker = marker_of(entry)
@@ -94,22 +92,3 @@ class History:
                     f"{OWN_SDK} SDK cannot use: continue the session in that language, or use another session id"
                 )
         return [json.loads(await self._ledger.read(self._context, entry)) for entry in entries]
-
-    async def _backwards(
-        self, expected: int | None, *, key: str | None = None, after: int = 0, before: int | None = None
-    ) -> AsyncGenerator[Entry, None]:
-        """Yields entries, the newest first. Asks for `expected` of them at first, then for twice as many each time."""
-        while True:
-            limit = expected if expected is not None and expected <= _WINDOW_ENTRIES_MAX else None
-            count = 0
-            window = self._ledger.get(
-                self._context, key=key, after=after, before=before, limit=limit, newest_first=True
-            )
-            async with aclosing(window):
-                async for entry in window:
-                    count += 1
-                    before = entry.sequence
-                    yield entry
-            if count != limit:
-                return
-            expected = 2 * count

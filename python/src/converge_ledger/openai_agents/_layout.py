@@ -10,6 +10,7 @@ from typing import Literal
 
 from converge_ledger import Entry
 from converge_ledger._adapters.names import encode_name
+from converge_ledger._client.new_entry import json_bytes
 
 MARKER_KEY = "marker"
 OWN_SDK = "python"
@@ -80,11 +81,10 @@ def encode_items(items: Iterable[object]) -> list[EncodedItem]:
                 f"items[{at}] is of type {type(item).__name__}: give a dict such as {{'role': 'user', 'content': 'Hi'}}"
             )
         try:
-            text = json.dumps(item, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+            payload = json_bytes(item)
         except (TypeError, ValueError) as error:
-            raise TypeError(f"items[{at}] is not JSON ({error}): give only JSON values") from error
+            raise TypeError(f"items[{at}]: {error}") from error
         item_type = item.get("type")
         name = encode_name(item_type if isinstance(item_type, str) else "message")
-        # A lone surrogate has no UTF-8, and becomes a JSON escape.
-        encoded.append(EncodedItem(_ITEM_KEY_PREFIX + name[:_TYPE_LENGTH_MAX], text.encode(errors="backslashreplace")))
+        encoded.append(EncodedItem(_ITEM_KEY_PREFIX + name[:_TYPE_LENGTH_MAX], payload))
     return encoded

@@ -1,4 +1,7 @@
-"""The SDK's Session protocol, and the hooks with which its compaction replaces a history in one step."""
+"""The SDK's Session protocol, and the hooks with which its compaction replaces a history in one step.
+
+The hooks are private to the SDK. With a version that lacks them, the session serves the public protocol alone.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -11,7 +14,7 @@ from agents.memory import (
     coerce_session_settings,
     resolve_session_limit,
 )
-from agents.memory.session import _CompactionSnapshot
+from agents.memory import session as sdk_session
 
 from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
@@ -47,7 +50,7 @@ class LedgerSession(SessionABC):
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
         """Returns the history, or its last `limit` items, oldest first. The default is the limit of the settings."""
-        window = self._take_history_window()
+        window = self._take_history_window() if hasattr(self, "_take_history_window") else None
         limit = resolve_session_limit(limit, self.session_settings)
         if limit is not None and not isinstance(limit, int):
             raise TypeError(f"limit is {limit!r}: give a whole number, or None")
@@ -98,12 +101,12 @@ class LedgerSession(SessionABC):
 
     async def _get_compaction_snapshot(
         self, limit: int, *, prune_prefix: Callable[[TResponseInputItem], bool] | None = None
-    ) -> _CompactionSnapshot | None:
+    ) -> "sdk_session._CompactionSnapshot | None":
         """Called by the SDK for an automatic compaction.
 
         `prune_prefix` allows deleting the expired items of an EncryptedSession. They stay, and that session skips them.
         """
-        if self._overrides_storage():
+        if self._overrides_storage() or not hasattr(sdk_session, "_CompactionSnapshot"):
             return None
         with_previous = (await self._history.tail(await self._history.head(), limit + 1)).entries
         entries = with_previous[max(len(with_previous) - limit, 0) :]
@@ -120,7 +123,11 @@ class LedgerSession(SessionABC):
 
             return bool(expected) and await self._writer.change(plan, encode_items(output))
 
-        return _CompactionSnapshot(await self._history.items(entries), len(with_previous) <= limit, replace_suffix)
+        return sdk_session._CompactionSnapshot(
+            items=await self._history.items(entries),
+            complete=len(with_previous) <= limit,
+            replace_suffix=replace_suffix,
+        )
 
     def _overrides_storage(self) -> bool:
         """A subclass may transform items or keep an index, which the compaction hooks must not bypass."""

@@ -9,10 +9,11 @@ from typing import Any
 from pydantic_ai.conversation_store import ConversationRecord
 
 from converge_ledger import AsyncLedger, NewEntry
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.names import name_of
 from converge_ledger._runtime import gather
 
-from ._entries import READS_AT_ONCE, read_backwards, read_each
+from ._entries import READS_AT_ONCE, read_each
 from ._histories import message_key
 
 _SAVE_KEY = "save"
@@ -37,7 +38,8 @@ class ConversationIndex:
     async def names_with(self, message_id: str) -> list[str]:
         """Returns the names of the conversations that may have a message: the first one, then its forks."""
         entries = self._ledger.get(self._context_of(None), key=message_key(message_id))
-        return list(dict.fromkeys([entry.metadata["conversation"] async for entry in entries]))
+        names = [entry.metadata["conversation"] async for entry in entries if "conversation" in entry.metadata]
+        return list(dict.fromkeys(names))
 
     async def recent(
         self,
@@ -61,7 +63,8 @@ class ConversationIndex:
 
         async with aclosing(read_backwards(self._ledger, self._context_of(scope), key=_SAVE_KEY)) as entries:
             async for entry in entries:
-                saves.append((entry.metadata["conversation"], entry.metadata["revision"]))
+                if entry.metadata.keys() >= {"conversation", "revision"}:
+                    saves.append((entry.metadata["conversation"], entry.metadata["revision"]))
                 if len(saves) == READS_AT_ONCE:
                     await confirm()
                     if limit is not None and len(found) >= limit:

@@ -47,8 +47,8 @@ async def replace_version(
     replaced: Version,
     record: ConversationRecord | None,
     messages: Sequence[NewEntry] = (),
-) -> bool:
-    """Appends messages and a version, and returns False if another writer has replaced `replaced` first."""
+) -> int | None:
+    """Appends messages and a version, and returns its sequence, or None if another writer came first."""
     payload = _RECORD.dump_python(record, mode="json")
     version = NewEntry(_RECORD_KEY, payload, idempotency_key=f"after:{replaced.position}")
     try:
@@ -56,12 +56,12 @@ async def replace_version(
     except LedgerError as error:
         if error.reason != "IDEMPOTENCY_KEY_REUSED":
             raise
-        return False
+        return None
     # The ledger answers any retry of an erased entry as a duplicate, whatever its contents.
     if receipt.duplicate and any(
         entry.erased for entry in await ledger.last(context, before=receipt.sequence + 1, limit=1)
     ):
         for message in appended:
             await ledger.erase_value(context, message, reason="message of a deleted conversation")
-        return False
-    return True
+        return None
+    return receipt.sequence

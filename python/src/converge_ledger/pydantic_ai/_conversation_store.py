@@ -88,16 +88,18 @@ class LedgerConversationStore(ConversationStore):
 
     async def delete(self, conversation_id: str, *, scope: str | None = None) -> None:
         """Erases a conversation with its branches. A second call finishes an erasure that failed."""
-        if await self.read_record(conversation_id) is None:
-            await self._erase_deleted(conversation_id)
-        else:
+        record, position = await read_version(self._ledger, self.context_of(conversation_id))
+        if record is not None:
             await super().delete(conversation_id, scope=scope)
+        elif position > 0:
+            await self._erase_through(conversation_id, position)
 
     async def delete_record(self, conversation_id: str, *, expected_revision: str) -> None:
         version = await self._expect(conversation_id, expected_revision)
-        if not await replace_version(self._ledger, self.context_of(conversation_id), version, None):
+        deletion = await replace_version(self._ledger, self.context_of(conversation_id), version, None)
+        if deletion is None:
             raise ConversationConflict(conversation_id)
-        await self._erase_deleted(conversation_id)
+        await self._erase_through(conversation_id, deletion)
 
     async def read_entry(self, entry_id: str) -> ConversationEntry:
         return (await self.read_history(entry_id, limit=1))[0]
@@ -134,12 +136,10 @@ class LedgerConversationStore(ConversationStore):
             raise ConversationConflict(conversation_id)
         return version
 
-    async def _erase_deleted(self, conversation_id: str) -> None:
+    async def _erase_through(self, conversation_id: str, deletion: int) -> None:
         """Erases only up to the deletion, because another process may be storing the conversation again."""
         context = self.context_of(conversation_id)
-        record, position = await read_version(self._ledger, context)
-        if record is None and position > 0:
-            await erase_ranges(self._ledger, context, [range(1, position + 1)], "conversation deleted")
+        await erase_ranges(self._ledger, context, [range(1, deletion + 1)], "conversation deleted")
 
     async def _record_named(self, name: str) -> ConversationRecord | None:
         return await read_stored_record(self._ledger, self._context_named(name))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import AsyncGenerator, Callable, Coroutine, Sequence
+from collections.abc import Callable, Coroutine, Sequence
 from contextlib import aclosing
 from typing import Any, TypeVar
 
 from converge_ledger import AsyncLedger, Entry
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.erase import ERASURE_KEY, erased_range_of, is_erasure_record
 from converge_ledger._runtime import gather
 
@@ -15,7 +16,6 @@ _Item = TypeVar("_Item")
 _Result = TypeVar("_Result")
 
 READS_AT_ONCE = 16
-_FIRST_PAGE_ENTRIES = 64
 
 
 async def read_json(ledger: AsyncLedger, entry: Entry) -> Any:
@@ -25,22 +25,6 @@ async def read_json(ledger: AsyncLedger, entry: Entry) -> Any:
 async def newest(ledger: AsyncLedger, context: str, key: str, *, after: int = 0) -> Entry | None:
     entries = await ledger.last(context, key=key, after=after, limit=1)
     return entries[0] if entries else None
-
-
-async def read_backwards(
-    ledger: AsyncLedger, context: str, *, key: str | None = None, before: int | None = None
-) -> AsyncGenerator[Entry, None]:
-    """Yields entries newest first, in pages that grow, for a reader that may need only a few."""
-    limit = _FIRST_PAGE_ENTRIES
-    while True:
-        count = 0
-        async with aclosing(ledger.get(context, key=key, before=before, limit=limit, newest_first=True)) as page:
-            async for entry in page:
-                count, before = count + 1, entry.sequence
-                yield entry
-        if count < limit:
-            return
-        limit *= 8
 
 
 async def last_erased(ledger: AsyncLedger, context: str) -> int:

@@ -12,8 +12,9 @@ from typing import Any, NamedTuple
 from pydantic_ai.messages import ModelMessage, ModelMessagesTypeAdapter
 
 from converge_ledger import AsyncLedger, Entry, NewEntry
+from converge_ledger._adapters.backwards import read_backwards
 
-from ._entries import read_backwards, read_json
+from ._entries import read_json
 
 _MESSAGE_KEY_PREFIX = "message:"
 

@@ -12,12 +12,13 @@ from pydantic import TypeAdapter
 from pydantic_ai_harness.step_persistence import ContinuableSnapshot, RunRecord, StepEvent, ToolEffectRecord
 
 from converge_ledger import Entry, LedgerError, Token
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.names import name_of
 
-from ._entries import newest, read_backwards, read_each, read_json
+from ._entries import newest, read_each, read_json
 from ._erasure import erase_entries
 from ._histories import ErasedHistoryError, Link, load_messages
 from ._run_index import RUN_KEY, dump_run, entries_listing, list_run, listed_runs, read_run, withdraw_run
@@ -140,7 +141,7 @@ class LedgerStepStore:
 
     async def erase_run(self, run_id: str) -> None:
         """Erases a run that has ended. Messages that snapshots of other runs have too stay for those runs."""
-        await self._erase_run(name_of(run_id), "run erased")
+        await self._erase_run(name_of(run_id), await self.get_run(run_id=run_id), "run erased")
 
     async def erase_conversation(self, conversation_id: str) -> None:
         """Erases the runs and messages of a conversation. Delegates with another conversation id stay."""
@@ -151,17 +152,18 @@ class LedgerStepStore:
             async for entry in self._ledger.get(history, key=key)
             if "run" in entry.metadata
         }
+        copies = {name_of(run.run_id): run for run in await listed_runs(self._ledger, history)}
         for name in sorted(names):
-            record = await self._run_in(self._run_context(name))
+            # After retention or an interrupted registration, only the copy names the run's parent.
+            record = await self._run_in(self._run_context(name)) or copies.get(name)
             # A registration that lost its run id names the run of another conversation.
             if record is None or record.conversation_id == conversation_id:
-                await self._erase_run(name, reason, except_in=history)
+                await self._erase_run(name, record, reason, except_in=history)
         await erase_contexts(self._ledger, [history], reason)
 
-    async def _erase_run(self, name: str, reason: str, except_in: str | None = None) -> None:
+    async def _erase_run(self, name: str, record: RunRecord | None, reason: str, except_in: str | None = None) -> None:
         """Erases the run's own context last, so that a second call after a failure finds the other contexts."""
         own = self._run_context(name)
-        record = await self._run_in(own)
         contexts = set() if record is None else set(self._indexes_of(record))
         for stored in await self._stored_snapshots(own):
             if stored["conversation_id"] is not None:
