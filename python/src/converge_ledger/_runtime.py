@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import sys
 import threading
 import time
-from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator
 from contextvars import ContextVar
 from typing import Any, TypeVar
 
@@ -27,12 +28,16 @@ def is_blocking() -> bool:
 def run_blocking(coroutine: Coroutine[Any, Any, T]) -> T:
     """Returns the result of a coroutine that awaits only this package. An event loop may be running."""
     token = _blocked_task.set(_current_task())
+    # Through these a running loop would adopt our generators, and end them silently when it closes.
+    hooks = sys.get_asyncgen_hooks()
+    sys.set_asyncgen_hooks(None, None)
     try:
         coroutine.send(None)
     except StopIteration as end:
         result: T = end.value
         return result
     finally:
+        sys.set_asyncgen_hooks(*hooks)
         _blocked_task.reset(token)
     coroutine.close()
     raise RuntimeError("a blocking call has awaited an event loop: use AsyncLedger, or the async method")
@@ -43,12 +48,12 @@ def iterate_blocking(items: AsyncGenerator[T, None]) -> Generator[T, None, None]
     try:
         while True:
             try:
-                item = run_blocking(items.__anext__())
+                item = run_blocking(_awaited(items.__anext__))
             except StopAsyncIteration:
                 return
             yield item
     finally:
-        run_blocking(items.aclose())
+        run_blocking(_awaited(items.aclose))
 
 
 async def sleep(seconds: float) -> None:
@@ -112,6 +117,11 @@ async def resolved(result: T | Awaitable[T]) -> T:
         raise TypeError("a blocking call got an async function: give a plain function, or use AsyncLedger")
     awaited: T = await result
     return awaited
+
+
+async def _awaited(step: Callable[[], Awaitable[T]]) -> T:
+    """A generator meets the loop's hooks as soon as its method is called, so that must happen in `run_blocking`."""
+    return await step()
 
 
 def _current_task() -> object:

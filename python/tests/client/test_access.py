@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import datetime
 import socket
 import ssl
@@ -71,6 +72,21 @@ async def test_a_token_reaches_only_its_prefix(guarded: Server) -> None:
         assert (caught.value.code, bool(caught.value.remedy)) == ("PERMISSION_DENIED", True)
 
 
+async def test_each_task_appends_with_its_own_token(guarded: Server) -> None:
+    tokens: contextvars.ContextVar[str] = contextvars.ContextVar("token")
+    ledger = Ledger(guarded.url, token=tokens.get).aio
+
+    async def append(token: str) -> str:
+        tokens.set(token)
+        try:
+            return (await ledger.append("tasks", "k", 0)).context
+        except LedgerError as error:
+            return error.code
+
+    answers = await asyncio.gather(*map(append, [guarded.admin_token, ""] * 2))
+    assert answers == ["tasks", "UNAUTHENTICATED"] * 2
+
+
 def test_the_environment_names_address_and_token(
     guarded: Server, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -93,10 +109,10 @@ def test_a_watch_asks_for_a_new_token_when_its_own_is_revoked(guarded: Server) -
     short = guarded.create_token("short", "read:renewed")
     tokens = iter([short, guarded.admin_token])
     admin.append("renewed", "k", 1)
-    watch = Ledger(guarded.url, token=lambda: next(tokens)).watch("renewed")
+    ledger = Ledger(guarded.url, token=lambda: next(tokens), on_retry=lambda *_: admin.append("renewed", "k", 2))
+    watch = ledger.watch("renewed")
     assert next(watch).json() == 1
     guarded.run("token", "revoke", short.split("_")[1])
-    admin.append("renewed", "k", 2)
     assert (next(watch).json(), list(tokens)) == (2, [])
 
 

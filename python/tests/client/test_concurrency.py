@@ -5,6 +5,7 @@ import contextlib
 import multiprocessing
 import os
 import pickle
+import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -23,7 +24,7 @@ async def test_appends_of_one_turn_share_requests_but_not_answers(url: str, pref
     refused = answers.pop(7)
     assert (type(refused), refused.reason) == (LedgerError, "KEY_MISSING")
     assert [(each.context, each.sequence) for each in answers] == [(f"{prefix}{at}", 1) for at in range(200) if at != 7]
-    assert peer.methods == ["AppendMany"] * 5
+    assert peer.methods == ["AppendMany"] * 4
 
 
 async def test_appends_go_singly_to_a_server_without_append_many(url: str, prefix: str) -> None:
@@ -73,6 +74,31 @@ async def test_a_cancelled_call_leaves_no_answer_for_the_next(url: str, prefix: 
         release.set()
         assert [entry.text() for entry in await ledger.last(prefix)] == ["answer"]
         assert [(await task).context[-1] for task in appends[1:]] == ["1", "2"]
+
+
+async def test_a_shared_request_ends_when_all_its_callers_have_left() -> None:
+    loop = asyncio.get_running_loop()
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.setblocking(False)
+        ledger = AsyncLedger(f"127.0.0.1:{silent.getsockname()[1]}")
+        appends = asyncio.gather(ledger.append("c", "k", 1), ledger.append("c", "k", 2), return_exceptions=True)
+        with (await loop.sock_accept(silent))[0] as connection:
+            assert b"AppendMany" in await loop.sock_recv(connection, 65536)
+            appends.cancel()
+            await asyncio.wait([appends])
+            assert await asyncio.wait_for(loop.sock_recv(connection, 65536), PATIENCE) == b""
+
+
+def test_a_blocking_iterator_outlasts_the_loop_in_which_it_began(ledger: Ledger, prefix: str) -> None:
+    for number in range(3):
+        ledger.append(prefix, "k", number)
+    entries = ledger.get(prefix)
+
+    async def begin() -> None:
+        next(entries)
+
+    asyncio.run(begin())
+    assert [entry.json() for entry in entries] == [1, 2]
 
 
 async def test_cancellation_at_any_step_ends_the_call(url: str, prefix: str) -> None:

@@ -1,7 +1,6 @@
 """Servers that are away, slow, or no ledger."""
 
 import asyncio
-import json
 import socket
 import threading
 from collections.abc import Callable, Iterator
@@ -10,7 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from converge_ledger import AsyncLedger, Ledger, LedgerError
-from support.fake_peer import Request, Response, fake_peer, forward, message, refusal
+from converge_ledger._wire.schemas import APPEND, GET
+from support.fake_peer import Request, Response, binary, fake_peer, forward, refusal
 from support.server import Server
 from support.waiting import PATIENCE, until
 
@@ -87,6 +87,17 @@ def test_the_next_address_is_tried_and_kept(dead_url: str, url: str, prefix: str
     assert waits == ["UNREACHABLE"]
 
 
+def test_a_node_that_says_it_is_unavailable_is_left(url: str, prefix: str) -> None:
+    with fake_peer(lambda request: refusal(503, "unavailable", "STORAGE_RESTARTING")) as peer:
+        assert Ledger([peer.url, url]).append(prefix, "k", 1).sequence == 1
+    assert len(peer.requests) == 1
+
+
+async def test_a_timeout_ends_the_wait_for_a_token(url: str) -> None:
+    with pytest.raises(LedgerError, match=r"timeout=0\.05"):
+        await AsyncLedger(url, token=asyncio.Event().wait, timeout=0.05).last("c")
+
+
 def test_without_a_server_the_error_says_how_to_get_one(dead_url: str) -> None:
     with pytest.raises(LedgerError, match=rf"no ledger answers at {dead_url} .*converge-ledger serve.*wheel") as caught:
         Ledger(dead_url, retry_for=0).last("c")
@@ -118,7 +129,11 @@ async def test_a_timeout_ends_every_kind_of_call() -> None:
     ("response", "code", "text"),
     [
         (Response(b"<html>", headers={"content-type": "text/html"}), "UNKNOWN", "HTTP 200 with text/html"),
-        (Response(b"[]"), "UNKNOWN", "came instead of an answer of a ledger"),
+        (
+            Response(b"\xff", headers={"content-type": "application/proto"}),
+            "UNKNOWN",
+            "came instead of an answer of a ledger",
+        ),
         (Response(status=302, headers={"location": "https://login.example/"}), "UNKNOWN", "leads to https://login"),
         (Response(b'{"code":401}', status=401), "UNAUTHENTICATED", "let the proxy pass"),
         (Response(status=404), "UNIMPLEMENTED", "older version"),
@@ -138,7 +153,10 @@ def test_the_wrong_port_and_the_wrong_scheme_are_named(server: Server) -> None:
         Ledger(server.url.replace("http", "https")).last("c")
 
 
-@pytest.mark.parametrize("url", ["", "ftp://host", "http://host:port", "http://a b", "http://u:secret@host", [], 8080])
+@pytest.mark.parametrize(
+    "url",
+    ["", "ftp://host", "http://host:port", "http://a b", "http://u:secret@host", "ftp://host?token=secret", [], 8080],
+)
 def test_bad_addresses_are_refused(url: object) -> None:
     with pytest.raises((ValueError, TypeError), match="give") as caught:
         Ledger(url)
@@ -155,18 +173,18 @@ def test_a_rate_limit_is_waited_for(start_server: Callable[..., Server]) -> None
 
 
 def test_reads_wait_for_the_last_append_until_it_is_known_to_be_lost() -> None:
-    lost = Response(json.dumps(refusal("out_of_range", "MIN_SEQUENCE_NOT_REACHED", sequence="3")).encode(), 400)
-    answers = iter([message({"entry": {"sequence": "7"}}), lost, message({})])
+    lost = refusal(400, "out_of_range", "MIN_SEQUENCE_NOT_REACHED", sequence="3")
+    answers = iter([binary(APPEND, {"entry": {"sequence": 7}}), lost, binary(GET, {})])
     with fake_peer(lambda request: next(answers)) as peer:
         ledger = Ledger(peer.url)
         ledger.append("c", "k", 1)
         with pytest.raises(LedgerError, match="MIN_SEQUENCE_NOT_REACHED"):
             ledger.last("c")
         ledger.last("c")
-    assert [request.json()["minSequence"] for request in peer.requests[1:]] == ["7", "3"]
+    assert [request.json()["minSequence"] for request in peer.requests[1:]] == [7, 3]
 
 
 def test_a_server_that_ignores_newest_first_gives_no_wrong_answer() -> None:
-    oldest = message({"entries": [{"sequence": "1"}], "latestSequence": "9"})
+    oldest = binary(GET, {"entries": [{"sequence": 1}]})
     with fake_peer(lambda request: oldest) as peer, pytest.raises(LedgerError, match="update it"):
         Ledger(peer.url).last("c")

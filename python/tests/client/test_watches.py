@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 
 from converge_ledger import AsyncLedger, FollowedEntry, Ledger, LedgerError, NewEntry, Notice
-from support.fake_peer import fake_peer, message, stream
+from converge_ledger._wire.schemas import GET
+from support.fake_peer import binary, fake_peer, stream
 from support.server import Server
 from support.waiting import eventually, until
 
@@ -55,8 +56,16 @@ def test_a_restore_is_a_reset_and_the_new_history_follows(start_server: Callable
     assert [entry.sequence for entry in again] == list(range(reset.sequence + 1, 2))
 
 
+def test_close_ends_watches_that_have_not_begun(ledger: Ledger, prefix: str) -> None:
+    ledger.append(prefix, "k", 0)
+    watches = [ledger.watch(prefix), ledger.watch_all(prefix)]
+    ledger.close()
+    assert [next(watch, None) for watch in watches] == [None, None]
+    assert next(ledger.watch(prefix)).sequence == 1
+
+
 def test_now_is_not_taken_again_after_a_broken_connection() -> None:
-    token = message({"entries": [{"sequence": "4"}], "resumeToken": "dG9rZW4="})
+    token = binary(GET, {"entries": [{"sequence": 4}], "resumeToken": b"token"})
     answers = iter([stream({"caughtUp": {"latestSequence": "4"}}), token, stream({"entry": {"sequence": "5"}})])
     with fake_peer(lambda request: next(answers)) as peer:
         assert next(Ledger(peer.url).watch("c", after="now")).sequence == 5

@@ -72,6 +72,13 @@ def test_no_server_stays_behind(memory: Path, is_killed: bool) -> None:
     until(lambda: not _is_locked(memory / "address.lock"), "the server has ended")
 
 
+def test_the_last_save_of_a_closed_worker_leaves_no_server(memory: Path) -> None:
+    ledger = Ledger.local()
+    ledger.append("notes", "k", 0)
+    ledger.consume("worker", lambda entry: ledger.close(), prefix="notes", save_after=3600)
+    assert not _is_locked(memory / "address.lock")
+
+
 def test_a_directory_that_cannot_be_used_is_named(memory: Path) -> None:
     memory.write_text("a file")
     with pytest.raises(LedgerError, match=r"local memory has ended.*\.converge-ledger"):

@@ -7,11 +7,14 @@ import http.client
 import json
 import struct
 import threading
+from base64 import b64encode
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import urlsplit
+
+from converge_ledger._wire.schemas import BINARY_METHODS, ERROR_DETAILS
 
 
 @dataclass
@@ -25,7 +28,9 @@ class Request:
         return self.path.rpartition("/")[2]
 
     def json(self) -> Any:
-        return json.loads(self.body[5:] if "connect+" in self.headers["content-type"] else self.body)
+        """Returns the message, also one in binary."""
+        body = self.body[5:] if "connect+" in self.headers["content-type"] else self.body
+        return BINARY_METHODS[self.path][0].decode(body) if self.path in BINARY_METHODS else json.loads(body)
 
 
 @dataclass
@@ -96,6 +101,10 @@ def message(value: object) -> Response:
     return Response(json.dumps(value).encode())
 
 
+def binary(method: str, value: dict[str, Any]) -> Response:
+    return Response(BINARY_METHODS[method][1].encode(value), headers={"content-type": "application/proto"})
+
+
 def stream(*messages: object, end: object = None) -> Response:
     """Without `end` the stream breaks off."""
     parts = [(0, each) for each in messages] + ([] if end is None else [(2, end)])
@@ -104,6 +113,9 @@ def stream(*messages: object, end: object = None) -> Response:
     return Response(body, headers={"content-type": "application/connect+json"})
 
 
-def refusal(code: str, reason: str, **facts: str) -> dict[str, object]:
-    info = {"domain": "converge-ledger", "reason": reason, "metadata": facts}
-    return {"code": code, "message": reason, "details": [{"type": "google.rpc.ErrorInfo", "debug": info}]}
+def refusal(status: int, code: str, reason: str, **facts: str) -> Response:
+    info = ERROR_DETAILS["google.rpc.ErrorInfo"].encode(
+        {"domain": "converge-ledger", "reason": reason, "metadata": facts}
+    )
+    detail = {"type": "google.rpc.ErrorInfo", "value": b64encode(info).decode().rstrip("=")}
+    return Response(json.dumps({"code": code, "message": reason, "details": [detail]}).encode(), status)

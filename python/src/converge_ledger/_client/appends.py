@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .._wire.append_queue import AppendQueue
-from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .._wire.protobuf import Message
+from .._wire.schemas import APPEND_BATCH
+from .._wire.transport import Transport
 from .acknowledged import AcknowledgedSequences
 from .arguments import checked_number, checked_text
 from .entry import Receipt, read_receipt
@@ -33,7 +35,7 @@ class Appender:
         if (size := sum(entry.size() for entry in entries)) > BATCH_BYTES_MAX:
             raise too_large("BATCH_TOO_LARGE", "entries", size, BATCH_BYTES_MAX, "send fewer, or use put_batch")
         request = _addressed({"entries": [entry.message() for entry in entries]}, context, min_copies)
-        answer = await self._transport.call(LEDGER_SERVICE + "AppendBatch", request)
+        answer = await self._transport.call(APPEND_BATCH, request)
         durability = answer.get("durability", {})
         receipts = [
             read_receipt(context, each, each.get("duplicate", False), durability) for each in answer["receipts"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import builtins
 import os
 import ssl
@@ -11,7 +12,8 @@ from typing import TYPE_CHECKING, Literal
 from .._wire.addresses import Rotation
 from .._wire.credentials import Token, checked_headers, checked_token, environment_token
 from .._wire.retry import AbsenceWarning, RetryPolicy
-from .._wire.transport import LEDGER_SERVICE, Settings, Transport
+from .._wire.schemas import LEDGER_SERVICE
+from .._wire.transport import Settings, Transport
 from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
@@ -20,7 +22,7 @@ from .consume import Worker, consume
 from .count import Counts, count
 from .entry import Entry, FollowedEntry, Receipt
 from .local_memory import LocalMemory
-from .new_entry import NewEntry, base64, encode_entry
+from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .reads import Range, Reader
@@ -100,7 +102,10 @@ class AsyncLedger:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
-        self.close()
+        if isinstance(self._transport.settings.servers, LocalMemory):
+            await asyncio.to_thread(self.close)  # It waits until the server has stopped.
+        else:
+            self.close()
 
     def close(self) -> None:
         """Closes idle connections, and ends watches and workers. Any thread may call it; later calls connect again."""
@@ -235,7 +240,7 @@ class AsyncLedger:
             "around": checked_number("around", around, most=5),
             "newest": bool(newest),
             "withoutNeighbours": not near,
-            "vector": "" if vector is None else base64(vector_bytes(vector, vector_model)),
+            "vector": b"" if vector is None else vector_bytes(vector, vector_model),
             "vectorModel": optional_text("vector_model", vector_model),
             "withoutMeaning": not meaning,
             "pageToken": optional_text("page_token", page_token),
@@ -279,14 +284,15 @@ class AsyncLedger:
         on_notice: OnNotice | None = None,
     ) -> AsyncGenerator[Entry, None]:
         """Yields the entries that exist and then new ones: each once and in order, also after a restart."""
-        return watch(self._transport, self._acknowledged, ContextPosition(context, key, after), on_notice)
+        position = ContextPosition(context, key, after)
+        return watch(self._transport, self._transport.lifetime, self._acknowledged, position, on_notice)
 
     def watch_all(
         self, prefix: str = "", *, key: str | None = None, after: str | None = None, on_notice: OnNotice | None = None
     ) -> AsyncGenerator[FollowedEntry, None]:
         """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
         position = PrefixPosition(prefix, key, after, len(self._transport.settings.servers))
-        return watch_all(self._transport, position, on_notice)
+        return watch_all(self._transport, self._transport.lifetime, position, on_notice)
 
     async def consume(
         self,

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from .._errors import LedgerError
 from .._runtime import resolved, sleep
-from .._wire.transport import Transport
+from .._wire.transport import Lifetime, Transport
 from .consumers import get_consumer, save_consumer
 from .entry import FollowedEntry
 from .notice import Notice, OnNotice, deliver
@@ -35,9 +35,9 @@ class Worker:
 class _Progress:
     """Decides when the position is saved: after a time, after a number of entries, and at the end."""
 
-    def __init__(self, transport: Transport, worker: Worker, cursor: str) -> None:
+    def __init__(self, transport: Transport, lifetime: Lifetime, worker: Worker, cursor: str) -> None:
         self._transport = transport
-        self._closings = transport.closings
+        self._lifetime = lifetime
         self._worker = worker
         self._cursor = self._saved = cursor
         self._unsaved = 0
@@ -50,7 +50,7 @@ class _Progress:
         if not is_late and self._unsaved < self._worker.save_after_entries:
             return
         # Like the watch, a save outlasts a server that is away.
-        while self._transport.closings == self._closings:
+        while not self._lifetime.is_over:
             try:
                 await self._save(self._transport)
                 return
@@ -63,7 +63,12 @@ class _Progress:
         """Raises if the ledger does not take the last position within a few seconds."""
         settings = self._transport.settings
         policy = dataclasses.replace(settings.policy, timeout=_LAST_SAVE_SECONDS, wait_for_rate_limits=False)
-        await self._save(Transport(dataclasses.replace(settings, policy=policy)))
+        try:
+            await self._save(Transport(dataclasses.replace(settings, policy=policy)))
+        finally:
+            # The save may have started the local memory of a client that was closed.
+            if self._lifetime.is_over:
+                settings.servers.close()
 
     async def _save(self, transport: Transport) -> None:
         if self._cursor != self._saved:
@@ -74,16 +79,14 @@ class _Progress:
 async def consume(transport: Transport, worker: Worker) -> None:
     if not callable(worker.handler):
         raise TypeError("the handler is no function: call consume(name, handler, prefix=...)")
-    closings = transport.closings
+    lifetime = transport.lifetime
     cursor = await _saved_cursor(transport, worker)
-    if transport.closings != closings:
-        return
     position = PrefixPosition(worker.prefix, worker.key, cursor, len(transport.settings.servers))
-    progress = _Progress(transport, worker, cursor)
+    progress = _Progress(transport, lifetime, worker, cursor)
     # A quiet worker saves when a heartbeat wakes it.
     heartbeat = min(max(worker.save_after, 0.1), 5.0)
     try:
-        async with contextlib.aclosing(follow(transport, position, heartbeat)) as items:
+        async with contextlib.aclosing(follow(transport, lifetime, position, heartbeat)) as items:
             async for item in items:
                 if isinstance(item, Notice):
                     await deliver(item, worker.on_notice)

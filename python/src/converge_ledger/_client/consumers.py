@@ -6,7 +6,8 @@ from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from datetime import datetime
 
-from .._wire.transport import Message, Transport
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
 from .entry import time_of
 

@@ -8,8 +8,10 @@ from datetime import datetime
 from typing import TypeAlias
 
 from .._runtime import resolved
+from .._wire.protobuf import Message
 from .._wire.retry import logger
-from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .._wire.schemas import LEDGER_SERVICE
+from .._wire.transport import Transport
 from .arguments import checked_number, checked_text
 from .entry import time_of
 

@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 
 from .._errors import client_error
-from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .._wire.protobuf import Message
+from .._wire.schemas import LEDGER_SERVICE
+from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
 from .scan import GapTeller
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any, TypeVar
 
-from .._wire.transport import Message
+from .._wire.protobuf import Message
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 
@@ -95,7 +95,7 @@ def read_entry(context: str, message: Message, kind: type[AnyEntry]) -> AnyEntry
     return kind(
         *_stamp(context, message),
         message.get("key", ""),
-        a2b_base64(message.get("payload", "")),
+        _bytes(message.get("payload", b"")),
         message.get("metadata", {}),
         None if erased is None else _read_erased(erased),
     )
@@ -112,8 +112,12 @@ def _stamp(context: str, message: Message) -> tuple[str, int, str, int, int, byt
         message.get("id", ""),
         int(message.get("appendedAtNs", 0)),
         int(message.get("lamport", 0)),
-        a2b_base64(message.get("contentHash", "")),
+        _bytes(message.get("contentHash", b"")),
     )
+
+
+def _bytes(given: bytes | str) -> bytes:
+    return given if isinstance(given, bytes) else a2b_base64(given)
 
 
 def _read_erased(message: Message) -> Erased:

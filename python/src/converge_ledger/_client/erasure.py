@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, TypeAlias
 
-from .._wire.transport import Message, Transport
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
 from .arguments import checked_number, checked_text
 from .new_entry import random_key
 

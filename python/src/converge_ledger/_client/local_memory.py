@@ -6,6 +6,7 @@ The first process that needs it runs its server, and the others call that. When 
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import shutil
 import sqlite3
@@ -46,6 +47,7 @@ class _Host:
             bufsize=0,
             # Ctrl-C and a notebook's interrupt are meant for the program, not for its memory.
             start_new_session=True,
+            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
         )
 
     @property
@@ -67,7 +69,8 @@ class _Host:
         self._errors.close()
         if self.is_own:
             # A forked child may hold the input open.
-            self._process.terminate()
+            if hasattr(os, "fork"):
+                self._process.terminate()
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self._process.wait(_STOP_SECONDS)
 
@@ -88,13 +91,19 @@ class LocalMemory:
     def __repr__(self) -> str:
         return str(self._directory)
 
-    async def current(self) -> tuple[Address, str]:
-        give_up = time.monotonic() + _START_SECONDS
+    async def current(self, deadline: float | None) -> tuple[Address, str]:
+        began = time.monotonic()
+        give_up = min(began + _START_SECONDS, deadline or math.inf)
         while (served := self._served()) is None:
             self._keep_host()
             if time.monotonic() > give_up:
-                cause = f"no server has opened {self._directory} within {_START_SECONDS:.0f} s"
-                raise client_error("UNAVAILABLE", cause, "stop the process that holds it", reason="UNREACHABLE")
+                cause = f"no server has opened {self._directory} within {give_up - began:.1f} s"
+                raise client_error(
+                    "UNAVAILABLE",
+                    cause,
+                    "allow a longer timeout, or stop the process that holds it",
+                    reason="UNREACHABLE",
+                )
             await sleep(_LOOK_AGAIN_SECONDS)
         return served
 

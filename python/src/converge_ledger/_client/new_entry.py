@@ -5,13 +5,12 @@ from __future__ import annotations
 import json
 import os
 import re
-from binascii import b2a_base64
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from .._errors import LedgerError
-from .._wire.transport import Message
+from .._wire.protobuf import Message
 from .arguments import checked_number, checked_text, optional_text, utf8
 
 PAYLOAD_BYTES_MAX = 4 * 2**20
@@ -49,12 +48,13 @@ class EncodedEntry(NamedTuple):
         if len(self.payload) > PAYLOAD_BYTES_MAX:
             remedy = "store a larger value with put"
             raise too_large("PAYLOAD_TOO_LARGE", "payload", len(self.payload), PAYLOAD_BYTES_MAX, remedy)
-        message: Message = {"key": self.key, "payload": base64(self.payload), "idempotencyKey": self.idempotency_key}
-        if self.metadata:
-            message["metadata"] = self.metadata
-        if self.received_lamport:
-            message["receivedLamport"] = str(self.received_lamport)
-        return message
+        return {
+            "key": self.key,
+            "payload": self.payload,
+            "metadata": self.metadata,
+            "receivedLamport": self.received_lamport,
+            "idempotencyKey": self.idempotency_key,
+        }
 
 
 def encode_entry(entry: NewEntry) -> EncodedEntry:
@@ -100,10 +100,6 @@ def json_bytes(value: object) -> bytes:
 def random_key() -> str:
     """Returns the idempotency key for the retries of one call."""
     return _RANDOM_KEY_PREFIX + os.urandom(12).hex()
-
-
-def base64(data: bytes) -> str:
-    return b2a_base64(data, newline=False).decode()
 
 
 def too_large(reason: str, field: str, size: int, limit: int, remedy: str) -> LedgerError:

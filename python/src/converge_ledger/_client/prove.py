@@ -15,7 +15,8 @@ from .._tlog.opening import open_evidence
 from .._tlog.policy import parse_policy
 from .._tlog.records import EntryRecord
 from .._tlog.refusal import mismatch, quote
-from .._wire.transport import Message, Transport
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
 from .arguments import checked_number, checked_seconds, checked_text
 
 _SERVICE = "/converge.ledger.v1.IntegrityService/"

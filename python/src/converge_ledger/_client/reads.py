@@ -6,13 +6,13 @@ from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 
 from .._errors import LedgerError, client_error
-from .._wire.transport import CONTEXT_SERVICE, Message, Transport
+from .._wire.protobuf import Message
+from .._wire.schemas import GET, READ_ANY, READ_HOME
+from .._wire.transport import Transport
 from .acknowledged import AcknowledgedSequences
 from .arguments import checked_number, checked_text, optional_text
 from .entry import Entry, read_entry
-from .new_entry import base64
 
-GET = CONTEXT_SERVICE + "Get"
 _PAGE_BYTES = 4 * 2**20
 _LIMIT_MAX = 2**32 - 1
 
@@ -67,7 +67,7 @@ class Reader:
             left = None if left is None else left - len(entries)
             last = entries[-1]
             if wanted.newest_first:
-                request["beforeSequence"] = str(last.sequence)
+                request["beforeSequence"] = last.sequence
             else:
                 request["resumeToken"] = page["resumeToken"]
 
@@ -77,20 +77,20 @@ class Reader:
         return {
             "contextId": context,
             "key": optional_text("key", wanted.key),
-            "afterSequence": str(checked_number("after", wanted.after)),
-            "beforeSequence": "0" if wanted.before is None else str(checked_number("before", wanted.before)),
-            "minSequence": str(checked_number("min_sequence", min_sequence)),
+            "afterSequence": checked_number("after", wanted.after),
+            "beforeSequence": 0 if wanted.before is None else checked_number("before", wanted.before),
+            "minSequence": checked_number("min_sequence", min_sequence),
             "maxBytes": _PAGE_BYTES,
             "newestFirst": bool(wanted.newest_first),
-            "read": "READ_ANY" if wanted.any_replica else "READ_HOME",
+            "read": READ_ANY if wanted.any_replica else READ_HOME,
         }
 
     async def _page(self, request: Message) -> Message:
         try:
             return await self._transport.call(GET, request)
         except LedgerError as error:
-            if is_behind(error) and request["read"] == "READ_ANY":
-                return await self._page({**request, "read": "READ_HOME"})
+            if is_behind(error) and request["read"] == READ_ANY:
+                return await self._page({**request, "read": READ_HOME})
             # The caller is told once; later reads go on with the entries that exist.
             if error.reason == "MIN_SEQUENCE_NOT_REACHED":
                 self._acknowledged.lost(request["contextId"], error.sequence or 0)
@@ -98,8 +98,8 @@ class Reader:
 
     async def _check_history(self, request: Message, last: Entry) -> None:
         """A page belongs to the history of the page before if the cursor of that page is still good afterwards."""
-        token = base64(resume_token(last.sequence, last.content_hash))
-        bounds = {"resumeToken": token, "beforeSequence": str(last.sequence + 1), "newestFirst": False, "limit": 1}
+        token = resume_token(last.sequence, last.content_hash)
+        bounds = {"resumeToken": token, "beforeSequence": last.sequence + 1, "newestFirst": False, "limit": 1}
         await self._page({**request, **bounds})
 
 

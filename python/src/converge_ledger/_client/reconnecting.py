@@ -9,8 +9,9 @@ from typing import Protocol
 
 from .._errors import LedgerError, client_error
 from .._wire.connection import Patience
+from .._wire.protobuf import Message
 from .._wire.retry import delay_after
-from .._wire.transport import Message, Transport, encode_message
+from .._wire.transport import Lifetime, Transport, encode_request
 
 HEARTBEAT_SECONDS = 15.0
 
@@ -28,24 +29,24 @@ class Position(Protocol):
 
 
 async def reconnecting(
-    transport: Transport, method: str, position: Position, heartbeat: float
+    transport: Transport, lifetime: Lifetime, method: str, position: Position, heartbeat: float
 ) -> AsyncGenerator[Message, None]:
     """Yields messages until the server refuses or the client is closed. Once connected, it never gives up."""
-    began, closings = time.monotonic(), transport.closings
+    began = time.monotonic()
     patience = Patience(max(3 * heartbeat, HEARTBEAT_SECONDS))
     was_connected, failures = False, 0
-    while transport.closings == closings:
-        body = encode_message({**position.request(), "heartbeatMs": round(heartbeat * 1000)})
+    while not lifetime.is_over:
+        body = encode_request(method, {**position.request(), "heartbeatMs": round(heartbeat * 1000)})
         try:
             async with aclosing(transport.stream(method, body, patience, is_watch=True)) as stream:
                 async for message in stream:
-                    if transport.closings != closings:
+                    if lifetime.is_over:
                         return
                     was_connected, failures = True, 0
                     yield message
             raise client_error("UNAVAILABLE", "the server ended the watch", "connect again", transient=True)
         except LedgerError as error:
-            if transport.closings != closings:
+            if lifetime.is_over:
                 return
             failures += 1
             # The token has ended while the connection was open: the next one gets one attempt.

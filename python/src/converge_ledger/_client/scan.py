@@ -9,10 +9,13 @@ from contextlib import aclosing
 from .._errors import LedgerError
 from .._runtime import resolved
 from .._wire.connection import Patience
+from .._wire.protobuf import Message
 from .._wire.retry import delay_after
-from .._wire.transport import LEDGER_SERVICE, Message, Transport, encode_message
+from .._wire.schemas import LEDGER_SERVICE
+from .._wire.transport import Transport, encode_request
 from .entry import Entry, read_entry
 
+_SCAN = LEDGER_SERVICE + "ScanEntries"
 # The server sends a message every second, unless it waits for its storage or another node.
 _SILENCE = Patience(60.0)
 
@@ -49,9 +52,9 @@ async def _answers(transport: Transport, request: Message) -> AsyncGenerator[Mes
     failures, failing_since = 0, time.monotonic()
     while True:
         begun_at = token
-        body = encode_message({**request, "resumeToken": token})
+        body = encode_request(_SCAN, {**request, "resumeToken": token})
         try:
-            async with aclosing(transport.stream(LEDGER_SERVICE + "ScanEntries", body, _SILENCE)) as stream:
+            async with aclosing(transport.stream(_SCAN, body, _SILENCE)) as stream:
                 async for answer in stream:
                     yield answer
                     token = answer.get("resumeToken", token)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from .._wire.transport import Message
+from .._wire.protobuf import Message
 from .entry import Entry, read_entry
 
 

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING, TypeAlias, TypedDict
 
-from .._wire.transport import Message
+from .._wire.protobuf import Message
 from .arguments import checked_number, checked_text, optional_text
 from .entry import time_of
 from .time_text import TIME_ADVICE, parse_time

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import math
+from base64 import b64encode
 from collections.abc import Iterable
 from typing import SupportsFloat, TypeAlias
 
 from .arguments import optional_text
-from .new_entry import base64
 
 Embedding: TypeAlias = Iterable[SupportsFloat]
 """A list of numbers, or an array such as NumPy's."""
@@ -17,7 +17,7 @@ _DIMENSIONS_MAX = 4096
 
 def vector_metadata(embedding: Embedding, model: str) -> dict[str, str]:
     """Returns the metadata that lets a search find an entry by its embedding."""
-    return {"vector": base64(vector_bytes(embedding, model)), "vector-model": model}
+    return {"vector": b64encode(vector_bytes(embedding, model)).decode(), "vector-model": model}
 
 
 def vector_bytes(embedding: Embedding, model: str | None) -> bytes:

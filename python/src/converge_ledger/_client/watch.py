@@ -7,13 +7,14 @@ from collections.abc import AsyncGenerator
 from typing import Literal
 
 from .._errors import LedgerError, client_error
-from .._wire.transport import CONTEXT_SERVICE, Message, Transport, encode_message
+from .._wire.protobuf import Message
+from .._wire.schemas import CONTEXT_SERVICE, GET
+from .._wire.transport import Lifetime, Transport, encode_request
 from .acknowledged import AcknowledgedSequences
 from .arguments import checked_number, checked_text, optional_text
 from .entry import Entry, Receipt, read_entry
-from .new_entry import base64
 from .notice import CAUGHT_UP, Notice, OnNotice, deliver, reset_notice
-from .reads import GET, is_behind, resume_token
+from .reads import is_behind, resume_token
 from .reconnecting import HEARTBEAT_SECONDS, reconnecting
 
 _ONLY_NEW = 2**64 - 1
@@ -25,7 +26,7 @@ class ContextPosition:
     def __init__(self, context: str, key: str | None, after: int | Entry | Receipt | Literal["now"]) -> None:
         self.context = checked_text("context", context)
         self.key = optional_text("key", key)
-        self.token = ""
+        self.token = b""
         if isinstance(after, (Entry, Receipt)):
             if after.context != context:
                 raise ValueError(f"after is an entry of {after.context!r}: give one of {context!r}")
@@ -61,17 +62,17 @@ class ContextPosition:
             return Notice("caught-up", CAUGHT_UP, self.context)
         if "gap" in event:
             skipped = range(self.sequence + 1, int(event["gap"]["nextSequence"]))
-            self.sequence, self.token = skipped.stop - 1, ""
+            self.sequence, self.token = skipped.stop - 1, b""
             message = f"the entries of {self.context!r} before {skipped.stop} are not available"
             return Notice("gap", message, self.context, skipped=skipped)
         if "reset" in event:
-            self.sequence, self.token = int(event["reset"].get("sequence", 0)), ""
+            self.sequence, self.token = int(event["reset"].get("sequence", 0)), b""
             return reset_notice(self.context, self.sequence)
         return None
 
     def _move_behind(self, entry: Entry | Receipt) -> None:
         self.sequence = entry.sequence
-        self.token = base64(resume_token(entry.sequence, entry.content_hash))
+        self.token = resume_token(entry.sequence, entry.content_hash)
 
     def _check_order(self, entry: Entry) -> None:
         expected = self.sequence + 1
@@ -81,10 +82,14 @@ class ContextPosition:
 
 
 async def watch(
-    transport: Transport, acknowledged: AcknowledgedSequences, position: ContextPosition, on_notice: OnNotice | None
+    transport: Transport,
+    lifetime: Lifetime,
+    acknowledged: AcknowledgedSequences,
+    position: ContextPosition,
+    on_notice: OnNotice | None,
 ) -> AsyncGenerator[Entry, None]:
     was_caught_up = False
-    events = reconnecting(transport, CONTEXT_SERVICE + "Watch", position, HEARTBEAT_SECONDS)
+    events = reconnecting(transport, lifetime, CONTEXT_SERVICE + "Watch", position, HEARTBEAT_SECONDS)
     async with contextlib.aclosing(events):
         async for event in events:
             item = position.read(event)
@@ -105,8 +110,8 @@ async def _learn_token(transport: Transport, position: ContextPosition) -> None:
     """A sequence alone does not show that another history has taken its place. After a failure it must do."""
     if position.token or position.sequence == 0:
         return
-    request = {"contextId": position.context, "afterSequence": str(position.sequence - 1), "limit": 1, "maxBytes": 1}
+    request = {"contextId": position.context, "afterSequence": position.sequence - 1, "limit": 1, "maxBytes": 1}
     with contextlib.suppress(LedgerError):
-        page = await transport.attempt(GET, encode_message(request), None)
-        if [int(entry["sequence"]) for entry in page.get("entries", ())] == [position.sequence]:
+        page = await transport.attempt(GET, encode_request(GET, request), None)
+        if [entry["sequence"] for entry in page.get("entries", ())] == [position.sequence]:
             position.token = page["resumeToken"]

@@ -7,7 +7,9 @@ from contextlib import aclosing
 
 from .._errors import LedgerError
 from .._wire.failures import status_error
-from .._wire.transport import LEDGER_SERVICE, Message, Transport
+from .._wire.protobuf import Message
+from .._wire.schemas import LEDGER_SERVICE
+from .._wire.transport import Lifetime, Transport
 from .arguments import checked_text, optional_text
 from .entry import FollowedEntry, read_entry
 from .notice import CAUGHT_UP, Notice, OnNotice, deliver, reset_notice
@@ -32,15 +34,16 @@ class PrefixPosition:
 
 
 async def follow(
-    transport: Transport, position: PrefixPosition, heartbeat: float
+    transport: Transport, lifetime: Lifetime, position: PrefixPosition, heartbeat: float
 ) -> AsyncGenerator[FollowedEntry | Notice | None, None]:
     """Yields None for an event that only moves the position."""
     was_caught_up = False
-    closings = transport.closings
-    async with aclosing(reconnecting(transport, LEDGER_SERVICE + "FollowContexts", position, heartbeat)) as messages:
+    async with aclosing(
+        reconnecting(transport, lifetime, LEDGER_SERVICE + "FollowContexts", position, heartbeat)
+    ) as messages:
         async for message in messages:
             for event in message.get("events", ()):
-                if transport.closings != closings:
+                if lifetime.is_over:
                     return
                 position.cursor = event.get("cursor", position.cursor)
                 is_repeated = was_caught_up and "caughtUp" in event
@@ -49,9 +52,9 @@ async def follow(
 
 
 async def watch_all(
-    transport: Transport, position: PrefixPosition, on_notice: OnNotice | None
+    transport: Transport, lifetime: Lifetime, position: PrefixPosition, on_notice: OnNotice | None
 ) -> AsyncGenerator[FollowedEntry, None]:
-    async with aclosing(follow(transport, position, HEARTBEAT_SECONDS)) as items:
+    async with aclosing(follow(transport, lifetime, position, HEARTBEAT_SECONDS)) as items:
         async for item in items:
             if isinstance(item, Notice):
                 await deliver(item, on_notice)

@@ -1,1 +1,1 @@
-"""Connect with JSON over HTTP/1.1, on blocking sockets or those of asyncio."""
+"""The Connect protocol over HTTP/1.1, on blocking sockets or those of asyncio."""

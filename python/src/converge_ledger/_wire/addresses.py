@@ -43,7 +43,7 @@ class Servers(Protocol):
 
     def __len__(self) -> int: ...
 
-    async def current(self) -> tuple[Address, str]:
+    async def current(self, deadline: float | None) -> tuple[Address, str]:
         """Returns the address, and the token that goes with it unless the client has one."""
 
     def leave(self, address: Address) -> None:
@@ -68,7 +68,7 @@ class Rotation:
     def __repr__(self) -> str:
         return ", ".join(address.url for address in self._addresses)
 
-    async def current(self) -> tuple[Address, str]:
+    async def current(self, deadline: float | None) -> tuple[Address, str]:
         return self._addresses[self._index], ""
 
     def leave(self, address: Address) -> None:
@@ -83,14 +83,14 @@ def parse_address(url: object) -> Address:
     if not isinstance(url, str):
         raise TypeError(f"url is of type {type(url).__name__}; {_EXAMPLE}")
     text = url.strip()
-    if "@" in text:
-        raise ValueError("url has a user or a password: leave them out, and give token or headers")
+    if "@" in text or "?" in text:
+        raise ValueError("url has a user, a password or a query: leave them out, and give token or headers")
     try:
         parts = urlsplit(text if "://" in text else f"http://{text}")
         host, port = (parts.hostname or "").encode("idna").decode(), parts.port
     except ValueError as error:
         raise ValueError(f"{url!r} is no address of a ledger ({error}); {_EXAMPLE}") from None
-    is_plain = host != "" and re.fullmatch(r"[!-~]*", host + parts.path) and not parts.query
+    is_plain = host != "" and re.fullmatch(r"[!-~]*", host + parts.path)
     if parts.scheme not in ("http", "https") or not is_plain:
         raise ValueError(f"{url!r} is no address of a ledger; {_EXAMPLE}")
     is_tls = parts.scheme == "https"

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import ssl
 import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-import h11
-
 from .addresses import Address, Proxy, proxy_for
+from .response_parser import Head, ResponseParser
 from .sockets import Socket, TlsStream
 
 _CONNECT_SECONDS = 10.0
@@ -32,18 +32,6 @@ class Patience(NamedTuple):
         return min(self.silence, left)
 
 
-class Head(NamedTuple):
-    status: int
-    headers: dict[bytes, bytes]
-
-    def header(self, name: str) -> str:
-        return self.headers.get(name.encode(), b"").decode("latin-1")
-
-
-class NotHttpError(OSError):
-    """The peer has answered in another protocol."""
-
-
 class TunnelRefusedError(OSError):
     """A proxy has refused CONNECT."""
 
@@ -59,7 +47,8 @@ class Connection:
         self.address = address
         self.socket = socket
         self._stream: Socket | TlsStream = socket
-        self._http = h11.Connection(h11.CLIENT)
+        self._response = ResponseParser()
+        self._is_sent = False
         forwarder = None if address.is_tls else proxy
         self._base = address.path if forwarder is None else address.url
         self._headers = [("host", address.host_header), *(forwarder.headers if forwarder else [])]
@@ -83,53 +72,45 @@ class Connection:
 
     async def post(self, path: str, headers: list[tuple[str, str]], body: bytes, patience: Patience) -> Head:
         all_headers = [*self._headers, *headers, ("content-length", str(len(body)))]
-        request = h11.Request(method="POST", target=self._base + path, headers=all_headers)
-        data = self._http.send(request) + self._http.send(h11.Data(data=body)) + self._http.send(h11.EndOfMessage())
-        try:
-            await self._stream.send(data, patience.seconds())
-        except ConnectionError:
-            # A server may refuse a request, and close, before it has read all of it.
-            self._http.send_failed()
+        self._response.expect_response()
+        self._is_sent = False
+        # A server may refuse a request, and close, before it has read all of it.
+        with contextlib.suppress(ConnectionError):
+            await self._stream.send(_request_head(f"POST {self._base}{path}", all_headers) + body, patience.seconds())
+            self._is_sent = True
         return await self._read_head(patience)
 
     async def read(self, patience: Patience) -> bytes | None:
         """Returns the next piece of the response's body, or None at its end."""
-        try:
-            event = await self._next_event(patience)
-        except h11.RemoteProtocolError as error:
-            raise ConnectionResetError("the answer broke off") from error
-        return event.data if isinstance(event, h11.Data) else None
+        response = self._response
+        while not response.pieces:
+            if response.is_complete:
+                return None
+            response.feed(await self._stream.receive(patience.seconds()))
+        pieces, response.pieces = response.pieces, []
+        return b"".join(pieces)
 
-    def recycle(self) -> bool:
-        """Prepares the next request. Returns False if the connection cannot take one."""
-        if self._http.our_state is not h11.DONE or self._http.their_state is not h11.DONE:
-            return False
-        self._http.start_next_cycle()
-        return not any(self._http.trailing_data)
+    @property
+    def is_reusable(self) -> bool:
+        return self._is_sent and self._response.keeps_alive
 
     async def _tunnel(self, proxy: Proxy, patience: Patience) -> None:
         target = self.address.authority
-        request = h11.Request(method="CONNECT", target=target, headers=[("host", target), *proxy.headers])
-        await self._stream.send(self._http.send(request) + self._http.send(h11.EndOfMessage()), patience.seconds())
+        request = _request_head(f"CONNECT {target}", [("host", target), *proxy.headers])
+        await self._stream.send(request, patience.seconds())
         head = await self._read_head(patience)
         if head.status != 200:
             raise TunnelRefusedError(head)
-        self._http = h11.Connection(h11.CLIENT)
+        self._response = ResponseParser()
 
     async def _read_head(self, patience: Patience) -> Head:
-        try:
-            while isinstance(event := await self._next_event(patience), h11.InformationalResponse):
-                pass
-        except h11.RemoteProtocolError as error:
-            rest, is_closed = self._http.trailing_data
-            if not is_closed or not b"HTTP/".startswith(rest[:5]):
-                raise NotHttpError(str(error)[:100]) from error
-        else:
-            if isinstance(event, h11.Response):
-                return Head(event.status_code, dict(event.headers))
-        raise ConnectionResetError("the connection closed without an answer")
+        while self._response.head is None:
+            self._response.feed(await self._stream.receive(patience.seconds()))
+        return self._response.head
 
-    async def _next_event(self, patience: Patience) -> object:
-        while (event := self._http.next_event()) is h11.NEED_DATA:
-            self._http.receive_data(await self._stream.receive(patience.seconds()))
-        return event
+
+def _request_head(line: str, headers: list[tuple[str, str]]) -> bytes:
+    """Addresses, tokens and the caller's headers were checked when the client got them."""
+    return "".join([line, " HTTP/1.1\r\n", *[f"{name}: {value}\r\n" for name, value in headers], "\r\n"]).encode(
+        "ascii"
+    )

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import json
 import ssl
-from typing import Any
+from binascii import a2b_base64
 
 from .._errors import LedgerError, client_error
 from .addresses import Address
-from .connection import Head, NotHttpError, TunnelRefusedError
+from .connection import TunnelRefusedError
+from .protobuf import Message
+from .response_parser import Head, NotHttpError
+from .schemas import ERROR_DETAILS
 
 GET_A_SERVER = (
     "the program converge-ledger is in the wheel converge_ledger_server, which `npm run wheels` builds "
@@ -25,14 +28,14 @@ _NETWORK_CODES = {"UNAVAILABLE", "UNKNOWN", "INTERNAL", "DATA_LOSS", "ABORTED", 
 _OLDER_SERVER = "the server is of an older version, or no ledger: update it, or check the address"
 
 
-def status_error(status: dict[str, Any]) -> LedgerError:
+def status_error(status: Message) -> LedgerError:
     """Reads an error of the Connect protocol, or a google.rpc.Status."""
     given = status.get("code", 2)
     code = _CODES[given] if isinstance(given, int) else given.upper().replace("CANCELED", "CANCELLED")
     message = str(status.get("message") or code)
-    details = [detail.get("debug", detail) for detail in status.get("details", ())]
+    details = [_detail(detail) for detail in status.get("details", ())]
     info = next((detail for detail in details if detail.get("domain") == "converge-ledger"), None)
-    delay = next((float(detail["retryDelay"][:-1]) for detail in details if "retryDelay" in detail), None)
+    delay = next((_seconds(detail["retryDelay"]) for detail in details if "retryDelay" in detail), None)
     if info is None:
         if code == "UNIMPLEMENTED":
             return client_error(code, message, _OLDER_SERVER)
@@ -89,6 +92,21 @@ def deadline_error(timeout: float | None) -> LedgerError:
         f"the call has not ended within timeout={timeout}, and a write may or may not be stored",
         "allow more time, and repeat a write with the same idempotency_key",
     )
+
+
+def _detail(detail: Message) -> Message:
+    """A google.rpc.Status in JSON has the fields in place. The other forms have them in binary."""
+    schema = ERROR_DETAILS.get(detail.get("type", "").rpartition("/")[2])
+    if schema is None:
+        return detail
+    value = detail.get("value", b"")
+    return schema.decode(value if isinstance(value, bytes) else a2b_base64(value + "=="))
+
+
+def _seconds(duration: str | Message) -> float:
+    if isinstance(duration, str):
+        return float(duration.removesuffix("s"))
+    return float(duration.get("seconds", 0) + duration.get("nanos", 0) / 1e9)
 
 
 def _foreign_answer(head: Head) -> LedgerError:

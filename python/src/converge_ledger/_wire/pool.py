@@ -32,7 +32,7 @@ class Pool:
 
     def release(self, connection: Connection) -> None:
         """Keeps the connection if its response was read to the end, and closes it otherwise."""
-        if len(self._idle) < CONNECTIONS_MAX and connection.recycle():
+        if len(self._idle) < CONNECTIONS_MAX and connection.is_reusable:
             self._idle.append((time.monotonic(), connection))
         else:
             connection.socket.close()

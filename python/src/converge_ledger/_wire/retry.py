@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import logging
 import math
 import random
@@ -11,7 +12,8 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from .._errors import LedgerError
-from .._runtime import resolved, sleep
+from .._runtime import is_blocking, resolved, sleep
+from .failures import deadline_error
 
 T = TypeVar("T")
 
@@ -41,7 +43,7 @@ class RetryPolicy:
             began = time.monotonic()
             deadline = None if self.timeout is None else first + self.timeout
             try:
-                return await attempt(deadline)
+                return await (attempt(None) if deadline is None else self._attempt_until(attempt, deadline))
             except LedgerError as error:
                 failures += 1
                 delay = delay_after(error, failures)
@@ -56,6 +58,19 @@ class RetryPolicy:
                 await self.wait(error, delay)
                 if is_patient:
                     first = time.monotonic()
+
+    async def _attempt_until(self, attempt: Callable[[float | None], Awaitable[T]], deadline: float) -> T:
+        """Under asyncio the deadline also ends the waits for a token, an address, a turn and a shared request."""
+        if is_blocking():
+            return await attempt(deadline)
+        task = asyncio.ensure_future(attempt(deadline))
+        try:
+            await asyncio.wait([task], timeout=deadline - time.monotonic())
+            if not task.done():
+                raise deadline_error(self.timeout)
+            return task.result()
+        finally:
+            task.cancel()
 
     async def wait(self, error: LedgerError, delay: float) -> None:
         await resolved(self.on_retry(error, delay))

@@ -11,36 +11,33 @@ import ssl
 import threading
 import time
 import weakref
+from base64 import b64encode
 from collections.abc import AsyncGenerator, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeAlias
 
 from .._errors import LedgerError
 from .._runtime import is_blocking
 from .addresses import Address, Servers
-from .connection import Connection, Head, Patience
+from .connection import Connection, Patience
 from .credentials import Token, current_token, environment_tls
 from .envelopes import END_OF_STREAM, MESSAGE_BYTES_MAX, EnvelopeReader, envelope
 from .failures import connection_error, deadline_error, response_error, status_error
 from .pool import CONNECTIONS_MAX, Pool
+from .protobuf import Message
+from .response_parser import Head
 from .retry import RetryPolicy
-
-Message: TypeAlias = dict[str, Any]
-"""A message in the JSON form of protobuf: defaults are left out, 64-bit numbers are strings, bytes are base64."""
-
-CONTEXT_SERVICE = "/converge.context.v1.ContextService/"
-LEDGER_SERVICE = "/converge.ledger.v1.LedgerService/"
+from .schemas import BINARY_METHODS
 
 # Longer than the server lets any call wait. After it the connection counts as dead.
 SILENCE_SECONDS = 120.0
-_UNARY_TYPE, _STREAM_TYPE = "application/json", "application/connect+json"
 _ERROR_BYTES_MAX = 2**20
 
-_encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
+_encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False, default=lambda data: b64encode(data).decode())
 
 
-def encode_message(message: Message) -> bytes:
-    return _encoder.encode(message).encode()
+def encode_request(method: str, request: Message) -> bytes:
+    schemas = BINARY_METHODS.get(method)
+    return _encoder.encode(request).encode() if schemas is None else schemas[0].encode(request)
 
 
 @dataclass(frozen=True, repr=False)
@@ -62,14 +59,20 @@ class LoopState:
         self.turns = asyncio.Semaphore(CONNECTIONS_MAX)
 
 
+@dataclass
+class Lifetime:
+    """The time until the next `close`. It ends the watches and workers that were made in it."""
+
+    is_over: bool = False
+
+
 class Transport:
     """Every method raises LedgerError. All calls of the client may be repeated without harm."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.policy = settings.policy
-        self.closings = 0
-        """Watches end when this changes."""
+        self.lifetime = Lifetime()
         self._tls = settings.ssl_context
         self._forget_connections()
 
@@ -78,20 +81,20 @@ class Transport:
 
     async def call(self, method: str, request: Message) -> Message:
         """Makes a call with a single answer, and repeats it as the policy says."""
-        body = encode_message(request)
+        body = encode_request(method, request)
         return await self.policy.run(lambda deadline: self.attempt(method, body, deadline))
 
-    async def attempt(self, method: str, body: bytes, deadline: float | None) -> Message:
+    async def attempt(self, method: str, body: bytes, deadline: float | None, token: str | None = None) -> Message:
         if is_blocking():
-            return await self._exchange(method, body, deadline)
+            return await self._exchange(method, body, deadline, token)
         async with self.loop_state().turns:
-            return await self._exchange(method, body, deadline)
+            return await self._exchange(method, body, deadline, token)
 
     async def stream(
-        self, method: str, body: bytes, patience: Patience, *, is_watch: bool = False
+        self, method: str, body: bytes, patience: Patience, *, is_watch: bool = False, token: str | None = None
     ) -> AsyncGenerator[Message, None]:
         """Yields the messages of one connection."""
-        pool, connection, head = await self._request(method, _STREAM_TYPE, envelope(body), patience)
+        pool, connection, head = await self._request(method, "application/connect+", envelope(body), patience, token)
         envelopes = EnvelopeReader()
         try:
             if is_watch:
@@ -107,7 +110,7 @@ class Transport:
                         if flags == END_OF_STREAM:
                             end = _decode(head, message)
                         else:
-                            yield _decode(head, message)
+                            yield _decode(head, message, method)
                 if end is None:
                     raise ConnectionResetError("the answer broke off")
                 if "error" in end:
@@ -127,7 +130,7 @@ class Transport:
 
     def close(self) -> None:
         """Closes idle connections and ends watches. Later calls connect again."""
-        self.closings += 1
+        self.lifetime.is_over, self.lifetime = True, Lifetime()
         for reference in self._pools.copy():
             if (pool := reference()) is not None:
                 pool.close()
@@ -135,22 +138,23 @@ class Transport:
             connection.socket.interrupt()
         self.settings.servers.close()
 
-    async def _exchange(self, method: str, body: bytes, deadline: float | None) -> Message:
+    async def _exchange(self, method: str, body: bytes, deadline: float | None, token: str | None) -> Message:
         patience = Patience(SILENCE_SECONDS, deadline)
-        pool, connection, head = await self._request(method, _UNARY_TYPE, body, patience)
+        pool, connection, head = await self._request(method, "application/", body, patience, token)
         try:
             with self._explained(connection.address, patience):
-                return _decode(head, await _read_body(connection, MESSAGE_BYTES_MAX, patience))
+                return _decode(head, await _read_body(connection, MESSAGE_BYTES_MAX, patience), method)
         finally:
             pool.release(connection)
 
     async def _request(
-        self, method: str, content_type: str, body: bytes, patience: Patience
+        self, method: str, type_prefix: str, body: bytes, patience: Patience, token: str | None
     ) -> tuple[Pool, Connection, Head]:
-        """Sends a request. Returns once a response of the right type has begun."""
-        address, server_token = await self.settings.servers.current()
+        """Sends a request. Returns once a response of the right type has begun. `token` was asked for already."""
+        content_type = type_prefix + ("proto" if method in BINARY_METHODS else "json")
+        address, server_token = await self.settings.servers.current(patience.deadline)
         headers = [("content-type", content_type), ("connect-protocol-version", "1"), *self.settings.headers]
-        if token := await current_token(self.settings.token) or server_token:
+        if token := (await current_token(self.settings.token) if token is None else token) or server_token:
             headers.append(("authorization", f"Bearer {token}"))
         if patience.deadline is not None:
             left_ms = math.ceil(min(patience.deadline - time.monotonic(), 2**20) * 1000)
@@ -165,6 +169,8 @@ class Transport:
                     head = await connection.post(method, headers, body, patience)
                     if head.status == 200 and head.header("content-type").startswith(content_type):
                         return pool, connection, head
+                    if head.status in (502, 503, 504):
+                        self.settings.servers.leave(address)
                     raise response_error(head, await _read_body(connection, _ERROR_BYTES_MAX, patience))
                 except BaseException as error:
                     pool.release(connection)
@@ -184,7 +190,7 @@ class Transport:
                 raise deadline_error(self.policy.timeout) from None
             raise connection_error(address, error) from None
         except LedgerError as error:
-            if error.http_status in (502, 503, 504) or error.code == "UNIMPLEMENTED":
+            if error.code == "UNIMPLEMENTED":
                 self.settings.servers.leave(address)
             raise
 
@@ -205,7 +211,7 @@ class Transport:
 
 
 async def _read_body(connection: Connection, bytes_max: int, patience: Patience) -> bytes:
-    """Stops after `bytes_max`; the rest is then no JSON."""
+    """Stops after `bytes_max`; the rest is then no message."""
     pieces = []
     size = 0
     while size <= bytes_max and (piece := await connection.read(patience)) is not None:
@@ -214,9 +220,10 @@ async def _read_body(connection: Connection, bytes_max: int, patience: Patience)
     return b"".join(pieces)
 
 
-def _decode(head: Head, data: bytes) -> Message:
+def _decode(head: Head, data: bytes, method: str = "") -> Message:
+    schemas = BINARY_METHODS.get(method)
     try:
-        message = json.loads(data)
+        message = json.loads(data) if schemas is None else schemas[1].decode(data)
     except (ValueError, RecursionError):
         message = None
     if not isinstance(message, dict):
