@@ -42,7 +42,9 @@ describe("the examples of", () => {
 test("a test of python/tests reads every page that uses the Python package", async () => {
   const files = new Bun.Glob("python/tests/**/test_*.py").scanSync({ cwd: projectRoot, absolute: true });
   const tests = (await Promise.all(Array.from(files, (file) => Bun.file(file).text()))).join();
-  const unread = pages.filter(({ path, blocks }) => usesPythonPackage(blocks) && !tests.includes(`"${path}"`));
+  const unread = pages.filter(
+    ({ path, blocks }) => usesPythonPackage(blocks) && !tests.includes(`"${path}"`),
+  );
   expect(unread.map(({ path }) => path)).toEqual([]);
 });
 

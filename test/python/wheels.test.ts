@@ -69,7 +69,12 @@ describe.skipIf(!hasPython)(`the built wheels (${needsPython})`, () => {
 
   test("install with pip, and the installed server stores an entry and stops on SIGTERM", async () => {
     const environment = await emptyEnvironment("wheels");
-    await outputOf([...(await installer("uv", environment)), "--constraints", lockFile("quick"), "httptools"]);
+    await outputOf([
+      ...(await installer("uv", environment)),
+      "--constraints",
+      lockFile("quick"),
+      "httptools",
+    ]);
     await outputOf([
       ...(await installer("pip", environment)),
       "--no-index",
@@ -96,7 +101,12 @@ with Ledger(sys.argv[1]) as ledger:
     const registry = `${directory.path}/registry`;
     await Bun.write(`${registry}/converge_ledger_server-${version}-py3-none-any.whl`, "");
     const environment = await emptyEnvironment("stranger");
-    await outputOf([...(await installer("uv", environment)), "--constraints", lockFile("quick"), "httptools"]);
+    await outputOf([
+      ...(await installer("uv", environment)),
+      "--constraints",
+      lockFile("quick"),
+      "httptools",
+    ]);
     const pip = await installer("pip", environment);
     const { report } = await capture([...pip, "--no-index", "--find-links", registry, `${client}[server]`]);
     expect(report).toContain(`(from versions: ${version})`);
