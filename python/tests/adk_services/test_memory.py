@@ -75,6 +75,17 @@ async def test_add_memory_replaces_by_id(memory):
         await memory.add_memory(**USER, memories=[fact("tea"), fact(" ")])
 
 
+async def test_a_replaced_memory_is_not_found_though_its_erasure_broke_off(memory, async_ledger, monkeypatch):
+    async def killed(*_arguments, **_options):
+        raise ConnectionAbortedError
+
+    await memory.add_memory(**USER, memories=[MemoryEntry(id="home", content=types.UserContent("lives in Oslo"))])
+    monkeypatch.setattr(async_ledger, "erase_value", killed)
+    with pytest.raises(ConnectionAbortedError):
+        await memory.add_memory(**USER, memories=[MemoryEntry(id="home", content=types.UserContent("lives in Bergen"))])
+    assert await found(memory, "lives Oslo") == ["lives in Bergen"]
+
+
 async def test_a_memory_over_4_mib(memory, async_ledger):
     session = session_of("a photo of a heron")
     session.events[0].content.parts.append(types.Part.from_bytes(data=bytes(4 * 2**20), mime_type="image/png"))

@@ -153,7 +153,7 @@ async def test_erased_and_foreign_entries_are_skipped(sessions, async_ledger, pr
     await async_ledger.erase(context, 1, reason="retention")
     await async_ledger.erase(context, 4, reason="request")
     for foreign in context, f"{prefix}app/state", f"{prefix}app/sessions/user/foreign":
-        await async_ledger.append_batch(foreign, [NewEntry(key, "text") for key in ("event", "snapshot", "note")])
+        await async_ledger.append_batch(foreign, [NewEntry(key, "text") for key in ("event", "snapshot", "change:x")])
     await sessions.append_event(await load(sessions), event("d"))
     assert (texts(loaded := await load(sessions)), loaded.state) == (["a", "b", "d"], {"a": 1, "b": 1})
     assert [listed.id for listed in (await sessions.list_sessions(app_name="app")).sessions] == ["session"]
@@ -200,6 +200,18 @@ async def test_values_over_4_mib(sessions, async_ledger):
     loaded = await load(sessions)
     assert (texts(loaded), loaded.state == {"user:text": large}) == (["large"], True)
     assert sum(map(len, await live_payloads(async_ledger, sessions.context_of(**IDS)))) < 5 * 2**20
+
+
+async def test_a_session_continues_after_its_large_values_are_erased(sessions, async_ledger, prefix, monkeypatch):
+    monkeypatch.setattr("converge_ledger.adk._state_log._PAYLOAD_BYTES_MAX", 1000)
+    session = await sessions.create_session(**IDS, state={"a": 1, "user:a": 1})
+    await sessions.append_event(session, event("large", {"user:text": "x" * 1000}))
+    for context in sessions.context_of(**IDS), f"{prefix}app/users/user/state":
+        [large] = await async_ledger.last(context, key="large")
+        await async_ledger.erase_value(context, large)
+    assert len((await sessions.list_sessions(app_name="app")).sessions) == 1
+    await sessions.append_event(await load(sessions), event("next"))
+    assert (texts(loaded := await load(sessions)), loaded.state) == (["next"], {"a": 1, "user:a": 1})
 
 
 async def test_odd_ids_stay_apart(sessions):

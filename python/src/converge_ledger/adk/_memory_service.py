@@ -12,9 +12,9 @@ from google.adk.platform.uuid import new_uuid
 from google.adk.sessions import Session
 
 from .. import Entry, LedgerError, NewEntry, Token
+from .._adapters.concurrently import concurrently
 from .._adapters.connect import Target, connect
 from .._errors import client_error
-from ._concurrent import map_concurrently
 from ._layout import Layout
 from ._memory_search import TEXT_MARK, search_texts
 from ._state_log import is_key_reused
@@ -91,20 +91,22 @@ class LedgerMemoryService(BaseMemoryService):
             if by_id[memory_id].id:
                 await self._erase(context, _digest(memory_id), "replaced by add_memory", before=first.sequence)
 
-        await map_concurrently(add, list(by_id))
+        await concurrently(list(by_id), add)
 
     async def search_memory(self, *, app_name: str, user_id: str, query: str) -> SearchMemoryResponse:
         context = self.context_of(app_name=app_name, user_id=user_id)
 
         async def read(hit: tuple[str, int]) -> MemoryEntry | None:
             key, sequence = hit
-            async with aclosing(self._ledger.get(context, key=key, before=sequence, newest_first=True)) as entries:
+            async with aclosing(self._ledger.get(context, key=key, newest_first=True)) as entries:
                 async for entry in entries:
-                    if not _is_text(entry):
+                    if entry.sequence > sequence and _is_text(entry) and "session" not in entry.metadata:
+                        break  # add_memory has replaced the memory, and has not erased it yet.
+                    if entry.sequence < sequence and not _is_text(entry):
                         return MemoryEntry.model_validate_json(await self._ledger.read(context, entry))
             return None
 
-        memories = await map_concurrently(read, await search_texts(self._ledger, context, query, self._limit))
+        memories = await concurrently(await search_texts(self._ledger, context, query, self._limit), read)
         return SearchMemoryResponse(memories=[memory for memory in memories if memory is not None])
 
     async def delete_memory(self, *, app_name: str, user_id: str, memory_id: str | None = None) -> None:

@@ -64,11 +64,13 @@ class SessionLog(StateLog):
             async for entry in self.ledger.get(self.context, after=snapshot.through, before=extent.latest + 1):
                 if not _is_link(entry, extent):
                     continue
-                payload = await self.payload(entry)
-                change = change_in(entry.key, payload)
                 state, tail = (head.state, head.tail) if head else ({}, [])
-                state.update(change.session)
-                tail.append((entry.key, payload))
+                # A link whose payload is erased changes nothing, but the next link must follow it.
+                change = Change(head.update_time if head else entry.time.timestamp())
+                if payload := await self.payload(entry):
+                    change = change_in(entry.key, payload)
+                    state.update(change.session)
+                    tail.append((entry.key, payload))
                 head = Head(
                     Position(entry.sequence, entry.content_hash.hex()), change.time, state, (entry, change), tail
                 )
@@ -94,7 +96,8 @@ class SessionLog(StateLog):
             async with aclosing(older) as entries:
                 async for entry in entries:
                     before = entry.sequence
-                    if _is_link(entry, stored.extent) and is_complete_with(entry.key, await self.payload(entry)):
+                    payload = await self.payload(entry) if _is_link(entry, stored.extent) else None
+                    if payload and is_complete_with(entry.key, payload):
                         return found[:count][::-1]
             page = page and page * 2
         return found[::-1]
@@ -102,8 +105,8 @@ class SessionLog(StateLog):
     async def ids(self, extent: Extent) -> tuple[str, str] | None:
         """Returns the ids of the user and the session from the entry `created`, unless that is erased."""
         async for entry in self.ledger.get(self.context, key=CREATED, after=extent.floor):
-            if _is_link(entry, extent):
-                created = json.loads(await self.payload(entry))
+            if _is_link(entry, extent) and (payload := await self.payload(entry)):
+                created = json.loads(payload)
                 return created["user_id"], created["id"]
         return None
 

@@ -14,10 +14,10 @@ from google.adk.sessions import BaseSessionService, Session, State
 from google.adk.sessions.base_session_service import GetSessionConfig, ListSessionsResponse
 
 from .. import ContextInfo, Token
+from .._adapters.concurrently import concurrently
 from .._adapters.connect import Target, connect
 from .._adapters.erase import erase_contexts
 from .._adapters.names import id_of
-from ._concurrent import map_concurrently
 from ._events import CREATED, Change, change_in, encode_created, encode_events, events_in
 from ._layout import Layout
 from ._session_log import ConflictError, ErasedError, Head, Position, SessionLog
@@ -86,7 +86,7 @@ class LedgerSessionService(BaseSessionService):
             return None if ids is None else _session_at(stored.head, log, app_name, *ids)
 
         contexts = [info async for info in self._ledger.list(prefix=self._layout.sessions(app_name, user_id))]
-        sessions = [session for session in await map_concurrently(read, contexts) if session is not None]
+        sessions = [session for session in await concurrently(contexts, read) if session is not None]
         sessions.sort(key=lambda session: (session.last_update_time, session.user_id, session.id))
         await self._add_shared_state(app_name, sessions)
         return ListSessionsResponse(sessions=sessions)
@@ -149,13 +149,13 @@ class LedgerSessionService(BaseSessionService):
     async def _share(self, session: Session, position: Position, change: Change) -> None:
         """Copies the app and user values of a link to their contexts. No link follows before this has ended."""
         deltas = self._shared_deltas(session, change)
-        await map_concurrently(lambda pair: pair[0].change(position.content_hash, pair[1]), deltas)
+        await concurrently(deltas, lambda pair: pair[0].change(position.content_hash, pair[1]))
 
     async def _repair(self, session: Session, head: Head) -> None:
         """Finishes `_share` for the newest link, whose writer may have been killed."""
         if head.newest is not None:
             entry, change = head.newest
-            await map_concurrently(lambda pair: pair[0].repair(entry, pair[1]), self._shared_deltas(session, change))
+            await concurrently(self._shared_deltas(session, change), lambda pair: pair[0].repair(entry, pair[1]))
 
     def _shared_deltas(self, session: Session, change: Change) -> list[tuple[SharedState, dict[str, Any]]]:
         app, user = self._app_state(session.app_name), self._user_state(session.app_name, session.user_id)
@@ -164,7 +164,7 @@ class LedgerSessionService(BaseSessionService):
     async def _add_shared_state(self, app_name: str, sessions: Sequence[Session]) -> None:
         users = list({session.user_id for session in sessions})
         states = [self._app_state(app_name), *(self._user_state(app_name, user) for user in users)]
-        app_values, *user_values = await map_concurrently(SharedState.read, states)
+        app_values, *user_values = await concurrently(states, SharedState.read)
         values_by_user = dict(zip(users, user_values, strict=True))
         for session in sessions:
             for prefix, values in (State.APP_PREFIX, app_values), (State.USER_PREFIX, values_by_user[session.user_id]):

@@ -1,6 +1,7 @@
 """The `app:` state of an app, or the `user:` state of a user."""
 
 import json
+import re
 from contextlib import aclosing
 from dataclasses import replace
 from typing import Any
@@ -9,6 +10,7 @@ from .. import Entry, LedgerError
 from ._state_log import SNAPSHOT_INTERVAL, Extent, Snapshot, StateLog, best_effort, encode, is_key_reused
 
 _CHANGE = "change:"
+_CHANGE_KEY = re.compile(_CHANGE + "[0-9a-f]{64}")
 
 
 class SharedState(StateLog):
@@ -40,19 +42,21 @@ class SharedState(StateLog):
             async for entry in entries:
                 if entry.time < source.time or not missing:
                     break
-                if entry.key.startswith(_CHANGE):
-                    for name in json.loads(await self.payload(entry)):
+                if payload := await self._change_in(entry):
+                    for name in json.loads(payload):
                         missing.pop(name, None)
         with best_effort(f"complete a change of {self.context}"):
             await self.change(source.content_hash.hex(), missing)
+
+    async def _change_in(self, entry: Entry) -> bytes | None:
+        return await self.payload(entry) if _CHANGE_KEY.fullmatch(entry.key) else None
 
     async def _fold(self, snapshot: Snapshot, extent: Extent) -> tuple[dict[str, Any], int]:
         """Returns the state, and the bytes of the changes after the snapshot."""
         state, size = snapshot.value, 0
         if extent.latest > snapshot.through:
             async for entry in self.ledger.get(self.context, after=snapshot.through, before=extent.latest + 1):
-                if entry.key.startswith(_CHANGE):
-                    payload = await self.payload(entry)
+                if payload := await self._change_in(entry):
                     state.update(json.loads(payload))
                     size += len(entry.key) + len(payload)
         return state, size

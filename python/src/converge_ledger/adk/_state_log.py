@@ -85,9 +85,15 @@ class StateLog:
         [entry] = [entry async for entry in self.ledger.get(self.context, after=sequence - 1, limit=1)]
         return entry
 
-    async def payload(self, entry: Entry) -> bytes:
+    async def payload(self, entry: Entry) -> bytes | None:
+        """Returns None if the entry points to a large payload that is erased."""
         large = entry.metadata.get("large")
-        return entry.payload if large is None else await self.ledger.read(self.context, int(large))
+        try:
+            return entry.payload if large is None else await self.ledger.read(self.context, int(large))
+        except LedgerError as error:
+            if error.reason != "ENTRY_ERASED":
+                raise
+            return None
 
     async def discard(self, sequence: int) -> None:
         """Erases an entry that arrived after the erasure of its context. Readers ignore it even if this fails."""
@@ -107,8 +113,7 @@ class StateLog:
                 self.context, key=SNAPSHOT, after=extent.floor, before=extent.latest + 1, newest_first=True, limit=1
             ):
                 through = sequence_in(entry, "through")
-                if through is not None and through > extent.floor:
-                    payload = await self.payload(entry)
+                if through is not None and through > extent.floor and (payload := await self.payload(entry)):
                     return Snapshot(through, json.loads(payload), len(payload))
         return Snapshot(extent.floor, {})
 

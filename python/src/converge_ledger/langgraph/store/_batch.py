@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from langgraph.store.base import GetOp, ListNamespacesOp, Op, PutOp, Result, SearchOp
 
 from converge_ledger import AsyncLedger
+from converge_ledger._adapters.concurrently import concurrently
 
 from ._check_operation import check_operation
-from ._concurrently import concurrently
 from ._deletion import delete_item
 from ._items import current_item, item_of
 from ._layout import context_of, entry_key_of

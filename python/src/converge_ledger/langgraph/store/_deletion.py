@@ -6,8 +6,8 @@ A deletion that broke off is finished by the next one.
 from collections.abc import Iterable
 
 from converge_ledger import AsyncLedger, Entry, Erasure, LedgerError, part_list_of
+from converge_ledger._adapters.concurrently import concurrently
 
-from ._concurrently import concurrently
 from ._items import newest_of
 from ._layout import ALL_KINDS, DELETION, has_kind
 

@@ -7,8 +7,8 @@ from itertools import compress, takewhile
 from langgraph.store.base import ListNamespacesOp, MatchCondition
 
 from converge_ledger import AsyncLedger
+from converge_ledger._adapters.concurrently import concurrently
 
-from ._concurrently import concurrently
 from ._items import has_items
 from ._layout import context_of, namespace_of
 

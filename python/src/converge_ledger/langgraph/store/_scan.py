@@ -4,9 +4,9 @@ from collections.abc import Awaitable, Callable, Sequence
 from itertools import compress
 
 from converge_ledger import AsyncLedger, Entry
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.erase import ERASURE_KEY
 
-from ._concurrently import concurrently
 from ._items import current_item
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, namespace_of
 

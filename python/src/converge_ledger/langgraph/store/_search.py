@@ -12,9 +12,9 @@ from typing import Any, NamedTuple
 from langgraph.store.base import SearchItem
 
 from converge_ledger import AsyncLedger, Entry, LedgerError, SearchHit, SearchResult
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._runtime import sleep
 
-from ._concurrently import concurrently
 from ._filter import matches_filter, required_strings
 from ._items import current_item, item_of, value_of
 from ._layout import INDEXED_ITEM, ITEM_KINDS, STATE_KINDS, TEXT, field_filters, has_kind, namespace_of

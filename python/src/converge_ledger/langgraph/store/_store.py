@@ -6,12 +6,12 @@ from typing import Any, Literal
 from langgraph.store.base import NOT_PROVIDED, BaseStore, IndexConfig, NotProvided, Op, Result, ensure_embeddings
 
 from converge_ledger import Token
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._runtime import run_blocking
 
 from ._batch import Batch, Settings
 from ._check_operation import check_no_ttl, check_paths
-from ._concurrently import concurrently
 from ._layout import context_of
 
 

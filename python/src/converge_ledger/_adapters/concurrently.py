@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Sequence
 from typing import TypeVar
 
-from converge_ledger._runtime import gather
+from .._runtime import gather
 
 _Input = TypeVar("_Input")
 _Result = TypeVar("_Result")
