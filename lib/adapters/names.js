@@ -1,3 +1,4 @@
+import { sha256Of } from "./text.js";
 const nameLengthMax = 256;
 const hashMark = "~";
 export function encodeName(id) {
@@ -13,8 +14,7 @@ export async function nameOf(id, lengthMax = nameLengthMax) {
     const name = encodeName(id);
     if (name.length <= lengthMax)
         return name;
-    const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(name)));
-    const end = hashMark + Array.from(digest, (byte) => byte.toString(16).padStart(2, "0")).join("");
+    const end = hashMark + (await sha256Of(name));
     return name.slice(0, lengthMax - end.length) + end;
 }
 export function idOf(name) {

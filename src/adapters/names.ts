@@ -4,6 +4,8 @@
  * @module
  */
 
+import { sha256Of } from "./text.ts";
+
 /** Three names and a prefix fit in a context id or key. */
 const nameLengthMax = 256;
 /** Separates the beginning of a long name from its hash. */
@@ -23,8 +25,7 @@ export function encodeName(id: string): string {
 export async function nameOf(id: string, lengthMax = nameLengthMax): Promise<string> {
   const name = encodeName(id);
   if (name.length <= lengthMax) return name;
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(name)));
-  const end = hashMark + Array.from(digest, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  const end = hashMark + (await sha256Of(name));
   return name.slice(0, lengthMax - end.length) + end;
 }
 

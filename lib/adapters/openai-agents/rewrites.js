@@ -1,5 +1,4 @@
-import { hex } from "../../core/hex.js";
-import { encodeUtf8 } from "../../core/utf8.js";
+import { sha256Of } from "../text.js";
 import { encodeItems } from "./layout.js";
 export function planTransaction({ operationId, transaction }) {
     if (typeof operationId !== "string" || operationId.trim() === "")
@@ -14,9 +13,9 @@ export function planTransaction({ operationId, transaction }) {
         ];
     const suffix = canonicalJson(expected.map(({ payload }) => JSON.parse(payload)));
     const kind = transaction.type === "append_items" ? "add" : "replace";
-    const contents = encodeUtf8(canonicalJson({ operationId, transaction }));
+    const contents = canonicalJson({ operationId, transaction });
     return async (history, head) => {
-        const digest = hex(new Uint8Array(await crypto.subtle.digest("SHA-256", new Uint8Array(contents))));
+        const digest = await sha256Of(contents);
         const applied = await history.operation(head, operationId);
         if (applied?.digest === digest)
             return undefined;

@@ -1,7 +1,7 @@
 import { readFailure } from "../../client/index.js";
-import { pause } from "../../client/pause.js";
-import { limits } from "../../core/limits.js";
-import { utf8Length } from "../../core/utf8.js";
+import { limits } from "../limits.js";
+import { sleep } from "../sleep.js";
+import { utf8Length } from "../text.js";
 import { markerKey, ownSdk } from "./layout.js";
 const waitMsMax = 16_384;
 export class Writer {
@@ -79,7 +79,7 @@ export class Writer {
                 if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED")
                     throw error;
                 // The other marker cannot be read before it is committed.
-                await pause(waitMs, undefined);
+                await sleep(waitMs);
                 if ((await this.#history.head()).sequence !== head.sequence)
                     return false;
                 waitMs *= 2;

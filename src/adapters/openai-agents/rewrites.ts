@@ -4,8 +4,7 @@
  * @module
  */
 
-import { hex } from "../../core/hex.ts";
-import { encodeUtf8 } from "../../core/utf8.ts";
+import { sha256Of } from "../text.ts";
 import type { HistoryMutation, HistoryTransactionArgs } from "./contract.ts";
 import type { Head, History } from "./history.ts";
 import { encodeItems } from "./layout.ts";
@@ -27,10 +26,10 @@ export function planTransaction({ operationId, transaction }: HistoryTransaction
         ];
   const suffix = canonicalJson(expected.map(({ payload }) => JSON.parse(payload) as unknown));
   const kind = transaction.type === "append_items" ? "add" : "replace";
-  const contents = encodeUtf8(canonicalJson({ operationId, transaction }));
+  const contents = canonicalJson({ operationId, transaction });
 
   return async (history, head) => {
-    const digest = hex(new Uint8Array(await crypto.subtle.digest("SHA-256", new Uint8Array(contents))));
+    const digest = await sha256Of(contents);
     const applied = await history.operation(head, operationId);
     if (applied?.digest === digest) return undefined;
     if (applied !== undefined)

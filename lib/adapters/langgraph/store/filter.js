@@ -1,4 +1,4 @@
-import { quote } from "../../../core/errors.js";
+import { quote } from "../../text.js";
 const operators = new Map([
     ["$eq", isEqual],
     ["$ne", (value, operand) => !isEqual(value, operand)],

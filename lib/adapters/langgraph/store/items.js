@@ -1,5 +1,5 @@
 import { readFailure } from "../../../client/index.js";
-import { quote } from "../../../core/errors.js";
+import { quote } from "../../text.js";
 import { hasKind, itemKeyOf, itemKinds, stateKinds } from "./layout.js";
 import { createdNsOf } from "./version.js";
 export async function newestOf(ledger, context, key, kinds) {

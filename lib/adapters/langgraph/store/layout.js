@@ -1,8 +1,7 @@
 import { InvalidNamespaceError } from "@langchain/langgraph-checkpoint";
-import { quote } from "../../../core/errors.js";
-import { limits } from "../../../core/limits.js";
-import { encodeUtf8, utf8Length } from "../../../core/utf8.js";
+import { limits } from "../../limits.js";
 import { encodeName, idOf, nameOf } from "../../names.js";
+import { quote, utf8Length } from "../../text.js";
 export const kinds = {
     indexedItem: "indexeditem",
     plainItem: "plainitem",
@@ -66,7 +65,7 @@ function slotOf(name) {
 function hashOf(text) {
     const start = Array.from(text.slice(0, 128)).slice(0, 64).join("");
     let hash = 0x81_1c_9d_c5;
-    for (const byte of encodeUtf8(encodeName(start)))
-        hash = Math.imul(hash ^ byte, 0x01_00_01_93);
+    for (const ascii of encodeName(start))
+        hash = Math.imul(hash ^ ascii.charCodeAt(0), 0x01_00_01_93);
     return String(hash >>> 0);
 }

@@ -1,8 +1,7 @@
 import { readFailure, } from "../../../client/index.js";
-import { pause } from "../../../client/pause.js";
-import { compareCodePoints } from "../../../core/entry.js";
-import { quote } from "../../../core/errors.js";
-import { limits } from "../../../core/limits.js";
+import { limits } from "../../limits.js";
+import { sleep } from "../../sleep.js";
+import { quote } from "../../text.js";
 import { concurrently } from "./concurrently.js";
 import { matchesFilter, requiredStrings } from "./filter.js";
 import { currentItem, itemOf, valueOf } from "./items.js";
@@ -140,7 +139,7 @@ class Search {
                 return page;
             if (performance.now() >= endMs)
                 throw new Error(`the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`);
-            await pause(indexPollMs, undefined);
+            await sleep(indexPollMs);
         }
     }
     async #page(where, limit, pageToken) {
@@ -170,6 +169,6 @@ async function* pages(wanted, read) {
 function bestFirst(a, b) {
     return ((b.score ?? 0) - (a.score ?? 0) ||
         b.entry.time.getTime() - a.entry.time.getTime() ||
-        compareCodePoints(b.context, a.context) ||
+        Number(b.context > a.context) - Number(b.context < a.context) ||
         Number(b.entry.sequence - a.entry.sequence));
 }

@@ -1,6 +1,5 @@
 import { vectorMetadata } from "../../../client/index.js";
-import { randomId } from "../../../client/random-id.js";
-import { quote } from "../../../core/errors.js";
+import { quote } from "../../text.js";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.js";
 import { textsAt } from "./paths.js";
 const pieceLength = 500_000;
@@ -24,7 +23,7 @@ export class Version {
     }
     async entries(previous, vectors) {
         const key = await entryKeyOf(this.#key);
-        const shared = { version: randomId(), ...this.#fields };
+        const shared = { version: crypto.randomUUID().replaceAll("-", ""), ...this.#fields };
         const vectorOf = (text = "") => {
             const vector = vectors.byText.get(text);
             return hasDirection(vector) ? vectorMetadata(vector, vectors.model) : {};

@@ -6,8 +6,7 @@
  */
 
 import { type LedgerClient, type LedgerEntry, partListOf, readFailure } from "../../../client/index.ts";
-import type { ErasedValue } from "../../../client/value-calls.ts";
-import { quote } from "../../../core/errors.ts";
+import { quote } from "../../text.ts";
 import { concurrently } from "./concurrently.ts";
 import { newestOf } from "./items.ts";
 import { allKinds, hasKind, kinds } from "./layout.ts";
@@ -73,7 +72,7 @@ async function eraseThrough(
   for (const range of newest) requireConfirmed([await ledger.erase(context, range, options)]);
 }
 
-function requireConfirmed(answers: readonly ErasedValue[]): void {
+function requireConfirmed(answers: readonly Awaited<ReturnType<LedgerClient["eraseValue"]>>[]): void {
   const nodes = answers.flatMap(({ pending }) =>
     pending.map(({ node, why }) => `${node || "the server"}: ${why}`),
   );

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { quote } from "../../../core/errors.ts";
+import { quote } from "../../text.ts";
 
 export type Filter = Readonly<Record<string, unknown>>;
 

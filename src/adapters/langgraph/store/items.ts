@@ -6,7 +6,7 @@
 
 import type { Item } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../../client/index.ts";
-import { quote } from "../../../core/errors.ts";
+import { quote } from "../../text.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
 import { createdNsOf } from "./version.ts";
 

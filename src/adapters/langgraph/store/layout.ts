@@ -6,10 +6,9 @@
 
 import { InvalidNamespaceError } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry } from "../../../client/index.ts";
-import { quote } from "../../../core/errors.ts";
-import { limits } from "../../../core/limits.ts";
-import { encodeUtf8, utf8Length } from "../../../core/utf8.ts";
+import { limits } from "../../limits.ts";
 import { encodeName, idOf, nameOf } from "../../names.ts";
+import { quote, utf8Length } from "../../text.ts";
 
 /** Values of the metadata `kind`. The server finds metadata by its words, so each is one word that no query has. */
 export const kinds = {
@@ -113,6 +112,6 @@ function slotOf(name: string): string {
 function hashOf(text: string): string {
   const start = Array.from(text.slice(0, 128)).slice(0, 64).join("");
   let hash = 0x81_1c_9d_c5;
-  for (const byte of encodeUtf8(encodeName(start))) hash = Math.imul(hash ^ byte, 0x01_00_01_93);
+  for (const ascii of encodeName(start)) hash = Math.imul(hash ^ ascii.charCodeAt(0), 0x01_00_01_93);
   return String(hash >>> 0);
 }

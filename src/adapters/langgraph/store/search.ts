@@ -14,10 +14,9 @@ import {
   type SearchOptions,
   type SearchResult,
 } from "../../../client/index.ts";
-import { pause } from "../../../client/pause.ts";
-import { compareCodePoints } from "../../../core/entry.ts";
-import { quote } from "../../../core/errors.ts";
-import { limits } from "../../../core/limits.ts";
+import { limits } from "../../limits.ts";
+import { sleep } from "../../sleep.ts";
+import { quote } from "../../text.ts";
 import { concurrently } from "./concurrently.ts";
 import { type Filter, matchesFilter, requiredStrings } from "./filter.ts";
 import { currentItem, itemOf, valueOf } from "./items.ts";
@@ -202,7 +201,7 @@ class Search {
         throw new Error(
           `the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`,
         );
-      await pause(indexPollMs, undefined);
+      await sleep(indexPollMs);
     }
   }
 
@@ -234,12 +233,12 @@ async function* pages(
   }
 }
 
-/** The order of the server's search. */
+/** The order of the server's search. Context ids differ only in ASCII, so they compare like their bytes. */
 function bestFirst(a: Match, b: Match): number {
   return (
     (b.score ?? 0) - (a.score ?? 0) ||
     b.entry.time.getTime() - a.entry.time.getTime() ||
-    compareCodePoints(b.context, a.context) ||
+    Number(b.context > a.context) - Number(b.context < a.context) ||
     Number(b.entry.sequence - a.entry.sequence)
   );
 }

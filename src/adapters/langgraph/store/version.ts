@@ -6,8 +6,7 @@
 
 import type { PutOperation } from "@langchain/langgraph-checkpoint";
 import { type LedgerEntry, type NewValue, vectorMetadata } from "../../../client/index.ts";
-import { randomId } from "../../../client/random-id.ts";
-import { quote } from "../../../core/errors.ts";
+import { quote } from "../../text.ts";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.ts";
 import { textsAt } from "./paths.ts";
 
@@ -47,7 +46,7 @@ export class Version {
   /** `previous` is the item that this version replaces. */
   async entries(previous: LedgerEntry | undefined, vectors: Vectors): Promise<NewValue[]> {
     const key = await entryKeyOf(this.#key);
-    const shared = { version: randomId(), ...this.#fields };
+    const shared = { version: crypto.randomUUID().replaceAll("-", ""), ...this.#fields };
     const vectorOf = (text = ""): Record<string, string> => {
       const vector = vectors.byText.get(text);
       return hasDirection(vector) ? vectorMetadata(vector, vectors.model) : {};

@@ -1,0 +1,5 @@
+export async function sleep(delayMs) {
+    await new Promise((resolve) => {
+        setTimeout(resolve, delayMs);
+    });
+}
