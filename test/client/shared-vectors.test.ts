@@ -67,7 +67,7 @@ test.each(splitValues.cases)("splitting $name", async ({ runs, idempotency_key, 
       ? { bytes: entry.payload.length }
       : { text: Buffer.from(entry.payload).toString() }),
   }));
-  expect<unknown>(described).toEqual(entries);
+  expect(described as unknown).toEqual(entries);
   expect(Buffer.concat(parts.map((part) => part.payload)).equals(payload)).toBe(true);
 });
 

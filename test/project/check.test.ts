@@ -7,8 +7,8 @@ import { documents, headingIds, linksOf } from "../../scripts/steps/links.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 
-/** Linting everything takes a minute and more where other tests run beside it. */
-const timeoutMs = 240_000;
+/** Linting everything takes several minutes where other tests run beside it. */
+const timeoutMs = 600_000;
 
 describe("the project's files pass", () => {
   test.each(checks.map((check) => [check.name, check] as const))(
