@@ -1,9 +1,12 @@
+import dataclasses
+
 import pytest
 from google.adk.memory.memory_entry import MemoryEntry
 from google.adk.sessions import Session
 from google.genai import types
 
 from adk_services.agent import USER, event
+from converge_ledger import LedgerError, PendingNode
 from converge_ledger.adk import LedgerMemoryService
 
 
@@ -105,3 +108,18 @@ async def test_limit(async_ledger, prefix):
     assert len(await found(memory, "owl role author parts content")) == 2
     with pytest.raises(ValueError, match="limit is 101: give a whole number from 1 to 100"):
         LedgerMemoryService(async_ledger, limit=101)
+
+
+async def test_a_deletion_that_a_node_has_not_confirmed_is_a_transient_error(memory, async_ledger, monkeypatch):
+    erase_value = async_ledger.erase_value
+
+    async def unconfirmed(*given, **options):
+        pending = [PendingNode("n-1", "no answer")]
+        return [dataclasses.replace(each, pending=pending) for each in await erase_value(*given, **options)]
+
+    monkeypatch.setattr(async_ledger, "erase_value", unconfirmed)
+    await memory.add_memory(**USER, memories=[MemoryEntry(id="kite", content=types.UserContent("a red kite"))])
+    with pytest.raises(LedgerError, match=r"not confirmed for .* on n-1 \(no answer\)") as raised:
+        await memory.delete_memory(**USER, memory_id="kite")
+    assert (raised.value.reason, raised.value.transient) == ("ERASURE_PENDING", True)
+    assert await found(memory, "kite") == []

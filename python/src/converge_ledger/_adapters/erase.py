@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .. import AsyncLedger, Entry, LedgerError
+from .. import AsyncLedger, Entry, Erasure, LedgerError
 from .._errors import client_error
 
 ERASURE_KEY = "converge-ledger/erasure"
@@ -21,21 +21,36 @@ def erased_range_of(record: Entry) -> range:
     return range(bounds["from"], bounds["to"] + 1)
 
 
+def erasure_pending(cause: str, remedy: str) -> LedgerError:
+    return client_error("UNAVAILABLE", cause, remedy, reason="ERASURE_PENDING", transient=True)
+
+
+class Confirmations:
+    """Collects the nodes that have not confirmed erasures, so that a call can record all erasures before it fails."""
+
+    def __init__(self) -> None:
+        self._missing: dict[str, None] = {}
+
+    def add(self, context: str, *erasures: Erasure) -> None:
+        for erasure in erasures:
+            for node, why in erasure.pending:
+                self._missing[f"{context!r} on {node or 'the server'} ({why})"] = None
+
+    def require_all(self, remedy: str = "it continues by itself") -> None:
+        if self._missing:
+            raise erasure_pending(f"the erasure is recorded, but not confirmed for {', '.join(self._missing)}", remedy)
+
+
 async def erase_contexts(ledger: AsyncLedger, contexts: Iterable[str], reason: str) -> None:
     """Erases whole contexts in order; one that does not exist is fine.
 
     If a node has not confirmed an erasure, raises after all are recorded. A second call asks the nodes again.
     """
-    unconfirmed: list[str] = []
+    confirmations = Confirmations()
     for context in contexts:
         try:
-            erasure = await ledger.erase(context, "all", reason=reason)
+            confirmations.add(context, await ledger.erase(context, "all", reason=reason))
         except LedgerError as error:
             if error.reason != "CONTEXT_NOT_FOUND":
                 raise
-        else:
-            unconfirmed += [f"{context!r} on {node or 'the server'} ({why})" for node, why in erasure.pending]
-    if unconfirmed:
-        cause = f"the erasure is recorded, but not confirmed for {', '.join(unconfirmed)}"
-        remedy = "it continues by itself: delete again to see whether it has finished"
-        raise client_error("UNAVAILABLE", cause, remedy, reason="ERASURE_PENDING", transient=True)
+    confirmations.require_all("it continues by itself: delete again to see whether it has finished")

@@ -14,7 +14,7 @@ from google.adk.sessions import Session
 from .. import Entry, LedgerError, NewEntry, Token
 from .._adapters.concurrently import concurrently
 from .._adapters.connect import Target, connect
-from .._errors import client_error
+from .._adapters.erase import Confirmations
 from ._layout import Layout
 from ._memory_search import TEXT_MARK, search_texts
 from ._state_log import is_key_reused
@@ -149,14 +149,11 @@ class LedgerMemoryService(BaseMemoryService):
     async def _erase(
         self, context: str, key: str, reason: str, *, before: int | None = None, session: str | None = None
     ) -> None:
-        unconfirmed: set[str] = set()
+        confirmations = Confirmations()
         for entry in [entry async for entry in self._ledger.get(context, key=key, before=before, newest_first=True)]:
             if session is None or entry.metadata.get("session") == session:
-                for erasure in await self._ledger.erase_value(context, entry, reason=reason):
-                    unconfirmed.update(pending.node or "the server" for pending in erasure.pending)
-        if unconfirmed:
-            cause = f"the erasure in {context!r} is recorded, but not confirmed by {', '.join(sorted(unconfirmed))}"
-            raise client_error("UNAVAILABLE", cause, "it continues by itself", reason="ERASURE_PENDING")
+                confirmations.add(context, *await self._ledger.erase_value(context, entry, reason=reason))
+        confirmations.require_all()
 
 
 def _without_rewound(events: Sequence[Event]) -> list[Event]:

@@ -12,6 +12,7 @@ from typing import Any
 from google.adk.events import Event
 
 from .. import Entry, LedgerError
+from .._adapters.backwards import read_backwards
 from ._events import CREATED, LINK_KEYS, Change, change_in, events_in
 from ._state_log import Extent, Snapshot, StateLog, is_key_reused, sequence_in
 
@@ -89,17 +90,13 @@ class SessionLog(StateLog):
         if any(is_complete_with(key, payload) for key, payload in reversed(stored.head.tail)):
             return found[:count][::-1]
         before, floor = stored.snapshot.through + 1, stored.extent.floor
-        page = count
-        while before > floor + 1:
-            older = self.ledger.get(self.context, after=floor, before=before, newest_first=True, limit=page)
-            before = floor
+        if before > floor + 1:
+            older = read_backwards(self.ledger, self.context, after=floor, before=before, expected=count)
             async with aclosing(older) as entries:
                 async for entry in entries:
-                    before = entry.sequence
                     payload = await self.payload(entry) if _is_link(entry, stored.extent) else None
                     if payload and is_complete_with(entry.key, payload):
                         return found[:count][::-1]
-            page = page and page * 2
         return found[::-1]
 
     async def ids(self, extent: Extent) -> tuple[str, str] | None:

@@ -19,16 +19,14 @@ from claude_agent_sdk import (
 
 from converge_ledger import Token
 from converge_ledger._adapters.backwards import read_backwards
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
-from converge_ledger._adapters.erase import erase_contexts, erased_range_of, is_erasure_record
+from converge_ledger._adapters.erase import erase_contexts, erased_range_of, erasure_pending, is_erasure_record
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
-from converge_ledger._errors import client_error
-from converge_ledger._runtime import gather
 
 from ._summaries import STALE_SUMMARY_REASON, read_summary, update_summary
 from ._transcript import LineWriter, is_line, read_line
 
-_SUMMARIES_AT_ONCE = 16
 _logger = logging.getLogger("converge_ledger.claude_agent")
 
 
@@ -111,18 +109,13 @@ class LedgerSessionStore(SessionStore):
         return [{"session_id": session_id, "mtime": mtime} for session_id, mtime in sessions]
 
     async def list_session_summaries(self, project_key: str) -> list[SessionSummaryEntry]:
-        sessions = iter(await self.list_sessions(project_key))
-        found: list[SessionSummaryEntry] = []
+        async def summary_of(session: SessionStoreListEntry) -> SessionSummaryEntry | None:
+            key: SessionKey = {"project_key": project_key, "session_id": session["session_id"]}
+            data = (await read_summary(self._ledger, self.context_of(key), key)).data
+            return None if data is None else {"session_id": key["session_id"], "mtime": session["mtime"], "data": data}
 
-        async def read_some() -> None:
-            for session in sessions:
-                key: SessionKey = {"project_key": project_key, "session_id": session["session_id"]}
-                data = (await read_summary(self._ledger, self.context_of(key), key)).data
-                if data is not None:
-                    found.append({"session_id": session["session_id"], "mtime": session["mtime"], "data": data})
-
-        await gather(*(read_some() for _ in range(_SUMMARIES_AT_ONCE)))
-        return found
+        summaries = await concurrently(await self.list_sessions(project_key), summary_of)
+        return [summary for summary in summaries if summary is not None]
 
     async def list_subkeys(self, key: SessionListSubkeysKey) -> list[str]:
         return [subpath for subpath, _ in await self._below(self._session_of(key))]
@@ -140,8 +133,7 @@ class LedgerSessionStore(SessionStore):
             await erase_contexts(self._ledger, [*subagents, own], "session deleted")
         if unanswered:
             cause = f"{', '.join(unanswered)} did not answer, and may have transcripts of subagents"
-            remedy = "delete the session again later"
-            raise client_error("UNAVAILABLE", cause, remedy, reason="ERASURE_PENDING", transient=True)
+            raise erasure_pending(cause, "delete the session again later")
 
     def _project_of(self, project_key: str) -> str:
         return self._prefix + required_name_of("project_key", project_key)

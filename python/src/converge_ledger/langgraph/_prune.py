@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta, timezone
 from itertools import groupby
 
-from converge_ledger._errors import client_error
+from converge_ledger._adapters.erase import Confirmations
 
 from ._delta_history import PRUNE_REASON
 from ._layout import Thread
@@ -27,25 +27,23 @@ _ATTEMPTS_MAX = 3
 
 async def prune_threads(threads: Iterable[Thread]) -> None:
     """Raises, after all erasures are recorded, if a node has not confirmed one."""
-    unconfirmed: set[str] = set()
+    confirmations = Confirmations()
     for thread in threads:
         for attempt in range(1, _ATTEMPTS_MAX + 1):
             try:
-                await _prune(thread, unconfirmed)
+                await _prune(thread, confirmations)
                 break
             except IncompleteCheckpointError:
                 # Another prune may be about to erase the checkpoint, or its writer to store it again.
                 if attempt == _ATTEMPTS_MAX:
                     raise
-    if unconfirmed:
-        cause = f"the erasure is recorded, but not confirmed for {', '.join(sorted(unconfirmed))}"
-        raise client_error("UNAVAILABLE", cause, "it continues by itself", reason="ERASURE_PENDING", transient=True)
+    confirmations.require_all()
 
 
-async def _prune(thread: Thread, unconfirmed: set[str]) -> None:
+async def _prune(thread: Thread, confirmations: Confirmations) -> None:
     async def erase(first: int, last: int) -> None:
         erasure = await thread.ledger.erase(thread.context, range(first, last + 1), reason=PRUNE_REASON)
-        unconfirmed.update(f"{thread.context!r} on {node or 'the server'} ({why})" for node, why in erasure.pending)
+        confirmations.add(thread.context, erasure)
 
     outline, needed = await _read_newest(thread)
     end = outline.end

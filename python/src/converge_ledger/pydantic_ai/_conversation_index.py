@@ -10,13 +10,14 @@ from pydantic_ai.conversation_store import ConversationRecord
 
 from converge_ledger import AsyncLedger, NewEntry
 from converge_ledger._adapters.backwards import read_backwards
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.names import name_of
 from converge_ledger._runtime import gather
 
-from ._entries import READS_AT_ONCE, read_each
 from ._histories import message_key
 
 _SAVE_KEY = "save"
+_SAVES_AT_ONCE = 16
 
 
 class ConversationIndex:
@@ -54,7 +55,7 @@ class ConversationIndex:
 
         async def confirm() -> None:
             unread = list({name for name, _ in saves} - records.keys())
-            records.update(zip(unread, await read_each(read, unread), strict=True))
+            records.update(zip(unread, await concurrently(unread, read), strict=True))
             for name, revision in saves:
                 record = records[name]
                 if record is not None and name_of(record.revision) == revision and scope in (None, record.scope):
@@ -65,7 +66,7 @@ class ConversationIndex:
             async for entry in entries:
                 if entry.metadata.keys() >= {"conversation", "revision"}:
                     saves.append((entry.metadata["conversation"], entry.metadata["revision"]))
-                if len(saves) == READS_AT_ONCE:
+                if len(saves) == _SAVES_AT_ONCE:
                     await confirm()
                     if limit is not None and len(found) >= limit:
                         break

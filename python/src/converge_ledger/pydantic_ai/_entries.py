@@ -3,19 +3,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Coroutine, Sequence
 from contextlib import aclosing
-from typing import Any, TypeVar
+from typing import Any
 
 from converge_ledger import AsyncLedger, Entry
 from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.erase import ERASURE_KEY, erased_range_of, is_erasure_record
-from converge_ledger._runtime import gather
-
-_Item = TypeVar("_Item")
-_Result = TypeVar("_Result")
-
-READS_AT_ONCE = 16
 
 
 async def read_json(ledger: AsyncLedger, entry: Entry) -> Any:
@@ -38,11 +31,3 @@ async def last_erased(ledger: AsyncLedger, context: str) -> int:
             if is_erasure_record(record):
                 highest = max(highest, erased_range_of(record)[-1])
     return highest
-
-
-async def read_each(read: Callable[[_Item], Coroutine[Any, Any, _Result]], items: Sequence[_Item]) -> list[_Result]:
-    """Calls `read` for each item, a few at a time."""
-    results: list[_Result] = []
-    for start in range(0, len(items), READS_AT_ONCE):
-        results += await gather(*map(read, items[start : start + READS_AT_ONCE]))
-    return results

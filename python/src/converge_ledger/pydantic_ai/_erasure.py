@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from converge_ledger import AsyncLedger, Entry, part_list_of
-from converge_ledger._errors import client_error
+from converge_ledger._adapters.erase import Confirmations
 
 
 async def erase_entries(ledger: AsyncLedger, context: str, entries: Iterable[Entry], reason: str) -> None:
@@ -24,9 +24,7 @@ async def erase_entries(ledger: AsyncLedger, context: str, entries: Iterable[Ent
 
 async def erase_ranges(ledger: AsyncLedger, context: str, ranges: Iterable[range], reason: str) -> None:
     """If a node has not confirmed an erasure, raises after all are recorded."""
-    pending = [node for each in ranges for node in (await ledger.erase(context, each, reason=reason)).pending]
-    if pending:
-        nodes = ", ".join(sorted({f"{node or 'the server'} ({why})" for node, why in pending}))
-        cause = f"the erasure in {context!r} is recorded, but not confirmed on {nodes}"
-        remedy = "it continues by itself: call again to erase the rest"
-        raise client_error("UNAVAILABLE", cause, remedy, reason="ERASURE_PENDING", transient=True)
+    confirmations = Confirmations()
+    for each in ranges:
+        confirmations.add(context, await ledger.erase(context, each, reason=reason))
+    confirmations.require_all("it continues by itself: call again to erase the rest")

@@ -12,10 +12,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from pydantic_ai.messages import ModelMessage
 
 from converge_ledger import AsyncLedger, Entry, NewEntry
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.erase import ERASURE_KEY
 from converge_ledger._client.new_entry import json_bytes
 
-from ._entries import newest, read_each, read_json
+from ._entries import newest, read_json
 from ._histories import Link, dump_messages, history_of, message_id_of, message_key, read_links
 
 HEAD_KEY = "head"
@@ -41,7 +42,8 @@ async def read_histories(ledger: AsyncLedger, context: str, sequences: Sequence[
     async def read_head(sequence: int) -> list[Entry]:
         return await ledger.last(context, key=HEAD_KEY, after=sequence - 1, before=sequence + 1, limit=1)
 
-    heads = {head.sequence: head.json()["message"] for found in await read_each(read_head, sequences) for head in found}
+    found = await concurrently(sequences, read_head)
+    heads = {head.sequence: head.json()["message"] for entries in found for head in entries}
     links = await read_links(ledger, context, filter(None, heads.values()), before=max(sequences))
     return {sequence: history_of(links, head) for sequence, head in heads.items()}
 

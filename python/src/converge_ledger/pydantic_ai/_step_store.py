@@ -13,12 +13,13 @@ from pydantic_ai_harness.step_persistence import ContinuableSnapshot, RunRecord,
 
 from converge_ledger import Entry, LedgerError, Token
 from converge_ledger._adapters.backwards import read_backwards
+from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.names import name_of
 
-from ._entries import newest, read_each, read_json
+from ._entries import newest, read_json
 from ._erasure import erase_entries
 from ._histories import ErasedHistoryError, Link, load_messages
 from ._run_index import RUN_KEY, dump_run, entries_listing, list_run, listed_runs, read_run, withdraw_run
@@ -75,7 +76,7 @@ class LedgerStepStore:
             runs = await listed_runs(self._ledger, self._history_context(conversation_id))
         else:
             contexts = [listed.context async for listed in self._ledger.list(prefix=self._run_context(""))]
-            runs = [run for run in await read_each(self._run_in, contexts) if run is not None]
+            runs = [run for run in await concurrently(contexts, self._run_in) if run is not None]
         return sorted(runs, key=lambda run: run.started_at)
 
     async def append_event(self, event: StepEvent) -> None:

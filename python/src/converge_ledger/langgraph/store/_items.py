@@ -7,13 +7,12 @@ from typing import Any
 
 from langgraph.store.base import Item
 
-from converge_ledger import AsyncLedger, Entry, LedgerError
+from converge_ledger import AsyncLedger, Entry
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._client.entry import time_of
 
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, item_key_of
 from ._version import created_ns_of
-
-_PAGE_MAX = 4096
 
 
 async def newest_of(ledger: AsyncLedger, context: str, key: str, kinds: Sequence[str]) -> Entry | None:
@@ -65,19 +64,7 @@ async def _newest_first(
     ledger: AsyncLedger, context: str, key: str | None, kinds: Sequence[str]
 ) -> AsyncGenerator[Entry, None]:
     """The first entry mostly is enough, so pages begin small."""
-    before, limit = None, 1
-    while True:
-        count = 0
-        try:
-            async with aclosing(ledger.get(context, key=key, before=before, limit=limit, newest_first=True)) as page:
-                async for entry in page:
-                    count += 1
-                    before = entry.sequence
-                    if has_kind(entry, kinds):
-                        yield entry
-        except LedgerError as error:
-            if error.reason != "CONTEXT_NOT_FOUND":
-                raise
-        if count < limit:
-            return
-        limit = min(limit * 16, _PAGE_MAX)
+    async with aclosing(read_backwards(ledger, context, key=key, expected=1)) as entries:
+        async for entry in entries:
+            if has_kind(entry, kinds):
+                yield entry
