@@ -8,7 +8,7 @@ import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSumma
 export type LedgerSessionStoreOptions = AdapterOptions & {
     /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
     readonly foldSessionSummary?: FoldSummary;
-    /** Called when a transcript is loaded of which a part is erased: `console.warn` unless given. If it throws, the load fails. */
+    /** Called when a transcript is loaded of which a part is erased or unreadable: `console.warn` unless given. If it throws, the load fails. */
     readonly onErased?: (error: Error) => void;
 };
 export declare class LedgerSessionStore {

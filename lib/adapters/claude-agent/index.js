@@ -3,7 +3,7 @@ import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
-import { appendLines, isLine } from "./transcript.js";
+import { appendLines, isLine, readLine } from "./transcript.js";
 const summariesAtOnce = 16;
 export class LedgerSessionStore {
     listSessionSummaries;
@@ -44,21 +44,26 @@ export class LedgerSessionStore {
     async load(key) {
         const contextId = await this.contextOf(key);
         const lines = [];
-        const erased = [];
+        const lost = [];
         let deletedThrough = 0;
         for await (const entry of this.#ledger.get(contextId)) {
-            if (isLine(entry))
-                lines.push(await this.#ledger.read(contextId, entry).json());
+            if (isLine(entry)) {
+                const line = await readLine(this.#ledger, contextId, entry);
+                if (line === undefined)
+                    lost.push(entry.sequence);
+                else
+                    lines.push(line);
+            }
             else if (isErasureRecord(entry) && entry.json().whole)
                 deletedThrough = erasedRangeOf(entry).to;
             else if (entry.erased !== undefined && entry.erased.reason !== staleSummaryReason)
-                erased.push(entry.sequence);
+                lost.push(entry.sequence);
         }
         if (lines.length === 0)
             return null;
-        const first = erased.find((sequence) => sequence > deletedThrough);
+        const first = lost.find((sequence) => sequence > deletedThrough);
         if (first !== undefined)
-            this.#onErased(new Error(`the transcript ${contextId} is incomplete, because entry ${first} is erased: delete the session, or set onErased to accept this`));
+            this.#onErased(new Error(`the transcript ${contextId} is incomplete, because entry ${first} is erased or unreadable: delete the session, or set onErased to accept this`));
         return lines;
     }
     async listSessions(projectKey) {
@@ -94,16 +99,20 @@ export class LedgerSessionStore {
         const found = [];
         for await (const { contextId, lastAppendedAtNs } of this.#ledger.list({ prefix: `${parent}/` })) {
             const name = contextId.slice(parent.length + 1);
-            const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId)));
+            const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId, name)));
             if (id !== undefined)
                 found.push({ id, mtime: Number(lastAppendedAtNs / 1000000n) });
         }
         return found;
     }
-    async #longIdIn(contextId) {
-        for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true }))
-            if (metadata["name"] !== undefined)
-                return idOf(metadata["name"]);
+    async #longIdIn(contextId, name) {
+        if (!name.includes("~"))
+            return undefined;
+        for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true })) {
+            const id = idOf(metadata["name"] ?? "");
+            if (id !== undefined && (await nameOf(id)) === name)
+                return id;
+        }
         return undefined;
     }
     async #listSummaries(summaries, projectKey) {

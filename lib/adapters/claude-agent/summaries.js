@@ -1,5 +1,6 @@
 import { erasureKey, isErasureRecord } from "../erase.js";
-import { isLine } from "./transcript.js";
+import { isObject } from "../json.js";
+import { isLine, readLine, readObject } from "./transcript.js";
 const summaryKey = "summary";
 export const staleSummaryReason = "summary of erased lines";
 const entriesPerSummary = 16n;
@@ -12,7 +13,7 @@ export class Summaries {
     }
     async read(contextId, key) {
         const [entry] = await this.#ledger.last(contextId, { key: summaryKey, limit: 1 });
-        const stored = entry && (await this.#ledger.read(contextId, entry).json());
+        const stored = entry && (await this.#storedIn(contextId, entry));
         return await this.#foldAfter(contextId, key, stored ?? { through: 0 });
     }
     async update(contextId, key, appended) {
@@ -31,6 +32,12 @@ export class Summaries {
             return;
         }
     }
+    async #storedIn(contextId, entry) {
+        const { through, data } = (await readObject(this.#ledger, contextId, entry)) ?? {};
+        if (typeof through !== "number" || !Number.isInteger(through) || !isObject(data))
+            return undefined;
+        return through > 0 && through < entry.sequence ? { through, data } : undefined;
+    }
     async #foldAfter(contextId, key, known) {
         let { through, data } = known;
         for await (const entry of this.#ledger.get(contextId, { after: BigInt(through) })) {
@@ -38,9 +45,9 @@ export class Summaries {
             if (isErasureRecord(entry) && known.through > 0)
                 return await this.#foldAfter(contextId, key, { through: 0 });
             through = Number(entry.sequence);
-            if (!isLine(entry))
+            const line = isLine(entry) ? await readLine(this.#ledger, contextId, entry) : undefined;
+            if (line === undefined)
                 continue;
-            const line = await this.#ledger.read(contextId, entry).json();
             ({ data } = this.#fold(data && { sessionId: key.sessionId, mtime: 0, data }, key, [line]));
         }
         return { through, data };

@@ -1,16 +1,39 @@
 import { erasureKey } from "../erase.js";
+import { isObject } from "../json.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
 import { checkpointKey, entryOf, valueOf } from "./layout.js";
+import { piecesMax } from "./pieces.js";
 import { Recent } from "./recent.js";
 import { serialize } from "./serialize.js";
 export async function readStored(thread, entry) {
     const stored = await valueOf(thread, entry);
-    if (typeof stored !== "string")
+    if (isStored(stored))
         return stored;
     const parentId = entry.metadata["parent"];
     const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
-    throw new Error(`checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized: ${goBack}call deleteThread`);
+    const fault = typeof stored === "string"
+        ? `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized`
+        : `entry ${entry.sequence} of ${thread.contextId} is not a checkpoint`;
+    throw new Error(`${fault}: ${goBack}call deleteThread`);
+}
+function isStored(stored) {
+    if (!isObject(stored))
+        return false;
+    // `put` accepts undefined metadata, which a tuple that is copied from another saver may have.
+    const { checkpoint_ns, checkpoint, metadata = {}, values } = stored;
+    if (typeof checkpoint_ns !== "string" || !isObject(metadata) || !isObject(checkpoint))
+        return false;
+    if (!isObject(checkpoint["channel_values"]) || !isObject(checkpoint["channel_versions"]))
+        return false;
+    if (!isObject(values))
+        return false;
+    const lists = Object.values(values);
+    if (!lists.every((keys) => Array.isArray(keys) && keys.length > 0 && keys.length <= piecesMax))
+        return false;
+    // A key that is named again would multiply the memory that its entry takes.
+    const named = lists.flat();
+    return new Set(named.filter((key) => typeof key === "string")).size === named.length;
 }
 export function hasValue({ checkpoint, values }, channel) {
     return Object.hasOwn(checkpoint.channel_values, channel) || Object.hasOwn(values, channel);

@@ -291,3 +291,20 @@ async def test_a_ttl_is_refused_with_the_remedy(store: LedgerStore, url: str) ->
         await store.aput(("a",), "k", {}, ttl=5)
     with pytest.raises(NotImplementedError, match="--retain"):
         LedgerStore(url, ttl={"default_ttl": 5})
+
+
+def test_a_star_is_like_no_query_and_other_queries_without_words_find_nothing(store: LedgerStore) -> None:
+    store.put(("a",), "indexed", {"text": "bell"})
+    store.put(("a",), "hidden", {"text": "bell"}, False)
+    for query in ["*", ' "*" ** ']:
+        found = store.search((), query=query)
+        assert [(item.key, item.score) for item in found] == [("hidden", None), ("indexed", None)]
+    for query in ["?", "* ?", '""', "bel*"]:
+        assert store.search((), query=query) == []
+    assert keys_of(store.search((), query="* bell")) == ["indexed"]
+
+
+@pytest.mark.parametrize("bad", ["shop1", ""])
+def test_a_prefix_without_a_final_slash_is_refused(url: str, bad: str) -> None:
+    with pytest.raises(ValueError, match=f"prefix is '{bad}': end it with a slash"):
+        LedgerStore(url, prefix=bad)

@@ -11,12 +11,12 @@ import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
 import { staleSummaryReason, Summaries } from "./summaries.ts";
-import { appendLines, isLine } from "./transcript.ts";
+import { appendLines, isLine, readLine } from "./transcript.ts";
 
 export type LedgerSessionStoreOptions = AdapterOptions & {
   /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
   readonly foldSessionSummary?: FoldSummary;
-  /** Called when a transcript is loaded of which a part is erased: `console.warn` unless given. If it throws, the load fails. */
+  /** Called when a transcript is loaded of which a part is erased or unreadable: `console.warn` unless given. If it throws, the load fails. */
   readonly onErased?: (error: Error) => void;
 };
 
@@ -69,21 +69,24 @@ export class LedgerSessionStore {
   async load(key: SessionKey): Promise<SessionEntry[] | null> {
     const contextId = await this.contextOf(key);
     const lines: SessionEntry[] = [];
-    const erased: bigint[] = [];
+    const lost: bigint[] = [];
     let deletedThrough = 0;
     for await (const entry of this.#ledger.get(contextId)) {
-      if (isLine(entry)) lines.push(await this.#ledger.read(contextId, entry).json<SessionEntry>());
-      else if (isErasureRecord(entry) && entry.json<{ whole: boolean }>().whole)
+      if (isLine(entry)) {
+        const line = await readLine(this.#ledger, contextId, entry);
+        if (line === undefined) lost.push(entry.sequence);
+        else lines.push(line);
+      } else if (isErasureRecord(entry) && entry.json<{ whole: boolean }>().whole)
         deletedThrough = erasedRangeOf(entry).to;
       else if (entry.erased !== undefined && entry.erased.reason !== staleSummaryReason)
-        erased.push(entry.sequence);
+        lost.push(entry.sequence);
     }
     if (lines.length === 0) return null;
-    const first = erased.find((sequence) => sequence > deletedThrough);
+    const first = lost.find((sequence) => sequence > deletedThrough);
     if (first !== undefined)
       this.#onErased(
         new Error(
-          `the transcript ${contextId} is incomplete, because entry ${first} is erased: delete the session, or set onErased to accept this`,
+          `the transcript ${contextId} is incomplete, because entry ${first} is erased or unreadable: delete the session, or set onErased to accept this`,
         ),
       );
     return lines;
@@ -129,16 +132,19 @@ export class LedgerSessionStore {
     const found = [];
     for await (const { contextId, lastAppendedAtNs } of this.#ledger.list({ prefix: `${parent}/` })) {
       const name = contextId.slice(parent.length + 1);
-      const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId)));
+      const id = name.includes("/") ? undefined : (idOf(name) ?? (await this.#longIdIn(contextId, name)));
       if (id !== undefined) found.push({ id, mtime: Number(lastAppendedAtNs / 1_000_000n) });
     }
     return found;
   }
 
   /** A name that was cut is whole in the metadata of each line. */
-  async #longIdIn(contextId: string): Promise<string | undefined> {
-    for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true }))
-      if (metadata["name"] !== undefined) return idOf(metadata["name"]);
+  async #longIdIn(contextId: string, name: string): Promise<string | undefined> {
+    if (!name.includes("~")) return undefined;
+    for await (const { metadata } of this.#ledger.get(contextId, { newestFirst: true })) {
+      const id = idOf(metadata["name"] ?? "");
+      if (id !== undefined && (await nameOf(id)) === name) return id;
+    }
     return undefined;
   }
 

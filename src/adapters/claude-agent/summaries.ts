@@ -1,7 +1,8 @@
-import type { LedgerClient, Receipt } from "../../client/index.ts";
+import type { LedgerClient, LedgerEntry, Receipt } from "../../client/index.ts";
 import { erasureKey, isErasureRecord } from "../erase.ts";
-import type { FoldSummary, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
-import { isLine } from "./transcript.ts";
+import { isObject } from "../json.ts";
+import type { FoldSummary, SessionKey, SessionSummary } from "./contract.ts";
+import { isLine, readLine, readObject } from "./transcript.ts";
 
 /** The summary of all lines up to a sequence. It is true whichever writer stores it, so writers need no lock. */
 interface Folded {
@@ -25,7 +26,7 @@ export class Summaries {
 
   async read(contextId: string, key: SessionKey): Promise<Folded> {
     const [entry] = await this.#ledger.last(contextId, { key: summaryKey, limit: 1 });
-    const stored = entry && (await this.#ledger.read(contextId, entry).json<Folded>());
+    const stored = entry && (await this.#storedIn(contextId, entry));
     return await this.#foldAfter(contextId, key, stored ?? { through: 0 });
   }
 
@@ -45,6 +46,13 @@ export class Summaries {
     }
   }
 
+  /** Returns undefined if the entry is not a valid summary. */
+  async #storedIn(contextId: string, entry: LedgerEntry): Promise<Folded | undefined> {
+    const { through, data } = (await readObject(this.#ledger, contextId, entry)) ?? {};
+    if (typeof through !== "number" || !Number.isInteger(through) || !isObject(data)) return undefined;
+    return through > 0 && through < entry.sequence ? { through, data } : undefined;
+  }
+
   async #foldAfter(contextId: string, key: SessionKey, known: Folded): Promise<Folded> {
     let { through, data } = known;
     for await (const entry of this.#ledger.get(contextId, { after: BigInt(through) })) {
@@ -52,8 +60,8 @@ export class Summaries {
       if (isErasureRecord(entry) && known.through > 0)
         return await this.#foldAfter(contextId, key, { through: 0 });
       through = Number(entry.sequence);
-      if (!isLine(entry)) continue;
-      const line = await this.#ledger.read(contextId, entry).json<SessionEntry>();
+      const line = isLine(entry) ? await readLine(this.#ledger, contextId, entry) : undefined;
+      if (line === undefined) continue;
       ({ data } = this.#fold(data && { sessionId: key.sessionId, mtime: 0, data }, key, [line]));
     }
     return { through, data };

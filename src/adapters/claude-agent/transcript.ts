@@ -11,6 +11,7 @@ import {
   readFailure,
   type Receipt,
 } from "../../client/index.ts";
+import { isObject } from "../json.ts";
 import { nameOf } from "../names.ts";
 import type { SessionEntry } from "./contract.ts";
 
@@ -19,11 +20,46 @@ const lineKeyPrefix = "line:";
 /** Leaves room in an idempotency key for the generation and the number of a part. */
 const uuidLengthMax = 96;
 
+/** The client's errors for a split value that cannot be joined. They have no reason of their own. */
+const brokenParts = /^part \d+ of \d+ of entry |^the parts of entry |, but names no parts$/;
+const decoder = new TextDecoder("utf-8", { fatal: true });
+
 /** The ids of lines without a uuid whose append has failed. The SDK retries with the same objects. */
 const retriedIds = new WeakMap<SessionEntry, string>();
 
 export function isLine({ key }: LedgerEntry): boolean {
   return key.startsWith(lineKeyPrefix);
+}
+
+/** Returns undefined if the value is not a JSON object, or if one of its parts is erased. Throws if a call fails. */
+export async function readObject(
+  ledger: LedgerClient,
+  contextId: string,
+  entry: LedgerEntry,
+): Promise<Record<string, unknown> | undefined> {
+  try {
+    return parseObject(await ledger.read(contextId, entry).bytes());
+  } catch (error) {
+    if (error instanceof SyntaxError || brokenParts.test(readFailure(error).message)) return undefined;
+    throw error;
+  }
+}
+
+function parseObject(bytes: Uint8Array): Record<string, unknown> | undefined {
+  try {
+    const value: unknown = JSON.parse(decoder.decode(bytes));
+    return isObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export async function readLine(
+  ledger: LedgerClient,
+  contextId: string,
+  entry: LedgerEntry,
+): Promise<SessionEntry | undefined> {
+  return (await readObject(ledger, contextId, entry)) as SessionEntry | undefined;
 }
 
 /** Appends the lines whose uuid the transcript does not have yet, and those without one. */

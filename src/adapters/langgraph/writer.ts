@@ -7,11 +7,13 @@
 import type { ChannelVersions, Checkpoint, CheckpointMetadata } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { erasureKey } from "../erase.ts";
+import { isObject } from "../json.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import type { ChannelValues } from "./channel-values.ts";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
 import { checkpointKey, entryOf, type Namespace, type Thread, valueOf } from "./layout.ts";
 import type { Outbox } from "./outbox.ts";
+import { piecesMax } from "./pieces.ts";
 import { Recent } from "./recent.ts";
 import { type ChannelSnapshot, serialize } from "./serialize.ts";
 
@@ -26,15 +28,32 @@ export interface Stored {
   readonly values: Record<string, readonly string[]>;
 }
 
-/** Throws for an entry in which an earlier version of the saver has stored the serializer's placeholder. */
+/** Throws for a malformed entry, and for one in which an earlier version of the saver has stored the serializer's placeholder. */
 export async function readStored(thread: Thread, entry: LedgerEntry): Promise<Stored> {
   const stored = await valueOf(thread, entry);
-  if (typeof stored !== "string") return stored as Stored;
+  if (isStored(stored)) return stored;
   const parentId = entry.metadata["parent"];
   const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
-  throw new Error(
-    `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized: ${goBack}call deleteThread`,
-  );
+  const fault =
+    typeof stored === "string"
+      ? `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized`
+      : `entry ${entry.sequence} of ${thread.contextId} is not a checkpoint`;
+  throw new Error(`${fault}: ${goBack}call deleteThread`);
+}
+
+function isStored(stored: unknown): stored is Stored {
+  if (!isObject(stored)) return false;
+  // `put` accepts undefined metadata, which a tuple that is copied from another saver may have.
+  const { checkpoint_ns, checkpoint, metadata = {}, values } = stored;
+  if (typeof checkpoint_ns !== "string" || !isObject(metadata) || !isObject(checkpoint)) return false;
+  if (!isObject(checkpoint["channel_values"]) || !isObject(checkpoint["channel_versions"])) return false;
+  if (!isObject(values)) return false;
+  const lists = Object.values(values);
+  if (!lists.every((keys) => Array.isArray(keys) && keys.length > 0 && keys.length <= piecesMax))
+    return false;
+  // A key that is named again would multiply the memory that its entry takes.
+  const named = lists.flat();
+  return new Set(named.filter((key) => typeof key === "string")).size === named.length;
 }
 
 export function hasValue({ checkpoint, values }: Stored, channel: string): boolean {

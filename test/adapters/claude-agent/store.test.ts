@@ -194,3 +194,49 @@ test("an entry that only has the key of an erasure costs no summary", async () =
   await store.append(key, conversation(16));
   expect(await ledger.last(await store.contextOf(key), { key: "summary" })).toHaveLength(1);
 });
+
+test.each([
+  ["text"],
+  [[]],
+  [{ through: -1, data: {} }],
+  [{ through: 1.5, data: {} }],
+  [{ through: 99, data: {} }],
+  [{ through: 1, data: 1 }],
+])("a list ignores the summary %j", async (summary) => {
+  const sessionStore = newStore();
+  await sessionStore.append(key, conversation(1));
+  await ledger.append(await sessionStore.contextOf(key), "summary", summary);
+  expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 0" }]);
+});
+
+test.each([
+  ["is not JSON", "text"],
+  ["is no object", "null"],
+  ["has an erased part", "x".repeat(4_200_000)],
+])("a line that %s is reported and skipped", async (_, broken) => {
+  const [prefix, lines, errors] = [newPrefix(), conversation(1), [] as string[]];
+  const sessionStore = newStore(prefix);
+  const contextId = await sessionStore.contextOf(key);
+  if ((await ledger.put(contextId, "line:user", broken)).sequence > 1n) await ledger.erase(contextId, 1);
+  await sessionStore.append(key, lines);
+  expect(await sdk.listSessions({ sessionStore, dir })).toMatchObject([{ firstPrompt: "message 0" }]);
+  const onErased = ({ message }: Error): void => void errors.push(message);
+  expect(await new LedgerSessionStore({ client: ledger, prefix, onErased }).load(key)).toEqual(lines);
+  expect(errors).toEqual([expect.stringContaining("entry 1 is erased or unreadable")]);
+});
+
+test("a line is not skipped because a call fails", async () => {
+  const store = newStore(newPrefix(), {
+    ...ledger,
+    read: (...given) => ({ ...ledger.read(...given), bytes: () => Promise.reject(new Error("no answer")) }),
+  });
+  await store.append(key, conversation(1));
+  await expect(store.load(key)).rejects.toThrow("no answer");
+});
+
+test("a foreign context is not listed under the id in its metadata", async () => {
+  const prefix = newPrefix();
+  for (const name of ["my notes", "notes~1"])
+    await ledger.append(`${prefix}garden/${name}`, "note", "text", { metadata: { name: "first" } });
+  expect(await newStore(prefix).listSessions("garden")).toEqual([]);
+});

@@ -102,6 +102,21 @@ test("a query finds the words of current versions, within index and whole labels
   expect(await found(store, "bicycle bell")).toEqual(["neighbour"]);
 });
 
+test("the query * is like no query, and other queries without words find nothing", async () => {
+  const { store } = open();
+  await store.put(["a"], "indexed", { text: "bell" });
+  await store.put(["a"], "hidden", { text: "bell" }, false);
+  const all = await store.search([]);
+  expect(all).toHaveLength(2);
+  for (const query of ["*", ' "*" ** ']) expect(await store.search([], { query })).toEqual(all);
+  for (const query of ["?", "* ?", '""', "bel*"]) expect(await found(store, query)).toEqual([]);
+  expect(await found(store, "* bell")).toEqual(["indexed"]);
+});
+
+test.each(["shop1", ""])("the prefix %j is refused", (prefix) => {
+  expect(() => open({ prefix })).toThrow(`prefix is "${prefix}": end it with a slash`);
+});
+
 test("an update leaves no old vector behind, and other models are not compared", async () => {
   const index = { embeddings: new LetterEmbeddings(), fields: ["text"] };
   const { store, prefix } = open({ index });

@@ -143,3 +143,24 @@ describe("a DeltaChannel", () => {
     },
   );
 });
+
+test.each([
+  { metadata: null },
+  { checkpoint: [] },
+  { values: { a: ["value", "value"] } },
+  { values: { a: ["value"], b: ["value"] } },
+  { values: { a: Array.from({ length: 9 }, (_, at) => String(at)) } },
+  { values: { a: [] } },
+])("a checkpoint with %j is refused", async (fields) => {
+  const thread_id = crypto.randomUUID();
+  const stored = { thread_id, checkpoint_ns: "", checkpoint: checkpointWith({}), metadata: {}, values: {} };
+  const payload = JSON.stringify({ ...stored, ...fields });
+  await ledger.append(`langgraph/${thread_id}`, "value", [1]);
+  await ledger.append(`langgraph/${thread_id}`, "checkpoint:", payload, { metadata: { id: "1" } });
+  await expect(newSaver().getTuple(onThread(thread_id))).rejects.toThrow(/entry 2 of .* is not a checkpoint/);
+});
+
+test("a checkpoint that was put without metadata is read", async () => {
+  await newSaver().put(onThread("bare"), checkpointWith({ said: "one" }), undefined as never, { said: 1 });
+  expect(await valuesOf(onThread("bare"))).toEqual({ said: "one" });
+});

@@ -1,4 +1,5 @@
 import { readFailure } from "../../../client/index.js";
+import { isObject } from "../../json.js";
 import { quote } from "../../text.js";
 import { hasKind, itemKeyOf, itemKinds, stateKinds } from "./layout.js";
 import { createdNsOf } from "./version.js";
@@ -30,7 +31,7 @@ export async function valueOf(ledger, { context, entry }) {
     catch {
         value = undefined;
     }
-    if (typeof value === "object" && value !== null && !Array.isArray(value))
+    if (isObject(value))
         return value;
     throw new TypeError(`the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`);
 }

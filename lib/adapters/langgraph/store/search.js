@@ -13,10 +13,11 @@ const indexPollMs = 500;
 const filterValuesMax = 64;
 const queryWordsMax = 64;
 const rankedKinds = [kinds.indexedItem, kinds.text];
-export function wordsOf(query) {
+export function rankingByWords(query) {
     const words = new Set(query.toWellFormed().split(/[\s"“”„‟＂«»「」]+/));
     words.delete("");
-    return [...words].slice(0, queryWordsMax).join(" ");
+    const text = [...words].slice(0, queryWordsMax).join(" ");
+    return /^[* ]+$/.test(text) ? {} : { text };
 }
 export async function searchItems(scope, ranking, offset, limit) {
     if (limit === 0 || ranking.text === "")

@@ -1,12 +1,13 @@
 import { BaseStore, } from "@langchain/langgraph-checkpoint";
 import { connect } from "../../connect.js";
+import { quote } from "../../text.js";
 import { checkCount, checkOperation, checkPaths } from "./check-operation.js";
 import { concurrently } from "./concurrently.js";
 import { deleteItem } from "./deletion.js";
 import { currentItem, itemOf } from "./items.js";
 import { contextOf, entryKeyOf } from "./layout.js";
 import { listNamespaces } from "./namespaces.js";
-import { searchItems, wordsOf } from "./search.js";
+import { rankingByWords, searchItems } from "./search.js";
 import { hasDirection, Version } from "./version.js";
 export class LedgerStore extends BaseStore {
     #ledger;
@@ -20,6 +21,8 @@ export class LedgerStore extends BaseStore {
         super();
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "langgraph-store/";
+        if (!this.#prefix.endsWith("/"))
+            throw new RangeError(`prefix is ${quote(this.#prefix)}: end it with a slash, or the store finds the items of other stores`);
         if ("ttl" in options)
             throw new TypeError(`items have no TTL: use the server's retention, such as serve --retain '${this.#prefix}*=30d'`);
         checkPaths("index.fields", options.index?.fields);
@@ -78,7 +81,7 @@ export class LedgerStore extends BaseStore {
     }
     async #rankingOf(query) {
         if (this.#embeddings === undefined)
-            return { text: wordsOf(query) };
+            return rankingByWords(query);
         const vector = await this.#embeddings.embedQuery(query);
         return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : {};
     }

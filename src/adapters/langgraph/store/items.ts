@@ -6,6 +6,7 @@
 
 import type { Item } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../../client/index.ts";
+import { isObject } from "../../json.ts";
 import { quote } from "../../text.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
 import { createdNsOf } from "./version.ts";
@@ -47,7 +48,7 @@ export async function valueOf(ledger: LedgerClient, { context, entry }: Located)
   } catch {
     value = undefined;
   }
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+  if (isObject(value)) return value;
   throw new TypeError(
     `the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`,
   );

@@ -59,11 +59,12 @@ const filterValuesMax = 64;
 const queryWordsMax = 64;
 const rankedKinds = [kinds.indexedItem, kinds.text];
 
-/** Returns the first 64 different words, without the quotation marks that would make a phrase required. */
-export function wordsOf(query: string): string {
+/** Ranks by the first 64 different words, without the quotation marks that would make a phrase required. `*` is like no query. */
+export function rankingByWords(query: string): Ranking {
   const words = new Set(query.toWellFormed().split(/[\s"“”„‟＂«»「」]+/));
   words.delete("");
-  return [...words].slice(0, queryWordsMax).join(" ");
+  const text = [...words].slice(0, queryWordsMax).join(" ");
+  return /^[* ]+$/.test(text) ? {} : { text };
 }
 
 export async function searchItems(

@@ -14,13 +14,14 @@ import {
 } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient } from "../../../client/index.ts";
 import { type AdapterOptions, connect } from "../../connect.ts";
+import { quote } from "../../text.ts";
 import { checkCount, checkOperation, checkPaths } from "./check-operation.ts";
 import { concurrently } from "./concurrently.ts";
 import { deleteItem } from "./deletion.ts";
 import { currentItem, itemOf } from "./items.ts";
 import { contextOf, entryKeyOf } from "./layout.ts";
 import { listNamespaces } from "./namespaces.ts";
-import { type Ranking, searchItems, wordsOf } from "./search.ts";
+import { type Ranking, rankingByWords, searchItems } from "./search.ts";
 import { hasDirection, type Vectors, Version } from "./version.ts";
 
 export type LedgerStoreOptions = AdapterOptions & {
@@ -54,6 +55,10 @@ export class LedgerStore extends BaseStore {
     super();
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "langgraph-store/";
+    if (!this.#prefix.endsWith("/"))
+      throw new RangeError(
+        `prefix is ${quote(this.#prefix)}: end it with a slash, or the store finds the items of other stores`,
+      );
     if ("ttl" in options)
       throw new TypeError(
         `items have no TTL: use the server's retention, such as serve --retain '${this.#prefix}*=30d'`,
@@ -122,7 +127,7 @@ export class LedgerStore extends BaseStore {
   }
 
   async #rankingOf(query: string): Promise<Ranking> {
-    if (this.#embeddings === undefined) return { text: wordsOf(query) };
+    if (this.#embeddings === undefined) return rankingByWords(query);
     const vector = await this.#embeddings.embedQuery(query);
     return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : {};
   }

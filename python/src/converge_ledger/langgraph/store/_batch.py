@@ -16,7 +16,7 @@ from ._deletion import delete_item
 from ._items import current_item, item_of
 from ._layout import context_of, entry_key_of
 from ._namespaces import list_namespaces
-from ._search import Ranking, SearchScope, search_items, words_of
+from ._search import Ranking, SearchScope, ranking_by_words, search_items
 from ._version import Vectors, Version
 
 
@@ -76,7 +76,7 @@ class Batch:
             return Ranking()
         vector = query_vectors.get(query)
         if vector is None:
-            return Ranking(text=words_of(query))
+            return ranking_by_words(query)
         return Ranking(vector=vector, vector_model=self._settings.vector_model) if any(vector) else Ranking()
 
     async def _apply(self, context: str, vectors: Vectors) -> None:

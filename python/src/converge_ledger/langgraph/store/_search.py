@@ -58,10 +58,14 @@ class _Match(NamedTuple):
     score: float | None
 
 
-def words_of(query: str) -> str:
-    """Returns the first 64 different words, without the quotation marks that would make a phrase required."""
+def ranking_by_words(query: str) -> Ranking:
+    """Ranks by the first 64 different words, without the quotation marks that would make a phrase required.
+
+    `*` is like no query.
+    """
     words = dict.fromkeys(re.findall('[^\\s"\u201c-\u201f\uff02«»「」\ud800-\udfff]+', query))
-    return " ".join(list(words)[:_QUERY_WORDS_MAX])
+    text = " ".join(list(words)[:_QUERY_WORDS_MAX])
+    return Ranking() if re.fullmatch("[* ]+", text) else Ranking(text=text)
 
 
 async def search_items(scope: SearchScope, ranking: Ranking, offset: int, limit: int) -> list[SearchItem]:

@@ -21,7 +21,7 @@ class LedgerStore(BaseStore):
     Args:
         url: The server's address, several addresses, or a client.
         token: Needs to read and append below the prefix, and to erase there for `delete`.
-        prefix: The beginning of the context ids.
+        prefix: The beginning of the context ids. Must end with a slash.
         index: As for InMemoryStore. Without `embed`, a query finds the words of `fields`.
         vector_model: The name under which vectors are stored. Only vectors of the same name are compared.
         erase: False to keep the versions of a deleted item in the ledger.
@@ -41,6 +41,8 @@ class LedgerStore(BaseStore):
         index_wait: float = 30,
         ttl: None = None,
     ) -> None:
+        if not prefix.endswith("/"):
+            raise ValueError(f"prefix is {prefix!r}: end it with a slash, or the store finds the items of other stores")
         check_no_ttl(prefix, ttl)
         embed, fields = (index or {}).get("embed"), (index or {}).get("fields")
         check_paths("index['fields']", fields)
