@@ -64,8 +64,8 @@ export function createLedgerClient(options) {
         }
         catch (error) {
             // The caller is told once; later reads go on with what there is.
-            const { reason, sequence = "0" } = readFailure(error);
-            if (reason === "MIN_SEQUENCE_NOT_REACHED")
+            const { code, reason, sequence = "0" } = readFailure(error);
+            if (reason === "MIN_SEQUENCE_NOT_REACHED" || code === "DEADLINE_EXCEEDED")
                 acknowledged.lost(contextId, BigInt(sequence));
             throw error;
         }

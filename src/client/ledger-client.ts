@@ -244,8 +244,9 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
         return await call(range.signal, (how) => contexts.get({ ...page, contextId }, how));
       } catch (error) {
         // The caller is told once; later reads go on with what there is.
-        const { reason, sequence = "0" } = readFailure(error);
-        if (reason === "MIN_SEQUENCE_NOT_REACHED") acknowledged.lost(contextId, BigInt(sequence));
+        const { code, reason, sequence = "0" } = readFailure(error);
+        if (reason === "MIN_SEQUENCE_NOT_REACHED" || code === "DEADLINE_EXCEEDED")
+          acknowledged.lost(contextId, BigInt(sequence));
         throw error;
       }
     });

@@ -113,21 +113,24 @@ test("a read of any copy goes on at the home if the copy that answers lacks the 
   expect(reads).toEqual([Read.ANY, Read.ANY, Read.UNSPECIFIED]);
 });
 
-test("what was acknowledged and is gone is waited for once", async () => {
+test.each([
+  ["MIN_SEQUENCE_NOT_REACHED", refusal({ reason: "MIN_SEQUENCE_NOT_REACHED", sequence: "5" }), 5n],
+  ["timed out", new ConnectError("timed out", Code.DeadlineExceeded), 0n],
+])("what was acknowledged and is gone is waited for once: %s", async (text, error, next) => {
   const waits: bigint[] = [];
   const fetch = fakeFetch((router) => {
     router.service(ContextService, {
       append: () => ({ entry: { sequence: 9n } }),
       get({ minSequence }) {
         waits.push(minSequence);
-        if (minSequence > 5n) throw refusal({ reason: "MIN_SEQUENCE_NOT_REACHED", sequence: "5" });
+        if (minSequence > 5n) throw error;
         return {};
       },
     });
   });
   const client = createLedgerClient({ url: "http://ledger.test", fetch });
   await client.append("c", { key: "k" });
-  await expect(Array.fromAsync(client.get("c"))).rejects.toThrow("MIN_SEQUENCE_NOT_REACHED");
+  await expect(Array.fromAsync(client.get("c"))).rejects.toThrow(text);
   expect(await Array.fromAsync(client.get("c"))).toEqual([]);
-  expect(waits).toEqual([9n, 5n]);
+  expect(waits).toEqual([9n, next]);
 });

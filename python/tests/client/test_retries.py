@@ -172,16 +172,22 @@ def test_a_rate_limit_is_waited_for(start_server: Callable[..., Server]) -> None
     assert not patient.append("slow/a", "k", bytes(10_000)).duplicate
 
 
-def test_reads_wait_for_the_last_append_until_it_is_known_to_be_lost() -> None:
-    lost = refusal(400, "out_of_range", "MIN_SEQUENCE_NOT_REACHED", sequence="3")
+@pytest.mark.parametrize(
+    ("lost", "awaited"),
+    [
+        (refusal(504, "deadline_exceeded", "MIN_SEQUENCE_NOT_REACHED", sequence="3"), [7, 3]),
+        (Response(b'{"code":"deadline_exceeded"}', 504), [7, 0]),
+    ],
+)
+def test_reads_wait_for_the_last_append_until_one_has_waited_in_vain(lost: Response, awaited: list[int]) -> None:
     answers = iter([binary(APPEND, {"entry": {"sequence": 7}}), lost, binary(GET, {})])
     with fake_peer(lambda request: next(answers)) as peer:
         ledger = Ledger(peer.url)
         ledger.append("c", "k", 1)
-        with pytest.raises(LedgerError, match="MIN_SEQUENCE_NOT_REACHED"):
+        with pytest.raises(LedgerError, match=r"in vain for entry 7.*restore"):
             ledger.last("c")
         ledger.last("c")
-    assert [request.json()["minSequence"] for request in peer.requests[1:]] == [7, 3]
+    assert [request.json().get("minSequence", 0) for request in peer.requests[1:]] == awaited
 
 
 def test_a_server_that_ignores_newest_first_gives_no_wrong_answer() -> None:

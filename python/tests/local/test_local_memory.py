@@ -2,7 +2,9 @@
 
 import asyncio
 import contextlib
+import gc
 import os
+import pickle
 import subprocess
 import sys
 from pathlib import Path
@@ -76,6 +78,15 @@ def test_the_last_save_of_a_closed_worker_leaves_no_server(memory: Path) -> None
     ledger = Ledger.local()
     ledger.append("notes", "k", 0)
     ledger.consume("worker", lambda entry: ledger.close(), prefix="notes", save_after=3600)
+    assert not _is_locked(memory / "address.lock")
+
+
+def test_the_server_outlasts_the_clients_that_a_pool_unpickles(memory: Path) -> None:
+    task = pickle.dumps(Ledger.local())
+    pickle.loads(task).append("notes", "k", 0)
+    gc.collect()
+    assert _is_locked(memory / "address.lock")
+    pickle.loads(task).close()
     assert not _is_locked(memory / "address.lock")
 
 

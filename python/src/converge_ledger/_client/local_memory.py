@@ -6,6 +6,7 @@ The first process that needs it runs its server, and the others call that. When 
 from __future__ import annotations
 
 import contextlib
+import functools
 import math
 import os
 import shutil
@@ -17,6 +18,7 @@ import tempfile
 import threading
 import time
 import weakref
+from collections.abc import Callable
 from pathlib import Path
 
 from .._errors import LedgerError, client_error
@@ -82,8 +84,8 @@ class LocalMemory:
         self._locks: dict[int, threading.Lock] = {}
         weakref.finalize(self, _stop, self._hosts)
 
-    def __reduce__(self) -> tuple[type[LocalMemory], tuple[()]]:
-        return LocalMemory, ()
+    def __reduce__(self) -> tuple[Callable[[], LocalMemory], tuple[()]]:
+        return _memory_of_process, ()
 
     def __len__(self) -> int:
         return 1
@@ -133,6 +135,12 @@ class LocalMemory:
             elif (failure := host.failure()) is not None:
                 _stop(self._hosts)
                 raise failure
+
+
+@functools.cache
+def _memory_of_process() -> LocalMemory:
+    """The worker of a pool unpickles a client for each task. Its server must outlast them."""
+    return LocalMemory()
 
 
 def _stop(hosts: list[_Host]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 
@@ -92,8 +93,13 @@ class Reader:
             if is_behind(error) and request["read"] == READ_ANY:
                 return await self._page({**request, "read": READ_HOME})
             # The caller is told once; later reads go on with the entries that exist.
-            if error.reason == "MIN_SEQUENCE_NOT_REACHED":
+            awaited = request["minSequence"]
+            is_unreached = error.reason == "MIN_SEQUENCE_NOT_REACHED" or error.code == "DEADLINE_EXCEEDED"
+            if is_unreached and awaited and awaited == self._acknowledged.of(request["contextId"]):
                 self._acknowledged.lost(request["contextId"], error.sequence or 0)
+                remedy = "read again: if a restore has lost that entry, the next read does not wait for it"
+                message = f"the read has waited in vain for entry {awaited}, this client's last append; {remedy}"
+                raise dataclasses.replace(error, message=message, remedy=remedy) from error
             raise
 
     async def _check_history(self, request: Message, last: Entry) -> None:
