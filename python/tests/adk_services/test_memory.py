@@ -123,3 +123,13 @@ async def test_a_deletion_that_a_node_has_not_confirmed_is_a_transient_error(mem
         await memory.delete_memory(**USER, memory_id="kite")
     assert (raised.value.reason, raised.value.transient) == ("ERASURE_PENDING", True)
     assert await found(memory, "kite") == []
+
+    session = session_of("a red fox", "a red deer")
+    session.events[0].invocation_id = "first"
+    await memory.add_session_to_memory(session)
+    rewind = event("rewind")
+    rewind.actions.rewind_before_invocation_id = "first"
+    session.events += [rewind, event("a red ant")]
+    with pytest.raises(LedgerError, match="not confirmed"):
+        await memory.add_session_to_memory(session)
+    assert await found(memory, "red") == ["a red ant"]

@@ -7,6 +7,7 @@ from pydantic_ai.models.test import TestModel
 from pydantic_ai_harness.conversation_search import SnapshotHistorySource
 from pydantic_ai_harness.step_persistence import RunRecord, StepPersistence, StepStore, continue_run
 
+from converge_ledger import LedgerError, PendingNode
 from converge_ledger.pydantic_ai import ErasedHistoryError, LedgerStepStore
 from pydantic_steps.agents import chat, gardener, stored_bytes
 
@@ -148,3 +149,19 @@ async def test_erasing_a_conversation_erases_the_parents_copy_of_an_expired_run(
     await async_ledger.erase(store.context_of("run"), "all")
     await store.erase_conversation("garden")
     assert await store.list_runs(parent_run_id="parent") == []
+
+
+@pytest.mark.parametrize("runs", [1, 2])
+async def test_a_pending_erasure_is_raised_after_all_are_recorded(store, async_ledger, prefix, monkeypatch, runs):
+    first, *_ = await chat(gardener(store, parent_run_id="parent"), ["secret"] * runs)
+    erase = async_ledger.erase
+
+    async def unconfirmed(*given, **options):
+        return dataclasses.replace(await erase(*given, **options), pending=[PendingNode("n-1", "no answer")])
+
+    monkeypatch.setattr(async_ledger, "erase", unconfirmed)
+    with pytest.raises(LedgerError, match=r"not confirmed for .* on n-1") as raised:
+        await (store.erase_run(first.run_id) if runs == 1 else store.erase_conversation("garden"))
+    assert raised.value.reason == "ERASURE_PENDING"
+    assert b"secret" not in await stored_bytes(async_ledger, prefix)
+    assert await store.list_runs() == await store.list_runs(parent_run_id="parent") == []

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 import converge_ledger
+from converge_ledger import LedgerError
 from converge_ledger.langgraph.store import LedgerStore
 from store.letters import embed_letters
 from support.manual import python_blocks
@@ -88,8 +89,9 @@ def test_a_token_without_erase_and_retention(start_server: Callable[..., Server]
         admin.put(namespace, "k", {"text": "bell"})
     for key in "kl":
         limited.put(("a",), key, {"text": "bell"})
-    with pytest.raises(RuntimeError, match=r"(?s)is deleted, but .* a token that may erase"):
+    with pytest.raises(LedgerError, match=r"(?s)is deleted, but .* a token that may erase") as raised:
         limited.delete(("a",), "k")
+    assert raised.value.reason == "SCOPE_MISSING"
     LedgerStore(server.url, token=token, erase=False).delete(("a",), "l")
     assert limited.get(("a",), "k") is None
     assert limited.search((), query="bell") == limited.search(()) == limited.list_namespaces() == []

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from langgraph.store.base import Item, PutOp, SearchOp
 
-from converge_ledger import AsyncLedger, Ledger, NewEntry
+from converge_ledger import AsyncLedger, Ledger, LedgerError, NewEntry, PendingNode
 from converge_ledger.langgraph.store import LedgerStore
 from store.letters import embed_letters
 from support.server import REPOSITORY
@@ -148,8 +148,9 @@ def test_an_incomplete_index_gives_the_same_answer_or_an_error(store: LedgerStor
         url, prefix, lambda result, options: result if "meta.version" in options["where"] else cut(result, options)
     )
     assert answer(limited, "bell") == answer(store, "bell")
-    with pytest.raises(RuntimeError, match=r"would miss items \(the index lags\)"):
+    with pytest.raises(LedgerError, match=r"would miss items \(the index lags\)") as raised:
         answer(lagging, "bell")
+    assert (raised.value.reason, raised.value.transient) == ("SEARCH_INCOMPLETE", True)
 
 
 @pytest.mark.parametrize("options", [{"query": "bell"}, {"filter": {"text": "bell"}}])
@@ -308,3 +309,50 @@ def test_a_star_is_like_no_query_and_other_queries_without_words_find_nothing(st
 def test_a_prefix_without_a_final_slash_is_refused(url: str, bad: str) -> None:
     with pytest.raises(ValueError, match=f"prefix is '{bad}': end it with a slash"):
         LedgerStore(url, prefix=bad)
+
+
+def test_a_silent_node_is_a_warning_and_damage_is_an_error(
+    url: str, prefix: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    gap = "node n-1 did not answer, so contexts stored only there are missing"
+
+    class WithGap(AsyncLedger):
+        def list(self, *arguments: Any, **options: Any) -> Any:
+            options["on_unanswered"](["n-1"])
+            return super().list(*arguments, **options)
+
+        def scan(self, **options: Any) -> Any:
+            options["on_gap"](gap)
+            return super().scan(**options)
+
+    store = LedgerStore(WithGap(url), prefix=prefix)
+    store.put(("a",), "k", {})
+    assert store.list_namespaces() == [("a",)]
+    assert keys_of(store.search((), limit=2000)) == ["k"]
+    assert ["n-1 did not answer" in message for message in caplog.messages] == [True, True]
+    gap = 'entry 1 of context "a" is damaged in the server\'s storage'
+    with pytest.raises(LedgerError, match="is damaged"):
+        store.search((), limit=2000)
+
+
+def test_a_pending_erasure_is_raised_after_all_versions_are_erased(
+    store: LedgerStore, ledger: Ledger, url: str, prefix: str
+) -> None:
+    class Unconfirmed(AsyncLedger):
+        async def erase(self, *arguments: Any, **options: Any) -> Any:
+            erasure = await super().erase(*arguments, **options)
+            return dataclasses.replace(erasure, pending=[PendingNode("n-1", "no answer")])
+
+    for key in "klklkl":
+        store.put(("a",), key, {"text": "secret"})
+    store.put(("b",), "k", {})
+    with pytest.raises(LedgerError, match=r"not confirmed for .* on n-1") as raised:
+        LedgerStore(Unconfirmed(url), prefix=prefix).batch(
+            PutOp((label,), key, None) for label, key in ("ak", "al", "bk")
+        )
+    assert (raised.value.reason, raised.value.transient) == ("ERASURE_PENDING", True)
+    assert [entry.metadata["kind"] for entry in ledger.scan(prefix=prefix) if entry.key in ("k", "l")] == [
+        "deleteditem"
+    ] * 2
+    store.delete(("a",), "k")
+    assert kept_keys(ledger, store.context_of(("a",))) == ["l"]

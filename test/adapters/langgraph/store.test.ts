@@ -1,4 +1,4 @@
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { copyFile } from "node:fs/promises";
 import type { Item } from "@langchain/langgraph-checkpoint";
 import { projectRoot } from "../../../scripts/steps/project.ts";
@@ -365,3 +365,39 @@ test.skipIf(Bun.which("node") === null)(
     );
   },
 );
+
+test("a silent node is a warning, and damage is an error", async () => {
+  let gap = "node n-1 did not answer, so contexts stored only there are missing";
+  const list: LedgerClient["list"] = (options) => {
+    options?.onUnanswered?.(["n-1"]);
+    return client.list(options);
+  };
+  const scan: LedgerClient["scan"] = (options) => {
+    options?.onGap?.(gap);
+    return client.scan(options);
+  };
+  const { store } = open({ client: { ...client, list, scan } });
+  await store.put(["a"], "k", {});
+  using warn = spyOn(console, "warn").mockReturnValue();
+  expect(await store.listNamespaces()).toEqual([["a"]]);
+  expect(keysOf(await store.search([], { limit: 2000 }))).toEqual(["k"]);
+  expect(warn.mock.calls.map(([text]) => String(text).includes("n-1 did not answer"))).toEqual([true, true]);
+  gap = `entry 1 of context "a" is damaged in the server's storage`;
+  await expect(store.search([], { limit: 2000 })).rejects.toThrow("is damaged");
+});
+
+test("a pending erasure is thrown after all versions are erased", async () => {
+  const { store, prefix } = open();
+  const pending = [{ node: "n-1", why: "no answer" }] as never;
+  const erase: LedgerClient["erase"] = async (...given) => ({ ...(await client.erase(...given)), pending });
+  for (const key of "klklkl") await store.put(["a"], key, { text: "secret" });
+  const deletions = ["k", "l"].map((key) => ({ namespace: ["a"], key, value: null }));
+  await expect(new LedgerStore({ client: { ...client, erase }, prefix }).batch(deletions)).rejects.toThrow(
+    /not confirmed for .* on n-1/,
+  );
+  const context = store.contextOf(["a"]);
+  const kinds = await Array.fromAsync(client.get(context), ({ metadata }) => metadata["kind"]);
+  expect(kinds.filter((kind) => kind !== undefined)).toEqual(["deleteditem", "deleteditem"]);
+  await store.delete(["a"], "k");
+  expect(await keptKeys(context)).toEqual(["l"]);
+});

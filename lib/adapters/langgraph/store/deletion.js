@@ -8,14 +8,14 @@ export async function deleteItem(ledger, context, key, erases) {
     // A put that broke off may have left texts without their item.
     const newest = await newestOf(ledger, context, key, allKinds);
     if (newest === undefined)
-        return;
+        return [];
     const { sequence } = hasKind(newest, [kinds.deletion])
         ? newest
         : await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } });
     if (!erases)
-        return;
+        return [];
     try {
-        await eraseThrough(ledger, context, key, sequence);
+        return await eraseThrough(ledger, context, key, sequence);
     }
     catch (cause) {
         const { reason, message } = readFailure(cause);
@@ -45,12 +45,15 @@ async function eraseThrough(ledger, context, key, marker) {
         ...(await concurrently(splitValues, (entry) => ledger.eraseValue(context, entry, options))),
         ...(await concurrently(ranges, (range) => ledger.erase(context, range, options))),
     ];
-    requireConfirmed(answers);
-    for (const range of newest)
-        requireConfirmed([await ledger.erase(context, range, options)]);
+    for (const { from, to } of newest) {
+        // The marker stays while a node may serve an older version.
+        const last = to === marker && answers.some(({ pending }) => pending.length > 0) ? to - 1n : to;
+        if (from <= last)
+            answers.push(await ledger.erase(context, { from, to: last }, options));
+    }
+    return answers.flatMap(({ pending }) => pending.map(({ node, why }) => `${quote(context)} on ${node || "the server"} (${why})`));
 }
-function requireConfirmed(answers) {
-    const nodes = answers.flatMap(({ pending }) => pending.map(({ node, why }) => `${node || "the server"}: ${why}`));
-    if (nodes.length > 0)
-        throw new Error(`not confirmed by ${[...new Set(nodes)].join(", ")}`);
+export function requireConfirmed(unconfirmed) {
+    if (unconfirmed.length > 0)
+        throw new Error(`the erasure is recorded, but not confirmed for ${[...new Set(unconfirmed)].join(", ")}; it continues by itself: delete again later to erase the item's key too`);
 }

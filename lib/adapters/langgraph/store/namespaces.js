@@ -1,3 +1,4 @@
+import { quote } from "../../text.js";
 import { concurrently } from "./concurrently.js";
 import { hasItems } from "./items.js";
 import { contextOf, namespaceOf } from "./layout.js";
@@ -7,6 +8,11 @@ export async function listNamespaces(ledger, prefix, operation) {
     const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
     const below = contextOf(prefix, path.includes("*") ? path.slice(0, path.indexOf("*")) : path);
     const found = [];
+    const unanswered = new Set();
+    const onUnanswered = (nodes) => {
+        for (const node of nodes)
+            unanswered.add(node);
+    };
     for (let startAfter = ""; found.length < offset + limit;) {
         const page = [];
         for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts, onUnanswered }))
@@ -27,6 +33,8 @@ export async function listNamespaces(ledger, prefix, operation) {
         if (end > startAfter)
             startAfter = end;
     }
+    if (unanswered.size > 0)
+        console.warn(`converge-ledger: ${[...unanswered].join(", ")} did not answer, so namespaces below ${quote(below)} that are stored only there are missing`);
     return found.slice(offset);
 }
 function groupsOf(prefix, contexts, { matchConditions = [], maxDepth }) {
@@ -58,9 +66,6 @@ async function firstUsed(ledger, groups, count) {
         found.push(...next.filter((_, at) => used[at]));
     }
     return found.map(({ namespace }) => namespace);
-}
-function onUnanswered(nodes) {
-    throw new Error(`namespaces may be missing, because ${nodes.join(", ")} did not answer: try again later`);
 }
 function matches(labels, { matchType, path }) {
     const start = matchType === "prefix" ? 0 : labels.length - path.length;

@@ -15,7 +15,7 @@ export class ItemScan {
     }
     async read(prefix) {
         const current = new Map();
-        const entries = this.#ledger.scan({ prefix, where: { "meta.kind": stateKinds }, keepParts: true });
+        const entries = this.#ledger.scan({ prefix, where: { "meta.kind": stateKinds }, keepParts: true, onGap });
         for await (const { contextId: context, entry } of entries) {
             const item = { context, entry };
             this.#lastSequences.set(context, entry.sequence);
@@ -54,4 +54,9 @@ export class ItemScan {
         const records = await this.#ledger.last(context, { key: erasureKey, limit: 1 });
         return records.some(({ sequence }) => sequence > (this.#lastSequences.get(context) ?? 0n));
     }
+}
+function onGap(gap) {
+    if (!/^node .* did not answer/.test(gap))
+        throw new Error(`the search would miss items (${gap}): tell the operator`);
+    console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }

@@ -3,7 +3,7 @@ import { connect } from "../../connect.js";
 import { quote } from "../../text.js";
 import { checkCount, checkOperation, checkPaths } from "./check-operation.js";
 import { concurrently } from "./concurrently.js";
-import { deleteItem } from "./deletion.js";
+import { deleteItem, requireConfirmed } from "./deletion.js";
 import { currentItem, itemOf } from "./items.js";
 import { contextOf, entryKeyOf } from "./layout.js";
 import { listNamespaces } from "./namespaces.js";
@@ -45,7 +45,8 @@ export class LedgerStore extends BaseStore {
         const byContext = new Map(changes.map(({ context }) => [context, []]));
         for (const change of changes)
             byContext.get(change.context)?.push(change);
-        await concurrently([...byContext], ([context, own]) => this.#apply(context, own, vectors));
+        const unconfirmed = await concurrently([...byContext], ([context, own]) => this.#apply(context, own, vectors));
+        requireConfirmed(unconfirmed.flat());
         return results;
     }
     #changesOf(puts) {
@@ -102,6 +103,7 @@ export class LedgerStore extends BaseStore {
             return await version.entries(await currentItem(this.#ledger, context, await entryKeyOf(key)), vectors);
         });
         await this.#ledger.putBatch(context, entries.flat());
-        await concurrently(changes.filter(({ version }) => version === undefined), async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases));
+        const unconfirmed = await concurrently(changes.filter(({ version }) => version === undefined), async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases));
+        return unconfirmed.flat();
     }
 }

@@ -36,6 +36,14 @@ class Confirmations:
             for node, why in erasure.pending:
                 self._missing[f"{context!r} on {node or 'the server'} ({why})"] = None
 
+    async def erase_context(self, ledger: AsyncLedger, context: str, reason: str) -> None:
+        """Erases a whole context; one that does not exist is fine."""
+        try:
+            self.add(context, await ledger.erase(context, "all", reason=reason))
+        except LedgerError as error:
+            if error.reason != "CONTEXT_NOT_FOUND":
+                raise
+
     def require_all(self, remedy: str = "it continues by itself") -> None:
         if self._missing:
             raise erasure_pending(f"the erasure is recorded, but not confirmed for {', '.join(self._missing)}", remedy)
@@ -48,9 +56,5 @@ async def erase_contexts(ledger: AsyncLedger, contexts: Iterable[str], reason: s
     """
     confirmations = Confirmations()
     for context in contexts:
-        try:
-            confirmations.add(context, await ledger.erase(context, "all", reason=reason))
-        except LedgerError as error:
-            if error.reason != "CONTEXT_NOT_FOUND":
-                raise
+        await confirmations.erase_context(ledger, context, reason)
     confirmations.require_all("it continues by itself: delete again to see whether it has finished")

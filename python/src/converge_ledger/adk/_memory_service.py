@@ -11,7 +11,7 @@ from google.adk.memory.memory_entry import MemoryEntry
 from google.adk.platform.uuid import new_uuid
 from google.adk.sessions import Session
 
-from .. import Entry, LedgerError, NewEntry, Token
+from .. import Entry, Erasure, LedgerError, NewEntry, Token
 from .._adapters.concurrently import concurrently
 from .._adapters.connect import Target, connect
 from .._adapters.erase import Confirmations
@@ -62,13 +62,15 @@ class LedgerMemoryService(BaseMemoryService):
         context = self.context_of(app_name=app_name, user_id=user_id)
         session = _digest(session_id or "")
         active = _without_rewound(events)
-        await self._erase_rewound(context, session, events, active)
+        confirmations = Confirmations()
+        confirmations.add(context, *await self._erase_rewound(context, session, events, active))
         entries: list[NewEntry] = []
         for event in active:
             if (memory := _memory_of(event)) is not None:
                 metadata = {"session": session, "invocation": _digest(event.invocation_id)}
                 entries += _entries_of(memory, metadata, _digest(session, event.id))
         await self._store_new(context, entries)
+        confirmations.require_all()
 
     async def add_memory(
         self,
@@ -84,14 +86,19 @@ class LedgerMemoryService(BaseMemoryService):
             if not _text_of(memory).strip():
                 raise ValueError(f"memories[{index}] has no text, so no search could find it: add a part with text")
         by_id = {memory.id or new_uuid(): memory for memory in memories}
+        confirmations = Confirmations()
 
         async def add(memory_id: str) -> None:
             memory = by_id[memory_id].model_copy(update={"id": memory_id})
             first, _ = await self._ledger.put_batch(context, _entries_of(memory, {}, None))
             if by_id[memory_id].id:
-                await self._erase(context, _digest(memory_id), "replaced by add_memory", before=first.sequence)
+                erasures = await self._erase(
+                    context, _digest(memory_id), "replaced by add_memory", before=first.sequence
+                )
+                confirmations.add(context, *erasures)
 
         await concurrently(list(by_id), add)
+        confirmations.require_all()
 
     async def search_memory(self, *, app_name: str, user_id: str, query: str) -> SearchMemoryResponse:
         context = self.context_of(app_name=app_name, user_id=user_id)
@@ -113,7 +120,9 @@ class LedgerMemoryService(BaseMemoryService):
         """Erases a memory. Adding its session again does not bring it back."""
         if memory_id:
             context = self.context_of(app_name=app_name, user_id=user_id)
-            await self._erase(context, _digest(memory_id), "delete_memory")
+            confirmations = Confirmations()
+            confirmations.add(context, *await self._erase(context, _digest(memory_id), "delete_memory"))
+            confirmations.require_all()
 
     async def _store_new(self, context: str, entries: Sequence[NewEntry]) -> None:
         """Stores pairs of entries. An event that was added before with other contents keeps the earlier contents."""
@@ -129,11 +138,13 @@ class LedgerMemoryService(BaseMemoryService):
                 await self._store_new(context, entries[:middle])
                 await self._store_new(context, entries[middle:])
 
-    async def _erase_rewound(self, context: str, session: str, events: Sequence[Event], active: list[Event]) -> None:
+    async def _erase_rewound(
+        self, context: str, session: str, events: Sequence[Event], active: list[Event]
+    ) -> list[Erasure]:
         """Erases the session's memories from the first one of each invocation that an event rewinds to."""
         targets = {_digest(target) for event in events if (target := event.actions.rewind_before_invocation_id)}
         if not targets:
-            return
+            return []
         kept = {_digest(event.id) for event in active}
         dropped = {_digest(event.id) for event in events} - kept
         is_rewound = False
@@ -143,17 +154,18 @@ class LedgerMemoryService(BaseMemoryService):
             if entry.key in dropped or (is_rewound and entry.key not in kept):
                 rewound[entry.key] = None
         # Newest first: after an interruption, the next call still finds the invocation.
-        for key in reversed(rewound):
-            await self._erase(context, key, "rewind", session=session)
+        return [
+            each for key in reversed(rewound) for each in await self._erase(context, key, "rewind", session=session)
+        ]
 
     async def _erase(
         self, context: str, key: str, reason: str, *, before: int | None = None, session: str | None = None
-    ) -> None:
-        confirmations = Confirmations()
+    ) -> list[Erasure]:
+        erasures: list[Erasure] = []
         for entry in [entry async for entry in self._ledger.get(context, key=key, before=before, newest_first=True)]:
             if session is None or entry.metadata.get("session") == session:
-                confirmations.add(context, *await self._ledger.erase_value(context, entry, reason=reason))
-        confirmations.require_all()
+                erasures += await self._ledger.erase_value(context, entry, reason=reason)
+        return erasures
 
 
 def _without_rewound(events: Sequence[Event]) -> list[Event]:

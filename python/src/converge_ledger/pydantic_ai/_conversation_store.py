@@ -15,12 +15,12 @@ from pydantic_ai.conversation_store import (
 
 from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._adapters.erase import Confirmations
 from converge_ledger._adapters.names import name_of
 
 from ._conversation_index import ConversationIndex
 from ._conversation_log import Version, read_stored_record, read_version, replace_version
 from ._entries import newest
-from ._erasure import erase_ranges
 from ._histories import ErasedHistoryError, Link, dump_messages, history_of, load_messages, message_key, read_links
 
 
@@ -139,7 +139,10 @@ class LedgerConversationStore(ConversationStore):
     async def _erase_through(self, conversation_id: str, deletion: int) -> None:
         """Erases only up to the deletion, because another process may be storing the conversation again."""
         context = self.context_of(conversation_id)
-        await erase_ranges(self._ledger, context, [range(1, deletion + 1)], "conversation deleted")
+        erasure = await self._ledger.erase(context, range(1, deletion + 1), reason="conversation deleted")
+        confirmations = Confirmations()
+        confirmations.add(context, erasure)
+        confirmations.require_all()
 
     async def _record_named(self, name: str) -> ConversationRecord | None:
         return await read_stored_record(self._ledger, self._context_named(name))

@@ -15,7 +15,7 @@ from converge_ledger import Entry, LedgerError, Token
 from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
-from converge_ledger._adapters.erase import erase_contexts
+from converge_ledger._adapters.erase import Confirmations
 from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.names import name_of
 
@@ -142,7 +142,9 @@ class LedgerStepStore:
 
     async def erase_run(self, run_id: str) -> None:
         """Erases a run that has ended. Messages that snapshots of other runs have too stay for those runs."""
-        await self._erase_run(name_of(run_id), await self.get_run(run_id=run_id), "run erased")
+        confirmations = Confirmations()
+        await self._erase_run(name_of(run_id), await self.get_run(run_id=run_id), "run erased", confirmations)
+        confirmations.require_all()
 
     async def erase_conversation(self, conversation_id: str) -> None:
         """Erases the runs and messages of a conversation. Delegates with another conversation id stay."""
@@ -154,15 +156,24 @@ class LedgerStepStore:
             if "run" in entry.metadata
         }
         copies = {name_of(run.run_id): run for run in await listed_runs(self._ledger, history)}
+        confirmations = Confirmations()
         for name in sorted(names):
             # After retention or an interrupted registration, only the copy names the run's parent.
             record = await self._run_in(self._run_context(name)) or copies.get(name)
             # A registration that lost its run id names the run of another conversation.
             if record is None or record.conversation_id == conversation_id:
-                await self._erase_run(name, record, reason, except_in=history)
-        await erase_contexts(self._ledger, [history], reason)
+                await self._erase_run(name, record, reason, confirmations, except_in=history)
+        await confirmations.erase_context(self._ledger, history, reason)
+        confirmations.require_all()
 
-    async def _erase_run(self, name: str, record: RunRecord | None, reason: str, except_in: str | None = None) -> None:
+    async def _erase_run(
+        self,
+        name: str,
+        record: RunRecord | None,
+        reason: str,
+        confirmations: Confirmations,
+        except_in: str | None = None,
+    ) -> None:
         """Erases the run's own context last, so that a second call after a failure finds the other contexts."""
         own = self._run_context(name)
         contexts = set() if record is None else set(self._indexes_of(record))
@@ -172,8 +183,8 @@ class LedgerStepStore:
         for context in sorted(contexts - {except_in}):
             entries = await entries_listing(self._ledger, context, name)
             entries += await entries_only_of(self._ledger, context, name)
-            await erase_entries(self._ledger, context, entries, reason)
-        await erase_contexts(self._ledger, [own], reason)
+            confirmations.add(context, *await erase_entries(self._ledger, context, entries, reason))
+        await confirmations.erase_context(self._ledger, own, reason)
 
     async def _put_once(self, run_id: str, key: str, payload: object, idempotency_key: str | None) -> bool:
         """Returns False if the run has another entry with this key and idempotency key."""

@@ -18,21 +18,22 @@ interface Range {
 
 const options = { reason: "the item was deleted from a LangGraph store" };
 
+/** Returns a text for each node that has not confirmed an erasure. */
 export async function deleteItem(
   ledger: LedgerClient,
   context: string,
   key: string,
   erases: boolean,
-): Promise<void> {
+): Promise<string[]> {
   // A put that broke off may have left texts without their item.
   const newest = await newestOf(ledger, context, key, allKinds);
-  if (newest === undefined) return;
+  if (newest === undefined) return [];
   const { sequence } = hasKind(newest, [kinds.deletion])
     ? newest
     : await ledger.put(context, key, {}, { metadata: { kind: kinds.deletion } });
-  if (!erases) return;
+  if (!erases) return [];
   try {
-    await eraseThrough(ledger, context, key, sequence);
+    return await eraseThrough(ledger, context, key, sequence);
   } catch (cause) {
     const { reason, message } = readFailure(cause);
     const remedy =
@@ -52,7 +53,7 @@ async function eraseThrough(
   context: string,
   key: string,
   marker: bigint,
-): Promise<void> {
+): Promise<string[]> {
   const ranges: Range[] = [];
   const splitValues: LedgerEntry[] = [];
   for await (const entry of ledger.get(context, { key, before: marker + 1n })) {
@@ -68,13 +69,19 @@ async function eraseThrough(
     ...(await concurrently(splitValues, (entry) => ledger.eraseValue(context, entry, options))),
     ...(await concurrently(ranges, (range) => ledger.erase(context, range, options))),
   ];
-  requireConfirmed(answers);
-  for (const range of newest) requireConfirmed([await ledger.erase(context, range, options)]);
+  for (const { from, to } of newest) {
+    // The marker stays while a node may serve an older version.
+    const last = to === marker && answers.some(({ pending }) => pending.length > 0) ? to - 1n : to;
+    if (from <= last) answers.push(await ledger.erase(context, { from, to: last }, options));
+  }
+  return answers.flatMap(({ pending }) =>
+    pending.map(({ node, why }) => `${quote(context)} on ${node || "the server"} (${why})`),
+  );
 }
 
-function requireConfirmed(answers: readonly Awaited<ReturnType<LedgerClient["eraseValue"]>>[]): void {
-  const nodes = answers.flatMap(({ pending }) =>
-    pending.map(({ node, why }) => `${node || "the server"}: ${why}`),
-  );
-  if (nodes.length > 0) throw new Error(`not confirmed by ${[...new Set(nodes)].join(", ")}`);
+export function requireConfirmed(unconfirmed: readonly string[]): void {
+  if (unconfirmed.length > 0)
+    throw new Error(
+      `the erasure is recorded, but not confirmed for ${[...new Set(unconfirmed)].join(", ")}; it continues by itself: delete again later to erase the item's key too`,
+    );
 }

@@ -6,6 +6,7 @@
 
 import type { ListNamespacesOperation, MatchCondition } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient } from "../../../client/index.ts";
+import { quote } from "../../text.ts";
 import { concurrently } from "./concurrently.ts";
 import { hasItems } from "./items.ts";
 import { contextOf, namespaceOf } from "./layout.ts";
@@ -29,6 +30,10 @@ export async function listNamespaces(
   const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
   const below = contextOf(prefix, path.includes("*") ? path.slice(0, path.indexOf("*")) : path);
   const found: string[][] = [];
+  const unanswered = new Set<string>();
+  const onUnanswered = (nodes: readonly string[]): void => {
+    for (const node of nodes) unanswered.add(node);
+  };
   for (let startAfter = ""; found.length < offset + limit;) {
     const page: string[] = [];
     for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts, onUnanswered }))
@@ -45,6 +50,10 @@ export async function listNamespaces(
     const end = `${contextOf(prefix, last).slice(0, -1)}0`;
     if (end > startAfter) startAfter = end;
   }
+  if (unanswered.size > 0)
+    console.warn(
+      `converge-ledger: ${[...unanswered].join(", ")} did not answer, so namespaces below ${quote(below)} that are stored only there are missing`,
+    );
   return found.slice(offset);
 }
 
@@ -79,10 +88,6 @@ async function firstUsed(ledger: LedgerClient, groups: readonly Group[], count: 
     found.push(...next.filter((_, at) => used[at]));
   }
   return found.map(({ namespace }) => namespace);
-}
-
-function onUnanswered(nodes: readonly string[]): never {
-  throw new Error(`namespaces may be missing, because ${nodes.join(", ")} did not answer: try again later`);
 }
 
 function matches(labels: readonly string[], { matchType, path }: MatchCondition): boolean {

@@ -26,7 +26,7 @@ export class ItemScan {
   /** Returns the newest version that the scan met of each item, if it passes the filter. */
   async read(prefix: string): Promise<Located[]> {
     const current = new Map<string, Located>();
-    const entries = this.#ledger.scan({ prefix, where: { "meta.kind": stateKinds }, keepParts: true });
+    const entries = this.#ledger.scan({ prefix, where: { "meta.kind": stateKinds }, keepParts: true, onGap });
     for await (const { contextId: context, entry } of entries) {
       const item = { context, entry };
       this.#lastSequences.set(context, entry.sequence);
@@ -67,4 +67,11 @@ export class ItemScan {
     const records = await this.#ledger.last(context, { key: erasureKey, limit: 1 });
     return records.some(({ sequence }) => sequence > (this.#lastSequences.get(context) ?? 0n));
   }
+}
+
+/** Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion. */
+function onGap(gap: string): void {
+  if (!/^node .* did not answer/.test(gap))
+    throw new Error(`the search would miss items (${gap}): tell the operator`);
+  console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }

@@ -17,7 +17,7 @@ import { type AdapterOptions, connect } from "../../connect.ts";
 import { quote } from "../../text.ts";
 import { checkCount, checkOperation, checkPaths } from "./check-operation.ts";
 import { concurrently } from "./concurrently.ts";
-import { deleteItem } from "./deletion.ts";
+import { deleteItem, requireConfirmed } from "./deletion.ts";
 import { currentItem, itemOf } from "./items.ts";
 import { contextOf, entryKeyOf } from "./layout.ts";
 import { listNamespaces } from "./namespaces.ts";
@@ -85,7 +85,10 @@ export class LedgerStore extends BaseStore {
     const vectors = await this.#embed(changes.flatMap(({ version }) => version?.texts ?? []));
     const byContext = new Map<string, Change[]>(changes.map(({ context }) => [context, []]));
     for (const change of changes) byContext.get(change.context)?.push(change);
-    await concurrently([...byContext], ([context, own]) => this.#apply(context, own, vectors));
+    const unconfirmed = await concurrently([...byContext], ([context, own]) =>
+      this.#apply(context, own, vectors),
+    );
+    requireConfirmed(unconfirmed.flat());
     return results as OperationResults<Op>;
   }
 
@@ -142,15 +145,17 @@ export class LedgerStore extends BaseStore {
     return { model, byText: new Map(texts.map((text, at) => [text, vectors[at] ?? []])) };
   }
 
-  async #apply(context: string, changes: readonly Change[], vectors: Vectors): Promise<void> {
+  /** Returns a text for each node that has not confirmed an erasure. */
+  async #apply(context: string, changes: readonly Change[], vectors: Vectors): Promise<string[]> {
     const entries = await concurrently(changes, async ({ key, version }) => {
       if (version === undefined) return [];
       return await version.entries(await currentItem(this.#ledger, context, await entryKeyOf(key)), vectors);
     });
     await this.#ledger.putBatch(context, entries.flat());
-    await concurrently(
+    const unconfirmed = await concurrently(
       changes.filter(({ version }) => version === undefined),
       async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases),
     );
+    return unconfirmed.flat();
   }
 }

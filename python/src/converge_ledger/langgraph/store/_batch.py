@@ -10,6 +10,7 @@ from langgraph.store.base import GetOp, ListNamespacesOp, Op, PutOp, Result, Sea
 
 from converge_ledger import AsyncLedger
 from converge_ledger._adapters.concurrently import concurrently
+from converge_ledger._adapters.erase import Confirmations
 
 from ._check_operation import check_operation
 from ._deletion import delete_item
@@ -55,7 +56,9 @@ class Batch:
         by_text = {} if text_vectors is None else dict(zip(self.texts, text_vectors, strict=True))
         vectors = Vectors(self._settings.vector_model, by_text)
         results = await concurrently(self._ops, lambda op: self._answer(op, query_vectors))
-        await concurrently(list(self._changes), lambda context: self._apply(context, vectors))
+        confirmations = Confirmations()
+        await concurrently(list(self._changes), lambda context: self._apply(context, vectors, confirmations))
+        confirmations.require_all("it continues by itself: delete again later to erase the item's key too")
         return results
 
     async def _answer(self, op: Op, query_vectors: Mapping[str, Sequence[float]]) -> Result:
@@ -79,7 +82,7 @@ class Batch:
             return ranking_by_words(query)
         return Ranking(vector=vector, vector_model=self._settings.vector_model) if any(vector) else Ranking()
 
-    async def _apply(self, context: str, vectors: Vectors) -> None:
+    async def _apply(self, context: str, vectors: Vectors, confirmations: Confirmations) -> None:
         ledger, changes = self._settings.ledger, self._changes[context]
         versions = {key: version for key, version in changes.items() if version is not None}
         replaced = await concurrently(list(versions), lambda key: current_item(ledger, context, key))
@@ -87,4 +90,6 @@ class Batch:
         if versions:
             await ledger.put_batch(context, [entry for new, old in pairs for entry in new.entries(old, vectors)])
         deleted = [key for key in changes if key not in versions]
-        await concurrently(deleted, lambda key: delete_item(ledger, context, key, erases=self._settings.erases))
+        erases = self._settings.erases
+        for erasures in await concurrently(deleted, lambda key: delete_item(ledger, context, key, erases=erases)):
+            confirmations.add(context, *erasures)

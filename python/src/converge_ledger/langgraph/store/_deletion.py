@@ -3,7 +3,7 @@
 A deletion that broke off is finished by the next one.
 """
 
-from collections.abc import Iterable
+import dataclasses
 
 from converge_ledger import AsyncLedger, Entry, Erasure, LedgerError, part_list_of
 from converge_ledger._adapters.concurrently import concurrently
@@ -14,32 +14,28 @@ from ._layout import ALL_KINDS, DELETION, has_kind
 _REASON = "the item was deleted from a LangGraph store"
 
 
-class _UnconfirmedError(Exception):
-    """A node may still have erased contents."""
-
-
-async def delete_item(ledger: AsyncLedger, context: str, key: str, *, erases: bool) -> None:
+async def delete_item(ledger: AsyncLedger, context: str, key: str, *, erases: bool) -> list[Erasure]:
+    """Returns the erasures, which nodes may not have confirmed."""
     # A put that broke off may have left texts without their item.
     newest = await newest_of(ledger, context, key, ALL_KINDS)
     if newest is None:
-        return
+        return []
     marker = newest.sequence
     if not has_kind(newest, [DELETION]):
         marker = (await ledger.append(context, key, {}, metadata={"kind": DELETION})).sequence
     if not erases:
-        return
+        return []
     try:
-        await _erase_through(ledger, context, key, marker)
-    except (LedgerError, _UnconfirmedError) as error:
+        return await _erase_through(ledger, context, key, marker)
+    except LedgerError as error:
         remedy = "delete it again"
-        if isinstance(error, LedgerError) and error.reason == "SCOPE_MISSING":
+        if error.reason == "SCOPE_MISSING":
             remedy += " with a token that may erase, or give erase=False"
-        raise RuntimeError(
-            f"the item {key!r} of {context!r} is deleted, but its versions are not all erased ({error}): {remedy}"
-        ) from error
+        message = f"the item {key!r} of {context!r} is deleted, but its versions are not all erased ({error}): {remedy}"
+        raise dataclasses.replace(error, message=message, remedy=remedy) from error
 
 
-async def _erase_through(ledger: AsyncLedger, context: str, key: str, marker: int) -> None:
+async def _erase_through(ledger: AsyncLedger, context: str, key: str, marker: int) -> list[Erasure]:
     """Entries after the marker belong to a later put, and stay."""
     ranges: list[range] = []
     split_values: list[Entry] = []
@@ -51,15 +47,13 @@ async def _erase_through(ledger: AsyncLedger, context: str, key: str, marker: in
         else:
             start = ranges.pop().start if ranges and ranges[-1].stop == entry.sequence else entry.sequence
             ranges.append(range(start, entry.sequence + 1))
-    for answers in await concurrently(split_values, lambda each: ledger.erase_value(context, each, reason=_REASON)):
-        _require_confirmed(answers)
-    _require_confirmed(await concurrently(ranges[:-2], lambda each: ledger.erase(context, each, reason=_REASON)))
+    of_values = await concurrently(split_values, lambda each: ledger.erase_value(context, each, reason=_REASON))
+    erasures = [erasure for each in of_values for erasure in each]
+    erasures += await concurrently(ranges[:-2], lambda each: ledger.erase(context, each, reason=_REASON))
     # The newest version and the marker go last, so that no reader takes an older version for the current one.
     for newest in ranges[-2:]:
-        _require_confirmed([await ledger.erase(context, newest, reason=_REASON)])
-
-
-def _require_confirmed(answers: Iterable[Erasure]) -> None:
-    nodes = {f"{each.node or 'the server'}: {each.why}" for answer in answers for each in answer.pending}
-    if nodes:
-        raise _UnconfirmedError(f"not confirmed by {', '.join(sorted(nodes))}")
+        # The marker stays while a node may serve an older version.
+        end = min(newest.stop, marker) if any(each.pending for each in erasures) else newest.stop
+        if newest.start < end:
+            erasures.append(await ledger.erase(context, range(newest.start, end), reason=_REASON))
+    return erasures

@@ -1,5 +1,6 @@
 """Lists the namespaces that have items."""
 
+import logging
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import compress, takewhile
@@ -13,6 +14,7 @@ from ._items import has_items
 from ._layout import context_of, namespace_of
 
 _PAGE_CONTEXTS = 1000
+_logger = logging.getLogger("converge_ledger.langgraph")
 
 _Namespace = tuple[str, ...]
 
@@ -23,8 +25,9 @@ async def list_namespaces(ledger: AsyncLedger, prefix: str, op: ListNamespacesOp
     below = context_of(prefix, tuple(takewhile(lambda label: label != "*", path)))
     wanted, after = op.offset + op.limit, ""
     found: list[_Namespace] = []
+    unanswered: set[str] = set()
     while len(found) < wanted:
-        listed = ledger.list(below, start_after=after, limit=_PAGE_CONTEXTS, on_unanswered=_refuse_gaps)
+        listed = ledger.list(below, start_after=after, limit=_PAGE_CONTEXTS, on_unanswered=unanswered.update)
         page = [info.context async for info in listed]
         groups = _contexts_by_namespace(prefix, page, op)
         is_last = len(page) < _PAGE_CONTEXTS
@@ -37,6 +40,11 @@ async def list_namespaces(ledger: AsyncLedger, prefix: str, op: ListNamespacesOp
         if found and len(found[-1]) == op.max_depth:
             # The other contexts below this namespace add nothing. "0" is the character after "/".
             after = max(after, context_of(prefix, found[-1])[:-1] + "0")
+    if unanswered:
+        nodes = ", ".join(sorted(unanswered))
+        _logger.warning(
+            "%s did not answer, so namespaces below %r that are stored only there are missing", nodes, below
+        )
     return found[op.offset :]
 
 
@@ -62,10 +70,6 @@ async def _first_used(ledger: AsyncLedger, groups: dict[_Namespace, list[str]], 
         found.extend(compress(following, await concurrently(following, is_used)))
         checked += len(following)
     return found
-
-
-def _refuse_gaps(nodes: Sequence[str]) -> None:
-    raise RuntimeError(f"namespaces may be missing, because {', '.join(nodes)} did not answer: try again later")
 
 
 def _matches(labels: _Namespace, condition: MatchCondition) -> bool:

@@ -1,14 +1,19 @@
 """Reads all items below a prefix, without the index."""
 
+import logging
+import re
 from collections.abc import Awaitable, Callable, Sequence
 from itertools import compress
 
 from converge_ledger import AsyncLedger, Entry
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.erase import ERASURE_KEY
+from converge_ledger._errors import client_error
 
 from ._items import current_item
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, namespace_of
+
+_logger = logging.getLogger("converge_ledger.langgraph")
 
 
 class ItemScan:
@@ -21,7 +26,8 @@ class ItemScan:
     async def read(self, prefix: str) -> list[Entry]:
         """Returns the newest version that the scan met of each item, if it passes the filter."""
         current: dict[tuple[str, str], Entry] = {}
-        async for entry in self._ledger.scan(prefix=prefix, where={"meta.kind": STATE_KINDS}, keep_parts=True):
+        where = {"meta.kind": STATE_KINDS}
+        async for entry in self._ledger.scan(prefix=prefix, where=where, keep_parts=True, on_gap=_on_gap):
             self._last_sequences[entry.context] = entry.sequence
             if has_kind(entry, ITEM_KINDS):
                 current[entry.context, entry.key] = entry
@@ -56,3 +62,10 @@ class ItemScan:
     async def _has_later_erasure(self, context: str) -> bool:
         records = await self._ledger.last(context, key=ERASURE_KEY, limit=1)
         return any(record.sequence > self._last_sequences[context] for record in records)
+
+
+def _on_gap(gap: str) -> None:
+    """Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion."""
+    if not re.match("node .* did not answer", gap):
+        raise client_error("DATA_LOSS", f"the search would miss items ({gap})", "tell the operator")
+    _logger.warning("a search of the store may have missed items: %s", gap)

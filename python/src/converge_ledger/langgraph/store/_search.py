@@ -1,6 +1,6 @@
 """One search of a store. The index names candidates, and each is checked against the current version of its item.
 
-If the index is incomplete or most candidates fail, the items are read instead. So an answer is never short.
+If the index is incomplete or most candidates fail, the items are read instead. So an answer is never silently short.
 """
 
 import re
@@ -13,6 +13,7 @@ from langgraph.store.base import SearchItem
 
 from converge_ledger import AsyncLedger, Entry, LedgerError, SearchHit, SearchResult
 from converge_ledger._adapters.concurrently import concurrently
+from converge_ledger._errors import client_error
 from converge_ledger._runtime import sleep
 
 from ._filter import matches_filter, required_strings
@@ -189,10 +190,9 @@ class _Search:
         end = time.monotonic() + self._scope.index_wait
         while not (page := await self._page(where, limit, page_token)).complete:
             if time.monotonic() >= end:
-                raise RuntimeError(
-                    f"the search below {self._scope.prefix!r} would miss items ({'; '.join(page.gaps)}): "
-                    "try again later, or check the server's --index"
-                )
+                cause = f"the search below {self._scope.prefix!r} would miss items ({'; '.join(page.gaps)})"
+                remedy = "try again later, or check the server's --index"
+                raise client_error("UNAVAILABLE", cause, remedy, reason="SEARCH_INCOMPLETE", transient=True)
             await sleep(_INDEX_POLL_SECONDS)
         return page
 
