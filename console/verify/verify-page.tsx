@@ -136,6 +136,7 @@ function Proven({
   const { kind, record } = subject;
   const { shown, notShown } = inWords({
     isEntry: kind === "entry",
+    generation: evidence.generation,
     origin: checkpoint.origin,
     cosigners: cosigners.map(({ name }) => name),
     stamp: stamp && { timeMs: stamp.timeMs, isTrusted: false },

@@ -4,10 +4,11 @@ import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
 import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
+import { isAboveItsLog } from "../proofs/tlog/origin.js";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
 import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.js";
-export async function verifyEvidence(text, { keys = [], policy: policyText, payload, hasher }) {
+export async function verifyEvidence(text, { keys = [], policy: policyText, acceptGeneration, payload, hasher }) {
     const file = parseEvidence(text);
     const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
     const options = {
@@ -22,6 +23,13 @@ export async function verifyEvidence(text, { keys = [], policy: policyText, payl
         throw mismatch(opened.part, opened.message);
     const { subject, generation, index, checkpoint, signatures } = opened;
     await checkSignatures(signatures);
+    const isAccepted = policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
+    if (!isAccepted && isAboveItsLog(generation, checkpoint.origin))
+        throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
+            reason: "GENERATION_NOT_ACCEPTED",
+            value: generation,
+            remedy: `ask the operator which entries it lost, then verify with --accept-generation ${generation}`,
+        });
     const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
     const signers = signatures.map(({ key }) => key);
     const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));

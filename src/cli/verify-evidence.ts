@@ -33,7 +33,7 @@ type Proven = ProvenEvidence & {
 export async function verifyEvidenceFile(
   io: CliIo,
   tools: Tools,
-  { file, keys, payload, policy: policyFile, timestampCa }: EvidenceChoice,
+  { file, keys, payload, policy: policyFile, timestampCa, acceptGeneration }: EvidenceChoice,
   json: boolean,
 ): Promise<void> {
   const hasher = await tools.loadHasher();
@@ -47,7 +47,7 @@ export async function verifyEvidenceFile(
   const signed = await verifyEvidence(text, {
     keys: given,
     hasher,
-    ...defined({ payload: content, policy }),
+    ...defined({ payload: content, policy, acceptGeneration }),
   });
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
@@ -56,6 +56,7 @@ export async function verifyEvidenceFile(
   const words = hasWords
     ? inWords({
         isEntry: signed.subject.kind === "entry",
+        generation: signed.generation,
         origin: signed.checkpoint.origin,
         cosigners,
         stamp: time,
@@ -94,7 +95,9 @@ function provenText(proven: Proven, payloadFile: string | undefined): string {
   const lines: Line[] = [
     ["proven", subject.kind],
     ["context", subject.record.contextId],
-    ...(generation === 1 ? [] : [["generation", generation] as [string, number]]),
+    ...(generation === 1 && proven.words === undefined
+      ? []
+      : [["generation", generation] as [string, number]]),
     ...(subject.kind === "entry" ? entryLines(subject.record, payloadFile) : headLines(subject.record)),
     [subject.kind === "entry" ? "content hash" : "leaf hash", hex(proven.leaf)],
     ...(head === undefined ? [] : headLines(head)),

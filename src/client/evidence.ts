@@ -23,6 +23,7 @@ import {
   parseEvidence,
 } from "../proofs/tlog/evidence.ts";
 import { type OpenedTwoSteps, openTwoSteps } from "../proofs/tlog/open-two-steps.ts";
+import { isAboveItsLog } from "../proofs/tlog/origin.ts";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.ts";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.ts";
 import { parseVerifierKey, signerName, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
@@ -32,6 +33,8 @@ export interface VerifyEvidenceOptions {
   readonly keys?: readonly string[];
   /** The text of a [policy](https://c2sp.org/tlog-policy): its logs are trusted like `keys`, and its quorum must have cosigned. */
   readonly policy?: string;
+  /** With a policy, a context whose generation is above that of its log is refused, unless this is that generation. */
+  readonly acceptGeneration?: number | "any";
   /** What the entry's payload is claimed to be, if anything. */
   readonly payload?: Uint8Array;
   readonly hasher: Hasher;
@@ -66,11 +69,11 @@ export type { Cosigner, EntryRecord, EvidencePart, EvidenceSubject };
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, QUORUM_NOT_MET, POLICY_INVALID or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, GENERATION_NOT_ACCEPTED, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
 export async function verifyEvidence(
   text: string,
-  { keys = [], policy: policyText, payload, hasher }: VerifyEvidenceOptions,
+  { keys = [], policy: policyText, acceptGeneration, payload, hasher }: VerifyEvidenceOptions,
 ): Promise<ProvenEvidence> {
   const file = parseEvidence(text);
   const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
@@ -85,6 +88,14 @@ export async function verifyEvidence(
   if (opened.kind === "mismatch") throw mismatch(opened.part, opened.message);
   const { subject, generation, index, checkpoint, signatures } = opened;
   await checkSignatures(signatures);
+  const isAccepted =
+    policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
+  if (!isAccepted && isAboveItsLog(generation, checkpoint.origin))
+    throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
+      reason: "GENERATION_NOT_ACCEPTED",
+      value: generation,
+      remedy: `ask the operator which entries it lost, then verify with --accept-generation ${generation}`,
+    });
   const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
   const signers = signatures.map(({ key }) => key);
   const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));

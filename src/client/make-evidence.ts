@@ -46,7 +46,7 @@ export async function cosignedEvidence(
   { contextId, ...proof }: EntryName & { readonly unwitnessed?: boolean },
 ): Promise<MadeEvidence & { readonly policy: string }> {
   const { evidence: text, policy } = await client.integrity.proveCosigned(contextId, proof, { signal });
-  const proven = await verifyEvidence(text, { policy, hasher });
+  const proven = await verifyEvidence(text, { policy, hasher, acceptGeneration: "any" });
   checkSubject(proven, { contextId, ...proof });
   const keys = proven.signers.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher));
   return { text, proven, keys, policy };

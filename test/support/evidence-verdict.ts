@@ -9,15 +9,20 @@ export interface EvidenceInput {
   readonly evidence: string;
   readonly keys?: readonly string[] | undefined;
   readonly policy?: string | undefined;
+  readonly accept_generation?: number | undefined;
   /** In base64. */
   readonly payload?: string | undefined;
 }
 
 /** Returns the result of `verifyEvidence` in the form of test/vectors/evidence.json. */
-export async function evidenceVerdict({ evidence, keys, policy, payload }: EvidenceInput): Promise<object> {
+export async function evidenceVerdict(input: EvidenceInput): Promise<object> {
+  const { evidence, keys, policy, payload, accept_generation: acceptGeneration } = input;
   const bytes = payload === undefined ? undefined : Uint8Array.fromBase64(payload);
   try {
-    const options = { hasher: referenceHasher, ...defined({ keys, policy, payload: bytes }) };
+    const options = {
+      hasher: referenceHasher,
+      ...defined({ keys, policy, acceptGeneration, payload: bytes }),
+    };
     return { proven: provenFacts(await verifyEvidence(evidence, options)) };
   } catch (error) {
     if (!(error instanceof LedgerError)) throw error;

@@ -27,6 +27,9 @@ export function parseNodeOrigin(origin) {
     const generation = parseGeneration(rest);
     return generation === undefined || !isLogName(logName) ? undefined : { logName, generation };
 }
+export function isAboveItsLog(generation, origin) {
+    return generation > Number(/@(\d+)$/.exec(origin)?.[1] ?? 1);
+}
 const timesFrom = 1_000_000_000_000;
 export function generationsText(one, other) {
     const [first, second] = [one, other].map((origin) => {

@@ -18,6 +18,7 @@ STAMPED = CASES["cosigned and stamped, written by release 5327396"]
 def verify_case(case: Case, **changes: Any) -> ProvenEvidence:
     payload = base64.b64decode(case["payload"]) if "payload" in case else None
     given = {"evidence": case["evidence"], "keys": case.get("keys", ()), "policy": case.get("policy")}
+    given["accept_generation"] = case.get("accept_generation")
     return verify_evidence(**{**given, "payload": payload, **changes})
 
 

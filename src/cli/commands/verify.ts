@@ -6,7 +6,7 @@ import { withoutPassword } from "../../core/postgres-url.ts";
 import { decodeTextFile } from "../../core/text-file.ts";
 import type { CliIo } from "../cli-io.ts";
 import { DamagedError, UsageError } from "../errors.ts";
-import { addSettings, collect, loadSettings } from "../options.ts";
+import { addSettings, collect, loadSettings, wholeNumber } from "../options.ts";
 import { BarLine, countLine } from "../progress.ts";
 import { addServerOptions, logChoice, type Session, type SessionOptions, withSession } from "../session.ts";
 import { countText, damageLine, escapeText, row } from "../text.ts";
@@ -51,6 +51,11 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     .option(
       "--policy <FILE>",
       "with evidence: trust the logs of this tlog-policy, and require its quorum of witnesses",
+    )
+    .option(
+      "--accept-generation <N>",
+      "with --policy: accept a context that began again as this generation, and may have lost entries",
+      (text) => Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text)),
     )
     .option(
       "--timestamp-ca <FILE>",
@@ -113,6 +118,7 @@ export interface EvidenceChoice {
   readonly keys: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
+  readonly acceptGeneration?: number;
   readonly timestampCa?: string;
 }
 
@@ -130,6 +136,7 @@ export interface VerifyFlags {
   readonly key?: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
+  readonly acceptGeneration?: number;
   readonly timestampCa?: string;
   readonly file?: boolean;
   readonly context?: boolean;
@@ -160,6 +167,8 @@ export async function verifyChoice(target: string | undefined, flags: VerifyFlag
     );
   if (target === undefined && (flags.file || flags.context))
     throw new UsageError(`${flags.file ? "--file" : "--context"} needs the argument it is about`);
+  if (flags.acceptGeneration !== undefined && flags.policy === undefined)
+    throw new UsageError("--accept-generation belongs to --policy");
   if (flags.proof !== undefined && flags.old === undefined && flags.new === undefined)
     throw new UsageError("--proof belongs to --old and --new");
   if (flags.old !== undefined || flags.new !== undefined) return checkpoints(flags);
@@ -180,7 +189,7 @@ function checkpoints({ old, new: newer, key = [], proof, ...rest }: VerifyFlags)
 }
 
 async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<VerifyChoice> {
-  const { key = [], payload, policy, timestampCa, file, context } = flags;
+  const { key = [], payload, policy, acceptGeneration, timestampCa, file, context } = flags;
   if (file && context) throw new UsageError("--file and --context exclude each other");
   if (target === "") throw new UsageError("FILE or CTX is empty");
   // Only evidence is checked with keys or compared with a payload.
@@ -203,7 +212,12 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
   }
   if (target === "-" && payload === "-")
     throw new UsageError("only one of FILE and --payload can be standard input");
-  return { kind: "evidence", file: target, keys: key, ...defined({ payload, policy, timestampCa }) };
+  return {
+    kind: "evidence",
+    file: target,
+    keys: key,
+    ...defined({ payload, policy, acceptGeneration, timestampCa }),
+  };
 }
 
 function refuseEvidenceOptions({ key = [], payload, policy, timestampCa }: VerifyFlags): void {

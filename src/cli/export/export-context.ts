@@ -9,6 +9,7 @@ import { defined } from "../../core/defined.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { parseEvidence } from "../../proofs/tlog/evidence.ts";
+import { isAboveItsLog } from "../../proofs/tlog/origin.ts";
 import { notify } from "../notices.ts";
 import { whenCosigned } from "../proofs.ts";
 import type { Session } from "../session.ts";
@@ -55,7 +56,10 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
   if (superseded !== undefined && superseded > 0) {
     const records = countText(superseded, "record", "records");
     const message = `the context once had other entries, as before a restore or a fork: the log of logs has ${records} of an earlier generation that these entries do not continue`;
-    await notify(session, "earlier-generation", message);
+    await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
+  } else if (isAboveItsLog(head.generation, checkpoint.origin)) {
+    const message = `the context began again as generation ${head.generation}, as after a fork`;
+    await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
   }
   const root = tree.rootAt(size);
   const cosigners = proven.cosigners?.map(({ name }) => name) ?? [];
@@ -67,6 +71,7 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
     erased: String(erased),
     root: root.toBase64(),
     origin: checkpoint.origin,
+    generation: String(head.generation),
     cosigners,
     ...defined({ stampTime }),
     ...(withNodeLog && { nodeLogSize: String(checkpoint.size), supersededHeads: String(superseded) }),
@@ -81,6 +86,10 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
     ...(withNodeLog ? [`with the log of logs of size ${checkpoint.size}`] : []),
   ];
   await session.io.stdout.write(`${session.json ? JSON.stringify(facts) : summary.join(", ")}\n`);
+}
+
+function acceptance(generation: number): string {
+  return `the check fails until the auditor gives --accept-generation ${generation}`;
 }
 
 async function proveNewest(

@@ -4,8 +4,12 @@
  * @module
  */
 
+import { isAboveItsLog } from "./origin.ts";
+
 export interface Findings {
   readonly isEntry: boolean;
+  /** Of the context. */
+  readonly generation: number;
   /** Of the checkpoint. */
   readonly origin: string;
   /** Names of the witnesses whose cosignatures were verified. */
@@ -15,7 +19,7 @@ export interface Findings {
 }
 
 /** Returns sentences without full stops. */
-export function inWords({ isEntry, origin, cosigners, stamp }: Findings): {
+export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findings): {
   shown: string[];
   notShown: string[];
 } {
@@ -37,6 +41,8 @@ export function inWords({ isEntry, origin, cosigners, stamp }: Findings): {
     notShown.push(
       "that no entries were lost before this log began: it is a later generation, as after a restore",
     );
+  if (isAboveItsLog(generation, origin))
+    notShown.push(`that the context never had other entries: it began again, as generation ${generation}`);
   if (stamp?.isTrusted === true) shown.push(`it existed before ${new Date(stamp.timeMs).toISOString()}`);
   else if (stamp !== undefined)
     notShown.push("the time of the stamp: its authority was not checked (verify --timestamp-ca)");

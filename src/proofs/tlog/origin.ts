@@ -61,6 +61,11 @@ export function parseNodeOrigin(
   return generation === undefined || !isLogName(logName) ? undefined : { logName, generation };
 }
 
+/** Tells if a context began again, in `generation`, while the log with this origin went on. The log's keys do not show that. */
+export function isAboveItsLog(generation: number, origin: string): boolean {
+  return generation > Number(/@(\d+)$/.exec(origin)?.[1] ?? 1);
+}
+
 /** Generations from here on are times. */
 const timesFrom = 1_000_000_000_000;
 

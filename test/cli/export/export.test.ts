@@ -159,7 +159,32 @@ describe("export", () => {
       expect(await cli(operator.url, "export", "demo", folder, "--with-node-log")).toEqual(
         said(0, "1 record of an earlier generation"),
       );
-      expect(await check(folder)).toEqual(said(0, "ask the operator what was taken away"));
+      expect(await check(folder)).toEqual(said(1, "no beginning of these entries: 1"));
+      expect(await check(folder, "--accept-generation", "2")).toEqual(said(0, "You have accepted that"));
+    });
+
+    test("and verify fail at a generation above that of the log, until the auditor accepts that one", async () => {
+      const generation = 1_766_289_180_123;
+      await using operator = startOperator(plain.url, { heads: (head) => [{ ...head, generation }, head] });
+      const folder = newPath();
+      const advice = `--accept-generation ${generation}`;
+      expect(await cli(operator.url, "export", "demo", folder)).toEqual(said(0, advice));
+      const evidence = [`${folder}/proof.tlog-proof`, "--policy", `${folder}/policy`];
+      for (const flags of [[], ["--accept-generation", String(generation + 1)]]) {
+        expect(await check(folder, ...flags)).toEqual(said(1, advice));
+        expect(await cli(plain.url, "verify", ...evidence, ...flags)).toEqual(said(1, advice));
+      }
+      expect(await check(folder, ...advice.split(" "))).toEqual(said(0, `, generation ${generation}, by`));
+      expect(await cli(plain.url, "verify", ...evidence, ...advice.split(" "))).toEqual(
+        said(0, "not proven\tthat the context never had other entries"),
+      );
+    });
+
+    test("and verify name the first generation too", async () => {
+      const folder = await exported(plain.url, "demo");
+      expect(await check(folder)).toEqual(said(0, ", generation 1"));
+      const evidence = [`${folder}/proof.tlog-proof`, "--policy", `${folder}/policy`];
+      expect(await cli(plain.url, "verify", ...evidence)).toEqual(said(0, "generation\t1\n"));
     });
 
     test("go on to the last state that the log of logs has", async () => {

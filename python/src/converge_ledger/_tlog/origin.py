@@ -41,5 +41,11 @@ def parse_context_origin(origin: str) -> Log | None:
     return Log(context, log.generation)
 
 
+def is_above_its_log(generation: int, origin: str) -> bool:
+    """Tells if a context began again, in `generation`, while the log with this origin went on."""
+    log = split_generation(origin)
+    return generation > (1 if log is None else log.generation)
+
+
 def context_origin(log_name: str, context: str, generation: int) -> str:
     return f"{log_name}/{quote(context, safe='')}{'' if generation == 1 else f'@{generation}'}"

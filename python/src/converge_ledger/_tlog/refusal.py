@@ -20,6 +20,10 @@ _REASONS = {
     "POLICY_INVALID": ("INVALID_ARGUMENT", "correct the policy; https://c2sp.org/tlog-policy has the format"),
     "EVIDENCE_MISMATCH": ("FAILED_PRECONDITION", _DISTRUST),
     "SIGNATURE_INVALID": ("FAILED_PRECONDITION", _DISTRUST),
+    "GENERATION_NOT_ACCEPTED": (
+        "FAILED_PRECONDITION",
+        "ask the operator which entries it lost, then give accept_generation",
+    ),
     "QUORUM_NOT_MET": ("FAILED_PRECONDITION", "ask a server whose --witness-policy has these witnesses for evidence"),
 }
 _REMEDIES_OF_PARTS = {

@@ -4,8 +4,10 @@ from collections.abc import Iterable
 
 from .._tlog.evidence_file import parse_evidence
 from .._tlog.opening import open_evidence
+from .._tlog.origin import is_above_its_log
 from .._tlog.policy import Policy, parse_policy
 from .._tlog.records import EntryRecord
+from .._tlog.refusal import refused
 from ._proven import ProvenEntry, ProvenEvidence
 from ._signatures import check_quorum, check_signature
 from ._sources import Source, read_keys, read_payload, read_text
@@ -17,6 +19,7 @@ def verify_evidence(
     keys: Source | Iterable[Source] = (),
     policy: Source | None = None,
     payload: Source | None = None,
+    accept_generation: int | None = None,
 ) -> ProvenEvidence:
     """Returns the facts that evidence proves, or raises VerificationError. Each input is text, bytes or a Path.
 
@@ -25,6 +28,8 @@ def verify_evidence(
         keys: The verifier keys that you trust, as `converge-ledger key CTX` prints them. Keys of other logs do no harm.
         policy: A tlog-policy. Its logs are trusted like `keys`, and its quorum of witnesses must have cosigned.
         payload: The claimed payload of the entry, to compare with the hash in the evidence.
+        accept_generation: With a policy, a context whose generation is above that of its log is refused, unless this
+            is that generation.
     """
     file = parse_evidence(read_text(evidence, "evidence", "EVIDENCE_MALFORMED"))
     trust = Policy() if policy is None else parse_policy(read_text(policy, "policy", "POLICY_INVALID"))
@@ -34,6 +39,9 @@ def verify_evidence(
     opened = open_evidence(file, trusted_keys, content)
     for key, signature in opened.signatures.items():
         check_signature(key, file.note.text, signature)
+    is_accepted = policy is None or accept_generation == opened.generation
+    if not is_accepted and is_above_its_log(opened.generation, file.checkpoint.origin):
+        raise refused("GENERATION_NOT_ACCEPTED", f"the context began again, as generation {opened.generation}")
     signers = tuple(key.signer for key in opened.signatures)
     verified = {*signers, *(cosigner.signer for cosigner in cosigners)}
     subject = opened.subject

@@ -10,6 +10,7 @@ from .._client.new_entry import TYPE_NAME
 from .._client.split_value import PART_LIST_TYPE
 from .._tlog.note import Checkpoint
 from .._tlog.opening import Stamp
+from .._tlog.origin import is_above_its_log
 from .._tlog.records import ContextHead, EntryRecord
 
 #: The end of the year 9999. A witness may sign a later time than a datetime can hold.
@@ -109,6 +110,10 @@ class ProvenEvidence:
             statements.append("that the operator shows others the same history: no witness was checked")
         if "@" in self.checkpoint.origin:
             statements.append("that no entries were lost before this generation of the log began, as in a restore")
+        if is_above_its_log(self.generation, self.checkpoint.origin):
+            statements.append(
+                f"that the context never had other entries: it began again, as generation {self.generation}"
+            )
         if self.stamp is not None:
             statements.append(
                 "the signature and time of the stamp: `converge-ledger verify --timestamp-ca` checks them"

@@ -6,7 +6,8 @@ import (
 	"fmt"
 )
 
-func checkHeads(proof proof, entries *tree) {
+// Returns the number of records of earlier generations that are no beginning of the entries.
+func checkHeads(proof proof, entries *tree) uint64 {
 	var log tree
 	var own, superseded, largest uint64
 	eachLine("node-log.jsonl", func(line []byte) {
@@ -37,8 +38,5 @@ func checkHeads(proof proof, entries *tree) {
 	require(entries.size == largest, "there are %d entries, and %d were signed", entries.size, largest)
 	proves("that log has no second history of generation %d of the context: %d of its %d records are beginnings of these entries",
 		proof.head.generation, own, log.size)
-	if superseded > 0 {
-		leavesOpen("that the context never had other entries. It had: records of an earlier generation that are no beginning of these entries: %d. "+
-			"A restore or a fork does that; ask the operator what was taken away", superseded)
-	}
+	return superseded
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 )
 
@@ -17,6 +18,7 @@ func main() {
 	script := flag.String("script", "", "the folder that this checker is from")
 	policyFile := flag.String("policy", "", "your own tlog-policy")
 	authority := flag.String("timestamp-ca", "", "root certificates of the authority for time, as PEM")
+	accepted := flag.Uint64("accept-generation", 0, "accept a context that began again as this generation")
 	flag.Parse()
 	require(flag.NArg() == 0, "%q is no option", flag.Arg(0))
 	flag.Visit(func(given *flag.Flag) { require(given.Value.String() != "", "--%s is empty", given.Name) })
@@ -46,11 +48,13 @@ func main() {
 		leavesOpen("that no entries were lost before this log began: it is a later generation, as after a restore. Ask the operator what was lost")
 	}
 	checkStamp(proof, *authority)
+	var superseded uint64
 	if hasNodeLog {
-		checkHeads(proof, entries)
+		superseded = checkHeads(proof, entries)
 	} else {
 		leavesOpen("that the log has no second history of this context: ask for an export --with-node-log")
 	}
+	checkGeneration(proof, superseded, *accepted)
 	leavesOpen("that what was sent is true, that everything was sent, or that there are no later entries")
 	leavesOpen("the times in the entries, which are from the operator's clock")
 
@@ -63,7 +67,24 @@ func main() {
 	if same(*script, folder) {
 		fmt.Println("WARNING: the checker is the folder's own. Read it, or run a copy that you trust.")
 	}
-	fmt.Printf("OK: entries 1 to %d of context %s, root %x%s\n", entries.size, quote(head.context), entries.root(), reservation)
+	fmt.Printf("OK: entries 1 to %d of context %s, root %x, generation %d%s\n", entries.size, quote(head.context), entries.root(), head.generation, reservation)
+}
+
+// A context can begin again while its log goes on, so the auditor's keys still fit. Only the auditor can accept that.
+func checkGeneration(proof proof, superseded, accepted uint64) {
+	generation, logGeneration := proof.head.generation, uint64(1)
+	if _, digits, isLater := strings.Cut(proof.checkpoint.origin, "@"); isLater {
+		logGeneration = must(strconv.ParseUint(digits, 10, 64))
+	}
+	finding := fmt.Sprintf("it began again, as generation %d", generation)
+	if superseded > 0 {
+		finding += fmt.Sprintf(", and records of earlier generations are no beginning of these entries: %d", superseded)
+	} else if generation <= logGeneration {
+		return
+	}
+	require(accepted == generation, "the context may have had other entries: %s. A restore or a fork does that, and so does a forger. "+
+		"Ask the operator what was taken away, then give --accept-generation %d", finding, generation)
+	leavesOpen("that the context never had other entries: %s. You have accepted that; ask the operator what was taken away", finding)
 }
 
 func proves(format string, values ...any) {
