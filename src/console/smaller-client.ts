@@ -17,9 +17,9 @@ const unused = [
   /src[\\/]client[\\/](?:consume|consumer-calls|count|scan|search|group-calls|erasure-calls|value-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
-/** Messages of the calls that only those files make. */
+/** Messages of the calls that only those files make, or that the client never makes. */
 const unusedMessages =
-  /^(?:Scan|Search|FoundEntry$|Selection$|FieldFilter$|Count|Totals$|GroupValue$|FieldSum$|WatchContexts|Follow)/;
+  /^(?:Scan|Search|FoundEntry$|Selection$|FieldFilter$|Count|Totals$|GroupValue$|FieldSum$|WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$)/;
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
