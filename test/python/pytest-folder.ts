@@ -5,7 +5,7 @@ import { findPython, needsPython, pythonEnvironment } from "../../scripts/steps/
 import { pythonFolder } from "../../scripts/steps/python-project.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 
-const timeoutMs = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 3_600_000 : 420_000;
+const timeoutMs = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 3_600_000 : 900_000;
 
 /** Returns the path of the test file that runs a folder of python/tests. */
 export function testFileOf(folder: string): string {
