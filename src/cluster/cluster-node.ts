@@ -275,6 +275,7 @@ export class ClusterNode {
       relocate: unavailable,
       lead: unavailable,
       readable: unavailable,
+      mustAwaitLeader: unavailable,
     };
   }
 

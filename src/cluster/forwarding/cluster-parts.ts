@@ -37,6 +37,7 @@ export type ContextRouting = Pick<
   | "relocate"
   | "lead"
   | "readable"
+  | "mustAwaitLeader"
   | "copiesOf"
   | "copied"
 >;
@@ -45,7 +46,7 @@ export type ContextRouting = Pick<
 export const clusterTiming = {
   /** An append is tried again for so long, or until its caller's deadline, as long as nothing was written. */
   appendRetryMs: 3000,
-  /** A read is tried again for so long before any copy answers. */
+  /** A read is tried again for so long before a copy answers, or it fails. */
   readRetryMs: 1000,
   retryMsMin: 20,
   retryMsMax: 500,

@@ -22,13 +22,15 @@ export interface Reading<Input, Output> {
   readonly call: AskedCall<Input, Output>;
   readonly input: Input;
   readonly answerMs?: number;
+  /** True if the answer must show every acknowledged entry, as long as the context can have a leader. */
+  readonly needsLatest?: boolean;
   /** Answers it from this node's copy. */
   readonly local: () => Output | Promise<Output>;
 }
 
 /**
  * Reads, at the node that should answer them: the home, which has everything that was acknowledged; or, if that is allowed
- * or nobody reaches the home, any copy.
+ * or the context can have no home, any copy.
  */
 export class ClusterReads {
   readonly #parts: ClusterParts;
@@ -57,7 +59,8 @@ export class ClusterReads {
       answerMs,
       local: () => local.get(request, terms.signal),
     };
-    if (request.anyCopy === true) {
+    if (request.anyCopy !== true) return await this.atHome({ ...reading, needsLatest: true }, terms);
+    if (minSequence === 0n) {
       try {
         return await this.atCopy(reading, terms);
       } catch (error) {
@@ -66,7 +69,7 @@ export class ClusterReads {
         return await this.atHome({ ...reading, input: { ...request, anyCopy: false } }, terms);
       }
     }
-    if (minSequence > 0n && (await routing.locate(contextId)).includes(view.selfId)) {
+    if ((await routing.locate(contextId)).includes(view.selfId)) {
       const answer = await this.#soon(request, terms.signal);
       if (answer !== undefined) return answer;
     }
@@ -76,7 +79,8 @@ export class ClusterReads {
   async describe(contextId: string, terms: CallTerms): Promise<ContextInfo> {
     checkContextId(contextId);
     const local = (): Promise<ContextInfo> => this.#parts.local.describe(contextId);
-    return await this.atHome({ contextId, call: forwardedDescribe, input: contextId, local }, terms);
+    const reading = { contextId, call: forwardedDescribe, input: contextId, local, needsLatest: true };
+    return await this.atHome(reading, terms);
   }
 
   async storedKeys(contextId: string, keys: readonly string[], terms: CallTerms): Promise<readonly string[]> {
@@ -84,7 +88,7 @@ export class ClusterReads {
     const local = (): Promise<readonly string[]> => this.#parts.local.storedKeys(contextId, keys);
     try {
       return await this.atHome(
-        { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local },
+        { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local, needsLatest: true },
         terms,
       );
     } catch (error) {
@@ -116,11 +120,11 @@ export class ClusterReads {
     return (await this.holds(contextId)) && !this.#parts.routing.isUnsure(contextId);
   }
 
-  /** Answers at the home; at any copy if nobody reaches that. */
+  /** Answers at the home; at a copy if nobody reaches that. Rejects with UNAVAILABLE if the reading has to wait for the home. */
   async atHome<Input, Output>(reading: Reading<Input, Output>, terms: CallTerms): Promise<Output> {
-    const { contextId, answerMs = this.#parts.timing.forwardMs } = reading;
+    const { contextId, answerMs = this.#parts.timing.forwardMs, needsLatest = false } = reading;
     if (terms.anyCopy === true) return await this.atCopy(reading, terms);
-    const { clock } = this.#parts;
+    const { clock, routing } = this.#parts;
     const beganMs = clock.monotonicMs();
     try {
       return await this.#forwarder.atHome({
@@ -136,14 +140,18 @@ export class ClusterReads {
           return isHomeless(error) && !hasReason(error, "NO_HOME");
         },
         here: async () => {
-          if (!(await this.#parts.routing.readable(contextId))) throw notHome(contextId);
+          if (!(await routing.readable(contextId))) throw notHome(contextId);
+          // The takeover may have failed, or still be under way.
+          if (needsLatest && (await routing.mustAwaitLeader(contextId))) throw notCurrent(undefined);
           return await this.#here(reading);
         },
       });
     } catch (error) {
       // Those in between leave it to the node that was asked what to do without a home.
       if (!isHomeless(error) || terms.hops > 0) throw error;
-      if (await this.#canSay(contextId)) return await this.#here(reading);
+      const canSay = await this.#canSay(contextId);
+      if (needsLatest && (await routing.mustAwaitLeader(contextId))) throw error;
+      if (canSay) return await this.#here(reading);
       return await this.#elsewhere(reading, terms).catch(() => Promise.reject(error));
     }
   }

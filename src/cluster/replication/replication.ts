@@ -1,4 +1,5 @@
 import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import { acknowledgedAtMost, canHaveLeader } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
@@ -235,6 +236,24 @@ export class Replication {
       .catch(() => {});
     await Promise.race([tried, delay(clock, replicationTiming.askMs)]);
     return isKnown || replica.lead !== undefined;
+  }
+
+  /**
+   * True if this node's copy may lack acknowledged entries, and the context can have a leader that shows them. Call it after
+   * {@link readable} or {@link keepers}, which look for a context that this node has not heard of.
+   */
+  async mustAwaitLeader(contextId: string): Promise<boolean> {
+    const replica = await this.open(contextId);
+    if (replica.isCurrent) return false;
+    const { terms } = replica;
+    const isKnown =
+      (terms !== undefined && hasBegun(terms)) || this.#locations.known(contextId) !== undefined;
+    if (!isKnown) return false;
+    const holders = await this.holdersOf(contextId);
+    if (!canHaveLeader(this.#parts, holders)) return false;
+    if (!replica.isHolder) return true;
+    const acknowledged = await acknowledgedAtMost(replica, holders);
+    return !replica.isCurrent && replica.committed < acknowledged;
   }
 
   /** Returns the context as this node keeps it, or would. */

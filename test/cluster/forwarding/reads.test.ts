@@ -40,11 +40,15 @@ describe("a read", () => {
     expect(world.calls).toEqual(["n4>n2 get?any 1"]);
   });
 
-  test("that has a min_sequence is answered by a copy that has it, else by the home", async () => {
+  test("that has a min_sequence sees what was acknowledged to others since", async () => {
+    expect(await sizeAt(await lagging(), 2, { minSequence: 2n })).toBe(3);
+  });
+
+  test("of any copy that has a min_sequence is answered by a copy that has it, else by the home", async () => {
     const world = await lagging();
-    expect(await sizeAt(world, 2, { minSequence: 2n })).toBe(2);
+    expect(await sizeAt(world, 2, { minSequence: 2n, anyCopy: true })).toBe(2);
     expect(world.calls).toEqual([]);
-    expect(await sizeAt(world, 2, { minSequence: 3n })).toBe(3);
+    expect(await sizeAt(world, 2, { minSequence: 3n, anyCopy: true })).toBe(3);
     expect(world.calls).toEqual(["n2>n1 get 1"]);
   });
 

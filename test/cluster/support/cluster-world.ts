@@ -86,6 +86,10 @@ export class FakeRouting implements ContextRouting {
     return true;
   }
 
+  async mustAwaitLeader(): Promise<boolean> {
+    return false;
+  }
+
   copiesOf(): { copies: number; holders: number } {
     return { copies: this.copies, holders: this.holders.length };
   }

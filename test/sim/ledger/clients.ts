@@ -186,7 +186,7 @@ export class Clients {
     const { contextId, sequence, hash } = random.pick(this.acks);
     const request = {
       ...{ contextId, key: "", afterSequence: BigInt(sequence - 1), limit: 1, maxBytes: 0 },
-      ...{ minSequence: BigInt(sequence), resumeToken: new Uint8Array() },
+      ...{ minSequence: BigInt(sequence), resumeToken: new Uint8Array(), anyCopy: true },
     };
     try {
       const { entries } = await this.#asked(random, ({ cluster }) => cluster.get(request));
