@@ -813,7 +813,7 @@ export declare enum Read {
      */
     UNSPECIFIED = 0,
     /**
-     * The leader of the context, which has everything that was acknowledged. If no node reaches it, any replica answers.
+     * The leader of the context, which has everything that was acknowledged. If too few replicas are alive, any answers.
      *
      * @generated from enum value: READ_HOME = 1;
      */
