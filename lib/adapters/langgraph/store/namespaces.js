@@ -34,6 +34,7 @@ export async function listNamespaces(ledger, prefix, operation) {
             startAfter = end;
     }
     if (unanswered.size > 0)
+        // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
         console.warn(`converge-ledger: ${[...unanswered].join(", ")} did not answer, so namespaces below ${quote(below)} that are stored only there are missing`);
     return found.slice(offset);
 }

@@ -58,5 +58,6 @@ export class ItemScan {
 function onGap(gap) {
     if (!/^node .* did not answer/.test(gap))
         throw new Error(`the search would miss items (${gap}): tell the operator`);
+    // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
     console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }
