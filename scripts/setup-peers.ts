@@ -7,6 +7,7 @@
 
 import { condaPrefix, rclone } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
+import { warmGoCache } from "./steps/go-cache.ts";
 import { pythonTypes } from "./steps/python-checks.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
 import { writesBytecode } from "./steps/pytest.ts";
@@ -73,6 +74,8 @@ if (!(await succeeds([rclone, "version"])) && Bun.which("micromamba") !== null)
 if (!(await succeeds([rclone, "version"]))) missing.push("rclone (from conda-forge, by micromamba)");
 if (!hasEmbeddingPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
+// mypy leaves a core idle too.
+await warmGoCache();
 // The first attempt may have come before python3-venv.
 if (!(await pythonPrepared) && !(await preparePython()))
   missing.push("the packages of python/requirements (from PyPI)");
