@@ -75,7 +75,7 @@ def test_now_is_not_taken_again_after_a_broken_connection() -> None:
 def test_an_entry_that_is_left_out_on_the_way_is_noticed() -> None:
     events = stream({"entry": {"sequence": "1"}}, {"entry": {"sequence": "3"}})
     with fake_peer(lambda request: events) as peer, pytest.raises(LedgerError, match="expected entry 2, but 3"):
-        list(Ledger(peer.url).watch("c"))
+        list(itertools.islice(Ledger(peer.url).watch("c"), 2))
 
 
 def test_unreadable_entries_end_a_watch_unless_it_takes_notices() -> None:
