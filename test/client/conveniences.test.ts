@@ -155,12 +155,12 @@ describe("addresses", () => {
   test("of the port for gRPC, and with TLS where there is none, fail at once and say what is right", async () => {
     await using server = await startListeners();
     const told = async (url: string): Promise<string> => {
-      const began = performance.now();
-      const error = await createLedgerClient({ url })
+      let waits = 0;
+      const error = await createLedgerClient({ url, onRetry: () => (waits += 1) })
         .describe("c")
         .catch((thrown: unknown) => thrown);
       expect(readFailure(error)).toMatchObject({ reason: "UNREACHABLE", transient: false });
-      expect(performance.now() - began).toBeLessThan(15_000);
+      expect(waits).toBe(0);
       return String(error);
     };
     expect(await told(`http://127.0.0.1:${server.grpcPort}`)).toContain("not that for gRPC");

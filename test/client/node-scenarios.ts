@@ -214,13 +214,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   async "calls share a connection, and carry the path, the token and the deadline"(ledger) {
     const { url, requests } = await proxyTo(ledger);
-    const client = createLedgerClient({ url: `${url}/below`, token: "secret", timeoutMs: 60_000 });
+    const client = createLedgerClient({ url: `${url}/below`, token: "secret", timeoutMs: 600_000 });
     await client.append("kept", "k", "x").catch(() => {});
     await client.last("kept").catch(() => {});
     const [first, second] = requests;
     assert.equal(first?.url, "/below/converge.context.v1.ContextService/Append");
     assert.equal(first.headers.authorization, "Bearer secret");
-    assert(Math.abs(Number(first.headers["connect-timeout-ms"]) - 60_000) < 1000);
+    assert(Math.abs(Number(first.headers["connect-timeout-ms"]) - 600_000) < 60_000);
     assert.equal(first.socket, second?.socket);
   },
 

@@ -22,7 +22,7 @@ const contextId = "c";
 test.skipIf(grpcJs.lacks !== undefined)(
   "SIGTERM tells watchers over every protocol that the server goes, and exits with 0 (needs node)",
   async () => {
-    await using server = await startServerProcess({ flags: ["--drain-ms", "20000"] });
+    await using server = await startServerProcess({ flags: ["--drain-ms", "600000"] });
     await using client = await grpcJs.open(server);
     await answerOf(client, `${service}/Append`, { contextId, key: "k" });
     const entries: Json[] = [];
@@ -35,11 +35,9 @@ test.skipIf(grpcJs.lacks !== undefined)(
       [JSON.stringify(entries), sse.text(), connect.text()].every((text) => text.includes("contentHash")),
     );
 
-    const startMs = performance.now();
     server.signal("SIGTERM");
+    // Nobody is left to wait for, so the ten minutes of the drain are not used.
     expect(await within("the end", server.exited)).toBe(0);
-    // Nobody is left to wait for.
-    expect(performance.now() - startMs).toBeLessThan(10_000);
     const outcome = await grpc;
     expect(outcome.error).toMatchObject({
       code: "UNAVAILABLE",

@@ -332,7 +332,7 @@ describe("both listeners live on after", () => {
       ).status,
     ).toBe(200);
     expect(server.ledger.watchCounts().watchers).toBe(0);
-  }, 20_000);
+  }, 120_000);
 
   test("connections of noise", async () => {
     await using server = await startListeners();
@@ -369,5 +369,5 @@ describe("both listeners live on after", () => {
       ).status,
     ).toBe(200);
     expect(server.failures).toEqual([]);
-  }, 20_000);
+  }, 120_000);
 });

@@ -4,19 +4,18 @@ import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, t
 import { connect } from "node:net";
 import { clientKinds, grpcJs } from "../support/client-kinds.ts";
 import { curl, curlFeatures } from "../support/curl-client.ts";
-import { errorOf } from "../support/interop-client.ts";
+import { errorOf, type InteropClient, type Json } from "../support/interop-client.ts";
 import { openClients, type OpenClients } from "../support/open-clients.ts";
 import { scrape } from "../support/scrape.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { testEachClient } from "../support/test-each-client.ts";
 import { patienceMs, until } from "../support/until.ts";
 
-setDefaultTimeout(2 * patienceMs);
+setDefaultTimeout(5 * patienceMs);
 
 const service = "converge.context.v1.ContextService";
 /** A Get that waits until somebody appends, which nobody does. */
 const waiting = { contextId: "c", minSequence: "9" };
-const timeoutMs = 300;
 const hasHttp2 = (await curlFeatures()).includes("HTTP2");
 
 let server: ServerProcess;
@@ -52,28 +51,41 @@ async function ended(): Promise<number> {
   return count;
 }
 
+/** A delayed client may use up its deadline before the server hears of the call. Then the call is made again with a longer one. */
+async function expectDeadline(client: InteropClient, method: string, request: Json): Promise<void> {
+  for (const [index, timeoutMs] of [300, 3000, patienceMs].entries()) {
+    expect((await client.call("grpc.health.v1.Health/Check", {})).error).toBeUndefined();
+    const startMs = performance.now();
+    expect((await errorOf(client, `${service}/${method}`, request, { timeoutMs })).code).toBe(
+      "DEADLINE_EXCEEDED",
+    );
+    expect(performance.now() - startMs).toBeGreaterThan(timeoutMs * 0.9);
+    const hasEnded = async (): Promise<boolean> => (await ended()) > endedBefore;
+    if (await until("the server has ended the call", hasEnded, 2 * timeoutMs).catch(() => false)) {
+      expect(await ended()).toBeLessThanOrEqual(endedBefore + index + 1);
+      return;
+    }
+  }
+  expect.unreachable("the server has ended no call");
+}
+
 /** buf curl has no deadlines. */
 const kinds = clientKinds.filter(({ name }) => !name.startsWith("buf"));
 
 describe("a deadline", () => {
   testEachClient(kinds, "ends a Get of %s that waits", async (kind) => {
-    // A client that has yet to connect may use up its deadline before the server hears of the call.
-    expect((await clients.of(kind).call("grpc.health.v1.Health/Check", {})).error).toBeUndefined();
-    const startMs = performance.now();
-    const error = await errorOf(clients.of(kind), `${service}/Get`, waiting, { timeoutMs });
-    expect(error.code).toBe("DEADLINE_EXCEEDED");
-    expect(performance.now() - startMs).toBeGreaterThan(timeoutMs * 0.9);
-    await until("the server has ended the call", async () => (await ended()) === endedBefore + 1);
+    await expectDeadline(clients.of(kind), "Get", waiting);
   });
 
   testEachClient(
     kinds.filter(({ streams }) => streams),
     "ends a Watch of %s",
     async (kind) => {
-      const error = await errorOf(clients.of(kind), `${service}/Watch`, { contextId: "c" }, { timeoutMs });
-      expect(error.code).toBe("DEADLINE_EXCEEDED");
-      await until("the server has ended the call", async () => (await ended()) === endedBefore + 1);
-      expect((await scrape(server.url)).sum("converge_ledger_watchers")).toBe(0);
+      await expectDeadline(clients.of(kind), "Watch", { contextId: "c" });
+      await until(
+        "no watcher is left",
+        async () => (await scrape(server.url)).sum("converge_ledger_watchers") === 0,
+      );
     },
   );
 

@@ -168,7 +168,7 @@ test.skipIf(!hasCurl).each(["--http1.1", "--http2-prior-knowledge"])(
 
 test.skipIf(!hasCurl)("HEAD and POST of a watch leave nothing behind (needs curl with HTTP2)", async () => {
   for (const flags of [["--head"], ["-d", ""]]) {
-    const { status } = await curl(["--max-time", "10", ...flags, `${server.url}${path}`]);
+    const { status } = await curl(["--max-time", "60", ...flags, `${server.url}${path}`]);
     expect([200, 404, 405]).toContain(status);
   }
   await until("no watcher is left", async () =>

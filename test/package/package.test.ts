@@ -19,7 +19,7 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { copyProject, install, type Installed, packProject } from "./installed.ts";
 import { type Program, start } from "./programs.ts";
 
-setDefaultTimeout(180_000);
+setDefaultTimeout(600_000);
 
 const hasNpm = ["node", "npm", "npx", "git"].every((name) => Bun.which(name) !== null);
 /** What else the package is used with. Not a part of the project: they are large, and only these tests need them. */

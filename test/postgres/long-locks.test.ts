@@ -1,10 +1,31 @@
 import { SQL } from "bun";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import type { Deadlines } from "../../src/store/postgres/database.ts";
 import { Postgres, type PostgresStore } from "../../src/store/postgres/postgres-store.ts";
-import { until } from "../support/until.ts";
+import { PrimaryFinder } from "../../src/store/postgres/primary.ts";
+import { patienceMs, until } from "../support/until.ts";
 import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import { describePostgres, type Opened } from "./with-postgres.ts";
+
+const lostMs = 120_000;
+
+/** Moves the process's clock by `stepMs` whenever the watchdog looks for the primary. `skipped` resolves after so many looks. */
+function skipAtEachLook(stepMs: number): Disposable & { skipped(looks: number): Promise<void> } {
+  const [now, { look }] = [performance.now.bind(performance), PrimaryFinder.prototype];
+  const spies = new DisposableStack();
+  let looks = 0;
+  spies.use(spyOn(performance, "now")).mockImplementation(() => now() + looks * stepMs);
+  spies.use(spyOn(PrimaryFinder.prototype, "look")).mockImplementation(function (this: PrimaryFinder) {
+    looks += 1;
+    return look.call(this);
+  });
+  return {
+    async skipped(wanted) {
+      await until("the watchdog has looked", () => looks >= wanted, patienceMs + wanted * stepMs);
+    },
+    [Symbol.dispose]: () => spies.dispose(),
+  };
+}
 
 async function openWith(url: string, deadlines: Deadlines): Promise<Opened> {
   const postgres = new Postgres({ address: { url, env: {} }, mayCreate: true, deadlines });
@@ -33,15 +54,19 @@ describePostgres("a long lock", (server) => {
 
   test("makes calls fail, and costs no connection", async () => {
     const url = await server().newDatabase();
-    await using opened = await openWith(url, { patienceMs: 200, lostMs: 4000 });
+    await using opened = await openWith(url, { patienceMs: 200, lostMs });
     {
       await using _ = await lockEntries(url);
       for (const logs of [[1, 2, 3], [4]])
         for (const answer of await Promise.all(logs.map((log) => read(opened.store, log))))
           expect(answer).toContain("waits for a lock");
-      await until("the same statements outlast the deadline", async () => {
-        return (await waiting(url, "query_start < now() - interval '5 seconds'")).length === 3;
+      const pids = await until("three statements wait", async () => {
+        const found = await waiting(url);
+        return found.length === 3 && found;
       });
+      using clock = skipAtEachLook(lostMs / 2);
+      await clock.skipped(4);
+      expect(new Set(await waiting(url))).toEqual(new Set(pids));
       expect(opened.postgres.reading.reconnects).toBe(0);
     }
     await until("reads work again", async () => Array.isArray(await read(opened.store, 1)));

@@ -28,6 +28,8 @@ import {
   startListeners,
 } from "../support/ledger-listeners.ts";
 import { append, appendBatch, appendMany } from "../support/ledger-world.ts";
+import { holdTimers } from "../support/held-timers.ts";
+import { turnClock } from "../support/turn-clock.ts";
 
 const service = "/converge.context.v1.ContextService";
 const ledgerService = "/converge.ledger.v1.LedgerService";
@@ -448,6 +450,13 @@ function comparable({ status, headers, body, trailers }: Reply): object {
   return { status, headers: Object.fromEntries(kept), body: body.toString("latin1"), trailers };
 }
 
+/** Lets a deadline of `ms` begin only after as many turns of the event loop, which a delay of the process does not use up. */
+function afterTurns(ms: number): Disposable {
+  const timers = holdTimers(ms);
+  turnClock.after(ms, timers.release);
+  return timers;
+}
+
 /** Sends one call to two servers in the same state and returns both answers, and what each counted. */
 async function both(protocol: Protocol, one: Case, change: (call: Call) => Call = (call) => call) {
   await using direct = await startListeners({ compressAnswers: "accepted" });
@@ -486,7 +495,7 @@ describe("headers that change the answer change it on both paths:", () => {
   const big = { before: large };
   const grpcOnly: Record<string, Case> = {
     "gRPC, a Get that waits for what is there": getCase({ minSequence: 2n }, { before: some, direct: false }),
-    "gRPC, a deadline that passes": getCase({}, { headers: { "grpc-timeout": "10S" }, before: some }),
+    "gRPC, a deadline that passes": getCase({}, { headers: { "grpc-timeout": "60S" }, before: some }),
     "gRPC, grpc-timeout without unit": appendCase({}, { headers: { "grpc-timeout": "10" }, direct: false }),
     "gRPC, grpc-timeout of nine digits": appendCase(
       {},
@@ -521,7 +530,7 @@ describe("headers that change the answer change it on both paths:", () => {
       { minSequence: 9n },
       { headers: { "connect-timeout-ms": "20" } },
     ),
-    "Connect, a long deadline": appendCase({}, { headers: { "connect-timeout-ms": "10000" } }),
+    "Connect, a long deadline": appendCase({}, { headers: { "connect-timeout-ms": "60000" } }),
     "Connect, the longest deadline": appendCase(
       {},
       { headers: { "connect-timeout-ms": "9999999999" }, direct: false },
@@ -616,6 +625,7 @@ describe("headers that change the answer change it on both paths:", () => {
     ["gRPC", { "grpc-timeout": "300m" }],
   ])("%s, a watch whose deadline passes: %p", async (name, headers) => {
     const one = watchCase({ controlEvents: true }, { headers, before: some });
+    using _ = afterTurns(300);
     const { answered, expected, counted } = await both(protocols[name] as Protocol, one);
     expect(answered).toEqual(expected);
     expect(counted).toEqual([
@@ -653,7 +663,9 @@ describe("bodies that are no single message are answered the same on both paths:
 
   test.each(combinations)("%s, over %s to %s", async (_, name, _method, one, body) => {
     // Some of these are a valid watch, which would go on for ever.
-    const ms = one.method === "Watch" ? 100 : 10_000;
+    const ms = one.method === "Watch" ? 100 : 60_000;
+    using timers = new DisposableStack();
+    if (ms === 100) timers.use(afterTurns(ms));
     const headers = name === "gRPC" ? { "grpc-timeout": `${ms}m` } : { "connect-timeout-ms": `${ms}` };
     const { answered, expected } = await both(protocols[name] as Protocol, one, (call) => ({
       ...call,

@@ -13,9 +13,12 @@ import {
 } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
+import { holdTimers } from "../../support/held-timers.ts";
 import { lines } from "../../support/lines.ts";
+import { shortSilenceMs } from "./short-silence.ts";
 
 const [url = "", script = "", port = "", silenceMs = "", continues = ""] = process.argv.slice(2);
+const silence = holdTimers(shortSilenceMs);
 const streams = createResumableStreamContext({ url, silenceMs: Number(silenceMs), onRetry: () => {} });
 
 function words(id: string, isNew: boolean) {
@@ -62,6 +65,10 @@ const server = Bun.serve({
       headers: { "content-type": "text/html" },
     }),
     "/page.js": () => new Response(Bun.file(script)),
+    "/notice-silence": () => {
+      silence.release();
+      return new Response();
+    },
     "/api/chat": async (request) => {
       const { id, messages } = (await request.json()) as { id: string; messages: UIMessage[] };
       const model = new MockLanguageModelV4({ doStream: { stream: answerTo(messages) } });

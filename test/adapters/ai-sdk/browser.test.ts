@@ -5,6 +5,7 @@ import { lacksChromium, until, useChromium } from "../../console/browser.ts";
 import { type CliServer, startCliServer } from "../../support/cli-server.ts";
 import { lines } from "../../support/lines.ts";
 import { pageScript } from "./page.ts";
+import { shortSilenceMs } from "./short-silence.ts";
 
 const open = useChromium();
 
@@ -96,7 +97,7 @@ test.skipIf(lacksChromium)(
   "the application continues an answer after kill -9 of its producer (needs Chromium)",
   async () => {
     await using ledger = await startCliServer();
-    await using producer = await startApplication(ledger, { silenceMs: 2500 });
+    await using producer = await startApplication(ledger, { silenceMs: shortSilenceMs });
     await using tab = await open(producer.url);
     await ask(tab.page, ledger);
     await producer.say("1");
@@ -104,6 +105,7 @@ test.skipIf(lacksChromium)(
     await shows(tab.page, "streaming: 1");
     await producer.kill();
     await using restarted = await startApplication(ledger, { port: producer.port });
+    await fetch(`${restarted.url}/notice-silence`);
     await restarted.say("2\n.");
     await shows(tab.page, "ready: 12.");
     expect(await tab.page.evaluate<string[]>("errors")).toContain("The answer was interrupted.");
@@ -200,7 +202,7 @@ test.skipIf(lacksChromium)(
 
 test.skipIf(lacksChromium)("the page stops asking for an interrupted answer (needs Chromium)", async () => {
   await using ledger = await startCliServer();
-  await using producer = await startApplication(ledger, { silenceMs: 2500 });
+  await using producer = await startApplication(ledger, { silenceMs: shortSilenceMs });
   await using reader = await startApplication(ledger, { continues: false });
   await using first = await open(producer.url);
   await ask(first.page, ledger);
@@ -208,6 +210,7 @@ test.skipIf(lacksChromium)("the page stops asking for an interrupted answer (nee
   await using second = await open(reader.url);
   await shows(second.page, "streaming: 1");
   await producer.kill();
+  await fetch(`${reader.url}/notice-silence`);
   await second.page.waitForFunction("resumes.answered === 2 && errors.length === 2");
   await shows(second.page, "error: 1");
   expect(await second.page.locator("#error").textContent()).toBe("The answer was interrupted.");

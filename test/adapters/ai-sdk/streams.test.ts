@@ -8,6 +8,7 @@ import { createLedgerClient, type LedgerClient } from "../../../src/client/index
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { holdTimers } from "../../support/held-timers.ts";
 import { until } from "../../support/until.ts";
 
 const server = await startServerProcess({ flags: ["--auth", "always", "--limit", "streams/full entries=2"] });
@@ -200,10 +201,12 @@ test("at a quota the source is still read to its end", async () => {
 });
 
 test("a producer sends heartbeats; once it is silent one caller continues, and its late chunks are ignored", async () => {
+  using silence = holdTimers(200);
   const { writer, freeze, ended, signal } = await begin("silent", 200);
   await until("a heartbeat is stored", async () => (await stored("silent")).includes("[]"));
   expect(await streams.continueStream("silent", () => streamOf([]))).toBe(false);
   const thaw = freeze();
+  silence.release();
   writer.write(delta("late")).catch(() => {});
   const readOnly = createResumableStreamContext({ url, token: await tokenFor("read") });
   for (const reader of [readOnly, streams, streams])

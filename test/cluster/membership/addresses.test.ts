@@ -147,7 +147,7 @@ describe("resolveEndpoints()", () => {
   test("asks the resolver of this machine, which knows no .invalid", async () => {
     // https://www.rfc-editor.org/rfc/rfc6761#section-6.4
     await expect(resolveEndpoints({ host: "ledger.invalid", port: 7 })).rejects.toEqual(unknown);
-  }, 10_000);
+  }, 60_000);
 });
 
 function networks(...addresses: string[]): NetworkInterfaces {

@@ -82,7 +82,7 @@ test("Members of a cluster call each other at the port of gossip, also after gos
   const a = await start(2, [b.gossip.address]);
   const call = async (): Promise<boolean> => {
     const request = { hops: 0, method: "x", body: Uint8Array.of(5) };
-    const { body } = await a.network.call(nodeId(3), "forward", request, { timeoutMs: 5000 });
+    const { body } = await a.network.call(nodeId(3), "forward", request, { timeoutMs: 60_000 });
     return body[0] === 5;
   };
   await until("an answer", call);

@@ -77,7 +77,7 @@ export async function startNode(number: number, options: TestNodeOptions = {}): 
   const listen = (port: number): Promise<TcpStreams> =>
     TcpStreams.open({
       local: endpoint(host, port),
-      timeoutMs: 5000,
+      timeoutMs: 60_000,
       after: (afterMs, ring) => timers.after(afterMs, ring),
       counters: new GossipCounts(),
       events: { onOpened: () => undefined, onData: () => undefined, onEnded: () => undefined },

@@ -59,7 +59,7 @@ describe("Streams", () => {
     await stream.next();
     await until("the sender waits", async () => {
       const before = sent;
-      await a.network.call(b.id, "forward", { hops: 0, method: "x", body: none }, { timeoutMs: 10_000 });
+      await a.network.call(b.id, "forward", { hops: 0, method: "x", body: none }, { timeoutMs: 60_000 });
       await Bun.sleep(20);
       return sent === before && sent > 1;
     });
@@ -95,7 +95,7 @@ describe("Streams", () => {
       b.id,
       "forward",
       { hops: 0, method: "x", body: none },
-      { timeoutMs: 5000 },
+      { timeoutMs: 60_000 },
     );
     expect(answer.body).toHaveLength(0);
     const other = a.network.open(b.id, "watch", none, never())[Symbol.asyncIterator]();

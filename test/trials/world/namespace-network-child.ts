@@ -5,7 +5,7 @@ import { openNamespaceNetwork } from "../../../scripts/trials/world/namespace-ne
 import { runAgainInSandbox, isInSandbox } from "../../../scripts/trials/world/sandbox.ts";
 import { lines } from "../../support/lines.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
-import { within } from "../../support/until.ts";
+import { until, within } from "../../support/until.ts";
 
 if (!isInSandbox()) process.exit(await runAgainInSandbox());
 
@@ -15,18 +15,18 @@ const { links } = network;
 if (links === undefined) throw new Error("a namespace network has links");
 const nodes = await Promise.all([0, 1, 2].map(startNode));
 
-const found: Record<string, unknown> = { whole: await everybody() };
+const found: Record<string, unknown> = { whole: await everybody(6) };
 await partition(links, [0], [1, 2]);
-found["partition"] = await everybody();
+found["partition"] = await everybody(2);
 await links.heal();
-found["healed"] = await everybody();
+found["healed"] = await everybody(6);
 await links.cut(0, 1);
-found["one way"] = await everybody();
+found["one way"] = await everybody(5);
 await links.mend(0, 1);
-found["mended"] = await everybody();
+found["mended"] = await everybody(6);
 if (links.slow !== undefined) {
   await links.slow(1, { roundTripMs: 400, lossPerMille: 0 });
-  found["slow"] = await everybody();
+  found["slow"] = await everybody(6);
   found["slow ms"] = await onceHeard(0, 1);
   await links.heal();
   await links.slow(1, { roundTripMs: 0, lossPerMille: 500 });
@@ -34,15 +34,17 @@ if (links.slow !== undefined) {
   found["lost of 200"] = await lostOf(200);
   await links.heal();
 }
-found["fast ms"] = await onceHeard(0, 1);
+// A delay of a process lengthens some tries, and a slow link all.
+found["is fast again"] = await until("a datagram is fast", async () => (await onceHeard(0, 1)) < 150);
 console.log(JSON.stringify(found));
 for (const { process } of nodes) process.kill();
 
-/** Lets each node send to each other one; returns `from to` of what arrived. */
-async function everybody(): Promise<string[]> {
+/** Lets each node send to each other one; returns `from to` of what arrived, once `count` have and others had time to. */
+async function everybody(count: number): Promise<string[]> {
   for (const node of nodes) node.heard.length = 0;
   for (const from of [0, 1, 2]) for (const to of [0, 1, 2]) if (from !== to) send(from, to, `${from}-${to}`);
-  await Bun.sleep(600);
+  await until(`${count} datagrams`, () => nodes.flatMap(({ heard }) => heard).length >= count);
+  await Bun.sleep(300);
   return nodes.flatMap(({ heard }) => heard).sort();
 }
 
@@ -61,8 +63,11 @@ async function lostOf(count: number): Promise<number> {
     send(0, 1, `n${i}`);
     await Bun.sleep(2);
   }
-  await Bun.sleep(300);
-  return count - (nodes[1]?.heard.length ?? 0);
+  await until("a later datagram", () => {
+    send(0, 1, "end");
+    return nodes[1]?.heard.includes("end");
+  });
+  return count - (nodes[1]?.heard.filter((text) => text !== "end").length ?? 0);
 }
 
 function send(from: number, to: number, text: string): void {

@@ -21,9 +21,9 @@ test.skipIf(sandboxLacks() !== undefined)(
       healed: all,
       "one way": all.filter((pair) => pair !== "0-1"),
       mended: all,
+      "is fast again": true,
       ...(Bun.which("gcc") === null ? {} : { slow: all }),
     });
-    expect(found["fast ms"]).toBeLessThan(150);
     if (Bun.which("gcc") === null) return;
     expect(found["slow ms"]).toBeGreaterThanOrEqual(195);
     expect(found["lost of 200"]).toBeGreaterThan(60);
