@@ -56,6 +56,8 @@ export declare const reservedMetadataPrefix = "converge-ledger/";
 export declare const saltMetadataName = "converge-ledger/salt";
 /** Who appended an entry, if the call had a credential. */
 export declare const authorMetadataName = "converge-ledger/by";
+/** The entries that led to an entry; see `causes.ts`. */
+export declare const causesMetadataName = "converge-ledger/causes";
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export declare const movedMetadataName = "converge-ledger/moved";
 /**

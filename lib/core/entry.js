@@ -60,6 +60,7 @@ export function entryBytes(entry) {
 export const reservedMetadataPrefix = "converge-ledger/";
 export const saltMetadataName = `${reservedMetadataPrefix}salt`;
 export const authorMetadataName = `${reservedMetadataPrefix}by`;
+export const causesMetadataName = `${reservedMetadataPrefix}causes`;
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
 export function movedMetadata(entry, contentHash) {
     if (entry.metadata.some(([name]) => name === movedMetadataName))

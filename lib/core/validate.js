@@ -1,5 +1,8 @@
 import { refused } from "./reasons.js";
-import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.js";
+import { causesText } from "./causes.js";
+import { causesBytes, checkCauses } from "./check-causes.js";
+import { assert } from "./assert.js";
+import { authorMetadataName, causesMetadataName, saltMetadataName, sortMetadata } from "./entry.js";
 import { LedgerError, quote } from "./errors.js";
 import { lastResult } from "./last-result.js";
 import { limits } from "./limits.js";
@@ -23,15 +26,32 @@ export function checkAppend(input) {
         throw refused("RECEIVED_LAMPORT_OUT_OF_RANGE", `received_lamport ${receivedLamport} is not between 0 and 2^62`, { field: "received_lamport", value: receivedLamport, limit: limits.lamportMax });
     }
     checkIdempotencyKey(idempotencyKey);
-    const { metadata, bytes } = checkMetadata(input.metadata);
+    const { metadata, bytes: metadataBytes } = checkMetadata(input.metadata);
+    const bytes = payload.length + keyBytes + metadataBytes;
+    const { causes } = input;
+    if (causes === undefined || causes.length === 0)
+        return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
+    checkCauses(causes);
     return {
         key,
         payload,
         metadata,
         receivedLamport,
         idempotencyKey,
-        bytes: payload.length + keyBytes + bytes,
+        bytes: bytes + causesBytes(causes),
+        causes,
     };
+}
+export function withStoredCauses(input) {
+    if (input.causes === undefined)
+        return input;
+    const { key, payload, receivedLamport, idempotencyKey, bytes, causes } = input;
+    assert(causes.every(hasHash), "causes were looked up");
+    const metadata = sortMetadata([...input.metadata, [causesMetadataName, causesText(causes)]]);
+    return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
+}
+function hasHash(cause) {
+    return cause.contentHash !== undefined;
 }
 export function withAuthor(input, author) {
     if (author === undefined)
@@ -131,6 +151,8 @@ function checkMetadata(pairs) {
     const byName = new Map(pairs);
     // Programs pass on the metadata of entries that they have read.
     byName.delete(saltMetadataName);
+    // Clients also send it beside causes, so that a server which would ignore those refuses the append.
+    byName.delete(causesMetadataName);
     if (byName.size === 0)
         return noneChecked;
     if (byName.size > limits.metadataPairsMax)

@@ -1,3 +1,4 @@
+import { causesOf } from "../core/causes.ts";
 import { GossipIncarnation, Roster } from "./membership/roster.ts";
 import { commonAfterForks } from "./replication/fork-records.ts";
 import { Replicas } from "./replication/replicas.ts";
@@ -55,6 +56,8 @@ export class SharedLedger extends Ledger {
    */
   async appendMoved(contextId: string, lost: readonly StoredEntry[]): Promise<void> {
     const inputs: CheckedInput[] = [];
+    const { head } = await this.inside.contexts.load(contextId);
+    const receivedMax = (head?.lamport ?? 0n) + limits.lamportJumpMax;
     for (const stored of lost) {
       const whole = decodeStored(stored);
       const erasure = recordedErasure(whole);
@@ -63,7 +66,10 @@ export class SharedLedger extends Ledger {
       const { id, key, payload } = entry;
       const metadata = movedMetadata(entry, stored.contentHash);
       const bytes = entryBytes({ ...entry, metadata });
-      inputs.push({ id, key, payload, metadata, receivedLamport: 0n, idempotencyKey: "", bytes });
+      // It stays later than its causes.
+      const before = causesOf(entry).length === 0 ? 0n : entry.lamport - 1n;
+      const receivedLamport = before < receivedMax ? before : receivedMax;
+      inputs.push({ id, key, payload, metadata, receivedLamport, idempotencyKey: "", bytes });
     }
     await this.inside.appender.append(contextId, inputs);
   }

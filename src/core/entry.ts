@@ -120,6 +120,8 @@ export const reservedMetadataPrefix = "converge-ledger/";
 export const saltMetadataName = `${reservedMetadataPrefix}salt`;
 /** Who appended an entry, if the call had a credential. */
 export const authorMetadataName = `${reservedMetadataPrefix}by`;
+/** The entries that led to an entry; see `causes.ts`. */
+export const causesMetadataName = `${reservedMetadataPrefix}causes`;
 /** What an entry was before it lost its place in a fork: its sequence, time, Lamport time and hash. */
 export const movedMetadataName = `${reservedMetadataPrefix}moved`;
 

@@ -15,6 +15,10 @@ export const limits = {
   metadataPairsMax: 64,
   /** Names and values together. */
   metadataBytesMax: 16 * KiB,
+  causesMax: 64,
+  /** Of one entry as they are stored. With all other parts at their limits, its record stays below `recordBytesMax`. */
+  causesBytesMax: 32 * KiB,
+  batchCausesMax: 4096,
   /** Of one token. */
   scopesMax: 64,
   tokenNameBytesMax: 64,
@@ -98,6 +102,16 @@ export const limits = {
   countValuesLengthMax: MiB,
   /** Groups of all answers that a client adds up. */
   countAllGroupsMax: 1_000_000,
+
+  /** Walks along causes or effects that run at one time. */
+  walksMax: 32,
+  walkDepthDefault: 100,
+  walkDepthMax: 10_000,
+  walkEntriesDefault: 200,
+  walkEntriesMax: 10_000,
+  /** One walk ends when it has read this much, or keeps this much in memory. */
+  walkReadBytesMax: 256 * MiB,
+  walkKeptBytesMax: 16 * MiB,
 
   sequenceMax: Number.MAX_SAFE_INTEGER,
   lamportMax: 2n ** 62n,

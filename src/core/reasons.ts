@@ -15,6 +15,10 @@ export const reasons = {
     BASE64_INVALID: null,
     BATCH_EMPTY: "send at least one entry",
     CHECKPOINT_MALFORMED: "fetch it again, and keep its bytes as they are",
+    CAUSES_TOO_MANY:
+      "name the entries that matter most, or append entries that each name some of them, and name those",
+    CAUSE_INVALID: "name an entry by its context id and its sequence, as CONTEXT@SEQUENCE",
+    CAUSE_UNKNOWN: "name an entry that was acknowledged, with a token that may read its context",
     CONSUMER_INVALID: null,
     CONTENT_ENCODING_WRONG:
       "send it without content-encoding; a file that is to stay packed has a content-type, such as application/gzip",
@@ -64,7 +68,8 @@ export const reasons = {
     PROFILE_UNAVAILABLE: null,
     QUOTA_INVALID: null,
     PROFILE_UNKNOWN: "use TREE_PROFILE_RFC6962 or TREE_PROFILE_SEED",
-    RECEIVED_LAMPORT_JUMP: "check that the sender's clock is a Lamport time and not a wall-clock time",
+    RECEIVED_LAMPORT_JUMP:
+      "check that the clock of the sender, or of the cause, is a Lamport time and not a wall-clock time",
     RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received",
     SCOPE_INVALID:
       "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant",
@@ -114,6 +119,9 @@ export const reasons = {
     SNAPSHOT_ERASES: "load it with the right to erase that context",
     BACKUP_NOT_TRUSTED: null,
     BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from",
+    CAUSES_NEED_UPGRADE: "upgrade all servers first, or append without causes",
+    CAUSE_DIFFERS:
+      "read the entry again: its context was restored or replaced, or the hash is of another entry",
     CHECKPOINTS_MISMATCH: null,
     CONSUMER_DIFFERS: "choose another name, or delete the consumer to begin anew",
     COPIES_MISSING: null,

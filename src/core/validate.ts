@@ -5,8 +5,11 @@
  */
 
 import { refused } from "./reasons.ts";
+import { type Cause, causesText, type NamedCause } from "./causes.ts";
+import { causesBytes, checkCauses } from "./check-causes.ts";
+import { assert } from "./assert.ts";
 import type { Metadata } from "./entry.ts";
-import { authorMetadataName, saltMetadataName, sortMetadata } from "./entry.ts";
+import { authorMetadataName, causesMetadataName, saltMetadataName, sortMetadata } from "./entry.ts";
 import { LedgerError, quote } from "./errors.ts";
 import { lastResult } from "./last-result.ts";
 import { limits } from "./limits.ts";
@@ -22,12 +25,14 @@ export interface AppendInput {
   readonly receivedLamport: bigint;
   /** Empty means none. */
   readonly idempotencyKey: string;
+  /** The ledger takes them with their hashes, which `causes/linked-writes.ts` looks up. */
+  readonly causes?: readonly NamedCause[] | undefined;
 }
 
 /** An {@link AppendInput} that passed every check which does not need the context. */
 export interface CheckedInput extends Omit<AppendInput, "metadata"> {
   readonly metadata: Metadata;
-  /** Payload, key, metadata names and values. */
+  /** Payload, key, causes, metadata names and values. */
   readonly bytes: number;
   /** Of an entry that has one already, or that gets it from its idempotency key. */
   readonly id?: string;
@@ -58,15 +63,34 @@ export function checkAppend(input: AppendInput): CheckedInput {
     );
   }
   checkIdempotencyKey(idempotencyKey);
-  const { metadata, bytes } = checkMetadata(input.metadata);
+  const { metadata, bytes: metadataBytes } = checkMetadata(input.metadata);
+  const bytes = payload.length + keyBytes + metadataBytes;
+  const { causes } = input;
+  if (causes === undefined || causes.length === 0)
+    return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
+  checkCauses(causes);
   return {
     key,
     payload,
     metadata,
     receivedLamport,
     idempotencyKey,
-    bytes: payload.length + keyBytes + bytes,
+    bytes: bytes + causesBytes(causes),
+    causes,
   };
+}
+
+/** Returns the input with its causes in its metadata, where they do not count towards the limits of metadata. */
+export function withStoredCauses(input: CheckedInput): CheckedInput {
+  if (input.causes === undefined) return input;
+  const { key, payload, receivedLamport, idempotencyKey, bytes, causes } = input;
+  assert(causes.every(hasHash), "causes were looked up");
+  const metadata = sortMetadata([...input.metadata, [causesMetadataName, causesText(causes)]]);
+  return { key, payload, metadata, receivedLamport, idempotencyKey, bytes };
+}
+
+function hasHash(cause: NamedCause): cause is Cause {
+  return cause.contentHash !== undefined;
 }
 
 /** Returns the input with its author, which does not count towards the limits of metadata. */
@@ -180,6 +204,8 @@ function checkMetadata(pairs: Iterable<readonly [string, string]>): { metadata: 
   const byName = new Map<string, string>(pairs);
   // Programs pass on the metadata of entries that they have read.
   byName.delete(saltMetadataName);
+  // Clients also send it beside causes, so that a server which would ignore those refuses the append.
+  byName.delete(causesMetadataName);
   if (byName.size === 0) return noneChecked;
   if (byName.size > limits.metadataPairsMax) throw tooManyPairs(byName.size);
   let bytes = 0;

@@ -1,5 +1,6 @@
 import { refused } from "../core/reasons.ts";
 import { assert } from "../core/assert.ts";
+import { causesOf, referenceText } from "../core/causes.ts";
 import { clientMetadata, type Entry } from "../core/entry.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
 import type { CheckedInput } from "../core/validate.ts";
@@ -258,17 +259,23 @@ function checkSameContent(
     entry.key === input.key &&
     sameBytes(entry.payload, input.payload) &&
     stored.length === given.length &&
-    stored.every(([name, value], i) => name === given[i]?.[0] && value === given[i]?.[1]);
+    stored.every(([name, value], i) => name === given[i]?.[0] && value === given[i]?.[1]) &&
+    causeNames(entry) === causeNames(input);
   if (same) return;
   throw refused(
     "IDEMPOTENCY_KEY_REUSED",
-    `idempotency_key ${quote(input.idempotencyKey)} belongs to ${entry.sequence === undefined ? "another entry of this batch" : `the entry at sequence ${entry.sequence}`}, which has another key, payload or metadata`,
+    `idempotency_key ${quote(input.idempotencyKey)} belongs to ${entry.sequence === undefined ? "another entry of this batch" : `the entry at sequence ${entry.sequence}`}, which has another key, payload, metadata or causes`,
     {
       field: "idempotency_key",
       value: input.idempotencyKey,
       ...(entry.sequence === undefined ? {} : { sequence: entry.sequence }),
     },
   );
+}
+
+/** In a fixed order and without hashes, which a restore may have changed since the first attempt. */
+function causeNames(entry: Pick<Entry, "metadata">): string {
+  return causesOf(entry).map(referenceText).sort().join("\n");
 }
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {

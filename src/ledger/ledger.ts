@@ -16,6 +16,7 @@ import {
   checkContextId,
   checkKeyFilter,
   withAuthor,
+  withStoredCauses,
 } from "../core/validate.ts";
 import { DamageList } from "../damage/damage-list.ts";
 import { Scrubber, type ScrubReading } from "../damage/scrubber.ts";
@@ -225,7 +226,7 @@ export class Ledger implements LedgerApi {
   ): Promise<Appended> {
     try {
       checkContextId(contextId);
-      const checked = withAuthor(checkAppend(input), author);
+      const checked = withAuthor(withStoredCauses(checkAppend(input)), author);
       checkCopies(minCopies, this.#others?.durability.copies);
       return this.#appender
         .append(contextId, [salt ? this.#ids.salted(checked) : checked], holder)
@@ -243,7 +244,7 @@ export class Ledger implements LedgerApi {
   ): Promise<Appended[]> {
     try {
       checkContextId(contextId);
-      let checked = checkInputs(inputs);
+      let checked = checkInputs(inputs).map(withStoredCauses);
       checkCopies(minCopies, this.#others?.durability.copies);
       if (author !== undefined) checked = checked.map((input) => withAuthor(input, author));
       return this.#appender.append(contextId, salt ? this.#ids.allSalted(checked) : checked, holder);

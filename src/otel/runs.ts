@@ -80,7 +80,7 @@ export async function* entriesOf(runs: readonly Run[], variant: number): AsyncGe
   for await (const part of splitValue({ ...large, metadata: Object.fromEntries(metadata) })) {
     const bytes = parts.reduce((sum, { payload }) => sum + payload.length, part.payload.length);
     if (bytes > limits.batchBytesMax - limits.metadataBytesMax) yield parts.splice(0);
-    parts.push({ ...part, metadata: Object.entries(part.metadata), receivedLamport: 0n });
+    parts.push({ ...part, metadata: Object.entries(part.metadata), receivedLamport: 0n, causes: undefined });
   }
   yield parts;
 }

@@ -1,7 +1,8 @@
 import type { Caller } from "../access/caller.ts";
 import type { Writes } from "../access/guarded-ledger.ts";
+import { causesBytes } from "../core/check-causes.ts";
 import { mayBeKnown } from "../core/entry-id.ts";
-import { authorMetadataName, entryBytes } from "../core/entry.ts";
+import { authorMetadataName, causesMetadataName, entryBytes } from "../core/entry.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { AppendInput } from "../core/validate.ts";
 import { saltBytes } from "../ledger/plan-entries.ts";
@@ -37,9 +38,10 @@ export function limitedWrites(quotas: Quotas, caller: Caller, ledger: Writes): W
 function sized(contextId: string, inputs: readonly AppendInput[], { author, salt }: AppendTerms): Appending {
   const authorBytes = author === undefined ? 0 : authorMetadataName.length + utf8Length(author);
   const sizes = inputs.map(
-    ({ key, payload, metadata, idempotencyKey }) =>
-      entryBytes({ key, payload, metadata: [...metadata] }) +
+    ({ key, payload, metadata, idempotencyKey, causes }) =>
+      entryBytes({ key, payload, metadata: [...metadata].filter(([name]) => name !== causesMetadataName) }) +
       authorBytes +
+      causesBytes(causes) +
       (salt && mayBeKnown(idempotencyKey) ? saltBytes : 0),
   );
   return { contextId, inputs, sizes };

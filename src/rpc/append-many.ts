@@ -101,7 +101,7 @@ export async function* appendManyResponses(
       value,
       limit: limits.fieldRepeatsMax,
     });
-  const appends = request.appends.map((append) => ({ ...append, ...appendInput(append) }));
+  const appends = request.appends.map((append) => ({ ...append, causes: undefined, ...appendInput(append) }));
   const waiting: { readonly frame: Uint8Array; readonly isLast: boolean }[] = [];
   const bell = new Bell();
   appendMany(parts, appends, (frame, isLast) => {

@@ -30,10 +30,11 @@ import { messageTooLong } from "./incoming/message-check.ts";
 import { ledgerOf, passOf } from "./guard.ts";
 import { search, type SearchParts } from "./search-call.ts";
 import { scanMethods } from "./scan-service.ts";
+import { walkCauses, type WalkParts } from "./walk-call.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
 export function createLedgerService(
-  serviceParts: SearchParts & { readonly metrics: Metrics; readonly scans: ScanPool },
+  serviceParts: SearchParts & WalkParts & { readonly metrics: Metrics; readonly scans: ScanPool },
   draining: AbortSignal,
 ): ServiceImpl<typeof LedgerService> {
   const { metrics, scans } = serviceParts;
@@ -88,6 +89,8 @@ export function createLedgerService(
     },
 
     search: (request, context) => search(serviceParts, request, context),
+
+    walkCauses: (request, context) => walkCauses(serviceParts, request, context),
 
     followContexts: (request, context) =>
       followContexts(

@@ -6,11 +6,13 @@
 
 import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { anyPack } from "@bufbuild/protobuf/wkt";
+import type { NamedCause } from "../core/causes.ts";
 import { contentHashFieldBytes, writeContentHashField } from "../core/entry-wire.ts";
 import { unpackHashes } from "../core/hasher.ts";
 import type { AppendInput } from "../core/validate.ts";
 import {
   type AppendRequest,
+  type Cause,
   type Entry,
   EntrySchema,
   FrontierSchema,
@@ -71,7 +73,16 @@ export function inclusionMessage({ index, size, root, hashes }: Inclusion): Incl
 
 export function appendInput(message: AppendRequest | NewEntry): AppendInput {
   const { key, payload, metadata, receivedLamport, idempotencyKey } = message;
-  return { key, payload, metadata: Object.entries(metadata), receivedLamport, idempotencyKey };
+  const input = { key, payload, metadata: Object.entries(metadata), receivedLamport, idempotencyKey };
+  return message.causes.length === 0 ? input : { ...input, causes: message.causes.map(namedCause) };
+}
+
+export function namedCause({ contextId, sequence, contentHash }: Omit<Cause, "$typeName">): NamedCause {
+  return {
+    contextId,
+    sequence: Number(sequence),
+    contentHash: contentHash.length === 0 ? undefined : contentHash,
+  };
 }
 
 /** Returns the fields of a LoadResponse, or LoadStreamResponse. */

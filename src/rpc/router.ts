@@ -17,6 +17,7 @@ import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
 import { ServerReflection as ReflectionV1Alpha } from "../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Walker } from "../causes/walker.ts";
 import type { Searcher } from "../search/searcher.ts";
 import {
   acceptingOnlyIfCompressed,
@@ -82,6 +83,7 @@ export function operationNames(services: readonly DescService[]): ReadonlyMap<De
 export interface RouterParts {
   readonly ledger: LedgerApi;
   readonly searcher: Searcher;
+  readonly walker: Walker;
   /** What is answered beside the services of the ledger itself. */
   readonly services: readonly Served[];
   readonly metrics: Metrics;

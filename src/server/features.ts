@@ -4,6 +4,8 @@
  * @module
  */
 
+import { linkedWrites } from "../causes/linked-writes.ts";
+import { Walker } from "../causes/walker.ts";
 import { Searcher } from "../search/searcher.ts";
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
@@ -24,6 +26,7 @@ export interface Features {
   readonly gates: Access["gates"];
   readonly consumers: ConsumersFeature["consumers"];
   readonly searcher: Searcher;
+  readonly walker: Walker;
 }
 
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -31,7 +34,11 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const quotas = quotasFeature(server);
   const access = accessFeature(
     server,
-    { sources: await callerSources(server), writesOf: quotas.writesOf },
+    {
+      sources: await callerSources(server),
+      writesOf: (caller, ledger) =>
+        linkedWrites({ caller, ledger, clock: server.clock }, quotas.writesOf(caller, ledger)),
+    },
     quotas.charges,
   );
   const workers = consumersFeature(server);
@@ -57,5 +64,6 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     gates: access.gates,
     consumers: workers.consumers,
     searcher: new Searcher({ index, questions: embeddings.questions, clock: server.clock }),
+    walker: new Walker({ index, clock: server.clock }),
   };
 }

@@ -4,6 +4,7 @@ import { asError, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { Consumers } from "../consumers/consumers.ts";
+import type { Walker } from "../causes/walker.ts";
 import type { Searcher } from "../search/searcher.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { type ByteBudget, requestBudget } from "../rpc/byte-budget.ts";
@@ -42,6 +43,7 @@ export function listenerParts(parts: {
   readonly gates: Access["gates"];
   readonly consumers: Consumers;
   readonly searcher: Searcher;
+  readonly walker: Walker;
   readonly services: RouterParts["services"];
   readonly metrics: PrometheusMetrics;
   readonly readiness: TreeReadiness;
@@ -98,6 +100,7 @@ export function listenerParts(parts: {
           metricsContentType,
           consumers: parts.consumers,
           searcher: parts.searcher,
+          walker: parts.walker,
           scans,
           witnessDoors: parts.witnessDoors,
           version: parts.version,

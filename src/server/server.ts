@@ -70,7 +70,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     onCommit: (commit) => metrics.commit(commit),
   });
   const { local, renewals } = foundation;
-  const { features, gates, consumers, searcher } = await createFeatures(foundation);
+  const { features, gates, consumers, searcher, walker } = await createFeatures(foundation);
 
   const answers = answerBudget();
   const readiness = new TreeReadiness({ ledger: local, features, notices, tree: () => tree.state() });
@@ -102,6 +102,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     gates,
     consumers,
     searcher,
+    walker,
     metrics,
     readiness,
     answers,

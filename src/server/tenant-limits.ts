@@ -10,7 +10,7 @@ import type { Foundation } from "./foundation.ts";
 import { followRuleFile } from "./rule-file.ts";
 
 export interface TenantLimits extends Feature {
-  readonly writesOf: PassParts["writesOf"];
+  readonly writesOf: NonNullable<PassParts["writesOf"]>;
   readonly charges: RecordCharges;
 }
 

@@ -90,6 +90,10 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "access", "derived", "json-lines", "ledger", "tasks", "system/in-lanes.ts"],
     packages: ["node:"],
   },
+  causes: {
+    mayUse: ["core", "access", "ledger", "search", "derived/time-slices.ts", "system/in-lanes.ts"],
+    packages: none,
+  },
   consumers: { mayUse: ["core", "access", "ledger"], packages: none },
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
   quotas: { mayUse: ["core", "access", "ledger", "own-contexts", "snapshots"], packages: none },
@@ -117,6 +121,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: [
       "otel/receive.ts",
       "mcp/http.ts",
+      "causes",
       "consumers",
       "search",
       "http2",
@@ -178,6 +183,7 @@ const rules: Readonly<Record<string, Rule>> = {
       ...["identity", "consumers", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster", "derived", "search"],
+      "causes",
     ],
     packages: ["node:"],
   },

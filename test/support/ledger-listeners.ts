@@ -2,6 +2,7 @@ import http2 from "node:http2";
 import type { Log } from "../../src/core/log.ts";
 import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
 import { Consumers } from "../../src/consumers/consumers.ts";
+import { Walker } from "../../src/causes/walker.ts";
 import { Searcher } from "../../src/search/searcher.ts";
 import { memoryTable } from "../consumers/table-contract.ts";
 import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
@@ -110,11 +111,13 @@ export async function startListeners(
   const discovery = { groups, clock: world.clock, random: seededRandom(seed + 1), draining };
   const log = quietLog(failures);
   const noIndex = (): Promise<never> => Promise.reject(new Error("these listeners have no index"));
-  const searcher = new Searcher({ index: { find: noIndex, statistics: noIndex }, clock: world.clock });
+  const indexed = { index: { find: noIndex, statistics: noIndex }, clock: world.clock };
+  const [searcher, walker] = [new Searcher(indexed), new Walker(indexed)];
   const scans = new ScanPool(world.clock);
   const parts = {
     ledger,
     searcher,
+    walker,
     services: [...services(world.ledger, draining), discoveryOf(discovery)],
     metrics,
     readiness,
@@ -151,6 +154,7 @@ export async function startListeners(
     corsOrigins,
     otlpRequestMib: 64,
     searcher,
+    walker,
     scans,
     consumers: new Consumers({
       store: new ConsumerStore(memoryTable(), world.clock),

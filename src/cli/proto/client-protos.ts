@@ -17,6 +17,7 @@ import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { typ
 import integrity from "../../../proto/converge/ledger/v1/integrity.proto" with { type: "text" };
 import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type: "text" };
 import membership from "../../../proto/converge/ledger/v1/membership.proto" with { type: "text" };
+import causes from "../../../proto/converge/ledger/v1/causes.proto" with { type: "text" };
 import search from "../../../proto/converge/ledger/v1/search.proto" with { type: "text" };
 import errorDetails from "../../../proto/google/rpc/error_details.proto" with { type: "text" };
 import status from "../../../proto/google/rpc/status.proto" with { type: "text" };
@@ -33,6 +34,7 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/ledger/v1/integrity.proto": integrity,
   "converge/ledger/v1/ledger.proto": ledger,
   "converge/ledger/v1/membership.proto": membership,
+  "converge/ledger/v1/causes.proto": causes,
   "converge/ledger/v1/search.proto": search,
   "google/rpc/error_details.proto": errorDetails,
   "google/rpc/status.proto": status,

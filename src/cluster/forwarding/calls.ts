@@ -17,7 +17,7 @@ import {
 } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { contentHashFieldBytes } from "../../core/entry-wire.ts";
-import type { Entry } from "../../core/entry.ts";
+import { causesMetadataName, type Entry } from "../../core/entry.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import {
   AppendRequestSchema,
@@ -185,9 +185,20 @@ function batchOf(body: Uint8Array): {
   return { ...rest, entries: entries.map(appendInput) };
 }
 
-function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey }: AppendInput) {
+function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey, causes }: AppendInput) {
   // `__proto__` is a name like any other.
-  return { key, payload, metadata: Object.fromEntries(metadata), receivedLamport, idempotencyKey };
+  const fields = { key, payload, metadata: Object.fromEntries(metadata), receivedLamport, idempotencyKey };
+  if (causes === undefined) return fields;
+  return {
+    ...fields,
+    // A node that would ignore the causes refuses this name.
+    metadata: { ...fields.metadata, [causesMetadataName]: "" },
+    causes: causes.map(({ contextId, sequence, contentHash = new Uint8Array(0) }) => ({
+      contextId,
+      sequence: BigInt(sequence),
+      contentHash,
+    })),
+  };
 }
 
 export const forwardedGet: ForwardedCall<GetRequest, GetResult> = {

@@ -6,6 +6,7 @@ import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type { Durability } from "../../rpc/acknowledged.ts";
 import { ByteBudget } from "../../rpc/byte-budget.ts";
+import { hasReason } from "../rules/failures.ts";
 import { type AppendCall, type AskedCall, forwardedAppend, forwardedBatch } from "./calls.ts";
 import { type CallTerms, type ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
@@ -121,6 +122,11 @@ export class ClusterAppends {
           return write.with(output, await this.#copied(contextId, write.last(output).sequence, terms));
         },
       });
+    } catch (error) {
+      // This node has checked all other names.
+      if (!hasReason(error, "METADATA_NAME_RESERVED")) throw error;
+      const text = `nothing was appended: context ${quote(contextId)} is led by, or reached through, a node of a version without causes`;
+      throw refused("CAUSES_NEED_UPGRADE", text, { field: "causes" });
     } finally {
       account.close();
     }

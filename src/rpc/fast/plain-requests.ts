@@ -6,11 +6,13 @@
  */
 
 import { fromBinary } from "@bufbuild/protobuf";
+import type { NamedCause } from "../../core/causes.ts";
 import { limits } from "../../core/limits.ts";
 import { type WatchRequest, WatchRequestSchema } from "../../gen/converge/context/v1/context_pb.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import { WireReader } from "../../core/wire-reader.ts";
 import type { GetRequest } from "../../ledger/ledger-api.ts";
+import { namedCause } from "../messages.ts";
 
 /** Bodies over this many bytes are left to the general path: it reads them piece by piece. */
 export const plainBytesMax = 1024 * 1024;
@@ -34,7 +36,10 @@ export interface PlainBatch {
 const empty = new Uint8Array(0);
 
 /** The fields of an entry while they are read. */
-type EntryFields = Writable<Omit<AppendInput, "metadata">> & { metadata: [string, string][] };
+type EntryFields = Writable<Omit<AppendInput, "metadata" | "causes">> & {
+  metadata: [string, string][];
+  causes?: NamedCause[];
+};
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
 /** Never added to. */
@@ -62,7 +67,8 @@ export function readAppend(bytes: Uint8Array): PlainAppend | undefined {
       if (tag === 0x0a) append.contextId = last.contextId = reader.text(last.contextId);
       else if (tag === 0x38) append.proof = reader.uint() !== 0;
       else if (tag === 0x48) append.salt = reader.uint() !== 0;
-      // The fields of an entry follow context_id: their numbers are one higher than in NewEntry.
+      else if (tag === 0x52) addCause(append, reader.message());
+      // The other fields of an entry follow context_id: their numbers are one higher than in NewEntry.
       else if (!readEntryField(append, tag - 8, reader)) return undefined;
     }
   } catch {
@@ -127,7 +133,9 @@ export function readBatch(bytes: Uint8Array, start = 0): PlainBatch | undefined 
 function readNewEntry(reader: WireReader): AppendInput {
   const entry = { key: "", payload: empty, metadata: noPairs, receivedLamport: 0n, idempotencyKey: "" };
   while (!reader.done) {
-    if (!readEntryField(entry, reader.uint(), reader)) throw new RangeError("not a plain entry");
+    const tag = reader.uint();
+    if (tag === 0x32) addCause(entry, reader.message());
+    else if (!readEntryField(entry, tag, reader)) throw new RangeError("not a plain entry");
   }
   return entry;
 }
@@ -154,6 +162,24 @@ function readEntryField(entry: EntryFields, tag: number, reader: WireReader): bo
     default:
       return false;
   }
+}
+
+/** More causes than an entry may have are not plain. */
+function addCause(entry: EntryFields, reader: WireReader): void {
+  const cause: Writable<Parameters<typeof namedCause>[0]> = {
+    contextId: "",
+    sequence: 0n,
+    contentHash: empty,
+  };
+  while (!reader.done) {
+    const tag = reader.uint();
+    if (tag === 0x0a) cause.contextId = reader.text();
+    else if (tag === 0x10) cause.sequence = reader.uint64();
+    else if (tag === 0x1a) cause.contentHash = reader.bytes();
+    else throw new RangeError("not a plain cause");
+  }
+  if ((entry.causes ??= []).push(namedCause(cause)) > limits.causesMax)
+    throw new RangeError("not plain causes");
 }
 
 type GetFields = Writable<GetRequest>;

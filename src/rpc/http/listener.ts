@@ -7,6 +7,7 @@
 
 import { limits } from "../../core/limits.ts";
 import type { Consumers } from "../../consumers/consumers.ts";
+import type { Walker } from "../../causes/walker.ts";
 import type { Searcher } from "../../search/searcher.ts";
 import type { ScanPool } from "../../search/scan/scan-pool.ts";
 import type { Log, Notices } from "../../core/log.ts";
@@ -43,6 +44,7 @@ interface HttpListenerOptions extends FastFetchParts, Omit<HttpAppParts, "keepOp
   readonly otlpRequestMib: number;
   readonly consumers: Consumers;
   readonly searcher: Searcher;
+  readonly walker: Walker;
   readonly scans: ScanPool;
   readonly log: Log;
   readonly notices: Notices;

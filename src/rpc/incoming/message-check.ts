@@ -17,6 +17,7 @@ import {
   ScalarType,
 } from "@bufbuild/protobuf";
 import type { ConnectError } from "@connectrpc/connect";
+import { tooManyCauses } from "../../core/check-causes.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
 import { LedgerError, quote, type ErrorFacts } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -126,6 +127,7 @@ function nestedMessage(field: DescField | undefined): DescMessage | undefined {
 function tooManyParts(desc: DescMessage, field: DescField | undefined): LedgerError {
   if (field?.name === "entries") return batchTooLong(`over ${limits.fieldRepeatsMax}`);
   if (field?.name === "metadata") return tooManyPairs(`over ${limits.fieldRepeatsMax}`);
+  if (field?.name === "causes") return tooManyCauses(`over ${limits.fieldRepeatsMax}`);
   const what = field === undefined ? "parts" : `occurrences of ${field.name}`;
   return refused("MESSAGE_TOO_MANY_PARTS", `the ${desc.typeName} has too many ${what}`, {
     ...(field === undefined ? {} : { field: field.name }),

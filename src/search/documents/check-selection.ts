@@ -35,7 +35,7 @@ export function checkFieldName(name: string, parameter: string): void {
   const { fieldNameLengthMax } = documentLimits;
   if (name.length > fieldNameLengthMax)
     throw tooMany(parameter, `the field name ${quote(name)}`, name.length, fieldNameLengthMax, "characters");
-  if (/^(?:key$|by$|(?:meta|json)\..)/s.test(name) || spanFieldNames.includes(name)) return;
+  if (/^(?:key$|by$|cause$|(?:meta|json)\..)/s.test(name) || spanFieldNames.includes(name)) return;
   throw refused("PARAMETER_INVALID", `there is no field ${quote(name)}`, {
     field: parameter,
     value: name,
@@ -46,7 +46,7 @@ export function checkFieldName(name: string, parameter: string): void {
 function fieldAdvice(name: string): string {
   if (name.startsWith("span."))
     return `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`;
-  const fields = "key, by, meta.NAME, json.PATH or span.NAME";
+  const fields = "key, by, cause, meta.NAME, json.PATH or span.NAME";
   return /^(?!(?:json|meta)\b)\w[\w.-]*$/.test(name)
     ? `use json.${name} for a value in the payload, or one of ${fields}`
     : `use ${fields}`;

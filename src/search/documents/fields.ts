@@ -4,7 +4,9 @@
  * @module
  */
 
-import { authorMetadataName, type Entry, saltMetadataName } from "../../core/entry.ts";
+import { causesOf, referenceText } from "../../core/causes.ts";
+import { authorMetadataName, causesMetadataName, type Entry, saltMetadataName } from "../../core/entry.ts";
+import { limits } from "../../core/limits.ts";
 import type { Field } from "./document.ts";
 import { documentLimits } from "./document-limits.ts";
 import { decodedPayload, embeddedJson, isJsonObject, scalarText } from "./payload.ts";
@@ -14,13 +16,16 @@ import { spanFieldsOf } from "./span-fields.ts";
 type FieldVisitor = (name: string, value: string) => boolean;
 
 const unindexedFields: ReadonlySet<string> = new Set(
-  ["vector", "vector-model", saltMetadataName, authorMetadataName].map((name) => `meta.${name}`),
+  ["vector", "vector-model", saltMetadataName, authorMetadataName, causesMetadataName].map(
+    (name) => `meta.${name}`,
+  ),
 );
 
 /** Returns the values of a field in the order of the payload. */
 export function fieldValues(entry: Entry, field: string): readonly string[] {
   if (field === "key") return [entry.key];
   if (field === "by") return metadataValues(entry, authorMetadataName);
+  if (field === "cause") return causesOf(entry).map(referenceText);
   if (field.startsWith("meta.")) return metadataValues(entry, field.slice("meta.".length));
   if (field.startsWith("span."))
     return spanFieldsOf(entry).flatMap(([name, value]) => (name === field ? [value] : []));
@@ -41,6 +46,7 @@ export function filteredValues(entry: Entry, field: string): readonly string[] {
 }
 
 export function isIndexed(name: string, value: string): boolean {
+  if (name === "cause") return true;
   return value.length <= documentLimits.indexedValueLengthMax && !unindexedFields.has(name);
 }
 
@@ -56,6 +62,7 @@ export function indexedFieldsOf(entry: Entry): Field[] {
     if (name === authorMetadataName) for (const spelling of authorSpellings(value)) add("by", spelling);
     else add(`meta.${name}`, value);
   }
+  for (const cause of fieldValues(entry, "cause").slice(0, limits.causesMax)) add("cause", cause);
   for (const [name, value] of spanFieldsOf(entry)) add(name, value);
   visitJsonFields(entry, (path) => path.length <= documentLimits.fieldNameLengthMax, add);
   return fields;

@@ -35,6 +35,11 @@ export function filterTerms({ field, values }: FieldFilter): readonly string[] |
   return field.startsWith("json") ? [...terms, overflowTerm] : terms;
 }
 
+/** Returns the term of the entries that name `context@sequence` as a cause. */
+export function causeTerm(reference: string): string {
+  return fieldTerm("cause", reference);
+}
+
 /** No word has a NUL. */
 function fieldTerm(name: string, value: string): string {
   return `${name}\0${value}`;

@@ -189,12 +189,46 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
      * @generated from field: bool salt = 9;
      */
     salt: boolean;
+    /**
+     * Up to 64 stored entries that led to this one, in contexts that the caller may read. They become the metadata
+     * "converge-ledger/causes", and the entry's Lamport time is above theirs. Servers of commits 093cc6e and 5327396 ignore this
+     * field. To have them refuse the append, also send that metadata name with any value: later servers drop it.
+     *
+     * @generated from field: repeated converge.context.v1.Cause causes = 10;
+     */
+    causes: Cause[];
 };
 /**
  * Describes the message converge.context.v1.AppendRequest.
  * Use `create(AppendRequestSchema)` to create a new message.
  */
 export declare const AppendRequestSchema: GenMessage<AppendRequest>;
+/**
+ * An entry that an append names as its cause.
+ *
+ * @generated from message converge.context.v1.Cause
+ */
+export type Cause = Message<"converge.context.v1.Cause"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * If set, the append is refused unless the entry has this hash.
+     *
+     * @generated from field: bytes content_hash = 3;
+     */
+    contentHash: Uint8Array;
+};
+/**
+ * Describes the message converge.context.v1.Cause.
+ * Use `create(CauseSchema)` to create a new message.
+ */
+export declare const CauseSchema: GenMessage<Cause>;
 /**
  * @generated from message converge.context.v1.AppendResponse
  */

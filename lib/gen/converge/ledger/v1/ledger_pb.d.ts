@@ -1,5 +1,6 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import type { AppendRequest, AppendResponse, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
+import type { AppendRequest, AppendResponse, Cause, Durability, Entry, InclusionProof, SnapshotMetadata } from "../../context/v1/context_pb.js";
+import type { WalkCausesRequestSchema, WalkCausesResponseSchema } from "./causes_pb.js";
 import type { CountEntriesRequestSchema, CountEntriesResponseSchema, ScanEntriesRequestSchema, ScanEntriesResponseSchema, SearchRequestSchema, SearchResponseSchema } from "./search_pb.js";
 import type { Status } from "../../../google/rpc/status_pb.js";
 import type { Message } from "@bufbuild/protobuf";
@@ -35,6 +36,12 @@ export type NewEntry = Message<"converge.ledger.v1.NewEntry"> & {
      * @generated from field: string idempotency_key = 5;
      */
     idempotencyKey: string;
+    /**
+     * At most 4,096 in one batch. An entry of the same batch cannot be a cause.
+     *
+     * @generated from field: repeated converge.context.v1.Cause causes = 6;
+     */
+    causes: Cause[];
 };
 /**
  * Describes the message converge.ledger.v1.NewEntry.
@@ -1135,5 +1142,16 @@ export declare const LedgerService: GenService<{
         methodKind: "unary";
         input: typeof CountEntriesRequestSchema;
         output: typeof CountEntriesResponseSchema;
+    };
+    /**
+     * Returns the entries that led to an entry, or those that were built on it; NOT_FOUND if there is no such entry. Servers of
+     * commit 5327396 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.LedgerService.WalkCauses
+     */
+    walkCauses: {
+        methodKind: "unary";
+        input: typeof WalkCausesRequestSchema;
+        output: typeof WalkCausesResponseSchema;
     };
 }>;

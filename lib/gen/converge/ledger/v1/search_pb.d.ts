@@ -66,7 +66,7 @@ export declare const SelectionSchema: GenMessage<Selection>;
  */
 export type FieldFilter = Message<"converge.ledger.v1.FieldFilter"> & {
     /**
-     * key, by, meta.NAME, json.PATH or span.NAME. A path has dots between names, and leaves out positions in lists.
+     * key, by, cause, meta.NAME, json.PATH or span.NAME. A path has dots between names, and leaves out positions in lists.
      *
      * @generated from field: string field = 1;
      */

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/context/v1/context.proto.
  */
 export const file_converge_context_v1_context: GenFile = /*@__PURE__*/
-  fileDesc("CiFjb252ZXJnZS9jb250ZXh0L3YxL2NvbnRleHQucHJvdG8SE2NvbnZlcmdlLmNvbnRleHQudjEinAIKBUVudHJ5EgoKAmlkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEhAKCHNlcXVlbmNlGAQgASgEEhYKDmFwcGVuZGVkX2F0X25zGAUgASgEEjoKCG1ldGFkYXRhGAYgAygLMiguY29udmVyZ2UuY29udGV4dC52MS5FbnRyeS5NZXRhZGF0YUVudHJ5Eg8KB2xhbXBvcnQYByABKAQSFAoMY29udGVudF9oYXNoGAggASgMEisKBmVyYXNlZBgJIAEoCzIbLmNvbnZlcmdlLmNvbnRleHQudjEuRXJhc2VkGi8KDU1ldGFkYXRhRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJ5CgZFcmFzZWQSFAoMZXJhc2VkX2F0X25zGAEgASgEEgoKAmJ5GAIgASgJEg4KBnJlYXNvbhgDIAEoCRIXCg9yZWNvcmRfc2VxdWVuY2UYBCABKAQSEgoKcmV0cnlfaGFzaBgFIAEoDBIQCghjaGVja3N1bRgGIAEoDCKaAgoNQXBwZW5kUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEkIKCG1ldGFkYXRhGAQgAygLMjAuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXF1ZXN0Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgFIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSDQoFcHJvb2YYByABKAgSEgoKbWluX2NvcGllcxgIIAEoDRIMCgRzYWx0GAkgASgIGi8KDU1ldGFkYXRhRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASK3AQoOQXBwZW5kUmVzcG9uc2USKQoFZW50cnkYASABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5EhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5EjIKBXByb29mGAQgASgLMiMuY29udmVyZ2UuY29udGV4dC52MS5JbmNsdXNpb25Qcm9vZiItCgpEdXJhYmlsaXR5Eg4KBmNvcGllcxgBIAEoDRIPCgdob2xkZXJzGAIgASgNIlUKDkluY2x1c2lvblByb29mEhIKCmxlYWZfaW5kZXgYASABKAQSEQoJdHJlZV9zaXplGAIgASgEEgwKBHJvb3QYAyABKAwSDgoGaGFzaGVzGAQgAygMIusBCgpHZXRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSCwoDa2V5GAIgASgJEhYKDmFmdGVyX3NlcXVlbmNlGAMgASgEEg0KBWxpbWl0GAQgASgNEhEKCW1heF9ieXRlcxgFIAEoDRIUCgxtaW5fc2VxdWVuY2UYBiABKAQSFAoMcmVzdW1lX3Rva2VuGAcgASgMEicKBHJlYWQYCCABKA4yGS5jb252ZXJnZS5jb250ZXh0LnYxLlJlYWQSFAoMbmV3ZXN0X2ZpcnN0GAkgASgIEhcKD2JlZm9yZV9zZXF1ZW5jZRgKIAEoBCKNAQoLR2V0UmVzcG9uc2USKwoHZW50cmllcxgBIAMoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSFwoPbGF0ZXN0X3NlcXVlbmNlGAIgASgEEgwKBG1vcmUYAyABKAgSFAoMcmVzdW1lX3Rva2VuGAQgASgMEhQKDG5ld2VzdF9maXJzdBgFIAEoCCIlCg9TbmFwc2hvdFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJvChBTbmFwc2hvdFJlc3BvbnNlEhAKCHNuYXBzaG90GAEgASgMEhAKCHNlcXVlbmNlGAIgASgEEjcKCG1ldGFkYXRhGAMgASgLMiUuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdE1ldGFkYXRhInAKEFNuYXBzaG90TWV0YWRhdGESFQoNY3JlYXRlZF9hdF9ucxgBIAEoBBITCgtlbnRyeV9jb3VudBgCIAEoBBIPCgd2ZXJzaW9uGAMgASgNEgwKBHJvb3QYBCABKAwSEQoJc2VlZF9yb290GAUgASgMInwKC0xvYWRSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc25hcHNob3QYAiABKAwSFgoOZmFpbF9pZl9leGlzdHMYAyABKAgSFQoNZXhwZWN0ZWRfcm9vdBgEIAEoCRIYChBhbGxvd191bnZlcmlmaWVkGAUgASgIIoIBCgxMb2FkUmVzcG9uc2USGAoQZW50cmllc19yZXN0b3JlZBgBIAEoBBIXCg9sYXRlc3Rfc2VxdWVuY2UYAiABKAQSFQoNZW50cmllc19hZGRlZBgDIAEoBBISCgp1bnZlcmlmaWVkGAQgASgIEhQKDHJlc3VtZV90b2tlbhgFIAEoDCKaAQoMV2F0Y2hSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSCwoDa2V5GAIgASgJEhUKDWZyb21fc2VxdWVuY2UYAyABKAQSFAoMcmVzdW1lX3Rva2VuGAQgASgMEhQKDGhlYXJ0YmVhdF9tcxgFIAEoDRIOCgZwcm9vZnMYBiABKAgSFgoOY29udHJvbF9ldmVudHMYByABKAgi8wIKCldhdGNoRXZlbnQSKQoFZW50cnkYASABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5EjMKCWhlYXJ0YmVhdBgCIAEoCzIeLmNvbnZlcmdlLmNvbnRleHQudjEuSGVhcnRiZWF0SAASMgoJY2F1Z2h0X3VwGAMgASgLMh0uY29udmVyZ2UuY29udGV4dC52MS5DYXVnaHRVcEgAEicKA2dhcBgEIAEoCzIYLmNvbnZlcmdlLmNvbnRleHQudjEuR2FwSAASKwoFcmVzZXQYBSABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLlJlc2V0SAASMQoIZnJvbnRpZXIYBiABKAsyHS5jb252ZXJnZS5jb250ZXh0LnYxLkZyb250aWVySAASLwoHc2tpcHBlZBgHIAEoCzIcLmNvbnZlcmdlLmNvbnRleHQudjEuU2tpcHBlZEgAEgwKBHJvb3QYCCABKAxCCQoHY29udHJvbCIqCghGcm9udGllchIMCgRzaXplGAEgASgEEhAKCHN1YnRyZWVzGAIgAygMIkAKB1NraXBwZWQSFgoOY29udGVudF9oYXNoZXMYASABKAwSDwoHdGhyb3VnaBgCIAEoBBIMCgRyb290GAMgASgMIiQKCUhlYXJ0YmVhdBIXCg9sYXRlc3Rfc2VxdWVuY2UYASABKAQiIwoIQ2F1Z2h0VXASFwoPbGF0ZXN0X3NlcXVlbmNlGAEgASgEIhwKA0dhcBIVCg1uZXh0X3NlcXVlbmNlGAEgASgEIhkKBVJlc2V0EhAKCHNlcXVlbmNlGAEgASgEKjkKBFJlYWQSFAoQUkVBRF9VTlNQRUNJRklFRBAAEg0KCVJFQURfSE9NRRABEgwKCFJFQURfQU5ZEAIyrAMKDkNvbnRleHRTZXJ2aWNlElEKBkFwcGVuZBIiLmNvbnZlcmdlLmNvbnRleHQudjEuQXBwZW5kUmVxdWVzdBojLmNvbnZlcmdlLmNvbnRleHQudjEuQXBwZW5kUmVzcG9uc2USTQoDR2V0Eh8uY29udmVyZ2UuY29udGV4dC52MS5HZXRSZXF1ZXN0GiAuY29udmVyZ2UuY29udGV4dC52MS5HZXRSZXNwb25zZSIDkAIBElwKCFNuYXBzaG90EiQuY29udmVyZ2UuY29udGV4dC52MS5TbmFwc2hvdFJlcXVlc3QaJS5jb252ZXJnZS5jb250ZXh0LnYxLlNuYXBzaG90UmVzcG9uc2UiA5ACARJLCgRMb2FkEiAuY29udmVyZ2UuY29udGV4dC52MS5Mb2FkUmVxdWVzdBohLmNvbnZlcmdlLmNvbnRleHQudjEuTG9hZFJlc3BvbnNlEk0KBVdhdGNoEiEuY29udmVyZ2UuY29udGV4dC52MS5XYXRjaFJlcXVlc3QaHy5jb252ZXJnZS5jb250ZXh0LnYxLldhdGNoRXZlbnQwAWIGcHJvdG8z");
+  fileDesc("CiFjb252ZXJnZS9jb250ZXh0L3YxL2NvbnRleHQucHJvdG8SE2NvbnZlcmdlLmNvbnRleHQudjEinAIKBUVudHJ5EgoKAmlkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEhAKCHNlcXVlbmNlGAQgASgEEhYKDmFwcGVuZGVkX2F0X25zGAUgASgEEjoKCG1ldGFkYXRhGAYgAygLMiguY29udmVyZ2UuY29udGV4dC52MS5FbnRyeS5NZXRhZGF0YUVudHJ5Eg8KB2xhbXBvcnQYByABKAQSFAoMY29udGVudF9oYXNoGAggASgMEisKBmVyYXNlZBgJIAEoCzIbLmNvbnZlcmdlLmNvbnRleHQudjEuRXJhc2VkGi8KDU1ldGFkYXRhRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJ5CgZFcmFzZWQSFAoMZXJhc2VkX2F0X25zGAEgASgEEgoKAmJ5GAIgASgJEg4KBnJlYXNvbhgDIAEoCRIXCg9yZWNvcmRfc2VxdWVuY2UYBCABKAQSEgoKcmV0cnlfaGFzaBgFIAEoDBIQCghjaGVja3N1bRgGIAEoDCLGAgoNQXBwZW5kUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIPCgdwYXlsb2FkGAMgASgMEkIKCG1ldGFkYXRhGAQgAygLMjAuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXF1ZXN0Lk1ldGFkYXRhRW50cnkSGAoQcmVjZWl2ZWRfbGFtcG9ydBgFIAEoBBIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSDQoFcHJvb2YYByABKAgSEgoKbWluX2NvcGllcxgIIAEoDRIMCgRzYWx0GAkgASgIEioKBmNhdXNlcxgKIAMoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuQ2F1c2UaLwoNTWV0YWRhdGFFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIkMKBUNhdXNlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSFAoMY29udGVudF9oYXNoGAMgASgMIrcBCg5BcHBlbmRSZXNwb25zZRIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSEQoJZHVwbGljYXRlGAIgASgIEjMKCmR1cmFiaWxpdHkYAyABKAsyHy5jb252ZXJnZS5jb250ZXh0LnYxLkR1cmFiaWxpdHkSMgoFcHJvb2YYBCABKAsyIy5jb252ZXJnZS5jb250ZXh0LnYxLkluY2x1c2lvblByb29mIi0KCkR1cmFiaWxpdHkSDgoGY29waWVzGAEgASgNEg8KB2hvbGRlcnMYAiABKA0iVQoOSW5jbHVzaW9uUHJvb2YSEgoKbGVhZl9pbmRleBgBIAEoBBIRCgl0cmVlX3NpemUYAiABKAQSDAoEcm9vdBgDIAEoDBIOCgZoYXNoZXMYBCADKAwi6wEKCkdldFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSFgoOYWZ0ZXJfc2VxdWVuY2UYAyABKAQSDQoFbGltaXQYBCABKA0SEQoJbWF4X2J5dGVzGAUgASgNEhQKDG1pbl9zZXF1ZW5jZRgGIAEoBBIUCgxyZXN1bWVfdG9rZW4YByABKAwSJwoEcmVhZBgIIAEoDjIZLmNvbnZlcmdlLmNvbnRleHQudjEuUmVhZBIUCgxuZXdlc3RfZmlyc3QYCSABKAgSFwoPYmVmb3JlX3NlcXVlbmNlGAogASgEIo0BCgtHZXRSZXNwb25zZRIrCgdlbnRyaWVzGAEgAygLMhouY29udmVyZ2UuY29udGV4dC52MS5FbnRyeRIXCg9sYXRlc3Rfc2VxdWVuY2UYAiABKAQSDAoEbW9yZRgDIAEoCBIUCgxyZXN1bWVfdG9rZW4YBCABKAwSFAoMbmV3ZXN0X2ZpcnN0GAUgASgIIiUKD1NuYXBzaG90UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIm8KEFNuYXBzaG90UmVzcG9uc2USEAoIc25hcHNob3QYASABKAwSEAoIc2VxdWVuY2UYAiABKAQSNwoIbWV0YWRhdGEYAyABKAsyJS5jb252ZXJnZS5jb250ZXh0LnYxLlNuYXBzaG90TWV0YWRhdGEicAoQU25hcHNob3RNZXRhZGF0YRIVCg1jcmVhdGVkX2F0X25zGAEgASgEEhMKC2VudHJ5X2NvdW50GAIgASgEEg8KB3ZlcnNpb24YAyABKA0SDAoEcm9vdBgEIAEoDBIRCglzZWVkX3Jvb3QYBSABKAwifAoLTG9hZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzbmFwc2hvdBgCIAEoDBIWCg5mYWlsX2lmX2V4aXN0cxgDIAEoCBIVCg1leHBlY3RlZF9yb290GAQgASgJEhgKEGFsbG93X3VudmVyaWZpZWQYBSABKAgiggEKDExvYWRSZXNwb25zZRIYChBlbnRyaWVzX3Jlc3RvcmVkGAEgASgEEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIVCg1lbnRyaWVzX2FkZGVkGAMgASgEEhIKCnVudmVyaWZpZWQYBCABKAgSFAoMcmVzdW1lX3Rva2VuGAUgASgMIpoBCgxXYXRjaFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSFQoNZnJvbV9zZXF1ZW5jZRgDIAEoBBIUCgxyZXN1bWVfdG9rZW4YBCABKAwSFAoMaGVhcnRiZWF0X21zGAUgASgNEg4KBnByb29mcxgGIAEoCBIWCg5jb250cm9sX2V2ZW50cxgHIAEoCCLzAgoKV2F0Y2hFdmVudBIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSMwoJaGVhcnRiZWF0GAIgASgLMh4uY29udmVyZ2UuY29udGV4dC52MS5IZWFydGJlYXRIABIyCgljYXVnaHRfdXAYAyABKAsyHS5jb252ZXJnZS5jb250ZXh0LnYxLkNhdWdodFVwSAASJwoDZ2FwGAQgASgLMhguY29udmVyZ2UuY29udGV4dC52MS5HYXBIABIrCgVyZXNldBgFIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuUmVzZXRIABIxCghmcm9udGllchgGIAEoCzIdLmNvbnZlcmdlLmNvbnRleHQudjEuRnJvbnRpZXJIABIvCgdza2lwcGVkGAcgASgLMhwuY29udmVyZ2UuY29udGV4dC52MS5Ta2lwcGVkSAASDAoEcm9vdBgIIAEoDEIJCgdjb250cm9sIioKCEZyb250aWVyEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiADKAwiQAoHU2tpcHBlZBIWCg5jb250ZW50X2hhc2hlcxgBIAEoDBIPCgd0aHJvdWdoGAIgASgEEgwKBHJvb3QYAyABKAwiJAoJSGVhcnRiZWF0EhcKD2xhdGVzdF9zZXF1ZW5jZRgBIAEoBCIjCghDYXVnaHRVcBIXCg9sYXRlc3Rfc2VxdWVuY2UYASABKAQiHAoDR2FwEhUKDW5leHRfc2VxdWVuY2UYASABKAQiGQoFUmVzZXQSEAoIc2VxdWVuY2UYASABKAQqOQoEUmVhZBIUChBSRUFEX1VOU1BFQ0lGSUVEEAASDQoJUkVBRF9IT01FEAESDAoIUkVBRF9BTlkQAjKsAwoOQ29udGV4dFNlcnZpY2USUQoGQXBwZW5kEiIuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXF1ZXN0GiMuY29udmVyZ2UuY29udGV4dC52MS5BcHBlbmRSZXNwb25zZRJNCgNHZXQSHy5jb252ZXJnZS5jb250ZXh0LnYxLkdldFJlcXVlc3QaIC5jb252ZXJnZS5jb250ZXh0LnYxLkdldFJlc3BvbnNlIgOQAgESXAoIU25hcHNob3QSJC5jb252ZXJnZS5jb250ZXh0LnYxLlNuYXBzaG90UmVxdWVzdBolLmNvbnZlcmdlLmNvbnRleHQudjEuU25hcHNob3RSZXNwb25zZSIDkAIBEksKBExvYWQSIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0GiEuY29udmVyZ2UuY29udGV4dC52MS5Mb2FkUmVzcG9uc2USTQoFV2F0Y2gSIS5jb252ZXJnZS5jb250ZXh0LnYxLldhdGNoUmVxdWVzdBofLmNvbnZlcmdlLmNvbnRleHQudjEuV2F0Y2hFdmVudDABYgZwcm90bzM");
 
 /**
  * One thing that happened. Entries are never changed; their contents can be erased.
@@ -224,6 +224,15 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
    * @generated from field: bool salt = 9;
    */
   salt: boolean;
+
+  /**
+   * Up to 64 stored entries that led to this one, in contexts that the caller may read. They become the metadata
+   * "converge-ledger/causes", and the entry's Lamport time is above theirs. Servers of commits 093cc6e and 5327396 ignore this
+   * field. To have them refuse the append, also send that metadata name with any value: later servers drop it.
+   *
+   * @generated from field: repeated converge.context.v1.Cause causes = 10;
+   */
+  causes: Cause[];
 };
 
 /**
@@ -232,6 +241,37 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
  */
 export const AppendRequestSchema: GenMessage<AppendRequest> = /*@__PURE__*/
   messageDesc(file_converge_context_v1_context, 2);
+
+/**
+ * An entry that an append names as its cause.
+ *
+ * @generated from message converge.context.v1.Cause
+ */
+export type Cause = Message<"converge.context.v1.Cause"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+
+  /**
+   * If set, the append is refused unless the entry has this hash.
+   *
+   * @generated from field: bytes content_hash = 3;
+   */
+  contentHash: Uint8Array;
+};
+
+/**
+ * Describes the message converge.context.v1.Cause.
+ * Use `create(CauseSchema)` to create a new message.
+ */
+export const CauseSchema: GenMessage<Cause> = /*@__PURE__*/
+  messageDesc(file_converge_context_v1_context, 3);
 
 /**
  * @generated from message converge.context.v1.AppendResponse
@@ -268,7 +308,7 @@ export type AppendResponse = Message<"converge.context.v1.AppendResponse"> & {
  * Use `create(AppendResponseSchema)` to create a new message.
  */
 export const AppendResponseSchema: GenMessage<AppendResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 3);
+  messageDesc(file_converge_context_v1_context, 4);
 
 /**
  * How many copies an acknowledged entry has.
@@ -296,7 +336,7 @@ export type Durability = Message<"converge.context.v1.Durability"> & {
  * Use `create(DurabilitySchema)` to create a new message.
  */
 export const DurabilitySchema: GenMessage<Durability> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 4);
+  messageDesc(file_converge_context_v1_context, 5);
 
 /**
  * Shows that a leaf is in a tree: RFC 6962, section 2.1.1, unless asked for in another shape. The leaf of an
@@ -335,7 +375,7 @@ export type InclusionProof = Message<"converge.context.v1.InclusionProof"> & {
  * Use `create(InclusionProofSchema)` to create a new message.
  */
 export const InclusionProofSchema: GenMessage<InclusionProof> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 5);
+  messageDesc(file_converge_context_v1_context, 6);
 
 /**
  * @generated from message converge.context.v1.GetRequest
@@ -416,7 +456,7 @@ export type GetRequest = Message<"converge.context.v1.GetRequest"> & {
  * Use `create(GetRequestSchema)` to create a new message.
  */
 export const GetRequestSchema: GenMessage<GetRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 6);
+  messageDesc(file_converge_context_v1_context, 7);
 
 /**
  * @generated from message converge.context.v1.GetResponse
@@ -462,7 +502,7 @@ export type GetResponse = Message<"converge.context.v1.GetResponse"> & {
  * Use `create(GetResponseSchema)` to create a new message.
  */
 export const GetResponseSchema: GenMessage<GetResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 7);
+  messageDesc(file_converge_context_v1_context, 8);
 
 /**
  * @generated from message converge.context.v1.SnapshotRequest
@@ -479,7 +519,7 @@ export type SnapshotRequest = Message<"converge.context.v1.SnapshotRequest"> & {
  * Use `create(SnapshotRequestSchema)` to create a new message.
  */
 export const SnapshotRequestSchema: GenMessage<SnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 8);
+  messageDesc(file_converge_context_v1_context, 9);
 
 /**
  * @generated from message converge.context.v1.SnapshotResponse
@@ -510,7 +550,7 @@ export type SnapshotResponse = Message<"converge.context.v1.SnapshotResponse"> &
  * Use `create(SnapshotResponseSchema)` to create a new message.
  */
 export const SnapshotResponseSchema: GenMessage<SnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 9);
+  messageDesc(file_converge_context_v1_context, 10);
 
 /**
  * @generated from message converge.context.v1.SnapshotMetadata
@@ -555,7 +595,7 @@ export type SnapshotMetadata = Message<"converge.context.v1.SnapshotMetadata"> &
  * Use `create(SnapshotMetadataSchema)` to create a new message.
  */
 export const SnapshotMetadataSchema: GenMessage<SnapshotMetadata> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 10);
+  messageDesc(file_converge_context_v1_context, 11);
 
 /**
  * @generated from message converge.context.v1.LoadRequest
@@ -605,7 +645,7 @@ export type LoadRequest = Message<"converge.context.v1.LoadRequest"> & {
  * Use `create(LoadRequestSchema)` to create a new message.
  */
 export const LoadRequestSchema: GenMessage<LoadRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 11);
+  messageDesc(file_converge_context_v1_context, 12);
 
 /**
  * @generated from message converge.context.v1.LoadResponse
@@ -652,7 +692,7 @@ export type LoadResponse = Message<"converge.context.v1.LoadResponse"> & {
  * Use `create(LoadResponseSchema)` to create a new message.
  */
 export const LoadResponseSchema: GenMessage<LoadResponse> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 12);
+  messageDesc(file_converge_context_v1_context, 13);
 
 /**
  * @generated from message converge.context.v1.WatchRequest
@@ -715,7 +755,7 @@ export type WatchRequest = Message<"converge.context.v1.WatchRequest"> & {
  * Use `create(WatchRequestSchema)` to create a new message.
  */
 export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 13);
+  messageDesc(file_converge_context_v1_context, 14);
 
 /**
  * An entry, or, only if the request asked for them, a control event.
@@ -786,7 +826,7 @@ export type WatchEvent = Message<"converge.context.v1.WatchEvent"> & {
  * Use `create(WatchEventSchema)` to create a new message.
  */
 export const WatchEventSchema: GenMessage<WatchEvent> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 14);
+  messageDesc(file_converge_context_v1_context, 15);
 
 /**
  * What the reader of a watch with proofs extends with every entry's content_hash: the roots of the perfect subtrees
@@ -815,7 +855,7 @@ export type Frontier = Message<"converge.context.v1.Frontier"> & {
  * Use `create(FrontierSchema)` to create a new message.
  */
 export const FrontierSchema: GenMessage<Frontier> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 15);
+  messageDesc(file_converge_context_v1_context, 16);
 
 /**
  * Entries that do not have the key of the watch.
@@ -850,7 +890,7 @@ export type Skipped = Message<"converge.context.v1.Skipped"> & {
  * Use `create(SkippedSchema)` to create a new message.
  */
 export const SkippedSchema: GenMessage<Skipped> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 16);
+  messageDesc(file_converge_context_v1_context, 17);
 
 /**
  * Nothing was sent for a while, and the stream is alive.
@@ -871,7 +911,7 @@ export type Heartbeat = Message<"converge.context.v1.Heartbeat"> & {
  * Use `create(HeartbeatSchema)` to create a new message.
  */
 export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 17);
+  messageDesc(file_converge_context_v1_context, 18);
 
 /**
  * Everything that existed when the watch began has been sent.
@@ -890,7 +930,7 @@ export type CaughtUp = Message<"converge.context.v1.CaughtUp"> & {
  * Use `create(CaughtUpSchema)` to create a new message.
  */
 export const CaughtUpSchema: GenMessage<CaughtUp> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 18);
+  messageDesc(file_converge_context_v1_context, 19);
 
 /**
  * Entries after the cursor are not available any more.
@@ -911,7 +951,7 @@ export type Gap = Message<"converge.context.v1.Gap"> & {
  * Use `create(GapSchema)` to create a new message.
  */
 export const GapSchema: GenMessage<Gap> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 19);
+  messageDesc(file_converge_context_v1_context, 20);
 
 /**
  * The cursor belongs to a history that was replaced.
@@ -932,7 +972,7 @@ export type Reset = Message<"converge.context.v1.Reset"> & {
  * Use `create(ResetSchema)` to create a new message.
  */
 export const ResetSchema: GenMessage<Reset> = /*@__PURE__*/
-  messageDesc(file_converge_context_v1_context, 20);
+  messageDesc(file_converge_context_v1_context, 21);
 
 /**
  * Which replica of a context may answer.

@@ -1,0 +1,118 @@
+/**
+ * Looks up the causes that appends name, with the rights of their caller.
+ *
+ * @module
+ */
+
+import type { Caller } from "../access/caller.ts";
+import { covers, onContext } from "../access/scopes.ts";
+import { type Cause, type NamedCause, referenceText } from "../core/causes.ts";
+import { checkCauses } from "../core/check-causes.ts";
+import { LedgerError, quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import { refused } from "../core/reasons.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import type { AppendInput } from "../core/validate.ts";
+import { timeSlices } from "../derived/time-slices.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { inLanes } from "../system/in-lanes.ts";
+import { readEntry } from "./read-entry.ts";
+
+export interface LookUpParts {
+  readonly caller: Caller;
+  /** Unguarded. */
+  readonly ledger: Pick<LedgerApi, "get">;
+  readonly clock: Pick<Clock, "monotonicMs" | "yield">;
+}
+
+interface FoundCause extends Cause {
+  readonly lamport: bigint;
+}
+
+const lanesMax = 8;
+const sliceMs = 2;
+
+/**
+ * Returns the inputs with the hashes of their causes, and with a received Lamport time that is not below that of any cause.
+ * Rejects with LedgerError.
+ */
+export async function lookUpCauses(
+  parts: LookUpParts,
+  inputs: readonly AppendInput[],
+): Promise<AppendInput[]> {
+  const named = distinctCauses(inputs);
+  // Before any read, so that neither the answer nor its time depends on a context that the caller may not read.
+  const forbidden = named.find(({ contextId }) => !covers(parts.caller.scopes, onContext("read", contextId)));
+  if (forbidden !== undefined) throw unknownCause(forbidden);
+  const nextSlice = timeSlices(parts.clock, sliceMs);
+  const found = new Map<string, FoundCause>();
+  await inLanes(named, lanesMax, async (cause) => {
+    found.set(referenceText(cause), await find(parts, cause));
+    await nextSlice();
+  });
+  return inputs.map((input) => linked(input, found));
+}
+
+function distinctCauses(inputs: readonly AppendInput[]): NamedCause[] {
+  const distinct = new Map<string, NamedCause>();
+  let count = 0;
+  for (const { causes = [] } of inputs) {
+    checkCauses(causes);
+    count += causes.length;
+  }
+  if (count > limits.batchCausesMax)
+    throw refused("BATCH_TOO_LARGE", `the batch has ${count} causes, more than ${limits.batchCausesMax}`, {
+      field: "causes",
+      value: count,
+      limit: limits.batchCausesMax,
+    });
+  for (const { causes = [] } of inputs) for (const cause of causes) distinct.set(referenceText(cause), cause);
+  return [...distinct.values()];
+}
+
+async function find({ caller, ledger }: LookUpParts, cause: NamedCause): Promise<FoundCause> {
+  const read = await readEntry(ledger, cause, caller.id === "" ? {} : { holder: caller }).catch(
+    (error: unknown) => {
+      throw error instanceof LedgerError ? unreadableCause(cause, error) : error;
+    },
+  );
+  if (read === undefined) throw unknownCause(cause);
+  const { contextId, sequence } = cause;
+  return { contextId, sequence, contentHash: read.contentHash, lamport: read.entry.lamport };
+}
+
+function linked(input: AppendInput, found: ReadonlyMap<string, FoundCause>): AppendInput {
+  if (input.causes === undefined) return input;
+  const causes = new Set<FoundCause>();
+  let { receivedLamport } = input;
+  for (const named of input.causes) {
+    const cause = found.get(referenceText(named));
+    if (cause === undefined) throw unknownCause(named);
+    if (named.contentHash !== undefined && !sameBytes(named.contentHash, cause.contentHash))
+      throw refused(
+        "CAUSE_DIFFERS",
+        `the cause ${quote(referenceText(named))} has another hash`,
+        factsOf(named),
+      );
+    causes.add(cause);
+    if (cause.lamport > receivedLamport) receivedLamport = cause.lamport;
+  }
+  const { key, payload, metadata, idempotencyKey } = input;
+  return { key, payload, metadata, idempotencyKey, receivedLamport, causes: [...causes] };
+}
+
+function unknownCause(cause: NamedCause): LedgerError {
+  const text = `the cause ${quote(referenceText(cause))} does not exist, or the caller may not read it`;
+  return refused("CAUSE_UNKNOWN", text, factsOf(cause));
+}
+
+/** Keeps the code and the reason, by which clients decide whether to retry. */
+function unreadableCause(cause: NamedCause, error: LedgerError): LedgerError {
+  const text = `nothing was appended: the cause ${quote(referenceText(cause))} cannot be read: ${error.message}`;
+  return new LedgerError(error.code, text, { ...error.facts, ...factsOf(cause) }, { cause: error });
+}
+
+function factsOf(cause: NamedCause): { readonly field: string; readonly value: string } {
+  return { field: "causes", value: referenceText(cause).slice(0, 128) };
+}

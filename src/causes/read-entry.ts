@@ -1,0 +1,38 @@
+import type { EntryReference } from "../core/causes.ts";
+import type { Entry } from "../core/entry.ts";
+import { LedgerError } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import { decodeStored } from "../ledger/data-loss.ts";
+import type { GetRequest, LedgerApi } from "../ledger/ledger-api.ts";
+
+export interface HashedEntry {
+  readonly entry: Entry;
+  readonly contentHash: Uint8Array;
+}
+
+const noToken = new Uint8Array(0);
+
+/** Returns undefined if there is no such entry, or if no context can have the id. Rejects with LedgerError. */
+export async function readEntry(
+  ledger: Pick<LedgerApi, "get">,
+  { contextId, sequence }: EntryReference,
+  how: Pick<GetRequest, "holder" | "hold">,
+  signal?: AbortSignal,
+): Promise<HashedEntry | undefined> {
+  const range = { afterSequence: BigInt(sequence - 1), limit: 1, maxBytes: limits.entryWireBytesMax };
+  try {
+    const request = { ...how, ...range, contextId, key: "", minSequence: 0n, resumeToken: noToken };
+    const [stored] = (await ledger.get(request, signal)).entries;
+    if (stored?.sequence !== sequence) return undefined;
+    // A view would keep the whole entry in memory.
+    return { entry: decodeStored(stored), contentHash: Uint8Array.from(stored.contentHash) };
+  } catch (error) {
+    if (
+      error instanceof LedgerError &&
+      error.facts.field === "context_id" &&
+      error.code === "INVALID_ARGUMENT"
+    )
+      return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * The reads of one walk. They pass the caller's rights like any Get, and keep no payload.
+ *
+ * @module
+ */
+
+import type { Pass } from "../access/pass.ts";
+import { onContext } from "../access/scopes.ts";
+import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";
+import { authorMetadataName, type Entry, entryBytes } from "../core/entry.ts";
+import { LedgerError, quote } from "../core/errors.ts";
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import { refused } from "../core/reasons.ts";
+import { timeSlices } from "../derived/time-slices.ts";
+import { excerptOf } from "../search/documents/excerpt.ts";
+import { readEntry } from "./read-entry.ts";
+import type { Finding, WalkGraph } from "./walk-graph.ts";
+import type { EntrySummary } from "./walk-port.ts";
+
+export interface WalkReaderParts {
+  readonly pass: Pick<Pass, "ledger" | "may" | "demand">;
+  readonly clock: Pick<Clock, "yield" | "monotonicMs">;
+  readonly graph: Pick<WalkGraph, "addGap" | "countRead">;
+  readonly hold: (bytes: number) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface ReadEntry extends Finding {
+  readonly causes: readonly Cause[];
+}
+
+/** Entries that are read at the same time, which saves round trips to a database or to other nodes. */
+export const lanesMax = 10;
+const sliceMs = 2;
+/** What a read counts as at least, so that the bound on bytes bounds the number of reads too. */
+const readBytesMin = 4096;
+
+export class WalkReader {
+  readonly #parts: WalkReaderParts;
+  readonly #nextSlice: ReturnType<typeof timeSlices>;
+  readonly #unavailable = new Set<string>();
+
+  constructor(parts: WalkReaderParts) {
+    this.#parts = parts;
+    this.#nextSlice = timeSlices(parts.clock, sliceMs);
+  }
+
+  /** Rejects with NOT_FOUND if there is no such entry. */
+  async first(reference: EntryReference): Promise<ReadEntry> {
+    const read = await this.#read(reference);
+    if (read !== undefined) return read;
+    throw refused("ENTRY_UNKNOWN", `there is no entry ${quote(referenceText(reference))}`, {
+      field: "sequence",
+      value: reference.sequence,
+      remedy: "check the context id and the sequence",
+    });
+  }
+
+  /** Damage and contexts without a leader become gaps. Rejects with any other LedgerError. */
+  async at(reference: EntryReference): Promise<ReadEntry | "forbidden" | "missing" | "unavailable"> {
+    const { pass, graph } = this.#parts;
+    const { contextId } = reference;
+    pass.demand("caller");
+    if (!pass.may(onContext("read", contextId))) return "forbidden";
+    if (this.#unavailable.has(contextId)) return "unavailable";
+    try {
+      return (await this.#read(reference)) ?? "missing";
+    } catch (error) {
+      if (!(error instanceof LedgerError)) throw error;
+      if (error.code === "DATA_LOSS") graph.addGap(`${quote(referenceText(reference))} is damaged`);
+      else if (error.code === "UNAVAILABLE" && error.facts.reason !== "OVERLOADED") {
+        this.#unavailable.add(contextId);
+        graph.addGap(`context ${quote(contextId)} cannot be read now: ${error.message}`);
+      } else throw error;
+      return "unavailable";
+    }
+  }
+
+  async #read({ contextId, sequence }: EntryReference): Promise<ReadEntry | undefined> {
+    const { pass, graph, signal } = this.#parts;
+    let heldBytes = 0;
+    const hold = (bytes: number): void => {
+      heldBytes += bytes;
+      this.#parts.hold(bytes);
+    };
+    try {
+      const read = await readEntry(pass.ledger, { contextId, sequence }, { hold }, signal);
+      await this.#nextSlice();
+      signal.throwIfAborted();
+      graph.countRead(Math.max(readBytesMin, read === undefined ? 0 : entryBytes(read.entry)));
+      if (read === undefined) return undefined;
+      const { entry, contentHash } = read;
+      const state = entry.erased === undefined ? "stored" : "erased";
+      return { contextId, sequence, contentHash, state, summary: summaryOf(entry), causes: causesOf(entry) };
+    } finally {
+      this.#parts.hold(-heldBytes);
+    }
+  }
+}
+
+function summaryOf(entry: Entry): EntrySummary {
+  const { key, appendedAtNs, lamport, erased } = entry;
+  const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1] ?? "";
+  const excerpt = erased === undefined ? excerptOf(entry, undefined, limits.searchExcerptLengthMax) : "";
+  // A slice of a text would keep the whole payload in memory.
+  return { key, appendedAtNs, lamport, by, excerpt: Buffer.from(excerpt).toString(), erased };
+}

@@ -1,0 +1,72 @@
+/**
+ * Answers walks along causes and effects. Every entry is read from the ledger with the caller's rights.
+ *
+ * @module
+ */
+
+import type { Pass } from "../access/pass.ts";
+import { readableParts } from "../access/readable-list.ts";
+import { onContext } from "../access/scopes.ts";
+import { limits } from "../core/limits.ts";
+import type { Clock } from "../core/ports.ts";
+import { refused } from "../core/reasons.ts";
+import { SharedPool } from "../core/shared-pool.ts";
+import { checkContextId } from "../core/validate.ts";
+import type { EntryIndex } from "../search/index-port.ts";
+import { WalkGraph } from "./walk-graph.ts";
+import type { WalkRequest, WalkResult } from "./walk-port.ts";
+import { WalkReader } from "./walk-reader.ts";
+import { walkToCauses } from "./walk-to-causes.ts";
+import { walkToEffects } from "./walk-to-effects.ts";
+
+export interface WalkerParts {
+  readonly index: EntryIndex;
+  readonly clock: Pick<Clock, "yield" | "monotonicMs">;
+}
+
+export class Walker {
+  readonly #parts: WalkerParts;
+  readonly #running = new SharedPool(limits.walksMax);
+
+  constructor(parts: WalkerParts) {
+    this.#parts = parts;
+  }
+
+  /** Rejects with LedgerError. */
+  async walk(pass: Pass, request: WalkRequest, signal: AbortSignal): Promise<WalkResult> {
+    checkContextId(request.contextId);
+    pass.demand(onContext("read", request.contextId));
+    checkRange("sequence", request.sequence, limits.sequenceMax);
+    const depth = checkRange("depth", request.depth || limits.walkDepthDefault, limits.walkDepthMax);
+    const limit = checkRange("limit", request.limit || limits.walkEntriesDefault, limits.walkEntriesMax);
+    const share = this.#running.take(pass.caller, 1);
+    if (share === undefined) throw overloaded();
+    const displaced = new AbortController();
+    share.onCut(() => displaced.abort(overloaded()));
+    try {
+      const { index, clock } = this.#parts;
+      const graph = new WalkGraph(depth, limit, request.hold);
+      const either = AbortSignal.any([signal, displaced.signal]);
+      const reader = new WalkReader({ pass, clock, graph, hold: request.hold, signal: either });
+      const first = await reader.first(request);
+      if (request.effects) {
+        const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };
+        await walkToEffects({ graph, reader, index, scope, signal: either }, first);
+      } else await walkToCauses(graph, reader, first);
+      return graph.result();
+    } finally {
+      share.close();
+    }
+  }
+}
+
+function checkRange(field: string, value: number, limit: number): number {
+  if (Number.isInteger(value) && value >= 1 && value <= limit) return value;
+  const facts = { field, value, limit, remedy: `give a whole number from 1 to ${limit}` };
+  throw refused("PARAMETER_INVALID", `${field} is ${value}, not between 1 and ${limit}`, facts);
+}
+
+function overloaded(): Error {
+  const facts = { limit: limits.walksMax, remedy: "retry later", retryAfterMs: 500 };
+  return refused("OVERLOADED", "the server has too many walks along causes under way", facts);
+}

@@ -1,0 +1,57 @@
+/**
+ * The checks of an append's causes that need no look at the ledger.
+ *
+ * @module
+ */
+
+import { type NamedCause, referenceText } from "./causes.ts";
+import { causesMetadataName } from "./entry.ts";
+import { type LedgerError, quote } from "./errors.ts";
+import { hashBytes } from "./hasher.ts";
+import { limits } from "./limits.ts";
+import { refused } from "./reasons.ts";
+import { utf8Length } from "./utf8.ts";
+
+/** Returns what causes add to the size of their entry, or more if one is named twice. */
+export function causesBytes(causes: readonly NamedCause[] | undefined): number {
+  if (causes === undefined || causes.length === 0) return 0;
+  let bytes = causesMetadataName.length - 1;
+  for (const cause of causes) bytes += 2 * hashBytes + utf8Length(referenceText(cause)) + 2;
+  return bytes;
+}
+
+/** Throws INVALID_ARGUMENT unless one entry can have these causes. */
+export function checkCauses(causes: readonly NamedCause[]): void {
+  if (causes.length > limits.causesMax) throw tooManyCauses(causes.length);
+  for (const cause of causes) {
+    const problem = problemOf(cause);
+    if (problem !== undefined)
+      throw refused("CAUSE_INVALID", `the cause ${quote(referenceText(cause))} ${problem}`, {
+        field: "causes",
+        value: referenceText(cause).slice(0, 128),
+      });
+  }
+  const bytes = causesBytes(causes);
+  if (bytes <= limits.causesBytesMax) return;
+  throw refused("CAUSES_TOO_MANY", `the causes take ${bytes} bytes, more than ${limits.causesBytesMax}`, {
+    field: "causes",
+    value: bytes,
+    limit: limits.causesBytesMax,
+  });
+}
+
+export function tooManyCauses(count: number | string): LedgerError {
+  return refused("CAUSES_TOO_MANY", `the entry has ${count} causes, more than ${limits.causesMax}`, {
+    field: "causes",
+    value: count,
+    limit: limits.causesMax,
+  });
+}
+
+function problemOf({ contextId, sequence, contentHash }: NamedCause): string | undefined {
+  if (contextId === "") return "has no context id";
+  if (!Number.isSafeInteger(sequence) || sequence < 1) return "has no sequence between 1 and 2^53-1";
+  if (contentHash !== undefined && contentHash.length !== hashBytes)
+    return `has a hash of ${contentHash.length} bytes, not ${hashBytes}`;
+  return undefined;
+}
