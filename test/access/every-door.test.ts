@@ -31,7 +31,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses)$/,
   "read:*":
     /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|Search|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
