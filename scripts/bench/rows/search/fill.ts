@@ -1,4 +1,5 @@
-import { checkAppend } from "../../../../src/core/validate.ts";
+import type { Cause } from "../../../../src/core/causes.ts";
+import { checkAppend, withStoredCauses } from "../../../../src/core/validate.ts";
 import { ContextState } from "../../../../src/ledger/context-state.ts";
 import { type Origin, planEntries } from "../../../../src/ledger/plan-entries.ts";
 import type { HeadChange, NewRow, OpenStore } from "../../../../src/ledger/store-port.ts";
@@ -23,8 +24,12 @@ export class InterleavedFill implements AsyncDisposable {
     this.#states = contextIds.map((contextId) => new ContextState(contextId, undefined));
   }
 
-  /** Takes a message for each context. Returns when their commit has begun, so that the next one is planned while it is written. */
-  async add(messages: readonly Message[]): Promise<void> {
+  /**
+   * Takes a message for each context, and their causes by context. Returns the new entries when their commit has begun, so that the
+   * next one is planned while it is written.
+   */
+  async add(messages: readonly Message[], causes?: ReadonlyMap<string, readonly Cause[]>): Promise<Cause[]> {
+    const added: Cause[] = [];
     const rows: NewRow[] = [];
     const heads: HeadChange[] = [];
     for (const [index, state] of this.#states.entries()) {
@@ -35,17 +40,21 @@ export class InterleavedFill implements AsyncDisposable {
         metadata: [],
         receivedLamport: 0n,
         idempotencyKey: "",
+        causes: causes?.get(state.id),
       });
       const from = state.planned;
-      const entries = planEntries(state, [input], this.#origin);
+      const entries = planEntries(state, [withStoredCauses(input)], this.#origin);
       const to = state.planned;
       if (to === undefined) throw new Error("a context with entries has a head");
       heads.push({ contextId: state.id, from, to });
-      for (const { sequence, key, contentHash, wire } of entries)
+      for (const { sequence, key, contentHash, wire } of entries) {
         rows.push({ log: to.log, sequence, key, contentHash, wire, findableId: undefined });
+        added.push({ contextId: state.id, sequence, contentHash });
+      }
     }
     await this.#writing;
     this.#writing = this.#store.commit({ rows, heads });
+    return added;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

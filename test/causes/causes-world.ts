@@ -1,0 +1,36 @@
+import type { Caller } from "../../src/access/caller.ts";
+import { Pass } from "../../src/access/pass.ts";
+import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
+import { parseScope } from "../../src/access/scopes.ts";
+import { linkedWrites } from "../../src/causes/linked-writes.ts";
+import { type NamedCause, parseReference } from "../../src/core/causes.ts";
+import type { Appended } from "../../src/ledger/append-unit.ts";
+import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
+import { input, type LedgerWorld } from "../support/ledger-world.ts";
+
+/** Returns the pass of a caller whose appends may name causes. `get` takes the place of the ledger's for their lookups. */
+export function passOf(
+  { ledger, clock }: LedgerWorld,
+  scopes: readonly string[] = ["read:*", "append:*"],
+  get: LedgerApi["get"] = (request) => ledger.get(request),
+): Pass {
+  const caller: Caller = { id: "agent", name: "agent", author: "agent", scopes: scopes.map(parseScope) };
+  return new Pass(caller, {
+    ledger,
+    reserved: new ReservedContexts(ledger),
+    writesOf: () => linkedWrites({ caller, ledger: { get }, clock }, ledger),
+  });
+}
+
+export function named(...references: readonly string[]): NamedCause[] {
+  return references.flatMap((text) => parseReference(text) ?? []);
+}
+
+export function appendWith(
+  pass: Pass,
+  contextId: string,
+  causes: readonly NamedCause[],
+  parts: Parameters<typeof input>[0] = {},
+): Promise<Appended> {
+  return pass.ledger.append(contextId, input({ ...parts, causes }), { minCopies: 0 });
+}
