@@ -1,12 +1,21 @@
-import { withoutSalt } from "../core/entry.js";
+import { parseCauses, referenceText } from "../core/causes.js";
+import { causesMetadataName, withoutSalt } from "../core/entry.js";
 import { readableMark } from "../core/erasure.js";
 import { hex } from "../core/hex.js";
 import { readPayload, typeName } from "../core/readable-payload.js";
 import { base64 } from "../core/base64.js";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.js";
 class EntryView {
-    constructor(entry) {
+    #context;
+    constructor(entry, context) {
+        this.#context = context;
         Object.assign(this, entry);
+    }
+    get context() {
+        return this.#context;
+    }
+    get causes() {
+        return parseCauses(asEntry(this).metadata[causesMetadataName]).map(({ contextId, sequence, contentHash }) => withJsonNumbers({ context: contextId, sequence: BigInt(sequence), hash: hex(contentHash) }));
     }
     get time() {
         return new Date(Number(asEntry(this).appendedAtNs / 1000000n));
@@ -35,7 +44,8 @@ class EntryView {
         }
     }
     toJSON() {
-        const { sequence, key, payload, metadata, id, contentHash, erased } = asEntry(this);
+        const { sequence, key, payload, id, contentHash, erased } = asEntry(this);
+        const { metadata, causes } = readableCauses(asEntry(this));
         const shown = withoutSalt(Object.entries(metadata));
         const readable = readPayload(payload, metadata[typeName]);
         return {
@@ -50,16 +60,38 @@ class EntryView {
                         ? { text: readable.text }
                         : { payload: base64(payload) }),
             ...(shown.length === 0 ? {} : { metadata: Object.fromEntries(shown) }),
+            ...(causes.length === 0 ? {} : { causes }),
             id,
             hash: hex(contentHash),
         };
     }
 }
+class LinkedEntryView extends EntryView {
+    [Symbol.for("nodejs.util.inspect.custom")]() {
+        return { ...asEntry(this), ...readableCauses(asEntry(this)) };
+    }
+}
+export function readableCauses({ metadata }) {
+    if (!(causesMetadataName in metadata))
+        return { metadata, causes: [] };
+    const { [causesMetadataName]: text, ...others } = metadata;
+    return { metadata: others, causes: parseCauses(text).map(referenceText) };
+}
+export function withJsonNumbers(fields) {
+    return Object.defineProperty(fields, "toJSON", { value: jsonNumbers });
+}
+function jsonNumbers() {
+    return Object.fromEntries(Object.entries(this).map(([name, value]) => [
+        name,
+        typeof value !== "bigint" ? value : Number.isSafeInteger(Number(value)) ? Number(value) : String(value),
+    ]));
+}
 function asEntry(view) {
     return view;
 }
-export function ledgerEntry(entry) {
-    return new EntryView(entry);
+export function ledgerEntry(entry, context) {
+    const View = causesMetadataName in entry.metadata ? LinkedEntryView : EntryView;
+    return new View(entry, context);
 }
 export function payloadOf(value) {
     if (value instanceof Uint8Array)

@@ -3,8 +3,10 @@
  *
  * @module
  */
-export { type Appended, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
-export type { LedgerEntry, Payload, ReadableEntry } from "./entry.js";
+export { type Appended, type AppendedBatch, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
+export type { EntryPlace, EntryReference } from "./causes.js";
+export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.js";
+export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.js";
 export { type Failure, readFailure } from "./failure.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";

@@ -15,6 +15,7 @@ import type { Backoff } from "../core/backoff.js";
 import type { Counts } from "../core/counts.js";
 import { type AppendResponse, type LoadResponse, type SnapshotResponse } from "../gen/converge/context/v1/context_pb.js";
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
+import { type EntryReference } from "./causes.js";
 import { type ClusterCalls } from "./cluster-calls.js";
 import { type ConsumeHandler, type ConsumeOptions } from "./consume.js";
 import { type ConsumerCalls } from "./consumer-calls.js";
@@ -32,9 +33,10 @@ import { type PageRange } from "./read-pages.js";
 import { type SearchOptions, type SearchResult } from "./search.js";
 import { type ScannedEntry, type ScanOptions } from "./scan.js";
 import type { Token } from "./token.js";
-import { type ValueCalls } from "./value-calls.js";
+import { type Receipt, type ValueCalls } from "./value-calls.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
+import { type WhyOptions, type WhyResult } from "./why.js";
 import { type AccessCalls } from "./access-calls.js";
 export interface LedgerClientOptions {
     /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
@@ -76,6 +78,8 @@ export interface CallOptions {
     readonly signal?: AbortSignal;
 }
 export interface AppendOptions extends CallOptions {
+    /** Up to 64 entries that led to this one. In a batch, every entry gets them after its own. */
+    readonly causes?: readonly EntryReference[] | undefined;
     /** Asks for an inclusion proof in the answer, or in each receipt. */
     readonly proof?: boolean;
     /** With `proof`: lets the server add salt to the metadata of an entry that has an `idempotencyKey`, as it does without. */
@@ -92,6 +96,9 @@ export interface EntryOptions extends AppendOptions {
 /** The answer to an append, whose entry is always there. */
 export type Appended = AppendResponse & {
     readonly entry: LedgerEntry;
+};
+export type AppendedBatch = Omit<AppendBatchResponse, "receipts"> & {
+    receipts: Receipt[];
 };
 export type GetOptions = CallOptions & PageRange;
 export interface ListOptions extends CallOptions {
@@ -117,7 +124,7 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
     /** Adds up to 1,000 entries or 8 MiB, all or none. */
-    appendBatch(contextId: string, entries: readonly NewEntry[], options?: AppendOptions): Promise<AppendBatchResponse>;
+    appendBatch(contextId: string, entries: readonly NewEntry[], options?: AppendOptions): Promise<AppendedBatch>;
     /** Reads entries in order, or the newest first, one page of a few megabytes at a time. */
     get(contextId: string, options?: GetOptions): AsyncGenerator<LedgerEntry, void>;
     /** Returns the last entries of a context, or of one key in it, in order: 10 unless `limit` says how many. */
@@ -147,6 +154,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
     /** Counts the selected entries and adds up their fields, in groups. */
     count(options?: CountOptions): Promise<Counts>;
+    /** Returns the entries that led to an entry, or with `effects` those that were built on it. */
+    why(entry: EntryReference, options?: WhyOptions): Promise<WhyResult>;
     /** Describes one context; throws NOT_FOUND if it has no entries. */
     describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
     /** Copies a context of up to 64 MiB. */

@@ -14,6 +14,7 @@ import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.js";
 import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
+import { explainedAppend } from "./causes.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
@@ -36,6 +37,7 @@ import { ledgerTransport } from "./transport.js";
 import { valueCalls } from "./value-calls.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
+import { why } from "./why.js";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
 import { accessCalls } from "./access-calls.js";
 export function createLedgerClient(options) {
@@ -56,9 +58,14 @@ export function createLedgerClient(options) {
     };
     const timeout = defined({ timeoutMs: options.timeoutMs });
     const call = (signal, send) => withRetries(policy, signal, signal === undefined ? send : (limit) => send({ ...limit, signal }));
+    const write = (hasCauses, signal, send) => hasCauses
+        ? call(signal, send).catch((error) => {
+            throw explainedAppend(error);
+        })
+        : call(signal, send);
     const acknowledged = new AcknowledgedSequences();
     const acknowledgedIn = (contextId) => options.readYourWrites === false ? 0n : acknowledged.of(contextId);
-    const get = (contextId, { minSequence = acknowledgedIn(contextId), newestFirst = false, ...range }) => (newestFirst ? readNewest : readPages)({ ...range, minSequence }, async (page) => {
+    const get = (contextId, { minSequence = acknowledgedIn(contextId), newestFirst = false, ...range }) => (newestFirst ? readNewest : readPages)(contextId, { ...range, minSequence }, async (page) => {
         try {
             return await call(range.signal, (how) => contexts.get({ ...page, contextId }, how));
         }
@@ -84,18 +91,23 @@ export function createLedgerClient(options) {
     };
     const calls = {
         append: async (contextId, ...given) => {
-            const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
-            const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
-            const answer = await call(signal, (how) => contexts.append(request, how));
-            const entry = ledgerEntry(answer.entry ?? create(EntrySchema));
+            const [added, { signal, proof = false, minCopies = 0, salt = false, causes }] = readAppend(given);
+            const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
+            const answer = await write(request.causes !== undefined, signal, (how) => contexts.append(request, how));
+            const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
             acknowledged.note(contextId, entry.sequence);
             return { ...answer, entry };
         },
-        appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false } = {}) => {
-            const request = { contextId, entries: entries.map(entryMessage), proof, minCopies, salt };
-            const answer = await call(signal, (how) => ledger.appendBatch(request, how));
-            for (const { sequence } of answer.receipts)
-                acknowledged.note(contextId, sequence);
+        appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false, causes } = {}) => {
+            const sent = entries.map((entry) => entryMessage(entry, causes));
+            const request = { contextId, entries: sent, proof, minCopies, salt };
+            const hasCauses = sent.some((entry) => entry.causes !== undefined);
+            const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
+            const context = { value: contextId };
+            for (const receipt of answer.receipts) {
+                acknowledged.note(contextId, receipt.sequence);
+                Object.defineProperty(receipt, "context", context);
+            }
             return answer;
         },
         get: (contextId, range = {}) => get(contextId, range),
@@ -117,6 +129,7 @@ export function createLedgerClient(options) {
         },
         scan: (selected = {}) => scan(ledger, selected, policy),
         count: (selected = {}) => count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),
+        why: (entry, asked = {}) => why(entry, asked, (request) => call(asked.signal, (how) => ledger.walkCauses(request, how))),
         describe: async (contextId, { signal } = {}) => {
             const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
             if (context === undefined)

@@ -1,16 +1,28 @@
+import { causesMetadataName } from "../core/entry.js";
+import { causeMessages } from "./causes.js";
 import { payloadOf } from "./entry.js";
 import { randomKey } from "./random-id.js";
-export function entryMessage(entry) {
+export function entryMessage(entry, sharedCauses) {
     const { payload: value, metadata, idempotencyKey } = entry;
     // `append --json-lines` and plain HTTP take these names, so programs in JavaScript try them here: nothing would be stored.
     const misplaced = value === undefined ? ["text", "json"].find((name) => name in entry) : undefined;
     if (misplaced !== undefined)
         throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload`);
     const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
-    return {
+    const message = {
         ...entry,
         payload,
         metadata: { ...type, ...metadata },
         idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
     };
+    // The copy has no causes if `entry` was read from a ledger: there they are a getter, and name entries of that ledger.
+    if (message.causes === undefined && sharedCauses === undefined && !(causesMetadataName in message.metadata))
+        return message;
+    const causes = causeMessages(message.causes, sharedCauses);
+    // Servers that would ignore the causes refuse this name. Others drop it.
+    if (causes.length > 0)
+        message.metadata[causesMetadataName] = "";
+    else
+        delete message.metadata[causesMetadataName];
+    return { ...message, causes };
 }

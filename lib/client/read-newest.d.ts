@@ -11,4 +11,4 @@ import { type PageRange, type PageRequest } from "./read-pages.js";
  * Reads entries, the newest first, one page at a time. Fails with HISTORY_REPLACED if the entries before a page are not those that
  * were read any more.
  */
-export declare function readNewest(range: PageRange, get: (request: PageRequest) => Promise<GetResponse>): AsyncGenerator<LedgerEntry, void>;
+export declare function readNewest(contextId: string, range: PageRange, get: (request: PageRequest) => Promise<GetResponse>): AsyncGenerator<LedgerEntry, void>;

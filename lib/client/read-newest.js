@@ -6,7 +6,7 @@ import { readFailure } from "./failure.js";
 import { pageBytes, readPages } from "./read-pages.js";
 import { isBehind } from "./replaced-history.js";
 const windowEntries = 256;
-export async function* readNewest(range, get) {
+export async function* readNewest(contextId, range, get) {
     const { after = 0n, limit = Infinity, key = "", minSequence = 0n } = range;
     const read = range.read === "any" ? Read.ANY : Read.UNSPECIFIED;
     const fixed = { key, minSequence, read, afterSequence: after, resumeToken: new Uint8Array(0) };
@@ -17,8 +17,8 @@ export async function* readNewest(range, get) {
         const page = await get({ ...fixed, ...bounds, newestFirst: true, beforeSequence: before });
         const isOlder = !page.newestFirst && page.latestSequence > 0n;
         const entries = isOlder
-            ? await newestOf({ ...range, after, before, limit: left }, page.latestSequence, get)
-            : page.entries.map(ledgerEntry);
+            ? await newestOf(contextId, { ...range, after, before, limit: left }, page.latestSequence, get)
+            : page.entries.map((entry) => ledgerEntry(entry, contextId));
         // The page is of the history that the entries before it are of, if their cursor is still good after it was read.
         if (from !== undefined)
             await checkCursor(from, { ...fixed, beforeSequence: before + 1n }, get);
@@ -41,21 +41,21 @@ async function checkCursor({ sequence, contentHash }, range, get) {
             throw error;
     }
 }
-async function newestOf({ after = 0n, before = 0n, limit = Infinity, ...range }, latestSequence, get) {
+async function newestOf(contextId, { after = 0n, before = 0n, limit = Infinity, ...range }, latestSequence, get) {
     const through = before === 0n || before > latestSequence ? latestSequence : before - 1n;
     const wanted = Math.min(limit, windowEntries);
     const isFiltered = range.key !== undefined && range.key !== "";
     let found = [];
     for (const window of windowsFromEnd({ after: Number(after), through: Number(through) }, wanted, isFiltered)) {
-        found = [...(await readWindow(range, window, get)), ...found];
+        found = [...(await readWindow(contextId, range, window, get)), ...found];
         if (found.length >= wanted)
             break;
     }
     return found.slice(-wanted).toReversed();
 }
-async function readWindow(range, { after, through }, get) {
+async function readWindow(contextId, range, { after, through }, get) {
     const found = [];
-    for await (const entry of readPages({ ...range, after: BigInt(after), limit: through - after }, get)) {
+    for await (const entry of readPages(contextId, { ...range, after: BigInt(after), limit: through - after }, get)) {
         if (entry.sequence > through)
             break;
         found.push(entry);

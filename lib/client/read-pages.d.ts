@@ -36,4 +36,4 @@ export interface PageRequest {
 }
 export declare const pageBytes: number;
 /** Reads entries in order, one page at a time. */
-export declare function readPages({ after, before, limit, key, read: copy, minSequence, onReset }: PageRange, get: (request: PageRequest) => Promise<GetResponse>): AsyncGenerator<LedgerEntry, void>;
+export declare function readPages(contextId: string, { after, before, limit, key, read: copy, minSequence, onReset }: PageRange, get: (request: PageRequest) => Promise<GetResponse>): AsyncGenerator<LedgerEntry, void>;

@@ -4,7 +4,7 @@ import { beginsAgainAfter, isBehind } from "./replaced-history.js";
 import { Read } from "../gen/converge/context/v1/context_pb.js";
 const none = new Uint8Array(0);
 export const pageBytes = 4 * 1024 * 1024;
-export async function* readPages({ after = 0n, before = 0n, limit, key = "", read: copy = "home", minSequence = 0n, onReset }, get) {
+export async function* readPages(contextId, { after = 0n, before = 0n, limit, key = "", read: copy = "home", minSequence = 0n, onReset }, get) {
     let cursor = {
         afterSequence: after,
         resumeToken: none,
@@ -37,7 +37,7 @@ export async function* readPages({ after = 0n, before = 0n, limit, key = "", rea
             // Servers of commit 093cc6e know no bound.
             if (before > 0n && entry.sequence >= before)
                 return;
-            yield ledgerEntry(entry);
+            yield ledgerEntry(entry, contextId);
         }
         if (!page.more)
             return;

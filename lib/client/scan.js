@@ -26,7 +26,7 @@ export async function* scan(ledger, options, policy) {
             for await (const { entries, gaps, resumeToken } of livelyStream((cut) => ledger.scanEntries(request, { signal: cut }), silenceMs, signal)) {
                 tell(gaps);
                 for (const { contextId, entry = create(EntrySchema) } of entries)
-                    yield { contextId, entry: ledgerEntry(entry) };
+                    yield { contextId, entry: ledgerEntry(entry, contextId) };
                 request.resumeToken = resumeToken;
             }
             return;

@@ -28,18 +28,18 @@ export async function search(options, send) {
         hits: hits.map(({ contextId, score, found, before, after }) => ({
             context: contextId,
             score,
-            ...foundEntry(found),
-            before: before.map(foundEntry),
-            after: after.map(foundEntry),
+            ...foundEntry(found, contextId),
+            before: before.map((neighbour) => foundEntry(neighbour, contextId)),
+            after: after.map((neighbour) => foundEntry(neighbour, contextId)),
         })),
         complete: gaps.length === 0,
         gaps,
         nextPageToken,
     };
 }
-function foundEntry(found) {
+function foundEntry(found, contextId) {
     const { excerpt = "", shortened = false, entry = create(EntrySchema) } = found ?? {};
-    return { excerpt, shortened, entry: ledgerEntry(entry) };
+    return { excerpt, shortened, entry: ledgerEntry(entry, contextId) };
 }
 function explain(error) {
     if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)

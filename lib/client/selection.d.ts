@@ -18,7 +18,7 @@ export interface SelectionOptions {
     readonly key?: string | readonly string[] | undefined;
     /** The author. */
     readonly by?: string | readonly string[] | undefined;
-    /** By field: `meta.NAME`, `json.PATH` or `span.NAME`. All must match. */
+    /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with `context@sequence`. All must match. */
     readonly where?: Readonly<Record<string, FieldValue | readonly FieldValue[]>> | undefined;
     /** Inclusive. */
     readonly since?: PointInTime | undefined;

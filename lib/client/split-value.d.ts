@@ -4,19 +4,26 @@
  *
  * @module
  */
+import type { CauseMessage, EntryReference } from "./causes.js";
 import { type Payload } from "./entry.js";
-import { type NewEntry } from "./new-entry.js";
+import { type EntryMessage, type NewEntry } from "./new-entry.js";
 /** A payload of any size, or a source of one: a file, a web stream, a stream of Node. */
 export type Value = Payload | Blob | ReadableStream<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
 export type NewValue = Omit<NewEntry, "payload"> & {
     readonly payload?: Value;
 };
 /** An entry whose payload is within the limit. */
-export interface SplitEntry extends Omit<NewEntry, "payload"> {
+export interface SplitEntry extends Omit<EntryMessage, "payload"> {
     readonly key: string;
     readonly payload: Uint8Array;
     readonly metadata: Record<string, string>;
     readonly idempotencyKey: string;
+}
+export interface SplitOptions {
+    /** Added to the value's own causes. The entry with the value's key has them; its parts have none. */
+    readonly causes?: readonly EntryReference[] | undefined;
+    /** Awaited before the first part of a value with causes is yielded. */
+    readonly checkCauses?: (causes: readonly CauseMessage[]) => Promise<void>;
 }
 /** The payload of the entry that stands for a large value. */
 export interface PartList {
@@ -35,5 +42,5 @@ export declare const partsKeyPrefix = "parts:";
  */
 export declare function splitValue(value: NewValue): AsyncGenerator<SplitEntry, void>;
 /** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
-export declare function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<SplitEntry, void>;
+export declare function entriesOfValue(value: NewValue, options?: SplitOptions): SplitEntry | AsyncGenerator<SplitEntry, void>;
 export declare function joinBytes(pieces: readonly Uint8Array[]): Uint8Array;

@@ -17,9 +17,9 @@ export async function* splitValue(value) {
     else
         yield entries;
 }
-export function entriesOfValue(value) {
+export function entriesOfValue(value, options = {}) {
     const source = sourceOf(value.payload);
-    const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" });
+    const { key = "", payload = new Uint8Array(0), metadata = {}, idempotencyKey = "", ...rest } = entryMessage(source === undefined ? value : { ...value, payload: "" }, options.causes);
     for (const [name, text] of Object.entries(metadata))
         if (typeof text !== "string")
             throw new TypeError(`metadata ${quote(name)} is of type ${typeof text}: give text`);
@@ -32,9 +32,9 @@ export function entriesOfValue(value) {
     };
     if (source === undefined && payload.length <= limits.payloadBytesMax)
         return entry;
-    return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey);
+    return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey, options);
 }
-async function* splitEntry(entry, source, hasKey) {
+async function* splitEntry(entry, source, hasKey, { checkCauses }) {
     const { idempotencyKey } = entry;
     const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
     const listMetadata = { ...entry.metadata, [typeName]: partListType };
@@ -45,8 +45,11 @@ async function* splitEntry(entry, source, hasKey) {
         bytes += piece.length;
         if (bytes <= limits.payloadBytesMax)
             continue;
-        if (parts === 0)
+        if (parts === 0) {
             checkBeforeParts({ ...entry, metadata: listMetadata });
+            if (entry.causes !== undefined)
+                await checkCauses?.(entry.causes);
+        }
         for (const part of held.splice(0)) {
             parts += 1;
             yield {

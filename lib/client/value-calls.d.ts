@@ -9,7 +9,10 @@ import type { LedgerEntry } from "./entry.js";
 import type { EraseOptions } from "./erasure-calls.js";
 import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.js";
 import { type NewValue, type PartList, type Value } from "./split-value.js";
-export type Receipt = AppendBatchResponse["receipts"][number];
+export type Receipt = AppendBatchResponse["receipts"][number] & {
+    /** The id of the entry's context. It is not enumerable, so `{ ...receipt }` does not copy it. */
+    readonly context: string;
+};
 /** An entry that was read, or its sequence. */
 export type ValueEntry = LedgerEntry | number | bigint;
 /** A value that is fetched while it is read. Each method, and each loop over it, reads it from the beginning. */
@@ -38,8 +41,9 @@ export interface ValueCalls {
     /** Erases an entry together with its parts. */
     eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
-type Calls = Pick<LedgerClient, "appendBatch" | "get" | "erase">;
-export declare function valueCalls(ledger: Calls): ValueCalls;
+type Calls = Pick<LedgerClient, "get" | "erase">;
+type PutCalls = Pick<LedgerClient, "appendBatch" | "why">;
+export declare function valueCalls(ledger: Calls & PutCalls): ValueCalls;
 /** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
 export declare function rangesOfValue(ledger: Calls, contextId: string, entry: LedgerEntry, how: CallOptions): Promise<{
     from: bigint;

@@ -1,8 +1,13 @@
+import { referenceText } from "../core/causes.js";
+import { causesBytes } from "../core/check-causes.js";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { typeName } from "../core/readable-payload.js";
+import { refused } from "../core/reasons.js";
 import { decodeUtf8, utf8Length } from "../core/utf8.js";
+import { readReference } from "./causes.js";
+import { readFailure } from "./failure.js";
 import { entriesOfValue, joinBytes, partListType, partsKeyPrefix, } from "./split-value.js";
 export function valueCalls(ledger) {
     return {
@@ -20,28 +25,35 @@ export function valueCalls(ledger) {
         eraseValue: (contextId, entry, options = {}) => eraseValue(ledger, contextId, entry, options),
     };
 }
-async function putBatch(ledger, contextId, values, options) {
+async function putBatch(ledger, contextId, values, { causes, ...options }) {
+    const splitting = { causes, checkCauses: (named) => requireStored(ledger, named, options) };
     const receipts = [];
     const batch = [];
     const ends = new Set();
     let batchBytes = 0;
+    let batchCauses = 0;
     const send = async () => {
         const answer = await ledger.appendBatch(contextId, batch.splice(0), options);
         receipts.push(...answer.receipts.filter((_, at) => ends.has(at)));
         ends.clear();
         batchBytes = 0;
+        batchCauses = 0;
     };
     const add = (entry) => {
         const bytes = bytesOf(entry);
-        const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+        const causeCount = entry.causes?.length ?? 0;
+        const isFull = batch.length === limits.batchEntriesMax ||
+            batchBytes + bytes > limits.batchBytesMax ||
+            batchCauses + causeCount > limits.batchCausesMax;
         if (isFull && batch.length > 0)
             return false;
         batch.push(entry);
         batchBytes += bytes;
+        batchCauses += causeCount;
         return true;
     };
     for (const value of values) {
-        const entries = entriesOfValue(value);
+        const entries = entriesOfValue(value, splitting);
         if (Symbol.asyncIterator in entries)
             for await (const entry of entries)
                 while (!add(entry))
@@ -55,8 +67,19 @@ async function putBatch(ledger, contextId, values, options) {
         await send();
     return receipts;
 }
-function bytesOf({ key, payload, metadata }) {
+async function requireStored(ledger, causes, { signal }) {
+    for (const cause of causes)
+        await ledger.why(cause, { limit: 1, signal }).catch((error) => {
+            if (!["NOT_FOUND", "PERMISSION_DENIED"].includes(readFailure(error).code))
+                throw error;
+            const value = referenceText(readReference(cause, "the cause"));
+            const text = `the cause ${quote(value)} does not exist, or the caller may not read it`;
+            throw refused("CAUSE_UNKNOWN", text, { field: "causes", value });
+        });
+}
+function bytesOf({ key, payload, metadata, causes }) {
     let bytes = payload.length + utf8Length(key);
+    bytes += causesBytes(causes?.map((cause) => readReference(cause, "the cause")));
     for (const [name, text] of Object.entries(metadata))
         bytes += utf8Length(name) + utf8Length(text);
     return bytes;

@@ -8,11 +8,11 @@
  * @module
  */
 import { type CheckpointStore } from "./checkpoint-follower.js";
-import type { CallOptions, LedgerClient } from "./ledger-client.js";
+import type { LedgerEntry } from "./entry.js";
+import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.js";
 import { type NewEntry } from "./new-entry.js";
 import type { WatchItem, WatchOptions } from "./watch.js";
 import { type Frontier, type Hasher } from "../core/hasher.js";
-import type { Entry } from "../gen/converge/context/v1/context_pb.js";
 export interface VerifiedClientOptions {
     /**
      * The keys that are trusted, as `converge-ledger key CTX` prints them: checkpoints of a context count only if one
@@ -33,13 +33,13 @@ export interface VerifiedWatchOptions extends Omit<WatchOptions, "after" | "resu
 }
 /** Every method throws {@link VerificationError} for what cannot be true, and ConnectError for calls that fail. */
 export interface VerifiedClient {
-    /** Adds one entry, and verifies that what the server proves is what was sent. */
-    append(contextId: string, entry: NewEntry, options?: CallOptions): Promise<Entry>;
+    /** Adds one entry, and verifies that what the server proves is what was sent, with its causes. */
+    append(contextId: string, entry: NewEntry, options?: Pick<AppendOptions, "signal" | "causes">): Promise<LedgerEntry>;
     /**
      * Reads entries in order, and returns where it ended once a signed checkpoint has confirmed them all. Entries come
      * before that: each is what its hash says, and whether that is what was signed shows at the latest at the end.
      */
-    read(contextId: string, range?: VerifiedRange): AsyncGenerator<Entry, Frontier>;
+    read(contextId: string, range?: VerifiedRange): AsyncGenerator<LedgerEntry, Frontier>;
     /**
      * Follows a context. An entry that was changed, left out, repeated or put elsewhere is never delivered; other
      * entries than the signed ones show at the next checkpoint: when the watch has caught up, and every

@@ -3,8 +3,9 @@ import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
 import { VerificationError } from "./verification-error.js";
 import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
+import { causesText, parseCauses } from "../core/causes.js";
 import { defined } from "../core/defined.js";
-import { clientMetadata } from "../core/entry.js";
+import { causesMetadataName, clientMetadata } from "../core/entry.js";
 import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.js";
@@ -16,9 +17,9 @@ export function createVerifiedClient(client, options) {
     const follow = (contextId) => new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
     const erasuresOf = (contextId, signal) => new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
     return {
-        async append(contextId, entry, { signal } = {}) {
+        async append(contextId, entry, { signal, causes } = {}) {
             const how = { proof: true, salt: true, ...defined({ signal }) };
-            const sent = entryMessage(entry);
+            const sent = entryMessage(entry, causes);
             const { entry: added, proof } = await client.append(contextId, sent, how);
             if (added === undefined)
                 throw new VerificationError("proof-invalid", "the answer has no entry");
@@ -112,15 +113,25 @@ function watchVerifier(history, follower, erasures, checkpointEvery, signal) {
         }
     }
 }
-function checkSent(added, { key = "", payload = new Uint8Array(0), metadata = {} }) {
+function checkSent(added, { key = "", payload = new Uint8Array(0), metadata = {}, causes = [] }) {
     const names = clientMetadata(Object.entries(metadata)).map(([name]) => name);
     const isSame = added.key === key &&
         sameBytes(added.payload, payload) &&
         names.length === clientMetadata(Object.entries(added.metadata)).length &&
-        names.every((name) => added.metadata[name] === metadata[name]);
+        names.every((name) => added.metadata[name] === metadata[name]) &&
+        hasCauses(added, causes);
     if (isSame)
         return;
     throw new VerificationError("entry-changed", "the entry that was added is not the one that was sent", added.sequence);
+}
+function hasCauses(added, sent) {
+    const text = added.metadata[causesMetadataName] ?? "";
+    const stored = parseCauses(text);
+    return (text === causesText(stored) &&
+        stored.length === sent.length &&
+        sent.every(({ contextId, sequence, contentHash }) => stored.some((cause) => cause.contextId === contextId &&
+            cause.sequence === Number(sequence) &&
+            (contentHash.length === 0 || sameBytes(cause.contentHash, contentHash)))));
 }
 function checkInclusion(contextId, entry, proof, hasher) {
     const leaf = verifiedHash(contextId, entry, hasher);

@@ -20,7 +20,7 @@ export function watch(open, contextId, options, policy, history) {
         cursor = advance(cursor, event, key !== "");
         if (event.control.case === "caughtUp" && verifier === undefined)
             void learnToken();
-        const item = itemOf(event);
+        const item = itemOf(event, contextId);
         if (item?.kind === "reset")
             history?.onReset(item.sequence);
         if (item === undefined || (item.kind === "caught-up" && caughtUp))
@@ -99,9 +99,9 @@ function checkOrder(cursor, entry, filtered) {
         return;
     throw new ConnectError(`expected entry ${expected}, but ${entry.sequence} arrived`, Code.OutOfRange);
 }
-function itemOf(event) {
+function itemOf(event, contextId) {
     if (event.entry !== undefined)
-        return { kind: "entry", entry: ledgerEntry(event.entry) };
+        return { kind: "entry", entry: ledgerEntry(event.entry, contextId) };
     switch (event.control.case) {
         case "caughtUp":
             return { kind: "caught-up", latestSequence: event.control.value.latestSequence };

@@ -1,5 +1,6 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import { withoutSalt } from "../core/entry.ts";
+import { parseCauses, referenceText } from "../core/causes.ts";
+import { causesMetadataName, withoutSalt } from "../core/entry.ts";
 import { type ReadableMark, readableMark } from "../core/erasure.ts";
 import { hex } from "../core/hex.ts";
 import { readPayload, typeName } from "../core/readable-payload.ts";
@@ -8,6 +9,10 @@ import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 
 /** An entry as the client gives it: the message, and what programs want of it. */
 export interface LedgerEntry extends Entry {
+  /** The id of its context. Like `causes` and `time`, it is not copied by `{ ...entry }`. */
+  readonly context: string;
+  /** The entries that its author named as causes. */
+  readonly causes: EntryCause[];
   /** When it was appended, in milliseconds; `appendedAtNs` has the nanoseconds. */
   readonly time: Date;
   /** Returns the payload as text. Throws TypeError if it is not UTF-8. */
@@ -17,6 +22,13 @@ export interface LedgerEntry extends Entry {
   json<T = unknown>(): T;
   /** What JSON.stringify writes: the entry as people read it, like `GET /v1/contexts/{context}/entries`. */
   toJSON(): ReadableEntry;
+}
+
+export interface EntryCause {
+  readonly context: string;
+  readonly sequence: bigint;
+  /** The cause's content hash, in hexadecimal. */
+  readonly hash: string;
 }
 
 /** The payload is one of `json`, `text` and, in base64, `payload`; or it is `erased`. */
@@ -29,13 +41,29 @@ export interface ReadableEntry {
   readonly payload?: string;
   readonly erased?: ReadableMark;
   readonly metadata?: Readonly<Record<string, string>>;
+  /** Each as `context@sequence`. */
+  readonly causes?: readonly string[];
   readonly id: string;
   readonly hash: string;
 }
 
 class EntryView {
-  constructor(entry: Entry) {
+  readonly #context: string;
+
+  constructor(entry: Entry, context: string) {
+    this.#context = context;
     Object.assign(this, entry);
+  }
+
+  get context(): string {
+    return this.#context;
+  }
+
+  get causes(): EntryCause[] {
+    return parseCauses(asEntry(this).metadata[causesMetadataName]).map(
+      ({ contextId, sequence, contentHash }) =>
+        withJsonNumbers({ context: contextId, sequence: BigInt(sequence), hash: hex(contentHash) }),
+    );
   }
 
   get time(): Date {
@@ -66,7 +94,8 @@ class EntryView {
   }
 
   toJSON(): ReadableEntry {
-    const { sequence, key, payload, metadata, id, contentHash, erased } = asEntry(this);
+    const { sequence, key, payload, id, contentHash, erased } = asEntry(this);
+    const { metadata, causes } = readableCauses(asEntry(this));
     const shown = withoutSalt(Object.entries(metadata));
     const readable = readPayload(payload, metadata[typeName]);
     return {
@@ -81,18 +110,51 @@ class EntryView {
             ? { text: readable.text }
             : { payload: base64(payload) }),
       ...(shown.length === 0 ? {} : { metadata: Object.fromEntries(shown) }),
+      ...(causes.length === 0 ? {} : { causes }),
       id,
       hash: hex(contentHash),
     };
   }
 }
 
+/** An entry with causes, which `console.log` shows as references. */
+class LinkedEntryView extends EntryView {
+  [Symbol.for("nodejs.util.inspect.custom")](): object {
+    return { ...asEntry(this), ...readableCauses(asEntry(this)) };
+  }
+}
+
+/** Returns the causes as `context@sequence`, and the other metadata. */
+export function readableCauses({ metadata }: Pick<Entry, "metadata">): {
+  metadata: Entry["metadata"];
+  causes: string[];
+} {
+  if (!(causesMetadataName in metadata)) return { metadata, causes: [] };
+  const { [causesMetadataName]: text, ...others } = metadata;
+  return { metadata: others, causes: parseCauses(text).map(referenceText) };
+}
+
+/** Lets JSON.stringify write the object's bigints: as numbers, or as text above 2^53-1. */
+export function withJsonNumbers<Fields extends object>(fields: Fields): Fields {
+  return Object.defineProperty(fields, "toJSON", { value: jsonNumbers });
+}
+
+function jsonNumbers(this: object): object {
+  return Object.fromEntries(
+    Object.entries(this).map(([name, value]: [string, unknown]) => [
+      name,
+      typeof value !== "bigint" ? value : Number.isSafeInteger(Number(value)) ? Number(value) : String(value),
+    ]),
+  );
+}
+
 function asEntry(view: EntryView): Entry {
   return view as unknown as Entry;
 }
 
-export function ledgerEntry(entry: Entry): LedgerEntry {
-  return new EntryView(entry) as unknown as LedgerEntry;
+export function ledgerEntry(entry: Entry, context: string): LedgerEntry {
+  const View = causesMetadataName in entry.metadata ? LinkedEntryView : EntryView;
+  return new View(entry, context) as unknown as LedgerEntry;
 }
 
 /** What a payload can be made of: bytes as they are, whatever array they are in, text as UTF-8, anything else as JSON. */

@@ -6,6 +6,7 @@
 
 export {
   type Appended,
+  type AppendedBatch,
   type AppendOptions,
   type CallOptions,
   createLedgerClient,
@@ -17,7 +18,9 @@ export {
   type LoadOptions,
   type NewEntry,
 } from "./ledger-client.ts";
-export type { LedgerEntry, Payload, ReadableEntry } from "./entry.ts";
+export type { EntryPlace, EntryReference } from "./causes.ts";
+export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.ts";
+export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.ts";
 export { type Failure, readFailure } from "./failure.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";

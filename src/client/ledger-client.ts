@@ -41,6 +41,7 @@ import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
+import { type EntryReference, explainedAppend } from "./causes.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
@@ -62,9 +63,10 @@ import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
-import { valueCalls, type ValueCalls } from "./value-calls.ts";
+import { type Receipt, valueCalls, type ValueCalls } from "./value-calls.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
+import { why, type WhyOptions, type WhyResult } from "./why.ts";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.ts";
 import { accessCalls, type AccessCalls } from "./access-calls.ts";
 
@@ -111,6 +113,8 @@ export interface CallOptions {
 }
 
 export interface AppendOptions extends CallOptions {
+  /** Up to 64 entries that led to this one. In a batch, every entry gets them after its own. */
+  readonly causes?: readonly EntryReference[] | undefined;
   /** Asks for an inclusion proof in the answer, or in each receipt. */
   readonly proof?: boolean;
   /** With `proof`: lets the server add salt to the metadata of an entry that has an `idempotencyKey`, as it does without. */
@@ -128,6 +132,8 @@ export interface EntryOptions extends AppendOptions {
 
 /** The answer to an append, whose entry is always there. */
 export type Appended = AppendResponse & { readonly entry: LedgerEntry };
+
+export type AppendedBatch = Omit<AppendBatchResponse, "receipts"> & { receipts: Receipt[] };
 
 export type GetOptions = CallOptions & PageRange;
 
@@ -160,7 +166,7 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
     contextId: string,
     entries: readonly NewEntry[],
     options?: AppendOptions,
-  ): Promise<AppendBatchResponse>;
+  ): Promise<AppendedBatch>;
   /** Reads entries in order, or the newest first, one page of a few megabytes at a time. */
   get(contextId: string, options?: GetOptions): AsyncGenerator<LedgerEntry, void>;
   /** Returns the last entries of a context, or of one key in it, in order: 10 unless `limit` says how many. */
@@ -190,6 +196,8 @@ export interface LedgerClient extends ErasureCalls, ValueCalls {
   scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
   /** Counts the selected entries and adds up their fields, in groups. */
   count(options?: CountOptions): Promise<Counts>;
+  /** Returns the entries that led to an entry, or with `effects` those that were built on it. */
+  why(entry: EntryReference, options?: WhyOptions): Promise<WhyResult>;
   /** Describes one context; throws NOT_FOUND if it has no entries. */
   describe(contextId: string, options?: CallOptions): Promise<ContextInfo>;
   /** Copies a context of up to 64 MiB. */
@@ -232,6 +240,16 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   const timeout = defined({ timeoutMs: options.timeoutMs });
   const call = <T>(signal: AbortSignal | undefined, send: (how: ConnectOptions) => Promise<T>): Promise<T> =>
     withRetries(policy, signal, signal === undefined ? send : (limit) => send({ ...limit, signal }));
+  const write = <T>(
+    hasCauses: boolean,
+    signal: AbortSignal | undefined,
+    send: (how: ConnectOptions) => Promise<T>,
+  ): Promise<T> =>
+    hasCauses
+      ? call(signal, send).catch((error: unknown) => {
+          throw explainedAppend(error);
+        })
+      : call(signal, send);
   const acknowledged = new AcknowledgedSequences();
   const acknowledgedIn = (contextId: string): bigint =>
     options.readYourWrites === false ? 0n : acknowledged.of(contextId);
@@ -239,7 +257,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     contextId: string,
     { minSequence = acknowledgedIn(contextId), newestFirst = false, ...range }: GetOptions,
   ): AsyncGenerator<LedgerEntry, void> =>
-    (newestFirst ? readNewest : readPages)({ ...range, minSequence }, async (page) => {
+    (newestFirst ? readNewest : readPages)(contextId, { ...range, minSequence }, async (page) => {
       try {
         return await call(range.signal, (how) => contexts.get({ ...page, contextId }, how));
       } catch (error) {
@@ -264,18 +282,30 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   };
   const calls: Omit<LedgerClient, keyof ValueCalls> = {
     append: async (contextId: string, ...given: AppendArguments) => {
-      const [added, { signal, proof = false, minCopies = 0, salt = false }] = readAppend(given);
-      const request = { ...entryMessage(added), contextId, proof, minCopies, salt };
-      const answer = await call(signal, (how) => contexts.append(request, how));
-      const entry = ledgerEntry(answer.entry ?? create(EntrySchema));
+      const [added, { signal, proof = false, minCopies = 0, salt = false, causes }] = readAppend(given);
+      const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
+      const answer = await write(request.causes !== undefined, signal, (how) =>
+        contexts.append(request, how),
+      );
+      const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
       acknowledged.note(contextId, entry.sequence);
       return { ...answer, entry };
     },
-    appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false } = {}) => {
-      const request = { contextId, entries: entries.map(entryMessage), proof, minCopies, salt };
-      const answer = await call(signal, (how) => ledger.appendBatch(request, how));
-      for (const { sequence } of answer.receipts) acknowledged.note(contextId, sequence);
-      return answer;
+    appendBatch: async (
+      contextId,
+      entries,
+      { signal, proof = false, minCopies = 0, salt = false, causes } = {},
+    ) => {
+      const sent = entries.map((entry) => entryMessage(entry, causes));
+      const request = { contextId, entries: sent, proof, minCopies, salt };
+      const hasCauses = sent.some((entry) => entry.causes !== undefined);
+      const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
+      const context = { value: contextId };
+      for (const receipt of answer.receipts) {
+        acknowledged.note(contextId, receipt.sequence);
+        Object.defineProperty(receipt, "context", context);
+      }
+      return answer as AppendedBatch;
     },
     get: (contextId, range = {}) => get(contextId, range),
     last: async (contextId, range = {}) => {
@@ -299,6 +329,8 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
     scan: (selected = {}) => scan(ledger, selected, policy),
     count: (selected = {}) =>
       count(selected, (page) => call(selected.signal, (how) => ledger.countEntries(page, how))),
+    why: (entry, asked = {}) =>
+      why(entry, asked, (request) => call(asked.signal, (how) => ledger.walkCauses(request, how))),
     describe: async (contextId, { signal } = {}) => {
       const { context } = await call(signal, (how) => ledger.getContext({ contextId }, how));
       if (context === undefined) throw new Error(`the answer does not describe context ${quote(contextId)}`);

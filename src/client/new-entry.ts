@@ -1,26 +1,45 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { causesMetadataName } from "../core/entry.ts";
 import type { NewEntrySchema } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import { type CauseMessage, causeMessages, type EntryReference } from "./causes.ts";
 import { type Payload, payloadOf } from "./entry.ts";
 import { randomKey } from "./random-id.ts";
 
 /** An entry as it is sent. */
-export type EntryMessage = Omit<MessageInitShape<typeof NewEntrySchema>, "$typeName">;
+export type EntryMessage = Omit<MessageInitShape<typeof NewEntrySchema>, "$typeName" | "causes"> & {
+  causes?: CauseMessage[];
+};
 
 /** An entry to be appended. Without `idempotencyKey` each call makes one, so that its retries add nothing. */
-export type NewEntry = Omit<EntryMessage, "payload"> & { readonly payload?: Payload };
+export type NewEntry = Omit<EntryMessage, "payload" | "causes"> & {
+  readonly payload?: Payload;
+  /** Up to 64 entries that led to this one. */
+  readonly causes?: readonly EntryReference[] | undefined;
+};
 
-/** Returns an entry as it is sent. Throws TypeError for a payload that is none, or is in another field. */
-export function entryMessage(entry: NewEntry): EntryMessage {
+/**
+ * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that is none or is in another
+ * field, and for a cause that names no entry.
+ */
+export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryReference[]): EntryMessage {
   const { payload: value, metadata, idempotencyKey } = entry;
   // `append --json-lines` and plain HTTP take these names, so programs in JavaScript try them here: nothing would be stored.
   const misplaced = value === undefined ? ["text", "json"].find((name) => name in entry) : undefined;
   if (misplaced !== undefined)
     throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload`);
   const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
-  return {
+  const message = {
     ...entry,
     payload,
     metadata: { ...type, ...metadata },
     idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
+  // The copy has no causes if `entry` was read from a ledger: there they are a getter, and name entries of that ledger.
+  if (message.causes === undefined && sharedCauses === undefined && !(causesMetadataName in message.metadata))
+    return message as EntryMessage;
+  const causes = causeMessages(message.causes, sharedCauses);
+  // Servers that would ignore the causes refuse this name. Others drop it.
+  if (causes.length > 0) message.metadata[causesMetadataName] = "";
+  else delete message.metadata[causesMetadataName];
+  return { ...message, causes };
 }

@@ -21,6 +21,7 @@ const windowEntries = 256;
  * were read any more.
  */
 export async function* readNewest(
+  contextId: string,
   range: PageRange,
   get: (request: PageRequest) => Promise<GetResponse>,
 ): AsyncGenerator<LedgerEntry, void> {
@@ -34,8 +35,8 @@ export async function* readNewest(
     const page = await get({ ...fixed, ...bounds, newestFirst: true, beforeSequence: before });
     const isOlder = !page.newestFirst && page.latestSequence > 0n;
     const entries = isOlder
-      ? await newestOf({ ...range, after, before, limit: left }, page.latestSequence, get)
-      : page.entries.map(ledgerEntry);
+      ? await newestOf(contextId, { ...range, after, before, limit: left }, page.latestSequence, get)
+      : page.entries.map((entry) => ledgerEntry(entry, contextId));
     // The page is of the history that the entries before it are of, if their cursor is still good after it was read.
     if (from !== undefined) await checkCursor(from, { ...fixed, beforeSequence: before + 1n }, get);
     yield* entries;
@@ -63,6 +64,7 @@ async function checkCursor(
 
 /** Returns the newest entries of a range, as many as fit in a window, newest first. */
 async function newestOf(
+  contextId: string,
   { after = 0n, before = 0n, limit = Infinity, ...range }: PageRange,
   latestSequence: bigint,
   get: (request: PageRequest) => Promise<GetResponse>,
@@ -76,19 +78,24 @@ async function newestOf(
     wanted,
     isFiltered,
   )) {
-    found = [...(await readWindow(range, window, get)), ...found];
+    found = [...(await readWindow(contextId, range, window, get)), ...found];
     if (found.length >= wanted) break;
   }
   return found.slice(-wanted).toReversed();
 }
 
 async function readWindow(
+  contextId: string,
   range: PageRange,
   { after, through }: Window,
   get: (request: PageRequest) => Promise<GetResponse>,
 ): Promise<LedgerEntry[]> {
   const found: LedgerEntry[] = [];
-  for await (const entry of readPages({ ...range, after: BigInt(after), limit: through - after }, get)) {
+  for await (const entry of readPages(
+    contextId,
+    { ...range, after: BigInt(after), limit: through - after },
+    get,
+  )) {
     if (entry.sequence > through) break;
     found.push(entry);
   }

@@ -44,6 +44,7 @@ export const pageBytes = 4 * 1024 * 1024;
 
 /** Reads entries in order, one page at a time. */
 export async function* readPages(
+  contextId: string,
   { after = 0n, before = 0n, limit, key = "", read: copy = "home", minSequence = 0n, onReset }: PageRange,
   get: (request: PageRequest) => Promise<GetResponse>,
 ): AsyncGenerator<LedgerEntry, void> {
@@ -75,7 +76,7 @@ export async function* readPages(
     for (const entry of page.entries) {
       // Servers of commit 093cc6e know no bound.
       if (before > 0n && entry.sequence >= before) return;
-      yield ledgerEntry(entry);
+      yield ledgerEntry(entry, contextId);
     }
     if (!page.more) return;
     left -= page.entries.length;

@@ -63,7 +63,7 @@ export async function* scan(
       )) {
         tell(gaps);
         for (const { contextId, entry = create(EntrySchema) } of entries)
-          yield { contextId, entry: ledgerEntry(entry) };
+          yield { contextId, entry: ledgerEntry(entry, contextId) };
         request.resumeToken = resumeToken;
       }
       return;

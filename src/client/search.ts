@@ -84,9 +84,9 @@ export async function search(
     hits: hits.map(({ contextId, score, found, before, after }) => ({
       context: contextId,
       score,
-      ...foundEntry(found),
-      before: before.map(foundEntry),
-      after: after.map(foundEntry),
+      ...foundEntry(found, contextId),
+      before: before.map((neighbour) => foundEntry(neighbour, contextId)),
+      after: after.map((neighbour) => foundEntry(neighbour, contextId)),
     })),
     complete: gaps.length === 0,
     gaps,
@@ -94,9 +94,9 @@ export async function search(
   };
 }
 
-function foundEntry(found: FoundEntryMessage | undefined): FoundEntry {
+function foundEntry(found: FoundEntryMessage | undefined, contextId: string): FoundEntry {
   const { excerpt = "", shortened = false, entry = create(EntrySchema) } = found ?? {};
-  return { excerpt, shortened, entry: ledgerEntry(entry) };
+  return { excerpt, shortened, entry: ledgerEntry(entry, contextId) };
 }
 
 function explain(error: unknown): never {

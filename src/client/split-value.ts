@@ -10,8 +10,9 @@ import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { encodeUtf8, utf8Length } from "../core/utf8.ts";
 import { checkAppend } from "../core/validate.ts";
+import type { CauseMessage, EntryReference } from "./causes.ts";
 import { type Payload, payloadOf } from "./entry.ts";
-import { entryMessage, type NewEntry } from "./new-entry.ts";
+import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { randomId } from "./random-id.ts";
 
 /** A payload of any size, or a source of one: a file, a web stream, a stream of Node. */
@@ -20,11 +21,18 @@ export type Value = Payload | Blob | ReadableStream<Uint8Array | string> | Async
 export type NewValue = Omit<NewEntry, "payload"> & { readonly payload?: Value };
 
 /** An entry whose payload is within the limit. */
-export interface SplitEntry extends Omit<NewEntry, "payload"> {
+export interface SplitEntry extends Omit<EntryMessage, "payload"> {
   readonly key: string;
   readonly payload: Uint8Array;
   readonly metadata: Record<string, string>;
   readonly idempotencyKey: string;
+}
+
+export interface SplitOptions {
+  /** Added to the value's own causes. The entry with the value's key has them; its parts have none. */
+  readonly causes?: readonly EntryReference[] | undefined;
+  /** Awaited before the first part of a value with causes is yielded. */
+  readonly checkCauses?: (causes: readonly CauseMessage[]) => Promise<void>;
 }
 
 /** The payload of the entry that stands for a large value. */
@@ -55,7 +63,10 @@ export async function* splitValue(value: NewValue): AsyncGenerator<SplitEntry, v
 }
 
 /** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
-export function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<SplitEntry, void> {
+export function entriesOfValue(
+  value: NewValue,
+  options: SplitOptions = {},
+): SplitEntry | AsyncGenerator<SplitEntry, void> {
   const source = sourceOf(value.payload);
   const {
     key = "",
@@ -63,7 +74,7 @@ export function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<Spl
     metadata = {},
     idempotencyKey = "",
     ...rest
-  } = entryMessage(source === undefined ? value : { ...value, payload: "" });
+  } = entryMessage(source === undefined ? value : { ...value, payload: "" }, options.causes);
   for (const [name, text] of Object.entries(metadata))
     if (typeof text !== "string")
       throw new TypeError(`metadata ${quote(name)} is of type ${typeof text}: give text`);
@@ -75,7 +86,7 @@ export function entriesOfValue(value: NewValue): SplitEntry | AsyncGenerator<Spl
     idempotencyKey,
   };
   if (source === undefined && payload.length <= limits.payloadBytesMax) return entry;
-  return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey);
+  return splitEntry(entry, source ?? [payload], value.idempotencyKey === idempotencyKey, options);
 }
 
 /** `hasKey` is true if the caller has given the idempotency key. */
@@ -83,6 +94,7 @@ async function* splitEntry(
   entry: SplitEntry,
   source: AsyncIterable<unknown> | Iterable<unknown>,
   hasKey: boolean,
+  { checkCauses }: SplitOptions,
 ): AsyncGenerator<SplitEntry, void> {
   const { idempotencyKey } = entry;
   const partsKey = partsKeyPrefix + (hasKey ? encodeURIComponent(idempotencyKey) : randomId());
@@ -93,7 +105,10 @@ async function* splitEntry(
     held.push(piece);
     bytes += piece.length;
     if (bytes <= limits.payloadBytesMax) continue;
-    if (parts === 0) checkBeforeParts({ ...entry, metadata: listMetadata });
+    if (parts === 0) {
+      checkBeforeParts({ ...entry, metadata: listMetadata });
+      if (entry.causes !== undefined) await checkCauses?.(entry.causes);
+    }
     for (const part of held.splice(0)) {
       parts += 1;
       yield {

@@ -4,15 +4,20 @@
  * @module
  */
 
+import { referenceText } from "../core/causes.ts";
+import { causesBytes } from "../core/check-causes.ts";
 import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
+import { refused } from "../core/reasons.ts";
 import { decodeUtf8, utf8Length } from "../core/utf8.ts";
 import type { PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import { type CauseMessage, readReference } from "./causes.ts";
 import type { LedgerEntry } from "./entry.ts";
 import type { EraseOptions } from "./erasure-calls.ts";
+import { readFailure } from "./failure.ts";
 import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
 import {
   entriesOfValue,
@@ -22,10 +27,14 @@ import {
   partListType,
   partsKeyPrefix,
   type SplitEntry,
+  type SplitOptions,
   type Value,
 } from "./split-value.ts";
 
-export type Receipt = AppendBatchResponse["receipts"][number];
+export type Receipt = AppendBatchResponse["receipts"][number] & {
+  /** The id of the entry's context. It is not enumerable, so `{ ...receipt }` does not copy it. */
+  readonly context: string;
+};
 
 /** An entry that was read, or its sequence. */
 export type ValueEntry = LedgerEntry | number | bigint;
@@ -59,9 +68,10 @@ export interface ValueCalls {
   eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
 
-type Calls = Pick<LedgerClient, "appendBatch" | "get" | "erase">;
+type Calls = Pick<LedgerClient, "get" | "erase">;
+type PutCalls = Pick<LedgerClient, "appendBatch" | "why">;
 
-export function valueCalls(ledger: Calls): ValueCalls {
+export function valueCalls(ledger: Calls & PutCalls): ValueCalls {
   return {
     async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
       if (payload === undefined)
@@ -78,33 +88,41 @@ export function valueCalls(ledger: Calls): ValueCalls {
 }
 
 async function putBatch(
-  ledger: Calls,
+  ledger: PutCalls,
   contextId: string,
   values: Iterable<NewValue>,
-  options: AppendOptions,
+  { causes, ...options }: AppendOptions,
 ): Promise<Receipt[]> {
+  const splitting: SplitOptions = { causes, checkCauses: (named) => requireStored(ledger, named, options) };
   const receipts: Receipt[] = [];
   const batch: SplitEntry[] = [];
   /** Where in the batch the last entry of each value is. */
   const ends = new Set<number>();
   let batchBytes = 0;
+  let batchCauses = 0;
   const send = async (): Promise<void> => {
     const answer = await ledger.appendBatch(contextId, batch.splice(0), options);
     receipts.push(...answer.receipts.filter((_, at) => ends.has(at)));
     ends.clear();
     batchBytes = 0;
+    batchCauses = 0;
   };
   /** Returns false if the batch is full. */
   const add = (entry: SplitEntry): boolean => {
     const bytes = bytesOf(entry);
-    const isFull = batch.length === limits.batchEntriesMax || batchBytes + bytes > limits.batchBytesMax;
+    const causeCount = entry.causes?.length ?? 0;
+    const isFull =
+      batch.length === limits.batchEntriesMax ||
+      batchBytes + bytes > limits.batchBytesMax ||
+      batchCauses + causeCount > limits.batchCausesMax;
     if (isFull && batch.length > 0) return false;
     batch.push(entry);
     batchBytes += bytes;
+    batchCauses += causeCount;
     return true;
   };
   for (const value of values) {
-    const entries = entriesOfValue(value);
+    const entries = entriesOfValue(value, splitting);
     if (Symbol.asyncIterator in entries) for await (const entry of entries) while (!add(entry)) await send();
     else while (!add(entries)) await send();
     ends.add(batch.length - 1);
@@ -113,8 +131,24 @@ async function putBatch(
   return receipts;
 }
 
-function bytesOf({ key, payload, metadata }: SplitEntry): number {
+/** The server would refuse the causes of a split value only after all its parts are stored. */
+async function requireStored(
+  ledger: PutCalls,
+  causes: readonly CauseMessage[],
+  { signal }: CallOptions,
+): Promise<void> {
+  for (const cause of causes)
+    await ledger.why(cause, { limit: 1, signal }).catch((error: unknown) => {
+      if (!["NOT_FOUND", "PERMISSION_DENIED"].includes(readFailure(error).code)) throw error;
+      const value = referenceText(readReference(cause, "the cause"));
+      const text = `the cause ${quote(value)} does not exist, or the caller may not read it`;
+      throw refused("CAUSE_UNKNOWN", text, { field: "causes", value });
+    });
+}
+
+function bytesOf({ key, payload, metadata, causes }: SplitEntry): number {
   let bytes = payload.length + utf8Length(key);
+  bytes += causesBytes(causes?.map((cause) => readReference(cause, "the cause")));
   for (const [name, text] of Object.entries(metadata)) bytes += utf8Length(name) + utf8Length(text);
   return bytes;
 }

@@ -8,15 +8,18 @@
  * @module
  */
 
+import type { CauseMessage } from "./causes.ts";
 import { CheckpointFollower, type CheckpointStore, memoryCheckpoints } from "./checkpoint-follower.ts";
-import type { CallOptions, LedgerClient } from "./ledger-client.ts";
+import type { LedgerEntry } from "./entry.ts";
+import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
 import { VerificationError } from "./verification-error.ts";
 import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
+import { causesText, parseCauses } from "../core/causes.ts";
 import { defined } from "../core/defined.ts";
-import { clientMetadata } from "../core/entry.ts";
+import { causesMetadataName, clientMetadata } from "../core/entry.ts";
 import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Entry, InclusionProof, WatchEvent } from "../gen/converge/context/v1/context_pb.ts";
@@ -46,13 +49,17 @@ export interface VerifiedWatchOptions
 
 /** Every method throws {@link VerificationError} for what cannot be true, and ConnectError for calls that fail. */
 export interface VerifiedClient {
-  /** Adds one entry, and verifies that what the server proves is what was sent. */
-  append(contextId: string, entry: NewEntry, options?: CallOptions): Promise<Entry>;
+  /** Adds one entry, and verifies that what the server proves is what was sent, with its causes. */
+  append(
+    contextId: string,
+    entry: NewEntry,
+    options?: Pick<AppendOptions, "signal" | "causes">,
+  ): Promise<LedgerEntry>;
   /**
    * Reads entries in order, and returns where it ended once a signed checkpoint has confirmed them all. Entries come
    * before that: each is what its hash says, and whether that is what was signed shows at the latest at the end.
    */
-  read(contextId: string, range?: VerifiedRange): AsyncGenerator<Entry, Frontier>;
+  read(contextId: string, range?: VerifiedRange): AsyncGenerator<LedgerEntry, Frontier>;
   /**
    * Follows a context. An entry that was changed, left out, repeated or put elsewhere is never delivered; other
    * entries than the signed ones show at the next checkpoint: when the watch has caught up, and every
@@ -73,9 +80,9 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
     new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
 
   return {
-    async append(contextId, entry, { signal } = {}) {
+    async append(contextId, entry, { signal, causes } = {}) {
       const how = { proof: true, salt: true, ...defined({ signal }) };
-      const sent = entryMessage(entry);
+      const sent = entryMessage(entry, causes);
       const { entry: added, proof } = await client.append(contextId, sent, how);
       if (added === undefined) throw new VerificationError("proof-invalid", "the answer has no entry");
       if (added.erased !== undefined) {
@@ -186,19 +193,38 @@ function watchVerifier(
 
 function checkSent(
   added: Entry,
-  { key = "", payload = new Uint8Array(0), metadata = {} }: EntryMessage,
+  { key = "", payload = new Uint8Array(0), metadata = {}, causes = [] }: EntryMessage,
 ): void {
   const names = clientMetadata(Object.entries(metadata)).map(([name]) => name);
   const isSame =
     added.key === key &&
     sameBytes(added.payload, payload) &&
     names.length === clientMetadata(Object.entries(added.metadata)).length &&
-    names.every((name) => added.metadata[name] === metadata[name]);
+    names.every((name) => added.metadata[name] === metadata[name]) &&
+    hasCauses(added, causes);
   if (isSame) return;
   throw new VerificationError(
     "entry-changed",
     "the entry that was added is not the one that was sent",
     added.sequence,
+  );
+}
+
+/** Tells if the entry has these causes and no others. For a cause that was sent without a hash, any hash counts. */
+function hasCauses(added: Entry, sent: readonly CauseMessage[]): boolean {
+  const text = added.metadata[causesMetadataName] ?? "";
+  const stored = parseCauses(text);
+  return (
+    text === causesText(stored) &&
+    stored.length === sent.length &&
+    sent.every(({ contextId, sequence, contentHash }) =>
+      stored.some(
+        (cause) =>
+          cause.contextId === contextId &&
+          cause.sequence === Number(sequence) &&
+          (contentHash.length === 0 || sameBytes(cause.contentHash, contentHash)),
+      ),
+    )
   );
 }
 

@@ -151,7 +151,7 @@ export class WatchAllReader {
     switch (event.case) {
       case "entry": {
         const { contextId, entry } = event.value;
-        return entry && { kind: "entry", contextId, entry: ledgerEntry(entry) };
+        return entry && { kind: "entry", contextId, entry: ledgerEntry(entry, contextId) };
       }
       case "reset":
         return { kind: "reset", contextId: event.value.contextId, sequence: event.value.sequence };

@@ -89,7 +89,7 @@ export function watch(
     await verifier?.event(event);
     cursor = advance(cursor, event, key !== "");
     if (event.control.case === "caughtUp" && verifier === undefined) void learnToken();
-    const item = itemOf(event);
+    const item = itemOf(event, contextId);
     if (item?.kind === "reset") history?.onReset(item.sequence);
     if (item === undefined || (item.kind === "caught-up" && caughtUp)) return [];
     caughtUp ||= item.kind === "caught-up";
@@ -179,8 +179,8 @@ function checkOrder(cursor: Cursor, entry: Entry, filtered: boolean): void {
   throw new ConnectError(`expected entry ${expected}, but ${entry.sequence} arrived`, Code.OutOfRange);
 }
 
-function itemOf(event: WatchEvent): WatchItem | undefined {
-  if (event.entry !== undefined) return { kind: "entry", entry: ledgerEntry(event.entry) };
+function itemOf(event: WatchEvent, contextId: string): WatchItem | undefined {
+  if (event.entry !== undefined) return { kind: "entry", entry: ledgerEntry(event.entry, contextId) };
   switch (event.control.case) {
     case "caughtUp":
       return { kind: "caught-up", latestSequence: event.control.value.latestSequence };

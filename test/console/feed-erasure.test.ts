@@ -28,7 +28,7 @@ test.each([0, 150])(
         },
         async *watch(signal) {
           yield { kind: "caught-up", latestSequence: 1n };
-          yield { kind: "entry", entry: ledgerEntry(record) };
+          yield { kind: "entry", entry: ledgerEntry(record, "c") };
           await pause(1e9, signal);
         },
         explain: String,

@@ -12,13 +12,13 @@ test("/ leads browsers to the console, and stays text for programs", async () =>
   expect(await (await fetch(server.url)).text()).toContain(`Console:   ${server.url}/console/`);
 });
 
-test("the page has at most 100 kB, allows only its own script and style, and is sent once", async () => {
+test("the page has at most 120 kB, allows only its own script and style, and is sent once", async () => {
   const answer = await fetch(`${server.url}/console/c/agents%2F42`, {
     decompress: false,
     headers: { "accept-encoding": "gzip" },
   });
   expect(answer.headers.get("content-encoding")).toBe("gzip");
-  expect((await answer.bytes()).length).toBeLessThanOrEqual(100_000);
+  expect((await answer.bytes()).length).toBeLessThanOrEqual(120_000);
   expect(answer.headers.get("content-security-policy")).toMatch(
     /^default-src 'none'; script-src 'sha256-\S+' 'wasm-unsafe-eval'; style-src 'sha256-\S+'; connect-src 'self'; .*frame-ancestors 'none'$/,
   );

@@ -137,7 +137,7 @@ test.each([
     ...client,
     async *get(...asked) {
       for await (const entry of client.get(...asked))
-        yield entry.sequence === sequence ? ledgerEntry({ ...entry, ...emptied }) : entry;
+        yield entry.sequence === sequence ? ledgerEntry({ ...entry, ...emptied }, entry.context) : entry;
     },
   });
   await expect(Array.fromAsync(ledger.read("c"))).rejects.toMatchObject({ fault: "entry-changed", sequence });

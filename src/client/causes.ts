@@ -1,0 +1,103 @@
+/**
+ * The forms in which a program names an entry, as a cause or for `why`.
+ *
+ * @module
+ */
+
+import { Code, ConnectError } from "@connectrpc/connect";
+import { type NamedCause, parseReference, referenceText } from "../core/causes.ts";
+import { checkCauses } from "../core/check-causes.ts";
+import { causesMetadataName } from "../core/entry.ts";
+import { quote } from "../core/errors.ts";
+import { hashBytes } from "../core/hasher.ts";
+import { unhex } from "../core/hex.ts";
+import { sameBytes } from "../core/same-bytes.ts";
+import { readFailure } from "./failure.ts";
+
+/** An entry, a receipt, or the place of an entry. With a hash, the stored entry must have that hash. */
+export type EntryPlace = ({ readonly context: string } | { readonly contextId: string }) & {
+  readonly sequence: number | bigint;
+  readonly contentHash?: Uint8Array | undefined;
+  /** In hexadecimal. */
+  readonly hash?: string | undefined;
+};
+
+/** `"context@5"`, an entry, a receipt, or an object with an entry: a hit, the answer of `append`, an item of a watch or consumer. */
+export type EntryReference = string | EntryPlace | { readonly entry: EntryPlace };
+
+/** A cause as it is sent. An empty hash is not compared. */
+export interface CauseMessage {
+  readonly contextId: string;
+  readonly sequence: bigint;
+  readonly contentHash: Uint8Array;
+}
+
+/** Throws TypeError for a value that names no entry. `name` is the argument's name in the message. */
+export function readReference(reference: EntryReference, name: string): NamedCause {
+  const invalid = (problem: string): TypeError =>
+    new TypeError(
+      `${name} ${problem}: give an entry, a hit or a receipt as the client returned it, "context@5", or { context, sequence }`,
+    );
+  if (typeof reference === "string") {
+    const parsed = parseReference(reference);
+    if (parsed === undefined) throw invalid(`is the text ${quote(reference)}`);
+    return parsed;
+  }
+  if (typeof reference !== "object" || reference === null)
+    throw invalid(
+      reference === undefined || reference === null ? `is ${String(reference)}` : `is a ${typeof reference}`,
+    );
+  if (Array.isArray(reference)) throw invalid("is a list");
+  if ("then" in reference) throw invalid("is a promise that was not awaited");
+  // The notice of a reset has a context and a sequence too.
+  if ("kind" in reference && reference.kind === "reset") throw invalid("is the notice of a reset");
+  const place: Readonly<Record<string, unknown>> = ("entry" in reference && reference.entry) || reference;
+  const contextId = place["context"] ?? place["contextId"];
+  if (typeof contextId !== "string" || contextId === "")
+    throw invalid("has no context (copies of entries lose it)");
+  const sequence = typeof place["sequence"] === "bigint" ? Number(place["sequence"]) : place["sequence"];
+  if (typeof sequence !== "number" || !Number.isSafeInteger(sequence) || sequence < 1)
+    throw invalid("has no sequence that is a whole number from 1 to 2^53-1");
+  const hash = place["contentHash"] ?? place["hash"] ?? "";
+  const contentHash = typeof hash === "string" ? unhex(hash) : hash;
+  if (!(contentHash instanceof Uint8Array) || ![0, hashBytes].includes(contentHash.length))
+    throw invalid(`has a hash that is not ${hashBytes} bytes`);
+  return contentHash.length === 0 ? { contextId, sequence } : { contextId, sequence, contentHash };
+}
+
+/** Returns the causes of all lists, each once. Throws TypeError for a wrong value, and LedgerError for too many. */
+export function causeMessages(...lists: (readonly EntryReference[] | undefined)[]): CauseMessage[] {
+  const distinct = new Map<string, NamedCause>();
+  for (const list of lists) {
+    if (list === undefined) continue;
+    const isList: boolean = Array.isArray(list);
+    if (!isList) throw new TypeError("causes is not a list: write causes: [entry]");
+    for (const [at, reference] of list.entries()) {
+      const cause = readReference(reference, `causes[${at}]`);
+      const text = referenceText(cause);
+      const known = distinct.get(text)?.contentHash;
+      if (known === undefined) distinct.set(text, cause);
+      else if (!sameBytes(known, cause.contentHash ?? known))
+        throw new TypeError(`causes name ${quote(text)} with two hashes: read the entry again`);
+    }
+  }
+  const causes = [...distinct.values()];
+  checkCauses(causes);
+  return causes.map(({ contextId, sequence, contentHash = new Uint8Array(0) }) => ({
+    contextId,
+    sequence: BigInt(sequence),
+    contentHash,
+  }));
+}
+
+/** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
+export function explainedAppend(error: unknown): unknown {
+  const { reason, message } = readFailure(error);
+  return reason === "METADATA_NAME_RESERVED" && message.includes(`"${causesMetadataName}"`)
+    ? withoutCauses()
+    : error;
+}
+
+export function withoutCauses(): ConnectError {
+  return new ConnectError("this server is of a version without causes; update it", Code.Unimplemented);
+}
