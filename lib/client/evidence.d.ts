@@ -21,6 +21,8 @@ export interface VerifyEvidenceOptions {
     readonly policy?: string;
     /** With a policy, a context whose generation is above that of its log is refused, unless this is that generation. */
     readonly acceptGeneration?: number | "any";
+    /** Refuses evidence unless the quorum of `policy` has cosigned the context's own checkpoint, which rules out a second history. */
+    readonly requireCosignedContext?: boolean;
     /** What the entry's payload is claimed to be, if anything. */
     readonly payload?: Uint8Array;
     readonly hasher: Hasher;
@@ -52,6 +54,6 @@ export type { Cosigner, EntryRecord, EvidencePart, EvidenceSubject };
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, QUORUM_NOT_MET, GENERATION_NOT_ACCEPTED, POLICY_INVALID or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, CONTEXT_NOT_COSIGNED, GENERATION_NOT_ACCEPTED, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
-export declare function verifyEvidence(text: string, { keys, policy: policyText, acceptGeneration, payload, hasher }: VerifyEvidenceOptions): Promise<ProvenEvidence>;
+export declare function verifyEvidence(text: string, { keys, policy: policyText, acceptGeneration, requireCosignedContext, payload, hasher, }: VerifyEvidenceOptions): Promise<ProvenEvidence>;

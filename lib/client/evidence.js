@@ -1,14 +1,15 @@
 import { checkSignatures } from "./check-signatures.js";
+import { checkCosignedContext } from "./cosigned-context.js";
 import { checkQuorum } from "./cosigners.js";
 import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
+import { beganAgain } from "../proofs/tlog/hashed-origin.js";
 import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
-import { isAboveItsLog } from "../proofs/tlog/origin.js";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
 import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.js";
-export async function verifyEvidence(text, { keys = [], policy: policyText, acceptGeneration, payload, hasher }) {
+export async function verifyEvidence(text, { keys = [], policy: policyText, acceptGeneration, requireCosignedContext, payload, hasher, }) {
     const file = parseEvidence(text);
     const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
     const options = {
@@ -23,8 +24,10 @@ export async function verifyEvidence(text, { keys = [], policy: policyText, acce
         throw mismatch(opened.part, opened.message);
     const { subject, generation, index, checkpoint, signatures } = opened;
     await checkSignatures(signatures);
+    if (requireCosignedContext === true)
+        checkCosignedContext(checkpoint.origin, policy, options.keys);
     const isAccepted = policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
-    if (!isAccepted && isAboveItsLog(generation, checkpoint.origin))
+    if (!isAccepted && beganAgain(generation, checkpoint.origin))
         throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
             reason: "GENERATION_NOT_ACCEPTED",
             value: generation,

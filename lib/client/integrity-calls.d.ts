@@ -29,10 +29,14 @@ export interface IntegrityCalls {
     proveConsistency(log: LogChoice, sizes: ConsistencyChoice, options?: IntegrityCallOptions): Promise<ProveConsistencyResponse>;
     /** Proves a context's newest size and root in the log of logs. */
     proveContext(contextId: string, options?: IntegrityCallOptions): Promise<ProveContextResponse>;
-    /** Proves an entry below the checkpoint that witnesses have cosigned last, or if `unwitnessed` below one of now. */
+    /**
+     * Proves an entry below the checkpoint that witnesses have cosigned last, or if `unwitnessed` below one of now. With
+     * `cosignContext` the witnesses cosign the context's own checkpoint.
+     */
     proveCosigned(contextId: string, proof: {
         readonly sequence: bigint;
         readonly unwitnessed?: boolean;
+        readonly cosignContext?: boolean;
     }, options?: IntegrityCallOptions): Promise<ProveCosignedResponse>;
     /** Lets the server hash everything again: progress and damage, then the result. Not repeated by itself. */
     verifyContext(log: LogChoice, options?: IntegrityCallOptions): AsyncIterable<VerifyContextResponse>;

@@ -166,7 +166,8 @@ function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
       given(onContext("read", id)).inclusion(id, sequence, size, profile, pass.caller),
     evidence: async (id, sequence) => given(onContext("read", id)).evidence(id, sequence),
     contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
-    cosignedEvidence: async (id, ...rest) => given(onContext("read", id)).cosignedEvidence(id, ...rest),
+    cosignedEvidence: async (id, sequence, cosigned) =>
+      given(onContext("read", id)).cosignedEvidence(id, sequence, cosigned, pass.caller),
     treeHead: async (log, size, profile) =>
       given(needOfLog(log, "hashes")).treeHead(log, size, profile, pass.caller),
     consistency: async (log, ...rest) => given(needOfLog(log, "hashes")).consistency(log, ...rest),

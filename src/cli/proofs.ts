@@ -14,6 +14,7 @@ import {
   entryName,
   evidenceOf,
   lacksWitnesses,
+  type MadeEvidence,
 } from "../client/make-evidence.ts";
 import { pause } from "../client/pause.ts";
 import { defined } from "../core/defined.ts";
@@ -46,16 +47,22 @@ export async function signedCheckpoint(
   return { text, summary, facts: schemas.jsonOf(withoutText), field: "checkpoint" };
 }
 
+/** Whose signatures evidence of an entry is to have. */
+export interface WitnessChoice {
+  readonly unwitnessed?: boolean;
+  readonly cosignContext?: boolean;
+}
+
 /** Asks the server for a proof, and verifies it. */
 export async function prove(
   session: Session,
   hasher: Hasher,
   choice: ProofChoice,
-  unwitnessed: boolean,
+  witnesses: WitnessChoice,
 ): Promise<WrittenText> {
   switch (choice.kind) {
     case "entry":
-      return await proveEntry(session, hasher, choice, unwitnessed);
+      return await proveEntry(session, hasher, choice, witnesses);
     case "context":
       return await proveContext(session, hasher, choice.contextId);
     case "growth":
@@ -67,14 +74,10 @@ async function proveEntry(
   session: Session,
   hasher: Hasher,
   { contextId, sequence: asked }: Extract<ProofChoice, { kind: "entry" }>,
-  unwitnessed: boolean,
+  witnesses: WitnessChoice,
 ): Promise<WrittenText> {
   const entry = await entryName(session, contextId, asked);
-  const { text, proven } = unwitnessed
-    ? await entryEvidence(session, hasher, entry)
-    : await whenCosigned(session, hasher, entry).catch((error: unknown) =>
-        lacksWitnesses(error) ? entryEvidence(session, hasher, entry) : Promise.reject(error),
-      );
+  const { text, proven } = await chosenEvidence(session, hasher, entry, witnesses);
   const { size, root } = proven.head ?? proven.checkpoint;
   const sequence = proven.index + 1;
   const names = proven.cosigners?.map(({ name }) => escapeText(name)).join(", ");
@@ -82,6 +85,20 @@ async function proveEntry(
   const summary = `entry ${sequence} of ${size}, root ${size}:${hex(root)}${cosigned}`;
   const facts = { contextId, sequence: String(sequence), ...signedFacts(proven) };
   return { text, summary, facts, field: "evidence" };
+}
+
+/** Returns evidence of an entry. Without a choice it has the cosignatures of the log of logs, if the server has witnesses. */
+async function chosenEvidence(
+  session: Session,
+  hasher: Hasher,
+  entry: EntryName,
+  { unwitnessed = false, cosignContext = false }: WitnessChoice,
+): Promise<MadeEvidence> {
+  if (cosignContext) return await cosignedEvidence(session, hasher, { ...entry, cosignContext });
+  if (unwitnessed) return await entryEvidence(session, hasher, entry);
+  return await whenCosigned(session, hasher, entry).catch((error: unknown) =>
+    lacksWitnesses(error) ? entryEvidence(session, hasher, entry) : Promise.reject(error),
+  );
 }
 
 /** Waits until the witnesses have seen an entry, and returns its evidence in two steps. */

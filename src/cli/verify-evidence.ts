@@ -33,7 +33,15 @@ type Proven = ProvenEvidence & {
 export async function verifyEvidenceFile(
   io: CliIo,
   tools: Tools,
-  { file, keys, payload, policy: policyFile, timestampCa, acceptGeneration }: EvidenceChoice,
+  {
+    file,
+    keys,
+    payload,
+    policy: policyFile,
+    timestampCa,
+    acceptGeneration,
+    requireCosignedContext,
+  }: EvidenceChoice,
   json: boolean,
 ): Promise<void> {
   const hasher = await tools.loadHasher();
@@ -47,7 +55,7 @@ export async function verifyEvidenceFile(
   const signed = await verifyEvidence(text, {
     keys: given,
     hasher,
-    ...defined({ payload: content, policy, acceptGeneration }),
+    ...defined({ payload: content, policy, acceptGeneration, requireCosignedContext }),
   });
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);

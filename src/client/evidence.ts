@@ -9,6 +9,7 @@
  */
 
 import { checkSignatures } from "./check-signatures.ts";
+import { checkCosignedContext } from "./cosigned-context.ts";
 import { checkQuorum, type Cosigner } from "./cosigners.ts";
 import type { EntryRecord } from "../core/entry.ts";
 import { defined } from "../core/defined.ts";
@@ -22,8 +23,8 @@ import {
   openEvidence,
   parseEvidence,
 } from "../proofs/tlog/evidence.ts";
+import { beganAgain } from "../proofs/tlog/hashed-origin.ts";
 import { type OpenedTwoSteps, openTwoSteps } from "../proofs/tlog/open-two-steps.ts";
-import { isAboveItsLog } from "../proofs/tlog/origin.ts";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.ts";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.ts";
 import { parseVerifierKey, signerName, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
@@ -35,6 +36,8 @@ export interface VerifyEvidenceOptions {
   readonly policy?: string;
   /** With a policy, a context whose generation is above that of its log is refused, unless this is that generation. */
   readonly acceptGeneration?: number | "any";
+  /** Refuses evidence unless the quorum of `policy` has cosigned the context's own checkpoint, which rules out a second history. */
+  readonly requireCosignedContext?: boolean;
   /** What the entry's payload is claimed to be, if anything. */
   readonly payload?: Uint8Array;
   readonly hasher: Hasher;
@@ -69,11 +72,18 @@ export type { Cosigner, EntryRecord, EvidencePart, EvidenceSubject };
 /**
  * Returns what evidence proves. Rejects with LedgerError: EVIDENCE_MALFORMED, NOTE_MALFORMED or CHECKPOINT_MALFORMED if
  * the text is none, EVIDENCE_MISMATCH with the {@link EvidencePart} as its field if something does not fit,
- * SIGNATURE_INVALID, QUORUM_NOT_MET, GENERATION_NOT_ACCEPTED, POLICY_INVALID or VERIFIER_KEY_INVALID.
+ * SIGNATURE_INVALID, QUORUM_NOT_MET, CONTEXT_NOT_COSIGNED, GENERATION_NOT_ACCEPTED, POLICY_INVALID or VERIFIER_KEY_INVALID.
  */
 export async function verifyEvidence(
   text: string,
-  { keys = [], policy: policyText, acceptGeneration, payload, hasher }: VerifyEvidenceOptions,
+  {
+    keys = [],
+    policy: policyText,
+    acceptGeneration,
+    requireCosignedContext,
+    payload,
+    hasher,
+  }: VerifyEvidenceOptions,
 ): Promise<ProvenEvidence> {
   const file = parseEvidence(text);
   const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);
@@ -88,9 +98,10 @@ export async function verifyEvidence(
   if (opened.kind === "mismatch") throw mismatch(opened.part, opened.message);
   const { subject, generation, index, checkpoint, signatures } = opened;
   await checkSignatures(signatures);
+  if (requireCosignedContext === true) checkCosignedContext(checkpoint.origin, policy, options.keys);
   const isAccepted =
     policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
-  if (!isAccepted && isAboveItsLog(generation, checkpoint.origin))
+  if (!isAccepted && beganAgain(generation, checkpoint.origin))
     throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
       reason: "GENERATION_NOT_ACCEPTED",
       value: generation,

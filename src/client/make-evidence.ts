@@ -4,9 +4,11 @@
  * @module
  */
 
+import { refused } from "../core/reasons.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { formatEvidence } from "../proofs/tlog/evidence.ts";
+import { parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
 import { formatVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { type ProvenEvidence, verifyEvidence } from "./evidence.ts";
 import { readFailure } from "./failure.ts";
@@ -39,15 +41,19 @@ export async function entryName(
   return { contextId, sequence: asked ?? (await client.describe(contextId, { signal })).latestSequence };
 }
 
-/** Returns evidence in two steps, verified with the policy that the server names. */
+/** Returns evidence in two steps, or with `cosignContext` in one, verified with the policy that the server names. */
 export async function cosignedEvidence(
   { client, signal }: Source,
   hasher: Hasher,
-  { contextId, ...proof }: EntryName & { readonly unwitnessed?: boolean },
+  { contextId, ...proof }: EntryName & { readonly unwitnessed?: boolean; readonly cosignContext?: boolean },
 ): Promise<MadeEvidence & { readonly policy: string }> {
   const { evidence: text, policy } = await client.integrity.proveCosigned(contextId, proof, { signal });
   const proven = await verifyEvidence(text, { policy, hasher, acceptGeneration: "any" });
   checkSubject(proven, { contextId, ...proof });
+  if (proof.cosignContext === true && parseHashedOrigin(proven.checkpoint.origin) === undefined)
+    throw refused("CONTEXT_NOT_COSIGNED", "the server is of a version that cannot have a context cosigned", {
+      remedy: "upgrade every server first",
+    });
   const keys = proven.signers.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher));
   return { text, proven, keys, policy };
 }

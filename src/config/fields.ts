@@ -259,6 +259,11 @@ const server = {
     "have the log of logs cosigned by the witnesses of this tlog-policy; read again when it changes",
   ),
   witnessIntervalMs: setting(wholeNumber("ms", 100, 3_600_000), 60_000, "how often the witnesses are asked"),
+  witnessContexts: setting(
+    indexPatterns,
+    [],
+    "contexts that the witnesses cosign one by one, in each round in which they have grown",
+  ),
   witnessLogs: setting(
     path("FILE"),
     undefined,

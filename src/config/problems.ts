@@ -1,6 +1,6 @@
 import type { Setting } from "./fields.ts";
 import { quote } from "../core/errors.ts";
-import { noIndex } from "../core/index-patterns.ts";
+import { noIndex, normalPatterns } from "../core/index-patterns.ts";
 import { limits } from "../core/limits.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import { defaultGossipPort } from "../core/peer-address.ts";
@@ -82,6 +82,12 @@ export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
       "a witness keeps its key and its state in a data directory, which servers with --store do not share";
     problems.push(settingProblem(witnessLogs, said, "run the witness as a server without --store"));
   }
+  const witnessContexts = byName.get("witnessContexts");
+  const hasPatterns = normalPatterns((witnessContexts?.value ?? []) as readonly string[]).length > 0;
+  if (witnessContexts !== undefined && hasPatterns && byName.get("witnessPolicy")?.value === undefined)
+    problems.push(
+      settingProblem(witnessContexts, "there are no witnesses to ask", "give --witness-policy too"),
+    );
   const gossip = withImpliedGossip(settings).find(({ field }) => field.name === "gossip");
   problems.push(...portClashes(gossip === undefined ? listeners : [...listeners, gossip]));
   return problems;

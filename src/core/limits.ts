@@ -280,6 +280,13 @@ export const limits = {
   policyWitnessesMax: 32,
   /** A request to a witness, or its answer. */
   witnessMessageBytesMax: 64 * KiB,
+  /** Origins of contexts that a witness keeps for one ledger, unless its `--witness-logs` names another number. */
+  witnessOriginsDefault: 200_000,
+  witnessOriginsMax: 1_000_000,
+  /** Calls that wait for witnesses to cosign a context. */
+  cosigningsWaitingMax: 256,
+  /** Contexts that one round has cosigned because they have grown, and as many again in a sweep. */
+  contextsPerRoundMax: 10_000,
   /** Keys of one node that sign at the same time: as many signatures as every verifier accepts. */
   signingKeysMax: 16,
   /** The file with a node's keys, in use and retired. */

@@ -52,7 +52,10 @@ export interface ContextEvidence extends Evidence {
   readonly head: TreeHead;
 }
 
-/** An evidence file in two steps, and the policy that it meets. */
+/** Whose checkpoint witnesses have cosigned in evidence: that of the log of logs, that of the context, or none. */
+export type Cosigned = "log" | "context" | "none";
+
+/** An evidence file, and the policy that it meets. */
 export interface CosignedEvidence {
   readonly evidence: string;
   readonly policy: string;
@@ -97,8 +100,13 @@ export interface Integrity {
   /** Signs the newest state; what is signed is on disk before. */
   checkpoint(log: LogName): Promise<SignedCheckpoint>;
   contextEvidence(contextId: string): Promise<ContextEvidence>;
-  /** Proves an entry below the newest checkpoint that witnesses have cosigned, or if `unwitnessed` below one made now. */
-  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence>;
+  /** Proves an entry below a cosigned checkpoint; with `none` below one of the log of logs that is made now. */
+  cosignedEvidence(
+    contextId: string,
+    sequence: bigint,
+    cosigned: Cosigned,
+    holder?: Holder,
+  ): Promise<CosignedEvidence>;
   /** Hashes everything anew, at most one page in memory. Ends early when `signal` fires. */
   verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void>;
   /** The origin of a log and every key that ever signed, newest first, as signed-note verifier keys. */

@@ -4,13 +4,14 @@ import { writeRecord } from "../core/entry.ts";
 import { hashBytes, type Hasher, type ProfileName } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { Verification } from "../damage/verification.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { decodeUnerased, entryDamaged } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
-import { fromStoreError } from "../ledger/store-failure.ts";
+import { fromStoreError, historyReplaced } from "../ledger/store-failure.ts";
 import { nodeLogId, type StoredEntry } from "../ledger/store-port.ts";
 import { type Checkpoints, contextNotFound } from "./checkpoints.ts";
 import { subtreeWidth } from "./completed-subtrees.ts";
@@ -18,6 +19,7 @@ import type {
   CheckpointSigner,
   Consistency,
   ContextEvidence,
+  Cosigned,
   CosignedEvidence,
   Evidence,
   Inclusion,
@@ -30,8 +32,9 @@ import type {
 } from "./integrity.ts";
 import type { NodeLog } from "./node-log.ts";
 import type { SeedTrees } from "./seed-trees.ts";
+import { formatEvidence } from "./tlog/evidence.ts";
 import type { TreeAt, Trees } from "./trees.ts";
-import type { TwoStepProofs } from "./two-step-proofs.ts";
+import { noWitnessPolicy, type Outsiders, type TwoStepProofs } from "./two-step-proofs.ts";
 
 export interface IntegrityParts {
   readonly contexts: ContextTable;
@@ -42,6 +45,7 @@ export interface IntegrityParts {
   readonly checkpoints: Checkpoints;
   readonly nodeLog: NodeLog;
   readonly twoSteps: TwoStepProofs;
+  readonly outsiders?: Outsiders | undefined;
   readonly clock: Clock;
   readonly verification: Verification;
   readonly signer: CheckpointSigner;
@@ -91,11 +95,28 @@ export class LedgerIntegrity implements Integrity {
     });
   }
 
-  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence> {
+  cosignedEvidence(
+    contextId: string,
+    sequence: bigint,
+    cosigned: Cosigned,
+    holder?: Holder,
+  ): Promise<CosignedEvidence> {
     return this.#with({ kind: "context", contextId }, async (state) => {
       const index = indexOf(sequence, treeAt(state, undefined, "tree_size"));
       const record = await this.#record(state, index);
-      return await this.#parts.twoSteps.prove(state, { index, record }, unwitnessed);
+      const { twoSteps, outsiders, trees } = this.#parts;
+      if (cosigned !== "context") return await twoSteps.prove(state, { index, record }, cosigned === "none");
+      if (outsiders === undefined) throw noWitnessPolicy();
+      const {
+        size,
+        root,
+        note: checkpoint,
+        policy,
+      } = await outsiders.cosignContext(contextId, index + 1, holder);
+      const { log = 0, latest = 0 } = state.head ?? {};
+      if (size > latest || !sameBytes(await trees.root({ log, size }), root)) throw historyReplaced(latest);
+      const { hashes } = await trees.inclusion({ log, size }, index);
+      return { evidence: formatEvidence({ record, index, hashes, checkpoint }), policy };
     });
   }
 

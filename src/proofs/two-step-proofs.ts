@@ -5,13 +5,15 @@
  * @module
  */
 
+import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { nodeLogId, type Store, type StoredEntry } from "../ledger/store-port.ts";
 import type { Checkpoints } from "./checkpoints.ts";
-import type { CheckpointSigner, CosignedEvidence } from "./integrity.ts";
+import type { CheckpointSigner, CosignedEvidence, SignedCheckpoint } from "./integrity.ts";
 import { newestLeafOf, type NodeLog } from "./node-log.ts";
 import { type Checkpoint, parseCheckpoint } from "./tlog/checkpoint.ts";
 import { formatEvidence } from "./tlog/evidence.ts";
@@ -22,6 +24,12 @@ import { formatTwoSteps, type Stamp } from "./tlog/two-steps.ts";
 import { parseVerifierKey } from "./tlog/verifier-key.ts";
 import type { Trees } from "./trees.ts";
 
+/** A context's own checkpoint, under its hashed origin, with the cosignatures of the quorum. */
+export interface CosignedContext extends SignedCheckpoint {
+  /** The policy that it meets, with the keys of the log of logs. */
+  readonly policy: string;
+}
+
 /** What witnesses and an authority for time have said of the log of logs. */
 export interface Outsiders {
   readonly cosigning: {
@@ -31,6 +39,8 @@ export interface Outsiders {
     /** Why the last round brought none. */
     readonly failure: string | undefined;
   };
+  /** Returns a checkpoint of at least `size` entries. Rejects with LedgerError. */
+  cosignContext(contextId: string, size: number, holder?: Holder): Promise<CosignedContext>;
   /** Returns the first stamp of a log for which `holds`, which then holds for all later ones. */
   firstStamp(origin: string, holds: (stamp: Stamp) => Promise<boolean>): Promise<Stamp | undefined>;
 }
@@ -121,6 +131,12 @@ export class TwoStepProofs {
       policy: formatPolicy({ ...policy, logs }, hasher),
     };
   }
+}
+
+export function noWitnessPolicy(): LedgerError {
+  return refused("WITNESSES_OFF", "this node has no quorum of witnesses that could cosign a context", {
+    remedy: "start the server with a --witness-policy that has a quorum",
+  });
 }
 
 function checkpointIn(note: string): Checkpoint {

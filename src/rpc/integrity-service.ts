@@ -57,9 +57,18 @@ export function createIntegrityService(integrity: Integrity): ServiceImpl<typeof
       };
     },
 
-    async proveCosigned({ contextId, sequence, unwitnessed }) {
+    async proveCosigned({ contextId, sequence, unwitnessed, cosignContext }) {
       checkContextId(contextId);
-      return await integrity.cosignedEvidence(contextId, sequence, unwitnessed);
+      if (unwitnessed && cosignContext)
+        throw refused("COSIGNING_AMBIGUOUS", "unwitnessed and cosign_context are both set", {
+          field: "cosign_context",
+          value: "true",
+        });
+      return await integrity.cosignedEvidence(
+        contextId,
+        sequence,
+        cosignContext ? "context" : unwitnessed ? "none" : "log",
+      );
     },
 
     async *verifyContext(request, { signal }) {

@@ -81,6 +81,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
           ...base,
           random: systemRandom,
           ledger: () => ledger,
+          local: () => local,
           peerKeys: async (origin) => (await extension?.peerKeys?.(origin)) ?? [],
         });
   const ability = new WriteAbility({

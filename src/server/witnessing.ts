@@ -8,21 +8,26 @@ import type { ServerConfig } from "../config.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { isHttpUrl } from "../core/hosts.ts";
+import { normalPatterns } from "../core/index-patterns.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { NodeSigner } from "../proofs/keys/node-signer.ts";
 import { meetsQuorum, parsePolicy, type Policy } from "../proofs/tlog/policy.ts";
-import { parseVerifierKey, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import type { Outsiders } from "../proofs/two-step-proofs.ts";
 import type { WitnessDoors } from "../rpc/http/witness-routes.ts";
 import type { RunningChild } from "../supervisor/spec.ts";
 import type { Renewals } from "../system/renewals.ts";
-import { startJob } from "../tasks/background-job.ts";
+import { allJobs, startJob } from "../tasks/background-job.ts";
+import { ContextCosigning } from "../witness/context-cosigning.ts";
+import { ContextRequests } from "../witness/context-requests.ts";
+import { ContextRounds } from "../witness/context-rounds.ts";
 import { Cosigning } from "../witness/cosigning.ts";
 import { WitnessFiles } from "../witness/files.ts";
 import { Stamps } from "../witness/stamps.ts";
 import { Witness, type WitnessParts } from "../witness/witness.ts";
+import { parseLogRule, WitnessedLogs } from "../witness/witnessed-logs.ts";
 import type { Feature } from "./feature.ts";
 import { fileProblem, followRuleFile, readSettingFile } from "./rule-file.ts";
 
@@ -37,6 +42,8 @@ export interface WitnessingParts {
   readonly signer: NodeSigner;
   /** Called once the storage is open. */
   readonly ledger: () => LedgerApi;
+  /** In a cluster, the part of `ledger` that this node stores. */
+  readonly local: () => LedgerApi;
   /** Returns the verifier keys of the other node of the cluster whose log of logs has this origin; none if there is none. */
   readonly peerKeys: (origin: string) => Promise<readonly string[]>;
 }
@@ -65,6 +72,11 @@ export function witnessing(parts: WitnessingParts): Witnessing {
   });
   if (witnessPolicy !== undefined)
     followPolicy(parts, witnessPolicy, (policy) => (cosigning.policy = policy));
+  const contexts = new ContextCosigning({ ...parts, cosigning, integrity: () => parts.local().integrity });
+  const requests = new ContextRequests({ contexts, clock });
+  const patterns = normalPatterns(config.witnessContexts);
+  const rounds =
+    patterns.length === 0 ? undefined : new ContextRounds({ ...parts, contexts, cosigning, patterns, files });
   const stamps = new Stamps(parts);
   const isAsking = (witnessPolicy ?? url) !== undefined;
   const roundMs = Math.min(config.witnessIntervalMs, url === undefined ? Infinity : intervalMs);
@@ -76,22 +88,34 @@ export function witnessing(parts: WitnessingParts): Witnessing {
       await stamps.stampIfDue(checkpoint, { url, intervalMs }, signal);
     return Math.max(0, beganMs + Math.min(roundMs, cosigning.earlyMs ?? Infinity) - clock.monotonicMs());
   };
+  const contextRound = async (signal: AbortSignal): Promise<number> => {
+    const beganMs = clock.monotonicMs();
+    await rounds?.round(signal);
+    return Math.max(0, beganMs + config.witnessIntervalMs - clock.monotonicMs());
+  };
   const start = async (): Promise<RunningChild> => {
     await witness?.start();
     if (!isAsking) return { stop: async () => {} };
     await cosigning.start();
+    await rounds?.start();
     // The first round begins at once: a ledger that was put back is to learn that before it signs much.
-    return startJob({ clock, run: round });
+    const runs = rounds === undefined ? [round] : [round, contextRound];
+    return allJobs(runs.map((run) => startJob({ clock, run })));
   };
   return {
     outsiders: isAsking
-      ? { cosigning, firstStamp: (origin, holds) => stamps.first(origin, holds) }
+      ? {
+          cosigning,
+          cosignContext: (contextId, size, holder) => requests.cosign(contextId, size, holder),
+          firstStamp: (origin, holds) => stamps.first(origin, holds),
+        }
       : undefined,
     doors: { witness, cosigned: () => (witnessPolicy === undefined ? undefined : cosigning.newest) },
     early: [{ name: "witnessing", stopTimeoutMs, start }],
     places: () => (witness?.verifierKey === undefined ? [] : [["key of this witness", witness.verifierKey]]),
     metrics: () =>
       (witnessPolicy === undefined ? "" : cosigning.metrics()) +
+      (rounds?.metrics() ?? "") +
       (url === undefined ? "" : stamps.metrics()) +
       (witness?.metrics() ?? ""),
   };
@@ -144,21 +168,15 @@ function witnessFor(
   path: string,
 ): Witness {
   const { hasher, signer, peerKeys } = parts;
-  let keys = new Map<string, { readonly key: VerifierKey }[]>();
-  const parse = (line: string): { readonly origin: string; readonly key: VerifierKey } => {
-    const [, text = "", origin] = /^(\S+)(?:\s+(.+))?$/.exec(line) ?? [];
-    const key = parseVerifierKey(text, hasher);
-    return { origin: origin ?? key.name, key };
-  };
-  followRuleFile(parts, { field: "witnessLogs", flag: "--witness-logs", path }, parse, (logs) => {
-    keys = Map.groupBy(logs, ({ origin }) => origin);
-  });
-  return new Witness({
-    ...parts,
-    // No origin of this node has a colon.
-    name: () => `${signer.logName}:witness`,
-    keysOf: async (origin) =>
-      keys.get(origin)?.map(({ key }) => key) ??
-      (await peerKeys(origin)).map((key) => parseVerifierKey(key, hasher)),
-  });
+  const logs = new WitnessedLogs(async (origin) =>
+    (await peerKeys(origin)).map((key) => parseVerifierKey(key, hasher)),
+  );
+  followRuleFile(
+    parts,
+    { field: "witnessLogs", flag: "--witness-logs", path },
+    (line) => parseLogRule(line, hasher),
+    (rules) => logs.use(rules),
+  );
+  // No origin of this node ends like this.
+  return new Witness({ ...parts, logs, name: () => `${signer.logName}:witness` });
 }

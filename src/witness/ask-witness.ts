@@ -13,7 +13,7 @@ import { formatAddCheckpoint, sizeType } from "../proofs/tlog/add-checkpoint.ts"
 import { parseDecimal } from "../proofs/tlog/checkpoint.ts";
 import { type Cosignature, cosignaturesOf } from "../proofs/tlog/cosignature.ts";
 import type { Witness } from "../proofs/tlog/policy.ts";
-import { type NoteSignature, parseNote } from "../proofs/tlog/signed-note.ts";
+import { formatNote, type NoteSignature, parseNote } from "../proofs/tlog/signed-note.ts";
 import { type Answer, post } from "./call-outsider.ts";
 
 export type Outcome =
@@ -22,6 +22,8 @@ export type Outcome =
   | { readonly kind: "ahead"; readonly size: number }
   /** `forked`: it says that it has cosigned another history. `refused`: asking again will not help. `away`: it may. `busy`: it wants a pause. */
   | { readonly kind: "forked" | "refused" | "away" | "busy"; readonly why: string };
+
+export type Answers = readonly (readonly [Witness, Outcome])[];
 
 export interface Question {
   readonly checkpoint: SignedCheckpoint;
@@ -94,4 +96,10 @@ export function verifiedCosignatures(note: string, witnesses: readonly Witness[]
   } catch {
     return [];
   }
+}
+
+export function withCosignatures(note: string, answers: Answers): string {
+  const { text, signatures } = parseNote(note);
+  const lines = answers.flatMap(([, outcome]) => (outcome.kind === "cosigned" ? [outcome.line] : []));
+  return formatNote(text, [...signatures, ...lines]);
 }

@@ -9,8 +9,13 @@ import type { Hash } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { SignedCheckpoint } from "../proofs/integrity.ts";
 import { meetsQuorum, noWitnesses, type Policy, type Witness } from "../proofs/tlog/policy.ts";
-import { formatNote, parseNote } from "../proofs/tlog/signed-note.ts";
-import { askWitness, type Outcome, verifiedCosignatures } from "./ask-witness.ts";
+import {
+  type Answers,
+  askWitness,
+  type Outcome,
+  verifiedCosignatures,
+  withCosignatures,
+} from "./ask-witness.ts";
 import { cosigningLines } from "./metrics.ts";
 import { withDeadline } from "./call-outsider.ts";
 import { differenceFromLog, fetchOwnCheckpoint } from "./rollback-proof.ts";
@@ -20,8 +25,6 @@ export interface CosigningParts extends SigningStopParts {
   /** The public key of this node as a witness, if it is one: it does not cosign itself. */
   readonly ownKey: () => Uint8Array | undefined;
 }
-
-type Answers = readonly (readonly [Witness, Outcome])[];
 
 interface Counted {
   readonly note: string;
@@ -65,6 +68,14 @@ export class Cosigning {
   set policy(policy: Policy) {
     this.#policy = policy;
     this.#newest = this.#counted(this.newest);
+  }
+
+  /** The witnesses of the policy that this node asks. */
+  get askedWitnesses(): readonly Witness[] {
+    const own = this.#parts.ownKey() ?? new Uint8Array();
+    return this.#policy.witnesses.filter(
+      ({ url, key }) => url !== undefined && !sameBytes(key.publicKey, own),
+    );
   }
 
   get isStopped(): boolean {
@@ -131,12 +142,8 @@ export class Cosigning {
     const prove = async (size: number): Promise<readonly Hash[]> =>
       (await this.#parts.integrity().consistency(node, BigInt(size), BigInt(checkpoint.size))).hashes;
     const proofFrom = (size: number): Promise<readonly Hash[]> => proofs.getOrInsertComputed(size, prove);
-    const own = this.#parts.ownKey() ?? new Uint8Array();
-    const asked = this.#policy.witnesses.filter(
-      ({ url, key }) => url !== undefined && !sameBytes(key.publicKey, own),
-    );
     return await Promise.all(
-      asked.map(async (witness) => {
+      this.askedWitnesses.map(async (witness) => {
         const answer = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, {
           checkpoint,
           proofFrom,
@@ -176,9 +183,7 @@ export class Cosigning {
   }
 
   async #conclude(checkpoint: SignedCheckpoint): Promise<string | undefined> {
-    const { text, signatures } = parseNote(checkpoint.note);
-    const lines = this.#answers.flatMap(([, outcome]) => (outcome.kind === "cosigned" ? [outcome.line] : []));
-    const note = formatNote(text, [...signatures, ...lines]);
+    const note = withCosignatures(checkpoint.note, this.#answers);
     const saidBy = (kinds: readonly Outcome["kind"][]): string[] =>
       this.#answers
         .filter(([, { kind }]) => kinds.includes(kind))

@@ -30,6 +30,16 @@ export function cosigningLines({ size, seconds, isStopped, outcomes }: Cosigning
   });
 }
 
+export function contextRoundLines(cosigned: number, leavesBehind: number): string {
+  return metricLines({
+    cosigned_contexts_total: ["Checkpoints of contexts that the quorum has cosigned in rounds.", cosigned],
+    cosigned_contexts_backlog: [
+      "Leaves of the log of logs that the last round has left for the next.",
+      leavesBehind,
+    ],
+  });
+}
+
 export function stampLines(stampedMs: number): string {
   return metricLines({
     stamped_timestamp_seconds: ["When the newest trusted time was stored.", stampedMs / 1000],

@@ -19,17 +19,21 @@ import {
   signingKey,
   verifyEd25519,
 } from "../proofs/keys/ed25519.ts";
+import type { TreeHead } from "../proofs/integrity.ts";
 import { verifyConsistency } from "../proofs/merkle/consistency-proof.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
 import { type AddCheckpoint, parseAddCheckpoint, parseAnyCheckpoint } from "../proofs/tlog/add-checkpoint.ts";
 import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
 import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
+import { type HashedOrigin, parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
 import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
 import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
 import { KeyedSerialQueue } from "../tasks/serial.ts";
+import { ContextStates } from "./context-states.ts";
 import { keyFile, type WitnessFiles } from "./files.ts";
 import { witnessLines } from "./metrics.ts";
+import type { WitnessedLogs } from "./witnessed-logs.ts";
 
 export interface WitnessParts {
   readonly files: WitnessFiles;
@@ -40,13 +44,19 @@ export interface WitnessParts {
   readonly name: () => string;
   /** True if the ledger of this node was put back: what the witness has stored is then as old. */
   readonly isRolledBack: () => boolean;
-  /** Returns the keys that may sign for an origin; none if it is unknown. Rejects if that cannot be said now. */
-  readonly keysOf: (origin: string) => Promise<readonly VerifierKey[]>;
+  readonly logs: Pick<WitnessedLogs, "trustIn">;
+}
+
+/** A request whose signature is verified. */
+interface SignedRequest extends Omit<AddCheckpoint, "note"> {
+  readonly note: Note;
+  readonly checkpoint: Checkpoint;
 }
 
 /** Anybody can send a cosigned checkpoint again, and is not to cause a write each time. */
 const rewriteMs = 30_000;
 const notice = "witness";
+const loggedMax = 1024;
 
 export class Witness {
   readonly #parts: WitnessParts;
@@ -57,10 +67,12 @@ export class Witness {
   readonly #logged = new Map<string, string>();
   /** By origin: what this process has stored, and when. */
   readonly #stored = new Map<string, { readonly note: string; readonly atMs: number }>();
+  readonly #contexts: ContextStates;
   readonly #answers = new Map<string, number>();
 
   constructor(parts: WitnessParts) {
     this.#parts = parts;
+    this.#contexts = new ContextStates(parts.files, parts.hasher);
   }
 
   /** Reads the key, or makes it. Rejects with an Error that names the file. */
@@ -91,7 +103,7 @@ export class Witness {
     return formatVerifierKey(name(), this.#started.publicKey, hasher, keyTypes.witness);
   }
 
-  /** Returns what was cosigned last of the log whose origin has this SHA-256, in hexadecimal. */
+  /** Returns what was cosigned last of the log whose origin has this SHA-256, in hexadecimal. Never of a context: anybody could test guessed ids. */
   cosigned(originHash: string): Promise<string | undefined> {
     return this.#parts.files.read(`log-${originHash}`);
   }
@@ -121,8 +133,11 @@ export class Witness {
     if (checkpoint === undefined)
       return { status: 400, text: "the note is not a checkpoint: origin, size and root" };
     const { origin, size } = checkpoint;
-    const keys = await this.#parts.keysOf(origin).catch(asError);
-    if (keys instanceof Error) return { status: 503, text: `the keys of ${quote(origin)} are not known now` };
+    const signerNames = request.note.slice(text.length).match(/(?<=^\u2014 )\S+/gm) ?? [];
+    const trust = await this.#parts.logs.trustIn(origin, signerNames).catch(asError);
+    if (trust instanceof Error)
+      return { status: 503, text: `the keys of ${quote(origin)} are not known now` };
+    const { keys, originsMax } = trust;
     if (keys.length === 0) return { status: 404, text: `unknown log ${quote(origin)}` };
     const signed = signedBy(request.note, keys);
     if (signed?.text !== text)
@@ -133,43 +148,81 @@ export class Witness {
     if (request.oldSize > size)
       return { status: 400, text: `the old size ${request.oldSize} is above the size ${size}` };
 
-    return await this.#turns.run(origin, () =>
-      this.#advance(request, signed, checkpoint).catch((error: unknown) => this.#failed(origin, error)),
-    );
+    const verified = { ...request, note: signed, checkpoint };
+    const hashed = parseHashedOrigin(origin);
+    const answer =
+      hashed === undefined
+        ? this.#turns.run(origin, () => this.#advance(verified))
+        : this.#advanceContext(verified, hashed, originsMax);
+    return await answer.catch((error: unknown) => this.#failed(origin, error));
   }
 
-  async #advance({ oldSize, hashes }: AddCheckpoint, note: Note, second: Checkpoint): Promise<WitnessAnswer> {
-    const { files, hasher, clock, log, notices } = this.#parts;
-    const { origin } = second;
+  async #advance(request: SignedRequest): Promise<WitnessAnswer> {
+    const { files, hasher, clock, notices } = this.#parts;
+    const { note, checkpoint } = request;
+    const { origin } = checkpoint;
     const originHash = hex(hasher.sha256(encodeUtf8(origin)));
     const stored = this.#stored.get(origin);
     const kept = stored?.note ?? (await this.cosigned(originHash));
-    if (kept === undefined && (await files.read(keyFile)) === undefined)
-      throw new Error("it was deleted; restart the server, which then makes a new key");
-    const first =
-      kept === undefined ? { size: 0, root: emptyRoot(hasher) } : parseAnyCheckpoint(parseNote(kept).text);
+    const first = kept === undefined ? await this.#beginning() : parseAnyCheckpoint(parseNote(kept).text);
     if (first === undefined) throw new Error(`log-${originHash} is damaged`);
-    if (first.size !== oldSize) return { status: 409, text: String(first.size) };
-    if (!verifyConsistency({ first, second, hashes }, hasher)) {
-      if (this.#logged.get(origin) !== note.text)
-        log.warn("a log has signed a checkpoint that is not shown to extend what this witness cosigned", {
-          checkpoint: formatNote(note.text, note.signatures),
-          cosigned: kept,
-        });
-      this.#logged.set(origin, note.text);
-      return {
-        status: 422,
-        text: `the consistency proof does not lead from the root at size ${oldSize} to this one`,
-      };
-    }
+    const refusal = this.#refusal(request, first, kept);
+    if (refusal !== undefined) return refusal;
     const line = this.#cosign(note.text);
-    if (stored === undefined || second.size > first.size || clock.monotonicMs() - stored.atMs >= rewriteMs) {
+    if (
+      stored === undefined ||
+      checkpoint.size > first.size ||
+      clock.monotonicMs() - stored.atMs >= rewriteMs
+    ) {
       const cosigned = formatNote(note.text, [...note.signatures, line]);
       await files.write(`log-${originHash}`, cosigned);
       this.#stored.set(origin, { note: cosigned, atMs: clock.monotonicMs() });
       notices.clear(notice);
     }
-    return { status: 200, text: formatNote("\n", [line]).trim() };
+    return cosignedAnswer(line);
+  }
+
+  #advanceContext(request: SignedRequest, origin: HashedOrigin, originsMax: number): Promise<WitnessAnswer> {
+    const { note, checkpoint } = request;
+    return this.#contexts.withState(origin, async ({ kept, replace }) => {
+      const first = kept ?? (await this.#beginning());
+      const refusal = this.#refusal(request, first, `${first.size}:${hex(first.root)}`);
+      if (refusal !== undefined) return refusal;
+      if (!(await replace(checkpoint, originsMax)))
+        return {
+          status: 403,
+          text: `${quote(origin.ledgerName)} has reached its bound of ${originsMax} contexts`,
+        };
+      this.#parts.notices.clear(notice);
+      return cosignedAnswer(this.#cosign(note.text));
+    });
+  }
+
+  /** Returns the state of an origin that was never cosigned. Rejects if the states were deleted under the running witness. */
+  async #beginning(): Promise<TreeHead> {
+    const { files, hasher } = this.#parts;
+    if ((await files.read(keyFile)) === undefined)
+      throw new Error("it was deleted; restart the server, which then makes a new key");
+    return { size: 0, root: emptyRoot(hasher) };
+  }
+
+  /** Returns undefined if the request extends `first`. `cosigned` describes that state in the log. */
+  #refusal(request: SignedRequest, first: TreeHead, cosigned: string | undefined): WitnessAnswer | undefined {
+    const { oldSize, hashes, note, checkpoint: second } = request;
+    const { hasher, log } = this.#parts;
+    if (first.size !== oldSize) return { status: 409, text: String(first.size) };
+    if (verifyConsistency({ first, second, hashes }, hasher)) return undefined;
+    if (this.#logged.get(second.origin) !== note.text)
+      log.warn("a log has signed a checkpoint that is not shown to extend what this witness cosigned", {
+        checkpoint: formatNote(note.text, note.signatures),
+        cosigned,
+      });
+    if (this.#logged.size === loggedMax) this.#logged.clear();
+    this.#logged.set(second.origin, note.text);
+    return {
+      status: 422,
+      text: `the consistency proof does not lead from the root at size ${oldSize} to this one`,
+    };
   }
 
   #cosign(text: string): Note["signatures"][number] {
@@ -189,6 +242,10 @@ export class Witness {
     notices.raise(notice, { ok: true, detail });
     return { status: 503, text: "the state of this witness cannot be read or written now" };
   }
+}
+
+function cosignedAnswer(line: Note["signatures"][number]): WitnessAnswer {
+  return { status: 200, text: formatNote("\n", [line]).trim() };
 }
 
 /** Returns the note with only the signatures of these keys, one of each; undefined if there is none, or one is wrong or malformed. */

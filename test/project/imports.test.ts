@@ -112,7 +112,15 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["@modelcontextprotocol/", "node:"],
   },
   witness: {
-    mayUse: ["core", "ledger", "own-contexts", "proofs", "rpc/exposition.ts", "rpc/http/witness-routes.ts"],
+    mayUse: [
+      "core",
+      "ledger",
+      "own-contexts",
+      "proofs",
+      "tasks",
+      "rpc/exposition.ts",
+      "rpc/http/witness-routes.ts",
+    ],
     packages: ["node:"],
   },
   console: { mayUse: none, packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/"] },

@@ -5,7 +5,7 @@ import { accessLines, PrometheusMetrics } from "../../src/rpc/metrics.ts";
 import { consumerLines } from "../../src/server/consumers.ts";
 import { indexLines } from "../../src/server/derived-indexes.ts";
 import { endpointLines } from "../../src/server/embeddings.ts";
-import { cosigningLines, stampLines, witnessLines } from "../../src/witness/metrics.ts";
+import { contextRoundLines, cosigningLines, stampLines, witnessLines } from "../../src/witness/metrics.ts";
 import { fakeCluster } from "../cluster/support/fake-cluster.ts";
 import { replicationReading } from "../cluster/support/replication-reading.ts";
 
@@ -29,6 +29,7 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
       indexLines("embedding", { state: "current", lag: 0, percent: 100, entries: 0, bytes: 0, segments: 0 }) +
       endpointLines({ requests: { ok: 1, failed: 0 } }, { refusedEntries: 0 }) +
       consumerLines({ consumers: 1, lags: [["worker", { entries: 1, seconds: 1, isLowerBound: false }]] }) +
+      contextRoundLines(0, 0) +
       witnessLines(new Map([["200", 1]])) +
       backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),
     process: () => ({

@@ -10,6 +10,7 @@ export interface EvidenceInput {
   readonly keys?: readonly string[] | undefined;
   readonly policy?: string | undefined;
   readonly accept_generation?: number | undefined;
+  readonly require_cosigned_context?: boolean | undefined;
   /** In base64. */
   readonly payload?: string | undefined;
 }
@@ -21,7 +22,13 @@ export async function evidenceVerdict(input: EvidenceInput): Promise<object> {
   try {
     const options = {
       hasher: referenceHasher,
-      ...defined({ keys, policy, acceptGeneration, payload: bytes }),
+      ...defined({
+        keys,
+        policy,
+        acceptGeneration,
+        requireCosignedContext: input.require_cosigned_context,
+        payload: bytes,
+      }),
     };
     return { proven: provenFacts(await verifyEvidence(evidence, options)) };
   } catch (error) {

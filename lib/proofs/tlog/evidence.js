@@ -11,7 +11,8 @@ import { asWritten, changeIn } from "../../core/text-file.js";
 import { utf8Length } from "../../core/utf8.js";
 import { verifyInclusion } from "../merkle/inclusion-proof.js";
 import { parseCheckpoint, parseDecimal } from "./checkpoint.js";
-import { parseContextOrigin, parseNodeOrigin } from "./origin.js";
+import { hashedOrigin, ledgerNameOf, parseHashedOrigin } from "./hashed-origin.js";
+import { firstGeneration, parseContextOrigin, parseNodeOrigin } from "./origin.js";
 import { parseEntryRecord, parseHeadRecord } from "./records.js";
 import { matchKeys, parseNote } from "./signed-note.js";
 import { hasTwoSteps } from "./two-steps.js";
@@ -64,7 +65,8 @@ export function openEvidence(file, options) {
     const subject = subjectOf(file.record);
     if (typeof subject === "string")
         return mismatch("record", subject);
-    const generation = generationOf(subject, checkpoint.origin);
+    const keyName = keyNameOf(note, checkpoint.origin, keys);
+    const generation = generationOf(subject, checkpoint.origin, keyName, hasher);
     if (typeof generation === "string")
         return mismatch("origin", generation);
     if (subject.kind === "entry" && subject.record.sequence !== file.index + 1) {
@@ -74,7 +76,7 @@ export function openEvidence(file, options) {
     const path = pathFault(file, checkpoint, hasher);
     if (path !== undefined)
         return mismatch("path", path);
-    const matched = matchKeys(note, checkpoint.origin, keys);
+    const matched = matchKeys(note, keyName, keys);
     if (typeof matched === "string")
         return mismatch("key", matched);
     const payloadText = payload === undefined ? undefined : payloadFault(subject, payload, hasher);
@@ -95,12 +97,28 @@ function subjectOf(record) {
         throw error;
     }
 }
-function generationOf({ kind, record }, origin) {
+function keyNameOf({ signatures }, origin, keys) {
+    const ledgerName = parseHashedOrigin(origin)?.ledgerName;
+    if (ledgerName === undefined)
+        return origin;
+    const names = signatures.map(({ name }) => name).filter((name) => ledgerNameOf(name) === ledgerName);
+    return names.find((name) => keys.some((key) => key.name === name)) ?? names[0] ?? origin;
+}
+function generationOf({ kind, record }, origin, keyName, hasher) {
     const { contextId } = record;
     if (kind === "context") {
         if (parseNodeOrigin(origin) !== undefined)
             return record.generation;
         return `the record is of the log of logs, and the checkpoint is of ${quote(origin)}, which cannot be one`;
+    }
+    const hashed = parseHashedOrigin(origin);
+    if (hashed !== undefined) {
+        if (origin !== hashedOrigin(hashed.ledgerName, contextId, hashed.generation, hasher))
+            return `the record is of context ${quote(contextId)}, and the checkpoint has the hash of another`;
+        // A context that has lost nothing in a restore keeps its origin, and the name of the key has the generation.
+        return hashed.generation > firstGeneration
+            ? hashed.generation
+            : (parseNodeOrigin(keyName)?.generation ?? firstGeneration);
     }
     const log = parseContextOrigin(origin);
     if (log === undefined)

@@ -31,4 +31,6 @@ export declare function parsePolicy(received: string, hasher: SingleHasher): Pol
 export declare function formatPolicy({ logs, witnesses, groups, quorum }: Policy, hasher: SingleHasher): string;
 /** Tells if the cosignatures of the witnesses with these names are enough. */
 export declare function meetsQuorum({ groups, quorum }: Policy, cosigned: readonly string[]): boolean;
+/** Tells if two sets of witnesses without a common member can both meet the quorum. */
+export declare function canBeMetTwice({ groups, quorum }: Policy): boolean;
 export {};

@@ -90,3 +90,11 @@ export function meetsQuorum({ groups, quorum }, cosigned) {
             met.add(name);
     return met.has(quorum);
 }
+export function canBeMetTwice({ groups, quorum }) {
+    const twice = new Set(["none"]);
+    // No witness or group is a member of two groups.
+    for (const { name, threshold, members } of groups)
+        if (members.length + members.filter((member) => twice.has(member)).length >= 2 * threshold)
+            twice.add(name);
+    return twice.has(quorum);
+}

@@ -19,6 +19,7 @@ def verify_case(case: Case, **changes: Any) -> ProvenEvidence:
     payload = base64.b64decode(case["payload"]) if "payload" in case else None
     given = {"evidence": case["evidence"], "keys": case.get("keys", ()), "policy": case.get("policy")}
     given["accept_generation"] = case.get("accept_generation")
+    given["require_cosigned_context"] = case.get("require_cosigned_context", False)
     return verify_evidence(**{**given, "payload": payload, **changes})
 
 

@@ -100,7 +100,7 @@ def test_witnessed_evidence(start_server: Callable[..., Server], tmp_path: Path)
     logs, policy = tmp_path / "logs", tmp_path / "policy"
     server = start_server("--node-name", "first")
     log_key = server.run("key")
-    logs.write_text(log_key)
+    logs.write_text(f"{log_key}contexts {log_key}")
     witness = start_server("--witness-logs", str(logs))
     with build_opener(ProxyHandler({})).open(f"{witness.url}/witness/vkey") as answer:
         witness_key = answer.read().decode().strip()
@@ -116,6 +116,11 @@ def test_witnessed_evidence(start_server: Callable[..., Server], tmp_path: Path)
         assert [cosigner.name for cosigner in proven.cosigners] == ["outsider"]
         # Each round has a cosignature with another time.
         assert evidence.splitlines()[:-1] == server.run("prove", "demo@1").splitlines()[:-1]
+
+        own = ledger.prove("demo", 1, cosign_context=True)
+        assert verify_evidence(own, policy=policy, require_cosigned_context=True).checked[-1].startswith("no other")
+        with pytest.raises(LedgerError, match="both set"):
+            ledger.prove("demo", 1, cosign_context=True, unwitnessed=True)
 
         witness.kill()
         ledger.append("demo", "facts", "unseen")

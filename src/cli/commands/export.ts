@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { refusePattern } from "../patterns.ts";
@@ -7,12 +7,14 @@ import type { Tools } from "../tools.ts";
 
 interface ExportOptions {
   readonly unwitnessed?: boolean;
+  readonly cosignContext?: boolean;
   readonly withNodeLog?: boolean;
 }
 
 const examples = `
 Examples:
   converge-ledger export demo audit
+  converge-ledger export demo audit --cosign-context
   converge-ledger export demo audit --with-node-log
   sh audit/check.sh audit --policy my.policy --timestamp-ca authority.pem
 
@@ -29,6 +31,12 @@ export function exportCommand(io: CliIo, tools: Tools): Command {
     .argument("<CTX>", "the context")
     .argument("<DIR>", "a new or empty directory")
     .option("--unwitnessed", "do not wait for witnesses: evidence that the operator alone has signed")
+    .addOption(
+      new Option(
+        "--cosign-context",
+        "have the witnesses cosign the context itself, which rules out a second history; needs no other scope",
+      ).conflicts("unwitnessed"),
+    )
     .option(
       "--with-node-log",
       "add the log of logs, to show that it has no second history of the context; needs read:*, and shows the ids of other contexts",
@@ -42,12 +50,13 @@ export function exportCommand(io: CliIo, tools: Tools): Command {
     if (directory === "" || directory === "-")
       throw new UsageError("an export is a folder: name a new or empty directory");
     await refusePattern(session, contextId);
-    const { unwitnessed = false, withNodeLog = false } = options;
+    const { unwitnessed = false, cosignContext = false, withNodeLog = false } = options;
     const { exportContext } = await import("../export/export-context.ts");
     await exportContext(session, await tools.loadHasher(), {
       contextId,
       directory,
       unwitnessed,
+      cosignContext,
       withNodeLog,
     });
   };

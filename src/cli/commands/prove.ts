@@ -12,6 +12,7 @@ interface ProofOptions {
   readonly newest?: boolean;
   readonly node?: boolean;
   readonly unwitnessed?: boolean;
+  readonly cosignContext?: boolean;
   readonly from?: bigint;
   readonly to?: bigint;
 }
@@ -44,6 +45,12 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     .option("--unwitnessed", "do not wait for witnesses: evidence that the operator alone has signed")
     .addOption(
       new Option(
+        "--cosign-context",
+        "have the witnesses cosign the context itself, now, which rules out a second history",
+      ).conflicts(["unwitnessed", "node", "from"]),
+    )
+    .addOption(
+      new Option(
         "--from <N>",
         "prove that the context, or with --node alone the log of logs, only grew from this size on",
       ).argParser(sequence),
@@ -56,7 +63,7 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     const choice = proofChoice(name, options);
     await withSession(io, options, async (session) => {
       const { prove } = await import("../proofs.ts");
-      const proof = await prove(session, await tools.loadHasher(), choice, options.unwitnessed ?? false);
+      const proof = await prove(session, await tools.loadHasher(), choice, options);
       // Without a file there is nothing to say beside a proof of growth, which is JSON already.
       if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
       else await writeOutput(session, options, proof);

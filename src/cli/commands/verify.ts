@@ -58,6 +58,10 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       (text) => Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text)),
     )
     .option(
+      "--require-cosigned-context",
+      "with --policy: require that its quorum has cosigned the context itself, which rules out a second history",
+    )
+    .option(
       "--timestamp-ca <FILE>",
       "with evidence: require a trusted time from an authority below these certificates (PEM)",
     )
@@ -119,6 +123,7 @@ export interface EvidenceChoice {
   readonly payload?: string;
   readonly policy?: string;
   readonly acceptGeneration?: number;
+  readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
 }
 
@@ -137,6 +142,7 @@ export interface VerifyFlags {
   readonly payload?: string;
   readonly policy?: string;
   readonly acceptGeneration?: number;
+  readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly file?: boolean;
   readonly context?: boolean;
@@ -169,6 +175,8 @@ export async function verifyChoice(target: string | undefined, flags: VerifyFlag
     throw new UsageError(`${flags.file ? "--file" : "--context"} needs the argument it is about`);
   if (flags.acceptGeneration !== undefined && flags.policy === undefined)
     throw new UsageError("--accept-generation belongs to --policy");
+  if (flags.requireCosignedContext && flags.policy === undefined)
+    throw new UsageError("--require-cosigned-context belongs to --policy");
   if (flags.proof !== undefined && flags.old === undefined && flags.new === undefined)
     throw new UsageError("--proof belongs to --old and --new");
   if (flags.old !== undefined || flags.new !== undefined) return checkpoints(flags);
@@ -189,7 +197,16 @@ function checkpoints({ old, new: newer, key = [], proof, ...rest }: VerifyFlags)
 }
 
 async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<VerifyChoice> {
-  const { key = [], payload, policy, acceptGeneration, timestampCa, file, context } = flags;
+  const {
+    key = [],
+    payload,
+    policy,
+    acceptGeneration,
+    requireCosignedContext,
+    timestampCa,
+    file,
+    context,
+  } = flags;
   if (file && context) throw new UsageError("--file and --context exclude each other");
   if (target === "") throw new UsageError("FILE or CTX is empty");
   // Only evidence is checked with keys or compared with a payload.
@@ -216,7 +233,7 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
     kind: "evidence",
     file: target,
     keys: key,
-    ...defined({ payload, policy, acceptGeneration, timestampCa }),
+    ...defined({ payload, policy, acceptGeneration, requireCosignedContext, timestampCa }),
   };
 }
 

@@ -9,7 +9,7 @@ import { defined } from "../../core/defined.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { parseEvidence } from "../../proofs/tlog/evidence.ts";
-import { isAboveItsLog } from "../../proofs/tlog/origin.ts";
+import { beganAgain } from "../../proofs/tlog/hashed-origin.ts";
 import { notify } from "../notices.ts";
 import { whenCosigned } from "../proofs.ts";
 import type { Session } from "../session.ts";
@@ -25,11 +25,12 @@ export interface ExportChoice {
   readonly contextId: string;
   readonly directory: string;
   readonly unwitnessed: boolean;
+  readonly cosignContext: boolean;
   readonly withNodeLog: boolean;
 }
 
 export async function exportContext(session: Session, hasher: Hasher, choice: ExportChoice): Promise<void> {
-  const { contextId, directory, unwitnessed, withNodeLog } = choice;
+  const { contextId, directory, unwitnessed, cosignContext, withNodeLog } = choice;
   await using folder = await Folder.open(directory);
   const job: Job = { session, hasher, folder, contextId };
   const { text, policy, proven } = await proveNewest(job, unwitnessed);
@@ -37,16 +38,21 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
   if (head === undefined) throw mismatch("entries", "the server's evidence does not lead to its log of logs");
 
   // The proof is of the first state that was stamped, and the log may have later ones.
-  const size = withNodeLog ? await writeNodeLog(job, checkpoint, head) : head.size;
+  const loggedSize = withNodeLog ? await writeNodeLog(job, checkpoint, head) : head.size;
+  const own = cosignContext ? await proveBelowOwnCheckpoint(job, loggedSize) : undefined;
+  const size = own?.proven.checkpoint.size ?? loggedSize;
   using tree = new DiskTree(folder.draft("tree"), hasher);
   const erased = await writeEntries(job, size, tree);
   if (!tree.has(head)) throw mismatch("entries", "the entries do not have the root that was signed");
+  if (own !== undefined && !tree.has(own.proven.checkpoint))
+    throw mismatch("entries", "the entries do not have the root that the witnesses have cosigned");
   const superseded = withNodeLog ? await checkHeads(job, head, tree) : undefined;
   const files = {
     ...carriedFiles,
     "proof.tlog-proof": text,
     checkpoint: parseEvidence(text).checkpoint,
     policy,
+    ...(own && { "context.checkpoint": parseEvidence(own.text).checkpoint }),
     ...(stamp && { "stamp.checkpoint": stamp.checkpoint, "stamp.tsr": stamp.response }),
   };
   for (const [name, content] of Object.entries(files)) await folder.write(name, content);
@@ -57,8 +63,8 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
     const records = countText(superseded, "record", "records");
     const message = `the context once had other entries, as before a restore or a fork: the log of logs has ${records} of an earlier generation that these entries do not continue`;
     await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
-  } else if (isAboveItsLog(head.generation, checkpoint.origin)) {
-    const message = `the context began again as generation ${head.generation}, as after a fork`;
+  } else if ([proven, own?.proven].some((one) => one && beganAgain(one.generation, one.checkpoint.origin))) {
+    const message = `the context began again as generation ${head.generation}, as after a restore or a fork`;
     await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
   }
   const root = tree.rootAt(size);
@@ -73,7 +79,7 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
     origin: checkpoint.origin,
     generation: String(head.generation),
     cosigners,
-    ...defined({ stampTime }),
+    ...defined({ stampTime, contextOrigin: own?.proven.checkpoint.origin }),
     ...(withNodeLog && { nodeLogSize: String(checkpoint.size), supersededHeads: String(superseded) }),
   };
   const summary = [
@@ -82,6 +88,7 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
     cosigners.length === 0
       ? "signed by the operator alone"
       : `cosigned by ${escapeText(cosigners.join(", "))}`,
+    ...(own === undefined ? [] : ["with the context's own cosigned checkpoint"]),
     ...(stampTime === undefined ? [] : [`stamped ${stampTime}`]),
     ...(withNodeLog ? [`with the log of logs of size ${checkpoint.size}`] : []),
   ];
@@ -90,6 +97,17 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ex
 
 function acceptance(generation: number): string {
   return `the check fails until the auditor gives --accept-generation ${generation}`;
+}
+
+/** The checkpoint has at least `size` entries. */
+async function proveBelowOwnCheckpoint(
+  { session, hasher, contextId }: Job,
+  size: number,
+): ReturnType<typeof cosignedEvidence> {
+  // The newest entry is never erased.
+  const newest = await entryName(session, contextId, undefined);
+  const sequence = newest.sequence > size ? newest.sequence : BigInt(size);
+  return await cosignedEvidence(session, hasher, { contextId, sequence, cosignContext: true });
 }
 
 async function proveNewest(

@@ -11,6 +11,7 @@ import { hex } from "../../core/hex.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
 import type { Checkpoint } from "../../proofs/tlog/checkpoint.ts";
+import { recordsOfBundle } from "../../proofs/tlog/entry-bundle.ts";
 import { leafHash } from "../../proofs/tlog/evidence.ts";
 import { type HeadRecord, parseHeadRecord } from "../../proofs/tlog/records.ts";
 import { formatTilePath, tileWidth } from "../../proofs/tlog/tile-path.ts";
@@ -72,15 +73,7 @@ async function readBundle({ session }: Job, path: string): Promise<Uint8Array[]>
     if (response.status === 403) throw failed("--with-node-log needs the scope read:*");
     throw failed(`status ${response.status}, ${(await response.text()).trim().slice(0, 300)}`);
   }
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  const view = new DataView(bytes.buffer);
-  const records: Uint8Array[] = [];
-  for (let at = 0; at + 2 <= bytes.length;) {
-    const end = at + 2 + view.getUint16(at);
-    records.push(bytes.subarray(at + 2, end));
-    at = end;
-  }
-  return records;
+  return recordsOfBundle(new Uint8Array(await response.arrayBuffer()));
 }
 
 /** Throws if a record of the context is no beginning of `entries`. Those of earlier generations are counted instead. */

@@ -18,6 +18,7 @@ import type { StoredEntry } from "../../ledger/store-port.ts";
 import type {
   Consistency,
   ContextEvidence,
+  Cosigned,
   CosignedEvidence,
   Evidence,
   Inclusion,
@@ -104,11 +105,17 @@ export class ClusterIntegrity implements Integrity {
     return this.#ask(context(contextId), call, {}, () => this.#local.contextEvidence(contextId), 1n);
   }
 
-  cosignedEvidence(contextId: string, sequence: bigint, unwitnessed: boolean): Promise<CosignedEvidence> {
+  cosignedEvidence(
+    contextId: string,
+    sequence: bigint,
+    cosigned: Cosigned,
+    holder?: Holder,
+  ): Promise<CosignedEvidence> {
     const local = (): Promise<CosignedEvidence> =>
-      this.#local.cosignedEvidence(contextId, sequence, unwitnessed);
+      this.#local.cosignedEvidence(contextId, sequence, cosigned, holder);
     const call = proofCall("cosignedEvidence", ({ evidence, policy }) => ({ evidence, policy }));
-    return this.#ask(context(contextId), call, { sequence, unwitnessed }, local, sequence);
+    const asked = { sequence, unwitnessed: cosigned === "none", cosignContext: cosigned === "context" };
+    return this.#ask(context(contextId), call, asked, local, sequence);
   }
 
   verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {

@@ -18,9 +18,10 @@ import { asWritten, changeIn } from "../../core/text-file.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { verifyInclusion } from "../merkle/inclusion-proof.ts";
 import { type Checkpoint, parseCheckpoint, parseDecimal } from "./checkpoint.ts";
-import { parseContextOrigin, parseNodeOrigin } from "./origin.ts";
+import { hashedOrigin, ledgerNameOf, parseHashedOrigin } from "./hashed-origin.ts";
+import { firstGeneration, parseContextOrigin, parseNodeOrigin } from "./origin.ts";
 import { type HeadRecord, parseEntryRecord, parseHeadRecord } from "./records.ts";
-import { type MatchedSignatures, matchKeys, parseNote } from "./signed-note.ts";
+import { type MatchedSignatures, matchKeys, type Note, parseNote } from "./signed-note.ts";
 import { hasTwoSteps } from "./two-steps.ts";
 import type { VerifierKey } from "./verifier-key.ts";
 
@@ -125,7 +126,8 @@ export function openEvidence(
   const subject = subjectOf(file.record);
   if (typeof subject === "string") return mismatch("record", subject);
 
-  const generation = generationOf(subject, checkpoint.origin);
+  const keyName = keyNameOf(note, checkpoint.origin, keys);
+  const generation = generationOf(subject, checkpoint.origin, keyName, hasher);
   if (typeof generation === "string") return mismatch("origin", generation);
 
   if (subject.kind === "entry" && subject.record.sequence !== file.index + 1) {
@@ -138,7 +140,7 @@ export function openEvidence(
   const path = pathFault(file, checkpoint, hasher);
   if (path !== undefined) return mismatch("path", path);
 
-  const matched = matchKeys(note, checkpoint.origin, keys);
+  const matched = matchKeys(note, keyName, keys);
   if (typeof matched === "string") return mismatch("key", matched);
 
   const payloadText = payload === undefined ? undefined : payloadFault(subject, payload, hasher);
@@ -158,12 +160,34 @@ function subjectOf(record: Uint8Array): EvidenceSubject | string {
   }
 }
 
+/** Keys are named like the origin. A hashed origin is signed under the name of the log of logs of any node of its ledger. */
+function keyNameOf({ signatures }: Note, origin: string, keys: readonly VerifierKey[]): string {
+  const ledgerName = parseHashedOrigin(origin)?.ledgerName;
+  if (ledgerName === undefined) return origin;
+  const names = signatures.map(({ name }) => name).filter((name) => ledgerNameOf(name) === ledgerName);
+  return names.find((name) => keys.some((key) => key.name === name)) ?? names[0] ?? origin;
+}
+
 /** Returns the generation of the context, or what is wrong if a log with this origin cannot have this leaf. */
-function generationOf({ kind, record }: EvidenceSubject, origin: string): number | string {
+function generationOf(
+  { kind, record }: EvidenceSubject,
+  origin: string,
+  keyName: string,
+  hasher: Hasher,
+): number | string {
   const { contextId } = record;
   if (kind === "context") {
     if (parseNodeOrigin(origin) !== undefined) return record.generation;
     return `the record is of the log of logs, and the checkpoint is of ${quote(origin)}, which cannot be one`;
+  }
+  const hashed = parseHashedOrigin(origin);
+  if (hashed !== undefined) {
+    if (origin !== hashedOrigin(hashed.ledgerName, contextId, hashed.generation, hasher))
+      return `the record is of context ${quote(contextId)}, and the checkpoint has the hash of another`;
+    // A context that has lost nothing in a restore keeps its origin, and the name of the key has the generation.
+    return hashed.generation > firstGeneration
+      ? hashed.generation
+      : (parseNodeOrigin(keyName)?.generation ?? firstGeneration);
   }
   const log = parseContextOrigin(origin);
   if (log === undefined)

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isAboveItsLog } from "./origin.ts";
+import { beganAgain, parseHashedOrigin } from "./hashed-origin.ts";
 
 export interface Findings {
   readonly isEntry: boolean;
@@ -28,20 +28,27 @@ export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findi
     : "this size and root of the context";
   const shown = [`the operator has signed a log that has ${subject}`];
   const notShown = ["that what was sent is true, or that everything was sent"];
+  const isHashed = parseHashedOrigin(origin) !== undefined;
   if (cosigners.length === 0)
     notShown.push("that the operator shows others the same history: no witness was checked");
-  else {
+  else if (isHashed) {
+    shown.push(`no other history of the context was cosigned under this origin by ${cosigners.join(", ")}`);
+    notShown.push(
+      "that the witnesses are independent of the operator",
+      "that the context was not changed before the witnesses first cosigned it",
+    );
+  } else {
     shown.push(`that log has only grown since it was first shown to ${cosigners.join(", ")}`);
     notShown.push(
       "that the witnesses are independent of the operator",
       "that this log has no second history of the context: one would stay in it, and `export --with-node-log` looks for it",
     );
   }
-  if (/@\d+$/.test(origin))
+  if (isHashed ? generation > 1 : /@\d+$/.test(origin))
     notShown.push(
       "that no entries were lost before this log began: it is a later generation, as after a restore",
     );
-  if (isAboveItsLog(generation, origin))
+  if (beganAgain(generation, origin))
     notShown.push(`that the context never had other entries: it began again, as generation ${generation}`);
   if (stamp?.isTrusted === true) shown.push(`it existed before ${new Date(stamp.timeMs).toISOString()}`);
   else if (stamp !== undefined)

@@ -119,3 +119,13 @@ export function meetsQuorum({ groups, quorum }: Policy, cosigned: readonly strin
     if (members.filter((member) => met.has(member)).length >= threshold) met.add(name);
   return met.has(quorum);
 }
+
+/** Tells if two sets of witnesses without a common member can both meet the quorum. */
+export function canBeMetTwice({ groups, quorum }: Policy): boolean {
+  const twice = new Set(["none"]);
+  // No witness or group is a member of two groups.
+  for (const { name, threshold, members } of groups)
+    if (members.length + members.filter((member) => twice.has(member)).length >= 2 * threshold)
+      twice.add(name);
+  return twice.has(quorum);
+}

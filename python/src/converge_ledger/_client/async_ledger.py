@@ -337,11 +337,17 @@ class AsyncLedger:
         sequence: int,
         *,
         unwitnessed: bool = False,
+        cosign_context: bool = False,
         wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
     ) -> str:
         """Returns the evidence of an entry, which `converge_ledger.verify.verify_evidence` checks offline."""
         return await prove(
-            self._transport, context, sequence, unwitnessed=unwitnessed, wait_for_witnesses=wait_for_witnesses
+            self._transport,
+            context,
+            sequence,
+            unwitnessed=unwitnessed,
+            cosign_context=cosign_context,
+            wait_for_witnesses=wait_for_witnesses,
         )
 
     async def keys(self, context: str | None = None) -> builtins.list[str]:

@@ -12,9 +12,10 @@ from .._tlog.evidence_file import format_evidence, parse_evidence
 from .._tlog.keys import VerifierKey, parse_verifier_key
 from .._tlog.limits import COUNT_MAX
 from .._tlog.opening import open_evidence
+from .._tlog.origin import parse_hashed_origin
 from .._tlog.policy import parse_policy
 from .._tlog.records import EntryRecord
-from .._tlog.refusal import mismatch, quote
+from .._tlog.refusal import mismatch, quote, refused
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_seconds, checked_text
@@ -33,19 +34,24 @@ async def prove(
     sequence: int,
     *,
     unwitnessed: bool = False,
+    cosign_context: bool = False,
     wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
 ) -> str:
     """Returns evidence of an entry, as `converge-ledger prove` writes it. Its hashes are checked, its signatures not.
 
     On a server with witnesses the call waits until they have cosigned the entry, unless `unwitnessed` is set. After
-    `wait_for_witnesses` seconds it raises NOT_COSIGNED_YET.
+    `wait_for_witnesses` seconds it raises NOT_COSIGNED_YET. With `cosign_context` the witnesses cosign the context's
+    own checkpoint at once, and a server without witnesses raises WITNESSES_OFF.
     """
     request = {
         "contextId": checked_text("context", context),
         "sequence": str(checked_number("sequence", sequence, 1, COUNT_MAX)),
     }
     deadline = time.monotonic() + checked_seconds("wait_for_witnesses", wait_for_witnesses)
-    cosigned = None if unwitnessed else await _when_cosigned(transport, request, deadline)
+    if cosign_context:
+        cosigned: Message | None = await _with_cosigned_context(transport, {**request, "unwitnessed": unwitnessed})
+    else:
+        cosigned = None if unwitnessed else await _when_cosigned(transport, request, deadline)
     if cosigned is not None:
         text: str = cosigned.get("evidence", "")
         keys = parse_policy(cosigned.get("policy", "")).logs
@@ -60,6 +66,14 @@ async def verifier_keys(transport: Transport, context: str | None = None) -> lis
     """Returns the verifier keys of a context, or without one of the node's log of logs, newest first."""
     request: Message = {"nodeLog": True} if context is None else {"contextId": checked_text("context", context)}
     return list((await transport.call(_SERVICE + "GetVerifierKeys", request)).get("verifierKeys", ()))
+
+
+async def _with_cosigned_context(transport: Transport, request: Message) -> Message:
+    answer = await transport.call(_SERVICE + "ProveCosigned", {**request, "cosignContext": True})
+    if parse_hashed_origin(parse_evidence(answer.get("evidence", "")).checkpoint.origin) is None:
+        message = "the server is of a version that cannot have a context cosigned"
+        raise refused("CONTEXT_NOT_COSIGNED", message, remedy="upgrade every server first")
+    return answer
 
 
 async def _when_cosigned(transport: Transport, request: Message, deadline: float) -> Message | None:

@@ -8,7 +8,15 @@ from .evidence_file import EvidenceFile
 from .keys import VerifierKey, verifier_key
 from .merkle import is_included, leaf_hash
 from .note import parse_checkpoint, parse_note
-from .origin import context_origin, parse_context_origin, parse_node_origin, split_generation
+from .origin import (
+    context_origin,
+    hashed_origin,
+    ledger_name_of,
+    parse_context_origin,
+    parse_hashed_origin,
+    parse_node_origin,
+    split_generation,
+)
 from .records import ENTRY_HEADER, ContextHead, EntryRecord, parse_entry_record, parse_head_record
 from .refusal import VerificationError, cause_of, mismatch, quote
 from .timestamp import read_timestamp
@@ -56,7 +64,8 @@ def open_evidence(file: EvidenceFile, keys: Sequence[VerifierKey], payload: byte
 def _open_leaf(file: EvidenceFile, record: bytes, keys: Sequence[VerifierKey]) -> OpenedEvidence:
     index, checkpoint = file.leaf_index, file.checkpoint
     subject = _subject_of(record)
-    generation = _generation_of(subject, checkpoint.origin)
+    key_name = _key_name_of(file, keys)
+    generation = _generation_of(subject, checkpoint.origin, key_name)
     if isinstance(subject, EntryRecord) and subject.sequence != index + 1:
         raise mismatch("index", f"the record is of entry {subject.sequence}, and the proof is of entry {index + 1}")
     if not is_included(record, index, file.path, checkpoint.size, checkpoint.root):
@@ -66,7 +75,7 @@ def _open_leaf(file: EvidenceFile, record: bytes, keys: Sequence[VerifierKey]) -
             f"of the checkpoint, which has {checkpoint.size} leaves",
         )
     head = subject if isinstance(subject, ContextHead) else None
-    return OpenedEvidence(subject, generation, leaf_hash(record), index, _signatures_by(keys, file), head)
+    return OpenedEvidence(subject, generation, leaf_hash(record), index, _signatures_by(keys, file, key_name), head)
 
 
 def _open_two_steps(file: EvidenceFile, keys: Sequence[VerifierKey], payload: bytes | None) -> OpenedEvidence:
@@ -90,11 +99,31 @@ def _subject_of(record: bytes) -> EntryRecord | ContextHead:
         raise mismatch("record", cause_of(error)) from None
 
 
-def _generation_of(subject: EntryRecord | ContextHead, origin: str) -> int:
+def _key_name_of(file: EvidenceFile, keys: Sequence[VerifierKey]) -> str:
+    """Keys are named like the origin. A hashed origin is signed under the name of any log of logs of its ledger."""
+    origin = file.checkpoint.origin
+    ledger = parse_hashed_origin(origin)
+    if ledger is None:
+        return origin
+    signers = (line.signer.partition("+")[0] for line in file.note.signatures)
+    names = [name for name in signers if ledger_name_of(name) == ledger.name]
+    given = {key.name for key in keys}
+    return next((name for name in names if name in given), names[0] if names else origin)
+
+
+def _generation_of(subject: EntryRecord | ContextHead, origin: str, key_name: str) -> int:
     if isinstance(subject, ContextHead):
         if parse_node_origin(origin) is None:
             raise mismatch("origin", f"the record is of a log of logs, and {quote(origin)} cannot be one")
         return subject.generation
+    ledger = parse_hashed_origin(origin)
+    if ledger is not None:
+        if origin != hashed_origin(ledger, subject.context):
+            fault = f"the record is of context {quote(subject.context)}, and the checkpoint has the hash of another"
+            raise mismatch("origin", fault)
+        # A context that has lost nothing in a restore keeps its origin, and the name of the key has the generation.
+        node = parse_node_origin(key_name)
+        return ledger.generation if ledger.generation > 1 or node is None else node.generation
     log = parse_context_origin(origin)
     if log is None or log.name != subject.context:
         raise mismatch(
@@ -113,8 +142,7 @@ def _as_node_key(key: VerifierKey, origin: str, head: ContextHead) -> VerifierKe
     return verifier_key(origin, key.public_key) if is_of_context else key
 
 
-def _signatures_by(keys: Sequence[VerifierKey], file: EvidenceFile) -> dict[VerifierKey, bytes]:
-    origin = file.checkpoint.origin
+def _signatures_by(keys: Sequence[VerifierKey], file: EvidenceFile, origin: str) -> dict[VerifierKey, bytes]:
     own = {key.signer: key for key in reversed(keys) if key.name == origin}
     if not own:
         raise mismatch("key", f"the checkpoint is of {origin}, and {_given_instead(origin, keys)}")

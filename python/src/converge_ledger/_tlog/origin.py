@@ -1,6 +1,7 @@
 """Names of logs: `<log name>[@<generation>]` for a log of logs, `<log name>/<context>[@<generation>]` for a context."""
 
 import re
+from hashlib import sha256
 from typing import NamedTuple
 from urllib.parse import quote, unquote
 
@@ -41,8 +42,30 @@ def parse_context_origin(origin: str) -> Log | None:
     return Log(context, log.generation)
 
 
-def is_above_its_log(generation: int, origin: str) -> bool:
-    """Tells if a context began again, in `generation`, while the log with this origin went on."""
+def hashed_origin(ledger: Log, context: str) -> str:
+    """Returns the origin under which witnesses cosign one context. It is the same on all nodes of a ledger."""
+    digest = sha256(f"converge-ledger/context-origin/v1\n{ledger.name}\n{context}".encode()).hexdigest()
+    return f"{ledger.name}:context:{digest}{'' if ledger.generation == 1 else f'@{ledger.generation}'}"
+
+
+def parse_hashed_origin(origin: str) -> Log | None:
+    """Returns the ledger name and the generation."""
+    parts = re.fullmatch(r"([^:@]+):context:[0-9a-f]{64}(@[0-9]+)?", origin)
+    return None if parts is None else parse_node_origin(parts[1] + (parts[2] or ""))
+
+
+def ledger_name_of(log_origin: str) -> str | None:
+    """Returns all of the origin of a log of logs before the node name."""
+    log = parse_node_origin(log_origin)
+    ledger_name, _, node_name = ("" if log is None else log.name).rpartition("/")
+    return ledger_name if ledger_name and node_name else None
+
+
+def began_again(generation: int, origin: str) -> bool:
+    """Tells if a context began again in a way that the auditor's keys do not show."""
+    hashed = parse_hashed_origin(origin)
+    if hashed is not None:
+        return hashed.generation > 1
     log = split_generation(origin)
     return generation > (1 if log is None else log.generation)
 

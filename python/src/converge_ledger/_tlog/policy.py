@@ -34,6 +34,16 @@ class Policy:
                 met.add(name)
         return self.quorum in met
 
+    @property
+    def can_be_met_twice(self) -> bool:
+        """Tells if two sets of witnesses without a common member can both meet the quorum."""
+        twice = {_NO_QUORUM}
+        # No witness or group is a member of two groups.
+        for name, group in self.groups.items():
+            if len(group.members) + len(twice.intersection(group.members)) >= 2 * group.threshold:
+                twice.add(name)
+        return self.quorum in twice
+
 
 class _LineError(Exception):
     pass

@@ -24,6 +24,7 @@ _REASONS = {
         "FAILED_PRECONDITION",
         "ask the operator which entries it lost, then give accept_generation",
     ),
+    "CONTEXT_NOT_COSIGNED": ("FAILED_PRECONDITION", "ask for evidence that was made with cosign_context"),
     "QUORUM_NOT_MET": ("FAILED_PRECONDITION", "ask a server whose --witness-policy has these witnesses for evidence"),
 }
 _REMEDIES_OF_PARTS = {

@@ -10,7 +10,7 @@ from .._client.new_entry import TYPE_NAME
 from .._client.split_value import PART_LIST_TYPE
 from .._tlog.note import Checkpoint
 from .._tlog.opening import Stamp
-from .._tlog.origin import is_above_its_log
+from .._tlog.origin import began_again, parse_hashed_origin
 from .._tlog.records import ContextHead, EntryRecord
 
 #: The end of the year 9999. A witness may sign a later time than a datetime can hold.
@@ -86,6 +86,10 @@ class ProvenEvidence:
     stamp: Stamp | None = field(repr=False)
 
     @property
+    def _has_hashed_origin(self) -> bool:
+        return parse_hashed_origin(self.checkpoint.origin) is not None
+
+    @property
     def checked(self) -> tuple[str, ...]:
         """The statements that were verified, in words."""
         subject = "this size and root of the context" if self.entry is None else "this entry, unchanged, at its place"
@@ -94,7 +98,11 @@ class ProvenEvidence:
             statements.append("the given payload is the entry's")
         if self.cosigners:
             names = ", ".join(cosigner.name for cosigner in self.cosigners)
-            statements.append(f"the log has only grown since it was first shown to {names}")
+            statements.append(
+                f"no other history of the context was cosigned under this origin by {names}"
+                if self._has_hashed_origin
+                else f"the log has only grown since it was first shown to {names}"
+            )
         return tuple(statements)
 
     @property
@@ -105,12 +113,16 @@ class ProvenEvidence:
             statements += _not_checked_of(self.entry)
         if self.cosigners:
             statements.append("that the witnesses are independent of the operator")
-            statements.append("that the log has no second history of the context: `export --with-node-log` finds one")
+            statements.append(
+                "that the context was not changed before the witnesses first cosigned it"
+                if self._has_hashed_origin
+                else "that the log has no second history of the context: `export --with-node-log` finds one"
+            )
         else:
             statements.append("that the operator shows others the same history: no witness was checked")
-        if "@" in self.checkpoint.origin:
+        if self.generation > 1 if self._has_hashed_origin else "@" in self.checkpoint.origin:
             statements.append("that no entries were lost before this generation of the log began, as in a restore")
-        if is_above_its_log(self.generation, self.checkpoint.origin):
+        if began_again(self.generation, self.checkpoint.origin):
             statements.append(
                 f"that the context never had other entries: it began again, as generation {self.generation}"
             )

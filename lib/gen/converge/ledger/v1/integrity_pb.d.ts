@@ -311,6 +311,13 @@ export type ProveCosignedRequest = Message<"converge.ledger.v1.ProveCosignedRequ
      * @generated from field: bool unwitnessed = 3;
      */
     unwitnessed: boolean;
+    /**
+     * Have the witnesses cosign the context's own checkpoint now, and prove the entry below that in one step. Not with unwitnessed.
+     * RESOURCE_EXHAUSTED with COSIGNINGS_TOO_MANY if too many such calls wait. Older servers ignore the field.
+     *
+     * @generated from field: bool cosign_context = 4;
+     */
+    cosignContext: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ProveCosignedRequest.

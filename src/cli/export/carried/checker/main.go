@@ -19,6 +19,7 @@ func main() {
 	policyFile := flag.String("policy", "", "your own tlog-policy")
 	authority := flag.String("timestamp-ca", "", "root certificates of the authority for time, as PEM")
 	accepted := flag.Uint64("accept-generation", 0, "accept a context that began again as this generation")
+	needsOwn := flag.Bool("require-cosigned-context", false, "require that the quorum has cosigned the context itself")
 	flag.Parse()
 	require(flag.NArg() == 0, "%q is no option", flag.Arg(0))
 	flag.Visit(func(given *flag.Flag) { require(given.Value.String() != "", "--%s is empty", given.Name) })
@@ -27,17 +28,26 @@ func main() {
 	}
 
 	proof := openProof()
-	hasNodeLog := exists("node-log.jsonl")
-	checkSums(proof.stamp != nil, hasNodeLog)
-	cosigners := readPolicy(*policyFile).check(proof.checkpoint)
-	entries := checkEntries(proof.head.context, hasNodeLog)
+	hasNodeLog, hasOwn := exists("node-log.jsonl"), exists("context.checkpoint")
+	checkSums(proof.stamp != nil, hasNodeLog, hasOwn)
+	trusted := readPolicy(*policyFile)
+	cosigners := trusted.check(proof.checkpoint, func(name string) bool { return name == proof.checkpoint.origin })
+	if *needsOwn {
+		trusted.requireOneHistory()
+		require(hasOwn, "the witnesses have not cosigned the context itself: ask for an export --cosign-context")
+	}
+	entries := checkEntries(proof.head.context, hasNodeLog || hasOwn)
 	head := proof.head
-	if !hasNodeLog {
+	if !hasNodeLog && !hasOwn {
 		require(entries.size == head.size, "there are %d entries, and %d were signed", entries.size, head.size)
 	}
 	require(entries.has(head), "the entries do not have the root that was signed")
 
-	proves("the operator has signed the log %s, which has these entries, unchanged and in this order", escape(proof.checkpoint.origin, false))
+	logged := "these entries"
+	if hasOwn && entries.size > head.size {
+		logged = fmt.Sprintf("the first %d of these entries", head.size)
+	}
+	proves("the operator has signed the log %s, which has %s, unchanged and in this order", escape(proof.checkpoint.origin, false), logged)
 	if len(cosigners) == 0 {
 		leavesOpen("that others are shown the same history: the operator alone has signed, as far as the policy knows")
 	} else {
@@ -50,11 +60,12 @@ func main() {
 	checkStamp(proof, *authority)
 	var superseded uint64
 	if hasNodeLog {
-		superseded = checkHeads(proof, entries)
-	} else {
-		leavesOpen("that the log has no second history of this context: ask for an export --with-node-log")
+		superseded = checkHeads(proof, entries, hasOwn)
+	} else if !hasOwn {
+		leavesOpen("that the log has no second history of this context: ask for an export --with-node-log, or --cosign-context")
 	}
-	checkGeneration(proof, superseded, *accepted)
+	hasLaterOrigin := hasOwn && checkOwnCheckpoint(trusted, head, entries)
+	checkGeneration(proof, superseded, *accepted, hasLaterOrigin)
 	leavesOpen("that what was sent is true, that everything was sent, or that there are no later entries")
 	leavesOpen("the times in the entries, which are from the operator's clock")
 
@@ -71,7 +82,7 @@ func main() {
 }
 
 // A context can begin again while its log goes on, so the auditor's keys still fit. Only the auditor can accept that.
-func checkGeneration(proof proof, superseded, accepted uint64) {
+func checkGeneration(proof proof, superseded, accepted uint64, hasLaterOrigin bool) {
 	generation, logGeneration := proof.head.generation, uint64(1)
 	if _, digits, isLater := strings.Cut(proof.checkpoint.origin, "@"); isLater {
 		logGeneration = must(strconv.ParseUint(digits, 10, 64))
@@ -79,7 +90,7 @@ func checkGeneration(proof proof, superseded, accepted uint64) {
 	finding := fmt.Sprintf("it began again, as generation %d", generation)
 	if superseded > 0 {
 		finding += fmt.Sprintf(", and records of earlier generations are no beginning of these entries: %d", superseded)
-	} else if generation <= logGeneration {
+	} else if generation <= logGeneration && !hasLaterOrigin {
 		return
 	}
 	require(accepted == generation, "the context may have had other entries: %s. A restore or a fork does that, and so does a forger. "+

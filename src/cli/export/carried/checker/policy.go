@@ -88,8 +88,8 @@ func parseKey(text string, kind byte) key {
 	return key{parts[0], string(id[:4]), typed[1:]}
 }
 
-// Requires a signature of the log and the quorum. Returns who has cosigned, and when.
-func (trusted policy) check(signed checkpoint) (cosigners []string) {
+// Requires the quorum, and a signature by a key whose name may sign. Returns who has cosigned, and when.
+func (trusted policy) check(signed checkpoint, maySign func(name string) bool) (cosigners []string) {
 	isSigned, met := false, map[string]bool{"none": true}
 	for _, line := range signed.signatures {
 		name, encoded, _ := strings.Cut(after(line, "— "), " ")
@@ -97,7 +97,7 @@ func (trusted policy) check(signed checkpoint) (cosigners []string) {
 		require(len(bytes) > 4, "the signature of %s is too short", name)
 		id, signature := string(bytes[:4]), bytes[4:]
 		for _, log := range trusted.logs {
-			if log.name == name && log.id == id && name == signed.origin {
+			if log.name == name && log.id == id && maySign(name) {
 				require(ed25519.Verify(log.public, []byte(signed.text), signature), "the signature of the log is wrong")
 				isSigned = true
 			}
@@ -126,4 +126,31 @@ func (trusted policy) check(signed checkpoint) (cosigners []string) {
 	}
 	require(met[trusted.quorum], "the cosignatures do not meet the quorum %s of the policy", trusted.quorum)
 	return cosigners
+}
+
+// Returns all of a log's origin before the name of its node.
+func ledgerName(origin string) string {
+	if slash := strings.LastIndex(origin, "/"); slash > 0 {
+		return origin[:slash]
+	}
+	return ""
+}
+
+// Requires that the policy cannot be met for two histories of a context: under two ledger names, or by separate witnesses.
+func (trusted policy) requireOneHistory() {
+	twice := map[string]bool{"none": true}
+	for _, group := range trusted.groups {
+		count := uint64(len(group.members))
+		for _, member := range group.members {
+			if twice[member] {
+				count++
+			}
+		}
+		twice[group.name] = count >= 2*group.threshold
+	}
+	require(!twice[trusted.quorum], "the quorum %s can be met for two histories at once: it must need more than half of its witnesses", trusted.quorum)
+	for _, log := range trusted.logs {
+		first, other := ledgerName(trusted.logs[0].name), ledgerName(log.name)
+		require(first == other, "the policy has keys of the ledgers %q and %q, and each could have its own history", first, other)
+	}
 }

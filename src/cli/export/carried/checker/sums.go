@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-func checkSums(hasStamp, hasNodeLog bool) {
+func checkSums(hasStamp, hasNodeLog, hasOwn bool) {
 	names := strings.Fields("README.txt check.sh checkpoint entries.csv entries.jsonl policy proof.tlog-proof")
 	for _, name := range strings.Fields("main sums proof policy stamp tree entries lines heads") {
 		names = append(names, "checker/"+name+".go")
@@ -21,6 +21,9 @@ func checkSums(hasStamp, hasNodeLog bool) {
 	}
 	if hasNodeLog {
 		names = append(names, "node-log.jsonl")
+	}
+	if hasOwn {
+		names = append(names, "context.checkpoint")
 	}
 	sort.Strings(names)
 	belongs := map[string]bool{".": true, "checker": true, "SHA256SUMS": true}
