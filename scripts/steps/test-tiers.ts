@@ -46,6 +46,7 @@ const longFiles = [
   "adapters/otel/exporters",
   "backup/commands",
   "backup/damaged-server",
+  "causes/servers",
   "cli/executable",
   "cli/export/export",
   "client/restarts",

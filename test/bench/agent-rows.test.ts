@@ -76,6 +76,14 @@ test.skipIf(Bun.which("gcc") === null)(
   },
 );
 
+test("why walks a graph in a large and a small ledger", async () => {
+  const lines = await runRows(["why"]);
+  expect(lines.map(({ what, against, ours }) => [what, against?.name, ours.value > 0])).toEqual([
+    ["why over 100 of 1,300 entries", "of 100 entries", true],
+    ["why --effects over 100 of 1,300 entries", "of 100 entries", true],
+  ]);
+});
+
 test("agents-disk stores the lines of --messages", async () => {
   const [line] = await runRows(["agents-disk"], `${'{"text":"é"}\n'.repeat(50)}\n`);
   expect(line).toMatchObject({ against: { value: 13 }, note: "50 recorded" });
