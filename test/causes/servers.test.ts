@@ -46,8 +46,10 @@ test("a context that the index leaves out is a gap in the effects", async () => 
   const fact = await client.append("facts", "fact", "wrong");
   const plan = await client.append("plans", "plan", "refund", { causes: [fact] });
   expect((await client.why(plan)).entries).toHaveLength(2);
-  const { entries, complete } = await client.why(fact, { effects: true });
-  expect(entries.length === 2 || !complete).toBe(true);
+  expect(await client.why(fact, { effects: true })).toMatchObject({
+    entries: [{ links: [] }],
+    gaps: [expect.stringContaining("--index")],
+  });
 });
 
 describePostgres("on two servers with one database", (database) => {
