@@ -107,6 +107,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   tail: async () => (await import("./commands/tail.ts")).tailCommand,
   ls: async () => (await import("./commands/ls.ts")).lsCommand,
   search: async () => (await import("./commands/search.ts")).searchCommand,
+  why: async () => (await import("./commands/why.ts")).whyCommand,
   dump: async () => (await import("./commands/dump.ts")).dumpCommand,
   count: async () => (await import("./commands/count.ts")).countCommand,
   consumers: async () => (await import("./commands/consumers.ts")).consumersCommand,

@@ -23,6 +23,9 @@ export async function notify(
   await io.stderr.write(`${json ? JSON.stringify({ notice, ...facts, message }) : message}\n`);
 }
 
+export const unlinkedText =
+  "entries that were read from a ledger are appended without their causes, which name the originals; snapshot and load keep causes";
+
 /** Returns what says once that a command waits for a rate limit. */
 export function tellRateLimit(listener: Listener): (failure: Failure) => void {
   let isTold = false;

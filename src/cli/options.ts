@@ -11,6 +11,8 @@ import {
   type Scope,
   type SettingsFile,
 } from "../config.ts";
+import { type EntryReference, parseReference } from "../core/causes.ts";
+import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { decodeTextFile } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
@@ -107,6 +109,23 @@ export function wholeNumber(max: bigint): (text: string) => bigint {
 /** Parses a number of things. */
 export function count(text: string): number {
   return Number(wholeNumber(2n ** 32n - 1n)(text));
+}
+
+/** Returns a parser of an option's whole numbers from 1 to `max`. */
+export function countUpTo(flag: string, max: number): (text: string) => number {
+  return (text) => {
+    if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+    throw new UsageError(`${flag} ${quote(text)} is not a whole number from 1 to ${max}`);
+  };
+}
+
+/** Parses `CTX@SEQ`. */
+export function entryReference(text: string): EntryReference {
+  const reference = parseReference(text);
+  if (reference !== undefined) return reference;
+  throw new UsageError(
+    `${quote(text)} is not CTX@SEQ: name an entry by its context and sequence, such as facts@5`,
+  );
 }
 
 /** Parses a sequence, or the size of a tree. */

@@ -2,11 +2,11 @@ import type { Message } from "@bufbuild/protobuf";
 import { type Command, Option } from "commander";
 import { withoutSalt } from "../core/entry.ts";
 import { encodeUtf8, withoutControls } from "../core/utf8.ts";
-import type { Entry, Erased } from "../gen/converge/context/v1/context_pb.ts";
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { WriteCopies } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { sayWhyEmpty, tellReset } from "./notices.ts";
 import type { Schemas, Session } from "./session.ts";
-import { authorText, escapeText, metadataText, payloadText, timeText, valueName } from "./text.ts";
+import { erasedText, escapeText, metadataText, payloadText, timeText, valueName } from "./text.ts";
 
 /** How entries are written: for people, as ProtoJSON lines, or as nothing but their payloads. */
 const entryFormats = ["text", "json", "raw"] as const;
@@ -55,15 +55,13 @@ function entryLine(entry: Entry): string {
     `${entry.sequence}`,
     timeText(entry.appendedAtNs),
     escapeText(entry.key),
-    entry.erased === undefined ? payloadText(entry.payload) : erasedText(entry.erased),
+    entry.erased === undefined
+      ? payloadText(entry.payload)
+      : erasedText({ ...entry.erased, time: timeText(entry.erased.erasedAtNs) }),
   ];
   const metadata = withoutSalt(Object.entries(entry.metadata));
   if (metadata.length > 0) columns.push(metadataText(metadata));
   return columns.join("\t");
-}
-
-function erasedText({ erasedAtNs, by, reason }: Erased): string {
-  return `(erased ${timeText(erasedAtNs)} by ${authorText(by)}${reason === "" ? "" : `: ${escapeText(reason)}`})`;
 }
 
 /** Prints an answer: as JSON if that is wanted, else as the text that `textOf` makes of it. */

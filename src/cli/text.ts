@@ -1,4 +1,6 @@
-import { authorMetadataName, type Metadata } from "../core/entry.ts";
+import { causesText, parseCauses, referenceText } from "../core/causes.ts";
+import { authorMetadataName, causesMetadataName, type Metadata } from "../core/entry.ts";
+import type { ReadableMark } from "../core/erasure.ts";
 import { reservedPrefix } from "../core/own-contexts.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
 import type { Epoch } from "../gen/converge/ledger/v1/cluster_pb.ts";
@@ -34,7 +36,7 @@ function quotedText(text: string): string {
 }
 
 /** Returns one word of a list that blanks separate: in double quotes if it could be read as several. */
-function wordText(text: string): string {
+export function wordText(text: string): string {
   return separator.test(text) ? quotedText(text) : escapeText(text);
 }
 
@@ -59,7 +61,22 @@ export function clientPairText(name: string, value: string): string {
 /** Returns `name=value` for a pair of an entry, where only the server writes reserved names. */
 export function pairText(name: string, value: string): string {
   if (name === authorMetadataName) return `${name}=${authorText(value)}`;
+  if (name === causesMetadataName) return `${name}=${briefCauses(value)}`;
   return /^converge-ledger\/[a-z-]+$/.test(name) ? `${name}=${wordText(value)}` : clientPairText(name, value);
+}
+
+/** Returns stored causes without their hashes, separated by commas. A value that no append writes is shown as it is. */
+export function briefCauses(stored: string): string {
+  const causes = parseCauses(stored);
+  if (causesText(causes) !== stored) return wordText(stored);
+  return causes
+    .map(referenceText)
+    .map((name) => (name.includes(",") ? quotedText(name) : wordText(name)))
+    .join(",");
+}
+
+export function erasedText({ time, by, reason }: Pick<ReadableMark, "time" | "by" | "reason">): string {
+  return `(erased ${time} by ${authorText(by)}${reason === "" ? "" : `: ${escapeText(reason)}`})`;
 }
 
 /** Returns the pairs in the order of their names, separated by blanks. */

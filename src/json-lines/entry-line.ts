@@ -1,5 +1,6 @@
 import { plainBase64 } from "../core/base64.ts";
-import { authorMetadataName } from "../core/entry.ts";
+import type { EntryReference } from "../core/causes.ts";
+import { authorMetadataName, causesMetadataName } from "../core/entry.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { quote } from "../core/errors.ts";
 import { membersOf, scanJson } from "../core/json-scan.ts";
@@ -8,6 +9,7 @@ import { refused } from "../core/reasons.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { payloadTooLarge, tooManyPairs } from "../core/validate.ts";
 import { compactJson } from "./compact-json.ts";
+import { causesOfJson } from "./line-causes.ts";
 
 /** An entry as a line describes it. */
 export interface EntryLine {
@@ -17,13 +19,16 @@ export interface EntryLine {
   /** Empty means none. */
   readonly idempotencyKey: string;
   readonly receivedLamport: bigint;
+  readonly causes: readonly EntryReference[];
+  /** True if the line was read from a ledger with causes, which the new entry does not get. */
+  readonly isUnlinked?: boolean;
 }
 
 /** The JSON of each field of a line. Only strings are ever built from it, so no line takes much more memory than its text. */
 type Fields = ReadonlyMap<string, string>;
 
 const payloadFields = ["text", "json", "payload"] as const;
-const entryFields = ["key", ...payloadFields, "metadata", "idempotencyKey", "receivedLamport"];
+const entryFields = ["key", ...payloadFields, "metadata", "idempotencyKey", "receivedLamport", "causes"];
 /** The ledger gives these to an entry. */
 const assignedFields = [
   "contextId",
@@ -44,10 +49,12 @@ const knownFields = new Set([...entryFields, ...assignedFields, "erased"]);
  *
  * A line is one JSON object. The payload is one of `text` (a string, stored as UTF-8), `json` (any value,
  * stored as compact JSON text) and `payload` (base64); none of them means an empty payload. `key`,
- * `metadata`, `idempotencyKey` and `receivedLamport` are optional.
+ * `metadata`, `idempotencyKey`, `receivedLamport` and `causes` are optional.
  *
  * A line that was read from a ledger loses the fields of its old place, such as `id` and `time`. In any other line they are the
  * caller's data, and become metadata. For erased entries and the records of erasures undefined is returned.
+ *
+ * Such a line also loses its causes: in another ledger their names can mean other entries, and the copier has not read them.
  */
 export function parseEntryLine(line: string, defaultKey: string | undefined): EntryLine | undefined {
   const fields = fieldsOf(line);
@@ -58,7 +65,11 @@ export function parseEntryLine(line: string, defaultKey: string | undefined): En
     metadata.delete(authorMetadataName);
   }
   if (fields.has("erased")) throw unknownField("erased");
-  if (!isFromLedger(fields)) keepAssignedFields(fields, metadata);
+  const isCopy = isFromLedger(fields);
+  if (!isCopy) keepAssignedFields(fields, metadata);
+  // `get --json` has no field `causes`, so in its lines that field is the caller's.
+  const hasListedCauses = isCopy && fields.has("hash") && fields.has("causes");
+  const isUnlinked = metadata.delete(causesMetadataName) || hasListedCauses;
   const key = optionalString(fields, "key") ?? defaultKey;
   if (key === undefined) throw new Error('no "key", and no KEY argument');
   return {
@@ -67,6 +78,8 @@ export function parseEntryLine(line: string, defaultKey: string | undefined): En
     metadata: Object.fromEntries(metadata),
     idempotencyKey: optionalString(fields, "idempotencyKey") ?? "",
     receivedLamport: receivedLamportOf(fields),
+    causes: hasListedCauses ? [] : causesOfJson(fields.get("causes") ?? "null"),
+    ...(isUnlinked && { isUnlinked }),
   };
 }
 

@@ -3,6 +3,7 @@ import { readableMark } from "../core/erasure.ts";
 import { hex } from "../core/hex.ts";
 import { readPayload, typeOf } from "../core/readable-payload.ts";
 import { withoutControls } from "../core/utf8.ts";
+import { splitCauses } from "./line-causes.ts";
 
 /**
  * Returns an entry as people read it, as one line of JSON that does nothing else on a terminal: its payload is `json`, `text` or,
@@ -10,12 +11,13 @@ import { withoutControls } from "../core/utf8.ts";
  */
 export function readableLine(entry: Entry, contentHash: Uint8Array, contextId?: string): string {
   const { id, key } = entry;
-  const metadata = withoutSalt(entry.metadata);
+  const { causes, metadata } = splitCauses(withoutSalt(entry.metadata));
   const pairs = metadata.length === 0 ? "" : `,"metadata":${JSON.stringify(Object.fromEntries(metadata))}`;
+  const links = causes.length === 0 ? "" : `,"causes":${JSON.stringify(causes)}`;
   const context = contextId === undefined ? "" : `"contextId":${JSON.stringify(contextId)},`;
   const begin = `{${context}"sequence":${entry.sequence},"time":"${timeText(entry.appendedAtNs)}","key":${JSON.stringify(key)}`;
-  const end = `,"id":${JSON.stringify(id)},"hash":"${hex(contentHash)}"}`;
-  return withoutControls(`${begin},${payloadField(entry)}${pairs}${end}`);
+  const end = `,"id":${JSON.stringify(id)},"hash":"${hex(contentHash)}","lamport":${JSON.stringify(readableLamport(entry.lamport))}}`;
+  return withoutControls(`${begin},${payloadField(entry)}${pairs}${links}${end}`);
 }
 
 function payloadField({ payload, metadata, erased }: Entry): string {
@@ -29,6 +31,11 @@ function payloadField({ payload, metadata, erased }: Entry): string {
     case "bytes":
       return `"payload":"${payload.toBase64()}"`;
   }
+}
+
+/** Many readers of JSON round numbers above 2^53-1, so those are strings. */
+export function readableLamport(lamport: bigint): number | string {
+  return Number.isSafeInteger(Number(lamport)) ? Number(lamport) : String(lamport);
 }
 
 /** Returns a time as people read it, in milliseconds. */

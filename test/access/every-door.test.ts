@@ -85,6 +85,10 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "POST /v1/contexts/{context}/entries": { "POST /v1/contexts/c/entries?key=k": "append:c" },
   "GET /v1/contexts/{context}/entries/{sequence}": { "GET /v1/contexts/c/entries/1": "read:c" },
+  "GET /v1/contexts/{context}/entries/{sequence}/why": { "GET /v1/contexts/c/entries/1/why": "read:c" },
+  "GET /v1/contexts/{context}/entries/{sequence}/effects": {
+    "GET /v1/contexts/c/entries/1/effects": "read:c",
+  },
 };
 
 const services: DescService[] = [];

@@ -1,17 +1,17 @@
 import { Command } from "commander";
 import { existsSync } from "node:fs";
-import type { EntryMessage } from "../../client/new-entry.ts";
+import type { EntryReference } from "../../core/causes.ts";
 import { asError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { utf8Length } from "../../core/utf8.ts";
 import type { Receipt } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { readAll, readInput } from "../input.ts";
-import { notify } from "../notices.ts";
-import { count, metadataPair, wholeNumber } from "../options.ts";
+import { LineQueue, type ReadLine } from "../line-queue.ts";
+import { notify, unlinkedText } from "../notices.ts";
+import { collect, count, entryReference, metadataPair, wholeNumber } from "../options.ts";
 import { printAnswer } from "../print.ts";
-import { addServerOptions, type Session, type SessionOptions, withSession } from "../session.ts";
+import { addServerOptions, isCallError, type Session, type SessionOptions, withSession } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 interface AppendOptions extends SessionOptions {
@@ -20,6 +20,7 @@ interface AppendOptions extends SessionOptions {
   readonly metadata: Record<string, string>;
   readonly idempotencyKey?: string;
   readonly receivedLamport?: bigint;
+  readonly cause?: readonly string[];
   readonly minCopies?: number;
 }
 
@@ -28,6 +29,7 @@ Examples:
   converge-ledger append demo facts "hello"
   echo '{"a":1}' | converge-ledger append demo facts -
   converge-ledger append demo traces -i trace.bin --meta agent=planner --meta run=7
+  converge-ledger append actions refund "order 7" --cause demo@1 --cause demo@2
   converge-ledger get demo --json | converge-ledger append copy --json-lines`;
 
 const importHint = 'for JSON Lines of any shape, a JSON array or CSV, use "converge-ledger import"';
@@ -49,6 +51,7 @@ export function appendCommand(io: CliIo): Command {
       "--idempotency-key <ID>",
       "a second append with the same ID adds nothing, and prints the first entry",
     )
+    .option("--cause <CTX@SEQ>", "an entry that led to this one, as why prints it; may be repeated", collect)
     .option(
       "--received-lamport <N>",
       "the Lamport time of what caused this entry",
@@ -75,6 +78,7 @@ async function appendOne(
   options: AppendOptions,
 ): Promise<void> {
   if (key === undefined) throw new UsageError("missing KEY: converge-ledger append CTX KEY PAYLOAD");
+  const causes = (options.cause ?? []).map(entryReference);
   const bytes = await readPayload(io, payload, options.input);
   await withSession(io, options, async (session) => {
     const { client, signal } = session;
@@ -84,6 +88,7 @@ async function appendOne(
       metadata: options.metadata,
       idempotencyKey: options.idempotencyKey ?? "",
       receivedLamport: options.receivedLamport ?? 0n,
+      causes,
     };
     const answer = await client.append(context, entry, { signal, minCopies: options.minCopies ?? 0 });
     await printAnswer(session, answer, ({ entry, duplicate }) => receiptText({ ...entry, duplicate }));
@@ -142,6 +147,8 @@ async function appendMany(
       "with --json-lines, metadata, idempotency keys and Lamport times belong into the lines",
     );
   }
+  if (options.cause !== undefined)
+    throw new UsageError('with --json-lines, causes belong into the lines, as "causes":["CTX@SEQ"]');
   const source = readInput(io, options.input ?? "-");
   await withSession(io, options, (session) =>
     appendLines(session, { contextId: context, minCopies }, source, key),
@@ -170,15 +177,19 @@ async function appendLines(
   // Its failure is reported below, after the lines before it were sent.
   reading.catch(() => {});
   let appended = 0;
-  for (let batch = await queue.take(); batch.length > 0; batch = await queue.take()) {
-    await sendBatch(session, target, batch, appended);
+  let latest = 0;
+  const mayBeUnsent = ({ contextId, sequence }: EntryReference): boolean =>
+    contextId === target.contextId && sequence > latest;
+  for (let batch = await queue.take(mayBeUnsent); batch.length > 0; batch = await queue.take(mayBeUnsent)) {
+    latest = await sendBatch(session, target, batch, appended);
     appended += batch.length;
   }
-  const skipped = await reading.catch((error: unknown) => {
+  const { skipped, unlinked } = await reading.catch((error: unknown) => {
     throw new Error(`${asError(error).message} (${entriesWere(appended)} appended before it)`, {
       cause: error,
     });
   });
+  if (unlinked > 0) await notify(session, "unlinked", unlinkedText, { unlinked });
   if (skipped > 0) {
     const message = `erased entries and records of erasures are not copied: ${entriesWere(skipped)} skipped`;
     await notify(session, "skipped", message, { skipped });
@@ -186,17 +197,18 @@ async function appendLines(
     await notify(session, "empty", "the input has no lines, so nothing was appended");
 }
 
-/** Returns how many lines were skipped as erased entries or records of erasures. */
+/** Returns how many lines were skipped as erased entries or records of erasures, and how many lost their causes. */
 async function readInto(
   queue: LineQueue,
   source: AsyncIterable<Uint8Array>,
   defaultKey: string | undefined,
-): Promise<number> {
+): Promise<{ readonly skipped: number; readonly unlinked: number }> {
   const [{ parseEntryLine }, { asUtf8, readLines }] = await Promise.all([
     import("../../json-lines/entry-line.ts"),
     import("../../json-lines/lines.ts"),
   ]);
   let skipped = 0;
+  let unlinked = 0;
   let isFirst = true;
   try {
     // A line holds at most one entry in base64 with its other fields.
@@ -204,6 +216,7 @@ async function readInto(
       if (text.trim() === "") continue;
       try {
         const entry = parseEntryLine(text, defaultKey);
+        if (entry?.isUnlinked === true) unlinked += 1;
         if (entry === undefined) skipped += 1;
         else await queue.push({ number, entry });
       } catch (error) {
@@ -218,7 +231,7 @@ async function readInto(
   } finally {
     queue.end();
   }
-  return skipped;
+  return { skipped, unlinked };
 }
 
 function syntaxRemedy(line: string): string {
@@ -227,25 +240,36 @@ function syntaxRemedy(line: string): string {
     : "write each entry as one JSON object on a line of its own";
 }
 
+/** Returns the sequence of the last entry. */
 async function sendBatch(
   session: Session,
   { contextId, minCopies }: Target,
   batch: readonly ReadLine[],
   appended: number,
-): Promise<void> {
+): Promise<number> {
   const { client, io, json, schemas, signal } = session;
   const entries = batch.map(({ entry }) => entry);
   const answer = await client
     .appendBatch(contextId, entries, { signal, minCopies })
     .catch(async (error: unknown) => {
       const lines = `lines ${batch[0]?.number} to ${batch.at(-1)?.number}`;
-      const notice = { notice: "batch-refused", lines, appendedBefore: appended };
-      const text = `${lines} were not appended together; ${entriesWere(appended)} appended before them`;
+      const line = await lineOfRefusedCause(batch, error);
+      const notice = { notice: "batch-refused", lines, line, appendedBefore: appended };
+      const because = line === undefined ? "" : `, because of a cause in line ${line}`;
+      const text = `${lines} were not appended together${because}; ${entriesWere(appended)} appended before them`;
       await io.stderr.write(`${json ? JSON.stringify(notice) : text}\n`);
       throw error;
     });
   const lines = answer.receipts.map((receipt) => (json ? schemas.jsonLine(receipt) : receiptText(receipt)));
   await io.stdout.write(lines.join(""));
+  return Number(answer.receipts.at(-1)?.sequence ?? 0n);
+}
+
+async function lineOfRefusedCause(batch: readonly ReadLine[], error: unknown): Promise<number | undefined> {
+  if (!isCallError(error)) return undefined;
+  const failure = (await import("../../client/failure.ts")).readFailure(error);
+  const { namesRefusedCause } = await import("../../json-lines/line-causes.ts");
+  return batch.find(({ entry }) => namesRefusedCause(entry.causes, failure))?.number;
 }
 
 function receiptText({ sequence, id, duplicate }: Pick<Receipt, "sequence" | "id" | "duplicate">): string {
@@ -254,66 +278,4 @@ function receiptText({ sequence, id, duplicate }: Pick<Receipt, "sequence" | "id
 
 function entriesWere(count: number): string {
   return `${countText(count)} ${count === 1 ? "was" : "were"}`;
-}
-
-/** An entry and the line it came from. */
-interface ReadLine {
-  readonly number: number;
-  readonly entry: EntryMessage;
-}
-
-/**
- * Entries between a reader of lines and a sender of batches. It holds at most about one batch: a reader
- * that is faster waits.
- */
-export class LineQueue {
-  #lines: ReadLine[] = [];
-  #bytes = 0;
-  #ended = false;
-  #changed = Promise.withResolvers<void>();
-
-  /** Resolves when there is room for more. */
-  async push(line: ReadLine): Promise<void> {
-    this.#lines.push(line);
-    this.#bytes += batchBytes(line.entry);
-    this.#wake();
-    while (this.#lines.length >= limits.batchEntriesMax || this.#bytes >= limits.batchBytesMax) {
-      await this.#changed.promise;
-    }
-  }
-
-  /** No more lines will come. */
-  end(): void {
-    this.#ended = true;
-    this.#wake();
-  }
-
-  /** Returns the next lines that fit one batch, at least one; none after the end. */
-  async take(): Promise<ReadLine[]> {
-    while (this.#lines.length === 0 && !this.#ended) await this.#changed.promise;
-    let size = 0;
-    let bytes = 0;
-    for (const { entry } of this.#lines.slice(0, limits.batchEntriesMax)) {
-      bytes += batchBytes(entry);
-      if (size > 0 && bytes > limits.batchBytesMax) break;
-      size += 1;
-    }
-    const batch = this.#lines.splice(0, size);
-    for (const { entry } of batch) this.#bytes -= batchBytes(entry);
-    this.#wake();
-    return batch;
-  }
-
-  #wake(): void {
-    this.#changed.resolve();
-    this.#changed = Promise.withResolvers<void>();
-  }
-}
-
-/** Returns what an entry counts for in the size of its batch. */
-function batchBytes(entry: EntryMessage): number {
-  let bytes = (entry.payload?.length ?? 0) + utf8Length(entry.key ?? "");
-  for (const [name, value] of Object.entries(entry.metadata ?? {}))
-    bytes += utf8Length(name) + utf8Length(value);
-  return bytes;
 }

@@ -31,7 +31,7 @@ export function countCommand(io: CliIo): Command {
     .description("count entries and add up their fields, by time, context, key or any field")
     .option(
       "--group-by <NAMES>",
-      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, meta.NAME, json.PATH, span.NAME",
+      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, cause, meta.NAME, json.PATH, span.NAME",
       nameList,
     )
     .option("--sum <FIELDS>", "add up these fields, such as json.usage.total_tokens", nameList)

@@ -46,7 +46,7 @@ export function dumpCommand(io: CliIo): Command {
     )
     .option(
       "--columns <NAMES>",
-      "of CSV: context, sequence, time, payload, metadata, id, hash, key, by, meta.NAME, json.PATH, span.NAME",
+      "of CSV: context, sequence, time, payload, metadata, id, hash, lamport, key, by, cause, meta.NAME, json.PATH, span.NAME",
       nameList,
     )
     .addOption(new Option("--delimiter <NAME>", "between the cells of CSV").choices(delimiterNames))

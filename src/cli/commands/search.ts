@@ -1,6 +1,8 @@
 import { Command, Option } from "commander";
 import type { FoundEntry, SearchHit, SearchResult } from "../../client/search.ts";
+import { causesMetadataName } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
+import { readableLamport } from "../../json-lines/readable-line.ts";
 import type { CliIo } from "../cli-io.ts";
 import { readText } from "../input.ts";
 import { notify } from "../notices.ts";
@@ -8,7 +10,7 @@ import { count } from "../options.ts";
 import { sayWhyNone } from "../scan-options.ts";
 import { addSelectionOptions, type SelectionFlags, selectionOf } from "../selection-options.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
-import { escapeText, row, timeText } from "../text.ts";
+import { briefCauses, escapeText, row, timeText } from "../text.ts";
 import { embeddingOf } from "../vector-option.ts";
 
 interface SearchFlags extends SessionOptions, SelectionFlags {
@@ -32,7 +34,7 @@ Examples:
   converge-ledger search --where json.status=failed -n 50 --json
 
 Any word may match, and a phrase in double quotes must. The best hits come first; without words, the newest.
-Text columns, separated by tabs: CTX@SEQUENCE as prove takes it, time, key, excerpt. Neighbours are indented.`;
+Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, and any causes. Neighbours are indented.`;
 
 /** `search [WORDS...]`: finds entries. */
 export function searchCommand(io: CliIo): Command {
@@ -106,9 +108,14 @@ function hitLines(hit: SearchHit): string {
       timeText(entry.appendedAtNs),
       escapeText(entry.key),
       escapeText(excerpt),
+      ...causesColumn(entry.metadata[causesMetadataName]),
     ]);
   const beside = (entries: readonly FoundEntry[]): string => entries.map((each) => line(each, "  ")).join("");
   return `${beside(hit.before)}${line(hit, "")}${beside(hit.after)}`;
+}
+
+function causesColumn(stored: string | undefined): string[] {
+  return stored === undefined ? [] : [`causes=${briefCauses(stored)}`];
 }
 
 /** The form of `GET /v1/search`. */
@@ -122,5 +129,10 @@ function hitJson(hit: SearchHit): string {
 }
 
 function readable({ entry, excerpt, shortened }: FoundEntry): object {
-  return { excerpt, ...entry.toJSON(), ...(shortened && { text: undefined, shortened }) };
+  return {
+    excerpt,
+    ...entry.toJSON(),
+    lamport: readableLamport(entry.lamport),
+    ...(shortened && { text: undefined, shortened }),
+  };
 }

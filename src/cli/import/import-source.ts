@@ -8,7 +8,7 @@ import { readFailure } from "../../client/failure.ts";
 import { asError, quote } from "../../core/errors.ts";
 import { InputError } from "../errors.ts";
 import { readInput } from "../input.ts";
-import { notify } from "../notices.ts";
+import { notify, unlinkedText } from "../notices.ts";
 import type { Progress } from "../progress.ts";
 import { isCallError, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
@@ -69,6 +69,7 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
   const maker = new EntryMaker(recognized.sourceId, options);
   let isTimeTold = false;
+  let isUnlinkedTold = false;
   for await (const { line, json } of recognized.records) {
     if (sender.failure !== undefined || session.signal.aborted) return;
     try {
@@ -77,6 +78,9 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
         if (!totals.contexts.has(entry.contextId))
           totals.contexts.add(Buffer.from(entry.contextId).toString());
         await sender.push({ entry, line });
+        if (isUnlinkedTold || draft.isUnlinked !== true) continue;
+        isUnlinkedTold = true;
+        await tell(run, "unlinked", `${source.label}, line ${line}: ${unlinkedText}`);
       }
     } catch (error) {
       throw new LineError(line, asError(error).message, { cause: error });

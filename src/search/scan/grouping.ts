@@ -71,11 +71,11 @@ function dimensionOf(name: string, zone: TimeZone, matcher: Matcher): Dimension 
   if (name === "context") return (contextId) => [contextId];
   const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
   if (segments !== undefined) return (contextId) => [contextId.split("/", Number(segments)).join("/")];
-  if (!/^(?:key$|by$|(?:meta|json|span)\.)/.test(name))
+  if (!/^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name))
     throw refused("PARAMETER_INVALID", `entries cannot be grouped by ${quote(name)}`, {
       field: "group_by",
       value: name.slice(0, 64),
-      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, meta.NAME, json.PATH or span.NAME`,
+      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, cause, meta.NAME, json.PATH or span.NAME`,
     });
   checkFieldName(name, "group_by");
   return (_, entry) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { LineQueue } from "../../../src/cli/commands/append.ts";
+import { LineQueue } from "../../../src/cli/line-queue.ts";
 import { UsageError } from "../../../src/cli/errors.ts";
 import { count, metadataPair, wholeNumber } from "../../../src/cli/options.ts";
 import { limits } from "../../../src/core/limits.ts";
@@ -15,6 +15,7 @@ describe("parseEntryLine()", () => {
     metadata: {},
     idempotencyKey: "",
     receivedLamport: 0n,
+    causes: [],
   };
 
   test.each([
@@ -111,8 +112,16 @@ describe("readLines()", () => {
 describe("LineQueue", () => {
   const line = (number: number, bytes = 1) => ({
     number,
-    entry: { key: "k", payload: new Uint8Array(bytes - 1) },
+    entry: {
+      key: "k",
+      payload: new Uint8Array(bytes - 1),
+      metadata: {},
+      idempotencyKey: "",
+      receivedLamport: 0n,
+      causes: [],
+    },
   });
+  const never = (): boolean => false;
 
   test("hands out what has come, in batches that the server takes", async () => {
     const queue = new LineQueue();
@@ -123,11 +132,8 @@ describe("LineQueue", () => {
       queue.end();
     })();
     const sizes = [];
-    for (let batch = await queue.take(); batch.length > 0; batch = await queue.take()) {
-      const bytes = batch.reduce(
-        (sum, { entry }) => sum + (entry.payload?.length ?? 0) + (entry.key?.length ?? 0),
-        0,
-      );
+    for (let batch = await queue.take(never); batch.length > 0; batch = await queue.take(never)) {
+      const bytes = batch.reduce((sum, { entry }) => sum + entry.payload.length + entry.key.length, 0);
       expect(bytes).toBeLessThanOrEqual(limits.batchBytesMax);
       expect(batch.length).toBeLessThanOrEqual(limits.batchEntriesMax);
       sizes.push(batch.length);
@@ -144,13 +150,13 @@ describe("LineQueue", () => {
     })();
     for (let i = 0; i < 3 * limits.batchEntriesMax; i += 1) await Promise.resolve();
     expect(pushed).toBe(limits.batchEntriesMax - 1);
-    expect(await queue.take()).toHaveLength(limits.batchEntriesMax);
+    expect(await queue.take(never)).toHaveLength(limits.batchEntriesMax);
     await pushing;
   });
 
   test("returns nothing after the end", async () => {
     const queue = new LineQueue();
-    const taking = queue.take();
+    const taking = queue.take(never);
     queue.end();
     expect(await taking).toEqual([]);
   });

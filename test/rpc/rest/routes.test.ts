@@ -336,7 +336,7 @@ describe("the other routes", () => {
     ["/v1/contexts/c/entries/7", "POST", "/v1/contexts/c/entries?key="],
     ["/v1/contexts?key=k", "POST", "/v1/contexts/demo/entries?key="],
     ["/v1/contexts/c/entries?key=k&metadata=x", "POST", "use meta.NAME=VALUE"],
-    ["/v1/contexts/c/entries?key=k&colour=x", "POST", "use one of: key, meta.NAME"],
+    ["/v1/contexts/c/entries?key=k&colour=x", "POST", "use one of: key, cause, received_lamport, meta.NAME"],
     ["/v1/contexts/c/entries/latest", "GET", "c/entries?last=1"],
   ])("lead from %s with %s to what was meant", async (path, method, remedy) => {
     const { status, body } = await ask(path, { method, ...(method === "POST" ? { body: "x" } : {}) });

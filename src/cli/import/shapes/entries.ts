@@ -13,10 +13,24 @@ export function entriesShape(defaultContext: string | undefined): Shape {
     // The parser would rewrite numbers, and refuse a value that needs splitting.
     const entry = parseEntryLine(json === undefined ? line : fields.without("json"), "record");
     if (entry === undefined) return [];
+    if (entry.causes.length > 0)
+      throw new Error(
+        'import stores no "causes"; append such lines with "converge-ledger append CTX --json-lines"',
+      );
     const payload = json === undefined ? entry.payload : encodeUtf8(json);
     const context = fields.text("contextId") ?? defaultContext;
     const metadata = withAuthor(entry.metadata, fields.text(`metadata.${authorMetadataName}`));
-    return [{ context, prefix: "", key: entry.key, payload, metadata, fields }];
+    return [
+      {
+        context,
+        prefix: "",
+        key: entry.key,
+        payload,
+        metadata,
+        fields,
+        isUnlinked: entry.isUnlinked ?? false,
+      },
+    ];
   };
 }
 

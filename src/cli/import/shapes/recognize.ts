@@ -72,6 +72,14 @@ function recordsShape(context: string | undefined): Shape {
 
 /** Stored idempotency keys are made of this id, so the way to compute it must stay. */
 function sourceIdOf({ name }: Source, first: string, shape: ShapeName): string {
-  const beginning = shape === "conversations" ? conversationIdentity(first) : `${first}\0`;
+  const beginning =
+    shape === "conversations"
+      ? conversationIdentity(first)
+      : `${shape === "entries" ? withoutLamport(first) : first}\0`;
   return createHash("sha256").update(`${name}\0${beginning}`).digest("hex").slice(0, 32);
+}
+
+/** Dumps of earlier versions have no Lamport times. A later dump of the same entries must count as the same source. */
+function withoutLamport(line: string): string {
+  return line.replace(/(?<="hash":"[\da-f]{64}"),"lamport":"?\d+"?(?=\}\s*$)/, "");
 }

@@ -13,6 +13,8 @@ export interface Draft {
   readonly key: string;
   readonly payload: Uint8Array;
   readonly metadata: Readonly<Record<string, string>>;
+  /** True if the record is an entry with causes, which its copy does not get. */
+  readonly isUnlinked?: boolean;
   /** Of the record or the message. */
   readonly fields: Fields;
   /** Of the conversation around a message. */

@@ -5,14 +5,16 @@ import { limits } from "../../../core/limits.ts";
 import { isJsonText, isJsonType, typeName, utf8Of } from "../../../core/readable-payload.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import { type AppendInput, checkAppend, type CheckedInput, payloadTooLarge } from "../../../core/validate.ts";
-import { parseEntryLine } from "../../../json-lines/entry-line.ts";
+import { type EntryLine, parseEntryLine } from "../../../json-lines/entry-line.ts";
+import { namesRefusedCause } from "../../../json-lines/line-causes.ts";
 import { asUtf8, readLines } from "../../../json-lines/lines.ts";
 import type { Receipt } from "../../../ledger/append-unit.ts";
 import type { ByteAccount } from "../../byte-budget.ts";
 import { nextTurn } from "../../large/large-message.ts";
 import { allOf, announcedLength } from "../received-body.ts";
-import { timeText } from "../../../json-lines/readable-line.ts";
+import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import { jsonAnswer, PartlyDone } from "./answers.ts";
+import { afterBoth, type AppendOrder, orderParameters, requestOrder } from "./append-order.ts";
 import { metadataPrefix, type QueryParameter, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 
@@ -23,6 +25,7 @@ export const appendParameters: readonly QueryParameter[] = [
     guesses: ["kind", "type", "topic", "name"],
     description: "what kind of entry this is, such as facts; needed unless the body has lines with keys",
   },
+  ...orderParameters,
 ];
 
 const idempotencyHeader = "idempotency-key";
@@ -33,6 +36,7 @@ export async function appendEntry(append: Asked): Promise<Response> {
   const { ledger, bodies, budget, request, contextId, path, query } = append;
   const key = query.text("key");
   if (key === undefined || key === "") throw refused("KEY_MISSING", "key is missing", { field: "key" });
+  const order = requestOrder(append);
   const { bytes, rest } = await bodies.read(
     request,
     announcedLength(request),
@@ -48,7 +52,7 @@ export async function appendEntry(append: Asked): Promise<Response> {
     key,
     payload: bytes,
     metadata: [...(type === undefined ? [] : [[typeName, type] as const]), ...requestMetadata(append)],
-    receivedLamport: 0n,
+    ...order,
     idempotencyKey: textOf(request.headers.get(idempotencyHeader) ?? ""),
   };
   const appended = await ledger.append(contextId, input, { minCopies: 0, salt: true });
@@ -59,9 +63,9 @@ export async function appendEntry(append: Asked): Promise<Response> {
 }
 
 /** Returns what is told of an entry that was appended. */
-function receiptJson({ sequence, appendedAtNs, id, contentHash, duplicate }: Receipt): string {
+function receiptJson({ sequence, appendedAtNs, id, contentHash, lamport, duplicate }: Receipt): string {
   const repeated = duplicate ? ',"duplicate":true' : "";
-  return `{"sequence":${sequence},"time":"${timeText(appendedAtNs)}","id":${JSON.stringify(id)},"hash":"${hex(contentHash)}"${repeated}}`;
+  return `{"sequence":${sequence},"time":"${timeText(appendedAtNs)}","id":${JSON.stringify(id)},"hash":"${hex(contentHash)}","lamport":${JSON.stringify(readableLamport(lamport))}${repeated}}`;
 }
 
 /** Returns the metadata of the query and the headers, whose names are in lower case. Throws if the two contradict each other. */
@@ -120,28 +124,43 @@ export async function appendLines(append: Asked): Promise<Response> {
   const key = query.text("key");
   const idempotencyKey = textOf(request.headers.get(idempotencyHeader) ?? "");
   const metadata = requestMetadata(append);
+  const order = requestOrder(append);
   let skipped = 0;
+  let unlinked = 0;
   using account = budget.open();
   using unfinished = budget.open();
   const reader = request.body?.getReader();
   const sent = { appended: 0, duplicates: 0, first: 0, last: 0 };
   let batch: CheckedInput[] = [];
+  let numbers: number[] = [];
   let bytes = 0;
+  let causes = 0;
   /** The line that is read, or with which the batch that is sent begins. */
   let line = 1;
   let batchLine = 1;
   const send = async (): Promise<void> => {
     const following = line;
     line = batchLine;
-    const receipts = await ledger.appendBatch(contextId, batch, { minCopies: 0, salt: true });
+    const receipts = await ledger
+      .appendBatch(contextId, batch, { minCopies: 0, salt: true })
+      .catch((error: unknown) => {
+        if (error instanceof LedgerError)
+          line = numbers[batch.findIndex((input) => namesRefusedCause(input.causes, error.facts))] ?? line;
+        throw error;
+      });
     note(sent, receipts);
     batch = [];
-    bytes = 0;
+    numbers = [];
+    bytes = causes = 0;
     batchLine = line = following;
   };
-  const add = async (input: CheckedInput): Promise<void> => {
-    if (batch.length >= limits.batchEntriesMax || bytes + input.bytes > limits.batchBytesMax) await send();
+  const add = async (input: CheckedInput, number: number): Promise<void> => {
+    const named = input.causes?.length ?? 0;
+    const isFull = bytes + input.bytes > limits.batchBytesMax || causes + named > limits.batchCausesMax;
+    if (isFull || batch.length >= limits.batchEntriesMax) await send();
     batch.push(input);
+    numbers.push(number);
+    causes += named;
     bytes += input.bytes;
     account.set(bytes);
   };
@@ -149,9 +168,10 @@ export async function appendLines(append: Asked): Promise<Response> {
     const body = allOf({ bytes: new Uint8Array(0), rest: reader });
     for await (const { number, text } of linesOf(body, unfinished)) {
       if (text.trim() !== "") {
-        const input = parsed(text, key, metadata, idempotencyKey && `${idempotencyKey}/${number}`);
+        const input = parsed(text, key, metadata, order, idempotencyKey && `${idempotencyKey}/${number}`);
+        if (input?.isUnlinked === true) unlinked += 1;
         if (input === undefined) skipped += 1;
-        else await add(checkAppend(input));
+        else await add(checkAppend(input), number);
       }
       line = number + 1;
     }
@@ -161,7 +181,8 @@ export async function appendLines(append: Asked): Promise<Response> {
   } finally {
     reader?.releaseLock();
   }
-  return jsonAnswer(skipped === 0 ? sent : { ...sent, skipped }, sent.appended > sent.duplicates ? 201 : 200);
+  const counts = { ...sent, ...(skipped > 0 && { skipped }), ...(unlinked > 0 && { unlinked }) };
+  return jsonAnswer(counts, sent.appended > sent.duplicates ? 201 : 200);
 }
 
 /**
@@ -196,13 +217,15 @@ function parsed(
   text: string,
   key: string | undefined,
   metadata: ReadonlyMap<string, string>,
+  order: AppendOrder,
   idempotencyKey: string,
-): AppendInput | undefined {
+): (AppendInput & Pick<EntryLine, "isUnlinked">) | undefined {
   try {
     const entry = parseEntryLine(text, key);
     if (entry === undefined) return undefined;
     return {
       ...entry,
+      ...afterBoth(entry, order),
       metadata: [...metadata, ...Object.entries(entry.metadata)],
       idempotencyKey: entry.idempotencyKey || idempotencyKey,
     };

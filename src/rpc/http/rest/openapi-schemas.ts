@@ -43,6 +43,17 @@ export const pastTime: Json = {
   pattern: `^(?:[0-9]{1,15}(?:ms|s|m|min|h|d)|${date}(?:[T ]${timeOfDay})?)$`,
 };
 
+export const entryName: Json = {
+  type: "string",
+  pattern: "^.+@[1-9][0-9]*$",
+  description: "CONTEXT@SEQUENCE",
+};
+export const lamportDigits: Json = { type: "string", pattern: "^[0-9]{1,19}$" };
+
+const lamport = {
+  type: ["integer", "string"],
+  description: "The Lamport time: a string of digits above 2^53-1.",
+};
 const time = { type: "string", format: "date-time" };
 const sha256 = { type: "string", pattern: "^[0-9a-f]{64}$" };
 const next = { type: "string", description: "Path of the next page; missing on the last one." };
@@ -62,7 +73,7 @@ export const schemas = {
   Entry: {
     type: "object",
     description: "The payload is one of json, text and payload; or the entry is erased.",
-    required: ["sequence", "time", "key", "id", "hash"],
+    required: ["sequence", "time", "key", "id", "hash", "lamport"],
     properties: {
       sequence: whole,
       time,
@@ -72,8 +83,10 @@ export const schemas = {
       payload: { type: "string", description: "Any other payload, in base64." },
       erased: ref("Erased"),
       metadata: pairs,
+      causes: { type: "array", items: entryName },
       id: text,
       hash: sha256,
+      lamport,
     },
   },
   Counts: {
@@ -117,7 +130,7 @@ export const schemas = {
   Line: {
     type: "object",
     description:
-      "An entry to append, with one of json, text and payload. An Entry that was read is a line too.",
+      "An entry to append, with one of json, text and payload. An Entry that was read is a line too, and loses its causes.",
     properties: {
       key: { type: "string", description: "Takes the place of the key in the query." },
       json: { description: "The payload, as JSON." },
@@ -125,7 +138,11 @@ export const schemas = {
       payload: { type: "string", description: "The payload, in base64." },
       metadata: pairs,
       idempotencyKey: text,
-      receivedLamport: { type: ["integer", "string"], description: "The Lamport time of the cause." },
+      receivedLamport: {
+        type: ["integer", "string"],
+        description: "A Lamport time that the sender has seen.",
+      },
+      causes: { type: "array", items: entryName, maxItems: limits.causesMax },
     },
   },
   Entries: {
@@ -168,21 +185,62 @@ export const schemas = {
       shortened: { type: "boolean", description: "Payload and metadata are left out because of their size." },
     },
   },
+  Walk: {
+    type: "object",
+    required: ["entries", "complete", "gaps", "depth", "limit"],
+    properties: {
+      entries: { type: "array", items: ref("LinkedEntry") },
+      complete: { type: "boolean" },
+      gaps: { type: "array", items: text, description: "Why entries may be lacking." },
+      depth: { ...whole, description: "The bound that was in force." },
+      limit: { ...whole, description: "The bound that was in force." },
+    },
+  },
+  LinkedEntry: {
+    type: "object",
+    description: "An entry that was not read has no time and lamport, and its key, by and excerpt are empty.",
+    required: ["context", "sequence", "state", "depth", "links", "more", "key", "by", "excerpt", "hash"],
+    properties: {
+      context: text,
+      sequence: whole,
+      state: { type: "string", enum: ["stored", "erased", "forbidden", "missing", "differs", "unavailable"] },
+      depth: { ...whole, description: "The least number of links from the first entry." },
+      links: {
+        type: "array",
+        items: whole,
+        description: "Its causes, or its effects, as positions in entries.",
+      },
+      more: { type: "boolean", description: "True if a bound may have cut off further links." },
+      key: text,
+      time,
+      lamport,
+      by: text,
+      excerpt: text,
+      hash: sha256,
+      erased: ref("Erased"),
+    },
+  },
   // One schema for both: programs that are made from this have trouble with answers of more than one kind.
   Receipt: {
     type: "object",
-    description: "Of one entry: sequence, time, id and hash. Of lines: appended, duplicates, first and last.",
+    description:
+      "Of one entry: sequence, time, id, hash and lamport. Of lines: appended, duplicates, first and last.",
     properties: {
       sequence: whole,
       time,
       id: text,
       hash: sha256,
+      lamport,
       duplicate: { type: "boolean", description: "True if the entry was there before." },
       appended: { ...whole, description: "How many lines were appended." },
       duplicates: { ...whole, description: "How many of them were there before." },
       first: { ...whole, description: "Sequence of the first of them." },
       last: { ...whole, description: "Sequence of the last of them." },
       skipped: { ...whole, description: "How many lines were erased entries or records of erasures." },
+      unlinked: {
+        ...whole,
+        description: "How many lines were entries with causes, which their copies lack.",
+      },
     },
   },
   Context: {

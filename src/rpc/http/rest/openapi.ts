@@ -6,10 +6,13 @@
  */
 
 import { limits } from "../../../core/limits.ts";
+import { lamportHeader } from "./append-order.ts";
 import {
   contextId,
   cursor,
+  entryName,
   type Json,
+  lamportDigits,
   pastTime,
   printable,
   ref,
@@ -134,6 +137,7 @@ const ofAppends = [
     schema: { ...text, maxLength: limits.idempotencyKeyBytesMax },
     description: "A second request with the same key adds nothing, and answers what the first one did.",
   },
+  { name: lamportHeader, in: "header", schema: lamportDigits, description: "The same as received_lamport." },
 ];
 
 /** Parameters that are text to the reader of queries, and of which their route demands more. By operation and name. */
@@ -148,6 +152,8 @@ const narrowed: Readonly<Record<string, Json>> = {
   "search since": { schema: pastTime },
   "search until": { schema: pastTime },
   "saveConsumer cursor": { required: true, allowEmptyValue: true },
+  "append cause": { schema: { type: "array", items: entryName, maxItems: limits.causesMax } },
+  "append received_lamport": { schema: lamportDigits },
   // OpenAPI cannot say that lines with keys of their own do without it.
   "append key": { required: true, schema: { ...printable, minLength: 1, maxLength: limits.keyBytesMax } },
 };

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Walker } from "../../../causes/walker.ts";
 import type { Consumers } from "../../../consumers/consumers.ts";
 import { refused } from "../../../core/reasons.ts";
 import { quote } from "../../../core/errors.ts";
@@ -32,6 +33,7 @@ import {
 import { consumerRoutes } from "./consumer-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
+import { walkRoutes } from "./walk-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
 import { otlpPath, otlpRefusal } from "./otlp.ts";
@@ -51,6 +53,7 @@ interface RestParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
   readonly searcher: Searcher;
+  readonly walker: Walker;
   readonly scans: ScanPool;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
@@ -67,7 +70,7 @@ interface RestParts {
 /** One request, with what its path and query say. */
 export interface Asked extends Pick<
   RestParts,
-  "budget" | "answers" | "corsOrigins" | "consumers" | "scans" | "searcher"
+  "budget" | "answers" | "corsOrigins" | "consumers" | "scans" | "searcher" | "walker"
 > {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
@@ -170,6 +173,7 @@ export const routes: readonly Route[] = [
     },
     answer: readPayloadOf,
   },
+  ...walkRoutes,
   {
     method: "GET",
     template: "/v1/contexts/{context}",
@@ -207,8 +211,8 @@ export function refusePacked({ headers }: Request, remedy?: string): void {
 export type Rest = (request: Request, path: string, pass: Pass) => Promise<Response> | undefined;
 
 export function createRest(parts: RestParts): Rest {
-  const { budget, answers, corsOrigins, consumers, searcher, scans } = parts;
-  const shared = { corsOrigins, consumers, searcher, scans, bodies: new BodyReader(budget) };
+  const { budget, answers, corsOrigins, consumers, searcher, walker, scans } = parts;
+  const shared = { corsOrigins, consumers, searcher, walker, scans, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {

@@ -7,7 +7,7 @@
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { withoutControls } from "../../../core/utf8.ts";
-import { timeText } from "../../../json-lines/readable-line.ts";
+import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
 import { entryJson } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
@@ -118,7 +118,8 @@ function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): stri
   if (!isShortened) return `${membersOf({ excerpt })},${entryJson(stored).slice(1, -1)}`;
   const { sequence, appendedAtNs, key, id } = entry;
   const hash = hex(stored.contentHash);
-  return membersOf({ excerpt, sequence, time: timeText(appendedAtNs), key, shortened: true, id, hash });
+  const [time, lamport] = [timeText(appendedAtNs), readableLamport(entry.lamport)];
+  return membersOf({ excerpt, sequence, time, key, shortened: true, id, hash, lamport });
 }
 
 /** Returns the JSON of an object without its braces. */

@@ -33,6 +33,12 @@ export const selectionParameters: readonly QueryParameter[] = [
     description: "only entries of this author",
   },
   {
+    name: "cause",
+    schema: text,
+    isList: true,
+    description: "only entries that name this CONTEXT@SEQUENCE as a cause",
+  },
+  {
     name: "meta",
     schema: text,
     isFamily: true,
@@ -65,7 +71,7 @@ export const selectionParameters: readonly QueryParameter[] = [
 
 /** A filter that is given several times matches any of its values. Rejects with INVALID_ARGUMENT. */
 export async function readSelection(ledger: LedgerApi, query: QueryValues): Promise<Selection> {
-  const fields = query.pairs.filter(([name]) => /^(?:key$|by$|(?:meta|json|span)\.)/.test(name));
+  const fields = query.pairs.filter(([name]) => /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name));
   return {
     contexts: await contextsOf(ledger, query),
     text: query.text("q") ?? "",

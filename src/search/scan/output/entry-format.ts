@@ -4,12 +4,13 @@
  * @module
  */
 
-import { withoutSalt } from "../../../core/entry.ts";
+import { causesMetadataName, withoutSalt } from "../../../core/entry.ts";
 import { quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { readPayload, typeOf } from "../../../core/readable-payload.ts";
 import { refused } from "../../../core/reasons.ts";
+import { splitCauses } from "../../../json-lines/line-causes.ts";
 import { readableLine, timeText } from "../../../json-lines/readable-line.ts";
 import { checkFieldName, fieldValues } from "../../documents/matcher.ts";
 import { checkNames } from "../check-names.ts";
@@ -39,6 +40,7 @@ const entryColumns: ReadonlyMap<string, Column> = new Map<string, Column>([
   ["metadata", metadataCell],
   ["id", ({ entry }) => entry.id],
   ["hash", ({ contentHash }) => hex(contentHash)],
+  ["lamport", ({ entry }) => String(entry.lamport)],
 ]);
 
 /** Without `columns` it has the usual ones. Throws INVALID_ARGUMENT. */
@@ -59,11 +61,11 @@ export function csvFormat(columns: readonly string[], delimiter?: DelimiterName)
 function columnOf(name: string): Column {
   const column = entryColumns.get(name);
   if (column !== undefined) return column;
-  if (!/^(?:key$|by$|(?:meta|json|span)\.)/.test(name))
+  if (!/^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name))
     throw refused("PARAMETER_INVALID", `there is no column ${quote(name)}`, {
       field: "columns",
       value: name.slice(0, 64),
-      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, meta.NAME, json.PATH or span.NAME`,
+      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, cause, meta.NAME, json.PATH or span.NAME`,
     });
   checkFieldName(name, "columns");
   return ({ entry }) => {
@@ -78,6 +80,8 @@ function payloadCell({ entry }: ScannedEntry): string {
 }
 
 function metadataCell({ entry }: ScannedEntry): string | null {
-  const pairs = withoutSalt(entry.metadata);
+  const { causes, metadata } = splitCauses(withoutSalt(entry.metadata));
+  const pairs =
+    causes.length === 0 ? metadata : [[causesMetadataName, causes.join("\n")] as const, ...metadata];
   return pairs.length === 0 ? null : JSON.stringify(Object.fromEntries(pairs));
 }

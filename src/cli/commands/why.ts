@@ -1,0 +1,71 @@
+import { Command } from "commander";
+import type { WhyResult } from "../../client/why.ts";
+import { limits } from "../../core/limits.ts";
+import { type Direction, treeLines } from "../cause-tree.ts";
+import type { CliIo } from "../cli-io.ts";
+import { notify } from "../notices.ts";
+import { countUpTo, entryReference } from "../options.ts";
+import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import { countText, escapeText } from "../text.ts";
+
+interface WhyOptions extends SessionOptions {
+  readonly effects?: boolean;
+  readonly depth: number;
+  readonly limit: number;
+}
+
+const examples = `
+Examples:
+  converge-ledger why actions@7
+  converge-ledger why facts@2 --effects
+  converge-ledger why actions@7 --depth 1 --json
+
+Causes are the entries that an author has named, as with "append --cause CTX@SEQ".
+Text columns, separated by tabs: CTX@SEQ, time, key, author, excerpt. The bounds and gaps go to standard error.`;
+
+const writeLength = 64 * 1024;
+
+/** `why CTX@SEQ`: prints the entries that led to an entry, or that followed from it. */
+export function whyCommand(io: CliIo): Command {
+  const command = new Command("why")
+    .description("print the tree of an entry's causes, or of its effects")
+    .argument("<CTX@SEQ>", "the entry")
+    .option("--effects", "print the entries that were built on it, instead of its causes")
+    .option(
+      "--depth <N>",
+      "at most this many links from the entry",
+      countUpTo("--depth", limits.walkDepthMax),
+      limits.walkDepthDefault,
+    )
+    .option(
+      "-n, --limit <N>",
+      "at most this many entries",
+      countUpTo("--limit", limits.walkEntriesMax),
+      limits.walkEntriesDefault,
+    );
+  return serverCommand(io, command, examples, why);
+}
+
+async function why(session: Session, reference: string, options: WhyOptions): Promise<void> {
+  const { client, io, json, signal } = session;
+  const { effects = false, depth, limit } = options;
+  const result = await client.why(entryReference(reference), { effects, depth, limit, signal });
+  if (json) await io.stdout.write(`${JSON.stringify(result)}\n`);
+  else await printTree(session, result, effects ? "effects" : "causes");
+}
+
+async function printTree(session: Session, result: WhyResult, direction: Direction): Promise<void> {
+  const { entries, depth, limit, gaps } = result;
+  let text = "";
+  for (const line of treeLines(entries, direction)) {
+    text += line;
+    if (text.length < writeLength) continue;
+    await session.io.stdout.write(text);
+    text = "";
+  }
+  await session.io.stdout.write(text);
+  const found = countText(entries.length - 1, direction.slice(0, -1), direction);
+  const scope = direction === "effects" ? " in the contexts that you may read" : "";
+  await notify(session, "bounds", `${found}${scope}, within --depth ${depth} and --limit ${limit}`);
+  for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+}

@@ -1,0 +1,101 @@
+/**
+ * The causes and the effects of an entry over plain HTTP.
+ *
+ * @module
+ */
+
+import type { LinkedEntry } from "../../../causes/walk-port.ts";
+import { readableMark } from "../../../core/erasure.ts";
+import { hex } from "../../../core/hex.ts";
+import { limits } from "../../../core/limits.ts";
+import { withoutControls } from "../../../core/utf8.ts";
+import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
+import type { QueryParameter } from "./parameters.ts";
+import type { Asked, Route } from "./routes.ts";
+
+const parameters: readonly QueryParameter[] = [
+  {
+    name: "depth",
+    schema: { type: "integer", minimum: 1, maximum: limits.walkDepthMax, default: limits.walkDepthDefault },
+    guesses: ["levels", "hops", "max_depth"],
+    description: "at most this many links from the entry",
+  },
+  {
+    name: "limit",
+    schema: {
+      type: "integer",
+      minimum: 1,
+      maximum: limits.walkEntriesMax,
+      default: limits.walkEntriesDefault,
+    },
+    guesses: ["n", "count", "size", "max"],
+    description: "at most this many entries, with the first",
+  },
+];
+
+const answers = {
+  200: {
+    description: "The entry, then the others by their distance from it.",
+    content: { "application/json": "Walk" },
+  },
+} as const;
+
+export const walkRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/contexts/{context}/entries/{sequence}/why",
+    operation: "WalkCauses",
+    name: "readCauses",
+    summary: "Read the causes of an entry, and their causes",
+    parameters,
+    answers,
+    answer: (asked) => walk(asked, false),
+  },
+  {
+    method: "GET",
+    template: "/v1/contexts/{context}/entries/{sequence}/effects",
+    operation: "WalkCauses",
+    name: "readEffects",
+    summary: "Read the entries that name an entry as a cause, and their effects",
+    description: "Entries of contexts that the caller may not read are left out.",
+    parameters,
+    answers,
+    answer: (asked) => walk(asked, true),
+  },
+];
+
+async function walk(asked: Asked, effects: boolean): Promise<Response> {
+  const { walker, pass, request, contextId, sequence, query } = asked;
+  using account = asked.answers.open();
+  const bounds = { depth: query.number("depth") ?? 0, limit: query.number("limit") ?? 0 };
+  const hold = (bytes: number): void => account.add(bytes);
+  const { entries, gaps, depth, limit } = await walker.walk(
+    pass,
+    { contextId, sequence, effects, ...bounds, hold },
+    request.signal,
+  );
+  const lines = entries.map((entry) => withoutControls(JSON.stringify(readableEntry(entry)))).join(",\n");
+  const rest = withoutControls(JSON.stringify({ complete: gaps.length === 0, gaps, depth, limit }));
+  return new Response(`{"entries":[\n${lines}\n],${rest.slice(1)}\n`, {
+    headers: { "content-type": "application/json", "cache-control": "no-store" },
+  });
+}
+
+function readableEntry(entry: LinkedEntry): object {
+  const { contextId: context, sequence, state, depth, links, more, summary } = entry;
+  return {
+    context,
+    sequence,
+    state,
+    depth,
+    links,
+    more,
+    key: summary?.key ?? "",
+    time: summary && timeText(summary.appendedAtNs),
+    lamport: summary && readableLamport(summary.lamport),
+    by: summary?.by ?? "",
+    excerpt: summary?.excerpt ?? "",
+    hash: hex(entry.contentHash),
+    erased: summary?.erased && readableMark(summary.erased),
+  };
+}
