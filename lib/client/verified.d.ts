@@ -3,6 +3,8 @@
  *
  * @module
  */
+export { type ProvenChain, verifyChain, type VerifyChainOptions } from "./chain.js";
+export { type MadeChain, proveChain, type ProveChainOptions } from "./make-chain.js";
 export { type ProvenEvidence, verifyEvidence, type VerifyEvidenceOptions } from "./evidence.js";
 export { createVerifiedClient, type VerifiedClient, type VerifiedClientOptions } from "./verified-client.js";
 export { VerificationError } from "./verification-error.js";

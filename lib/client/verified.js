@@ -1,3 +1,5 @@
+export { verifyChain } from "./chain.js";
+export { proveChain } from "./make-chain.js";
 export { verifyEvidence } from "./evidence.js";
 export { createVerifiedClient } from "./verified-client.js";
 export { VerificationError } from "./verification-error.js";

@@ -152,6 +152,8 @@ export const limits = {
     noteSignaturesMax: 64,
     verifierKeyBytesMax: 4 * KiB,
     evidenceBytesMax: 512 * KiB,
+    chainBytesMax: 64 * MiB,
+    chainLinesMax: 100_000,
     proofHashesMax: 53,
     timestampBytesMax: 32 * KiB,
     policyBytesMax: 256 * KiB,

@@ -8,6 +8,7 @@ export const reasons = {
         CAUSES_TOO_MANY: "name the entries that matter most, or append entries that each name some of them, and name those",
         CAUSE_INVALID: "name an entry by its context id and its sequence, as CONTEXT@SEQUENCE",
         CAUSE_UNKNOWN: "name an entry that was acknowledged, with a token that may read its context",
+        CHAIN_TOO_LARGE: "prove a part of the chain, with --depth or --limit",
         CONSUMER_INVALID: null,
         CONTENT_ENCODING_WRONG: "send it without content-encoding; a file that is to stay packed has a content-type, such as application/gzip",
         CONTENT_TYPE_WRONG: null,
@@ -99,6 +100,7 @@ export const reasons = {
     },
     FAILED_PRECONDITION: {
         ENTRY_ERASED: null,
+        EVIDENCE_MISMATCH: null,
         ERASURE_NEEDS_UPGRADE: "upgrade all servers first",
         ERASURE_RECORDS_STAY: "name other entries",
         SNAPSHOT_ERASES: "load it with the right to erase that context",
@@ -106,6 +108,7 @@ export const reasons = {
         BACKUP_OF_OTHER_LEDGER: "give --url the address of a server that the backup was taken from",
         CAUSES_NEED_UPGRADE: "upgrade all servers first, or append without causes",
         CAUSE_DIFFERS: "read the entry again: its context was restored or replaced, or the hash is of another entry",
+        CHAIN_INCOMPLETE: "ask for evidence of these entries, or accept the gaps with --accept-incomplete",
         CHECKPOINTS_MISMATCH: null,
         CONSUMER_DIFFERS: "choose another name, or delete the consumer to begin anew",
         CONTEXT_NOT_COSIGNED: "ask for evidence that was made with --cosign-context",

@@ -6,6 +6,7 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
+import { isChain } from "../proofs/tlog/chain-file.ts";
 import { inWords } from "../proofs/tlog/in-words.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
@@ -15,10 +16,11 @@ import { InputError } from "./errors.ts";
 import { readAll, readInput, readText } from "./input.ts";
 import { escapeText, pairText, timeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
+import { printChain, readEvidence } from "./verify-chain.ts";
 import { readKeyOptions } from "./verify-files.ts";
 
 /** A stamp whose signature is right. */
-interface SignedTime {
+export interface SignedTime {
   readonly timeMs: number;
   readonly authority: string;
   readonly isTrusted: boolean;
@@ -41,6 +43,7 @@ export async function verifyEvidenceFile(
     timestampCa,
     acceptGeneration,
     requireCosignedContext,
+    acceptIncomplete = false,
   }: EvidenceChoice,
   json: boolean,
 ): Promise<void> {
@@ -48,15 +51,20 @@ export async function verifyEvidenceFile(
   const given = await readKeyOptions(keys, hasher);
   if (await Bun.file(`${file}/check.sh`).exists())
     throw new InputError(file, "it is an export; check it with its check.sh, or name its proof.tlog-proof");
-  const text = await readText(io, file);
+  const text = await readEvidence(io, file);
   const content = payload === undefined ? undefined : await readPayload(io, payload);
   const policy = policyFile === undefined ? undefined : await readText(io, policyFile);
   const roots = timestampCa === undefined ? undefined : await readText(io, timestampCa);
-  const signed = await verifyEvidence(text, {
+  const options = {
     keys: given,
     hasher,
     ...defined({ payload: content, policy, acceptGeneration, requireCosignedContext }),
-  });
+  };
+  if (isChain(text))
+    return await printChain(io, text, { ...options, acceptIncomplete, json }, (each) =>
+      signedTime(each, roots),
+    );
+  const signed = await verifyEvidence(text, options);
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
   const time = signedTime(signed, roots);

@@ -4,6 +4,8 @@
  * @module
  */
 
+export { type ProvenChain, verifyChain, type VerifyChainOptions } from "./chain.ts";
+export { type MadeChain, proveChain, type ProveChainOptions } from "./make-chain.ts";
 export { type ProvenEvidence, verifyEvidence, type VerifyEvidenceOptions } from "./evidence.ts";
 export { createVerifiedClient, type VerifiedClient, type VerifiedClientOptions } from "./verified-client.ts";
 export { VerificationError } from "./verification-error.ts";

@@ -271,6 +271,9 @@ export const limits = {
   verifierKeyBytesMax: 4 * KiB,
   /** One .tlog-proof file. */
   evidenceBytesMax: 512 * KiB,
+  /** Evidence of a chain. It has at most `walkEntriesMax` entries, and so no longer path. */
+  chainBytesMax: 64 * MiB,
+  chainLinesMax: 100_000,
   /** Hashes of one inclusion proof: a tree of 2^53 leaves has 53 levels. */
   proofHashesMax: 53,
   /** An answer of an RFC 3161 authority, with its certificates. */

@@ -13,6 +13,9 @@ interface ProofOptions {
   readonly node?: boolean;
   readonly unwitnessed?: boolean;
   readonly cosignContext?: boolean;
+  readonly withCauses?: boolean;
+  readonly depth?: number;
+  readonly limit?: number;
   readonly from?: bigint;
   readonly to?: bigint;
 }
@@ -22,6 +25,7 @@ type ProveOptions = SessionOptions & OutputOptions & ProofOptions;
 const examples = `
 Examples:
   converge-ledger prove demo@7 -o demo-7.tlog-proof
+  converge-ledger prove demo@7 --with-causes -o demo-7.chain
   converge-ledger prove demo -o newest.tlog-proof
   converge-ledger prove demo --node -o demo-head.tlog-proof
   converge-ledger prove demo --from 100 --to 250 -o demo-100-250.json
@@ -51,6 +55,14 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     )
     .addOption(
       new Option(
+        "--with-causes",
+        "add all entries that led to the entry; the file then has their payloads, and that of the entry",
+      ).conflicts(["node", "from"]),
+    )
+    .option("--depth <N>", "with --with-causes: follow at most N links [default: 10000]", bound)
+    .option("--limit <N>", "with --with-causes: at most N entries [default: 10000]", bound)
+    .addOption(
+      new Option(
         "--from <N>",
         "prove that the context, or with --node alone the log of logs, only grew from this size on",
       ).argParser(sequence),
@@ -62,6 +74,10 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
   return command.action(async (name: string | undefined, options: ProveOptions) => {
     const choice = proofChoice(name, options);
     await withSession(io, options, async (session) => {
+      if (options.withCauses && choice.kind === "entry") {
+        const { writeChain } = await import("../prove-chain.ts");
+        return await writeChain(session, await tools.loadHasher(), choice, options);
+      }
       const { prove } = await import("../proofs.ts");
       const proof = await prove(session, await tools.loadHasher(), choice, options);
       // Without a file there is nothing to say beside a proof of growth, which is JSON already.
@@ -69,6 +85,11 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
       else await writeOutput(session, options, proof);
     });
   });
+}
+
+function bound(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= limits.walkEntriesMax) return Number(text);
+  throw new UsageError(`${JSON.stringify(text)} is not a whole number from 1 to ${limits.walkEntriesMax}`);
 }
 
 /** What `prove` is to prove. */
@@ -83,6 +104,8 @@ export type ProofChoice =
 /** Returns what the arguments of `prove` ask for. Throws {@link UsageError} if they ask for several things, or none. */
 export function proofChoice(name: string | undefined, options: ProofOptions): ProofChoice {
   const { newest, node, from, to } = options;
+  if (!options.withCauses && (options.depth ?? options.limit) !== undefined)
+    throw new UsageError("--depth and --limit belong to --with-causes");
   if (from !== undefined) return growth(name, { ...options, from });
   if (to !== undefined) throw new UsageError("--to needs --from: the smaller of the two sizes");
   if (name === undefined || name === "")

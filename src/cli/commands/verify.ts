@@ -65,6 +65,7 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       "--timestamp-ca <FILE>",
       "with evidence: require a trusted time from an authority below these certificates (PEM)",
     )
+    .option("--accept-incomplete", "with evidence of a chain: accept causes that it lists as unproven")
     .option("--node", "verify the node's log of logs on the server")
     .option(
       "--data <DIR>",
@@ -125,6 +126,7 @@ export interface EvidenceChoice {
   readonly acceptGeneration?: number;
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
+  readonly acceptIncomplete?: boolean;
 }
 
 export interface CheckpointsChoice {
@@ -144,6 +146,7 @@ export interface VerifyFlags {
   readonly acceptGeneration?: number;
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
+  readonly acceptIncomplete?: boolean;
   readonly file?: boolean;
   readonly context?: boolean;
   readonly node?: boolean;
@@ -233,24 +236,44 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
     kind: "evidence",
     file: target,
     keys: key,
-    ...defined({ payload, policy, acceptGeneration, requireCosignedContext, timestampCa }),
+    ...defined({
+      payload,
+      policy,
+      acceptGeneration,
+      requireCosignedContext,
+      timestampCa,
+      acceptIncomplete: flags.acceptIncomplete,
+    }),
   };
 }
 
-function refuseEvidenceOptions({ key = [], payload, policy, timestampCa }: VerifyFlags): void {
+function refuseEvidenceOptions({
+  key = [],
+  payload,
+  policy,
+  timestampCa,
+  acceptIncomplete,
+}: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
-  for (const [flag, value] of Object.entries({ payload, policy, "timestamp-ca": timestampCa }))
+  for (const [flag, value] of Object.entries({
+    payload,
+    policy,
+    "timestamp-ca": timestampCa,
+    "accept-incomplete": acceptIncomplete,
+  }))
     if (value !== undefined) throw new UsageError(`--${flag} belongs to evidence`);
 }
 
 const suffix = ".tlog-proof";
 const magic = "c2sp.org/tlog-proof@";
+const chainMagic = "converge-ledger/chain".slice(0, magic.length);
 
 /** Tells whether a name is that of evidence. Throws {@link UsageError} if it could be, and there is no such file. */
 async function looksLikeEvidence(target: string): Promise<boolean> {
   if (target === "-") return true;
   const beginning = await beginningOf(target);
-  if (beginning !== undefined) return target.endsWith(suffix) || beginning === magic;
+  if (beginning !== undefined)
+    return target.endsWith(suffix) || beginning === magic || beginning === chainMagic;
   if (!target.endsWith(suffix)) return false;
   throw new UsageError(
     `${target}: there is no such file; if it is the name of a context, use --context, or name the file that is meant`,

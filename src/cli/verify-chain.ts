@@ -1,0 +1,58 @@
+import { checkComplete, verifyChain, type VerifyChainOptions } from "../client/chain.ts";
+import type { ProvenEvidence } from "../client/evidence.ts";
+import { limits } from "../core/limits.ts";
+import { decodeTextFile } from "../core/text-file.ts";
+import { isChain } from "../proofs/tlog/chain-file.ts";
+import { chainJson, chainText } from "./chain-text.ts";
+import type { CliIo } from "./cli-io.ts";
+import { InputError } from "./errors.ts";
+import { readInput } from "./input.ts";
+import type { SignedTime } from "./verify-evidence.ts";
+
+/** Enough for the first line of a chain in UTF-16, and whole code units. */
+const beginningBytes = 48;
+
+/** Returns evidence of an entry or of a chain, each within its own limit. Throws {@link InputError}. */
+export async function readEvidence(io: CliIo, path: string): Promise<string> {
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  let bytesMax: number = limits.evidenceBytesMax;
+  for await (const part of readInput(io, path)) {
+    parts.push(part.slice());
+    size += part.length;
+    if (size > bytesMax && isChain(textOf(Buffer.concat(parts, beginningBytes)) ?? ""))
+      bytesMax = limits.chainBytesMax;
+    if (size > bytesMax) throw new InputError(path, `it has more than ${bytesMax} bytes`);
+  }
+  const text = textOf(Buffer.concat(parts));
+  if (text === undefined) throw new InputError(path, "it is not UTF-8 text; save it as UTF-8");
+  return text;
+}
+
+function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return decodeTextFile(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Prints a verified chain. An incomplete one is printed too, before it is refused. `timeOf` checks the stamp of a context. */
+export async function printChain(
+  io: CliIo,
+  text: string,
+  { json, ...options }: VerifyChainOptions & { readonly json: boolean },
+  timeOf: (context: ProvenEvidence) => SignedTime | undefined,
+): Promise<void> {
+  const proven = await verifyChain(text, { ...options, acceptIncomplete: true });
+  const chain = {
+    ...proven,
+    contexts: proven.contexts.map((context) => ({ ...context, time: timeOf(context) })),
+  };
+  try {
+    await io.stdout.write(json ? chainJson(chain) : chainText(chain));
+  } finally {
+    // Also if the reader has closed standard output, which alone is a success.
+    if (options.acceptIncomplete !== true) checkComplete(chain);
+  }
+}
