@@ -142,6 +142,16 @@ describe("LineQueue", () => {
     expect(sizes.reduce((sum, size) => sum + size)).toBe(4 + limits.batchEntriesMax + 5);
   });
 
+  test("counts the bytes of causes", async () => {
+    const queue = new LineQueue();
+    const { entry } = line(1, limits.batchBytesMax / 2 - 10);
+    const linked = { number: 1, entry: { ...entry, causes: [{ contextId: "c", sequence: 1 }] } };
+    await queue.push(linked);
+    const pushing = queue.push(linked);
+    expect(await queue.take(never)).toHaveLength(1);
+    await pushing;
+  });
+
   test("makes a writer wait that is ahead by a batch", async () => {
     const queue = new LineQueue();
     let pushed = 0;
