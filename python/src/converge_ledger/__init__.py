@@ -6,12 +6,15 @@
 """
 
 from ._client.async_ledger import AsyncLedger
+from ._client.cause import Cause
+from ._client.cause_graph import CauseGraph, LinkedEntry
 from ._client.consumers import Consumer, ConsumerLag
 from ._client.contexts import ContextInfo
 from ._client.count import CountGroup, Counts
 from ._client.entry import Entry, Erased, FollowedEntry, Receipt
 from ._client.erasure import Erasure, PendingNode, Remnant
 from ._client.ledger import Ledger
+from ._client.named_causes import Causes, EntryLike
 from ._client.new_entry import NewEntry
 from ._client.notice import Notice
 from ._client.search import FoundEntry, SearchHit, SearchResult
@@ -23,18 +26,23 @@ from ._wire.credentials import Token
 
 __all__ = [
     "AsyncLedger",
+    "Cause",
+    "CauseGraph",
+    "Causes",
     "Consumer",
     "ConsumerLag",
     "ContextInfo",
     "CountGroup",
     "Counts",
     "Entry",
+    "EntryLike",
     "Erased",
     "Erasure",
     "FollowedEntry",
     "FoundEntry",
     "Ledger",
     "LedgerError",
+    "LinkedEntry",
     "NewEntry",
     "Notice",
     "PartList",

@@ -172,14 +172,8 @@ def test_a_rate_limit_is_waited_for(start_server: Callable[..., Server]) -> None
     assert not patient.append("slow/a", "k", bytes(10_000)).duplicate
 
 
-@pytest.mark.parametrize(
-    ("lost", "awaited"),
-    [
-        (refusal(504, "deadline_exceeded", "MIN_SEQUENCE_NOT_REACHED", sequence="3"), [7, 3]),
-        (Response(b'{"code":"deadline_exceeded"}', 504), [7, 0]),
-    ],
-)
-def test_reads_wait_for_the_last_append_until_one_has_waited_in_vain(lost: Response, awaited: list[int]) -> None:
+def test_reads_wait_for_the_last_append_until_one_has_waited_in_vain() -> None:
+    lost = refusal(504, "deadline_exceeded", "MIN_SEQUENCE_NOT_REACHED", sequence="3")
     answers = iter([binary(APPEND, {"entry": {"sequence": 7}}), lost, binary(GET, {})])
     with fake_peer(lambda request: next(answers)) as peer:
         ledger = Ledger(peer.url)
@@ -187,7 +181,24 @@ def test_reads_wait_for_the_last_append_until_one_has_waited_in_vain(lost: Respo
         with pytest.raises(LedgerError, match=r"in vain for entry 7.*restore"):
             ledger.last("c")
         ledger.last("c")
+    assert [request.json().get("minSequence", 0) for request in peer.requests[1:]] == [7, 3]
+
+
+@pytest.mark.parametrize(("sequence", "awaited"), [(1, [1, 0, 1, 1]), (7, [7, 0, 0, 0])], ids=["kept", "lost"])
+def test_a_timeout_blames_no_entry_and_the_next_read_finds_out(
+    ledger: Ledger, url: str, prefix: str, caplog: pytest.LogCaptureFixture, sequence: int, awaited: list[int]
+) -> None:
+    ledger.append(prefix, "k", 1)
+    timeout = Response(b'{"code":"deadline_exceeded","message":"too slow"}', 504)
+    answers = iter([binary(APPEND, {"entry": {"sequence": sequence}}), timeout])
+    with fake_peer(lambda request: next(answers, None) or forward(url, request)) as peer:
+        client = Ledger(peer.url)
+        client.append(prefix, "k", 1)
+        with pytest.raises(LedgerError, match=r"^too slow$"):
+            client.last(prefix)
+        assert len(client.last(prefix)) == len(client.last(prefix)) == 1
     assert [request.json().get("minSequence", 0) for request in peer.requests[1:]] == awaited
+    assert ("this client's last append, is gone" in caplog.text) == (sequence == 7)
 
 
 def test_a_server_that_ignores_newest_first_gives_no_wrong_answer() -> None:

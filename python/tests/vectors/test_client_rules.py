@@ -1,5 +1,6 @@
 import re
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -60,7 +61,7 @@ def test_payload(case: Case) -> None:
 @pytest.mark.parametrize("case", read_vectors("split-values")["cases"], ids=lambda case: case["name"])
 async def test_split_value(case: Case) -> None:
     value = b"".join(bytes.fromhex(unit) * times for unit, times in case["runs"])
-    made = entries_of_value(NewEntry("value", value, case["metadata"], case["idempotency_key"]))
+    made = entries_of_value(NewEntry("value", value, case["metadata"], case["idempotency_key"]), AsyncMock())
     entries = [made] if isinstance(made, EncodedEntry) else [entry async for entry in made]
     parts = entries[:-1] or entries
     described = [

@@ -10,11 +10,14 @@ from .._wire.schemas import APPEND_BATCH
 from .._wire.transport import Transport
 from .acknowledged import AcknowledgedSequences
 from .arguments import checked_number, checked_text
+from .cause import Cause
 from .entry import Receipt, read_receipt
 from .new_entry import EncodedEntry, too_large
+from .why import confirm_causes
 
 BATCH_ENTRIES_MAX = 1000
 BATCH_BYTES_MAX = 8 * 2**20
+BATCH_CAUSES_MAX = 4096
 
 
 class Appender:
@@ -42,6 +45,9 @@ class Appender:
         ]
         self._acknowledged.note(context, max(receipt.sequence for receipt in receipts))
         return receipts
+
+    async def confirm_causes(self, causes: Sequence[Cause]) -> None:
+        await confirm_causes(self._transport, causes)
 
 
 def _addressed(request: Message, context: str, min_copies: int) -> Message:

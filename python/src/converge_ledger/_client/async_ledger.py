@@ -18,10 +18,12 @@ from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
 from .arguments import checked_number, checked_seconds, optional_text
+from .cause_graph import CauseGraph
 from .consume import Worker, consume
 from .count import Counts, count
 from .entry import Entry, FollowedEntry, Receipt
 from .local_memory import LocalMemory
+from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
@@ -32,6 +34,7 @@ from .selection import Selection, selection_message
 from .vector import Embedding, vector_bytes
 from .watch import ContextPosition, watch
 from .watch_all import PrefixPosition, watch_all
+from .why import why
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
@@ -117,6 +120,7 @@ class AsyncLedger:
         key: str,
         value: object,
         *,
+        causes: Causes | None = None,
         metadata: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
         received_lamport: int = 0,
@@ -125,14 +129,15 @@ class AsyncLedger:
         """Adds one entry, and returns when it is on disk. The value is text, bytes, or any value that JSON has.
 
         A second append with the same `idempotency_key` adds nothing. Without one, the call makes a key for its retries.
+        `causes` are up to 64 entries that led to this one, or a single one: entries, receipts, hits or "context@5".
         """
-        entry = encode_entry(NewEntry(key, value, metadata, idempotency_key, received_lamport))
+        entry = encode_entry(NewEntry(key, value, metadata, idempotency_key, received_lamport, causes))
         return await self._appender.append(context, entry, min_copies)
 
     async def append_batch(
         self, context: str, entries: Iterable[NewEntry], *, min_copies: int = 0
     ) -> builtins.list[Receipt]:
-        """Adds up to 1,000 entries or 8 MiB in their order, all or none."""
+        """Adds up to 1,000 entries, 8 MiB and 4,096 causes in their order, all or none."""
         return await self._appender.append_batch(context, [encode_entry(entry) for entry in entries], min_copies)
 
     async def put(
@@ -141,12 +146,13 @@ class AsyncLedger:
         key: str,
         value: object,
         *,
+        causes: Causes | None = None,
         metadata: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
         min_copies: int = 0,
     ) -> Receipt:
         """Like `append`, for a value of any size, also an open file or an iterator of bytes."""
-        entry = NewEntry(key, value, metadata, idempotency_key)
+        entry = NewEntry(key, value, metadata, idempotency_key, causes=causes)
         return (await values.put_batch(self._appender, context, [entry], min_copies))[0]
 
     async def put_batch(
@@ -274,6 +280,15 @@ class AsyncLedger:
         """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field."""
         selected = selection_message(text, selection)
         return await count(self._transport, selected, group_by, sum, time_zone, GapTeller(on_gap))
+
+    async def why(
+        self, entry: EntryLike, *, effects: bool = False, depth: int | None = None, limit: int | None = None
+    ) -> CauseGraph:
+        """Returns the entries that led to an entry, or with `effects` those that were built on it.
+
+        The walk ends after `depth` links (default: 100) or `limit` entries (200). Each may be up to 10,000.
+        """
+        return await why(self._transport, cause_of("entry", entry), bool(effects), depth, limit)
 
     def watch(
         self,

@@ -9,6 +9,8 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, TypeVar
 
 from .._wire.protobuf import Message
+from .._wire.schemas import CAUSES_NAME
+from .cause import Cause, parse_causes
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 
@@ -62,6 +64,11 @@ class Entry(Stamp):
     erased: Erased | None
     """Set if the entry was erased. Then id, key, payload and metadata are empty."""
 
+    @property
+    def causes(self) -> list[Cause]:
+        """The entries that its author has named as its causes."""
+        return parse_causes(self.metadata.get(CAUSES_NAME, ""))
+
     def text(self) -> str:
         """Raises ValueError if the payload is not UTF-8."""
         try:
@@ -97,7 +104,7 @@ def read_entry(context: str, message: Message, kind: type[AnyEntry]) -> AnyEntry
         message.get("key", ""),
         _bytes(message.get("payload", b"")),
         message.get("metadata", {}),
-        None if erased is None else _read_erased(erased),
+        None if erased is None else read_erased(erased),
     )
 
 
@@ -120,6 +127,6 @@ def _bytes(given: bytes | str) -> bytes:
     return given if isinstance(given, bytes) else a2b_base64(given)
 
 
-def _read_erased(message: Message) -> Erased:
+def read_erased(message: Message) -> Erased:
     time = time_of(message.get("erasedAtNs", 0))
     return Erased(time, message.get("by", ""), message.get("reason", ""), int(message.get("recordSequence", 0)))

@@ -104,6 +104,7 @@ class Ledger:
     search = _call(AsyncLedger.search)
     scan = _iterator(AsyncLedger.scan)
     count = _call(AsyncLedger.count)
+    why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)
     watch_all = _iterator(AsyncLedger.watch_all)
     consume = _call(AsyncLedger.consume)

@@ -11,7 +11,10 @@ from typing import NamedTuple
 
 from .._errors import LedgerError
 from .._wire.protobuf import Message
+from .._wire.schemas import CAUSES_NAME
 from .arguments import checked_number, checked_text, optional_text, utf8
+from .cause import Cause, stored_size
+from .named_causes import Causes, checked_causes
 
 PAYLOAD_BYTES_MAX = 4 * 2**20
 TYPE_NAME = "content-type"
@@ -30,6 +33,7 @@ class NewEntry:
     metadata: Mapping[str, str] | None = None
     idempotency_key: str | None = None
     received_lamport: int = 0
+    causes: Causes | None = None
 
 
 class EncodedEntry(NamedTuple):
@@ -38,23 +42,32 @@ class EncodedEntry(NamedTuple):
     metadata: dict[str, str]
     idempotency_key: str
     received_lamport: int = 0
+    causes: tuple[Cause, ...] = ()
 
     def size(self) -> int:
         """Returns the bytes that count towards the limit of a batch."""
         texts = self.key + "".join(name + text for name, text in self.metadata.items())
-        return len(self.payload) + len(texts.encode())
+        return len(self.payload) + len(texts.encode()) + (stored_size(self.causes) if self.causes else 0)
 
     def message(self) -> Message:
         if len(self.payload) > PAYLOAD_BYTES_MAX:
             remedy = "store a larger value with put"
             raise too_large("PAYLOAD_TOO_LARGE", "payload", len(self.payload), PAYLOAD_BYTES_MAX, remedy)
-        return {
+        message: Message = {
             "key": self.key,
             "payload": self.payload,
             "metadata": self.metadata,
             "receivedLamport": self.received_lamport,
             "idempotencyKey": self.idempotency_key,
         }
+        if self.causes:
+            message["causes"] = [
+                {"contextId": each.context, "sequence": each.sequence, "contentHash": each.content_hash}
+                for each in self.causes
+            ]
+            # An older server would ignore the causes, but refuses this name. Newer ones drop it.
+            message["metadata"] = {**self.metadata, CAUSES_NAME: ""}
+        return message
 
 
 def encode_entry(entry: NewEntry) -> EncodedEntry:
@@ -66,9 +79,12 @@ def encode_entry(entry: NewEntry) -> EncodedEntry:
             raise TypeError(f"metadata is of type {type(entry.metadata).__name__}: give a dict of texts")
         for name, text in entry.metadata.items():
             metadata[checked_text("a name of metadata", name)] = checked_text(f"metadata {name!r}", text)
+        # Programs pass on the metadata of entries that they have read.
+        metadata.pop(CAUSES_NAME, None)
     key = optional_text("idempotency_key", entry.idempotency_key) or random_key()
     lamport = checked_number("received_lamport", entry.received_lamport)
-    return EncodedEntry(checked_text("key", entry.key), payload, metadata, key, lamport)
+    causes = () if entry.causes is None else checked_causes(entry.causes)
+    return EncodedEntry(checked_text("key", entry.key), payload, metadata, key, lamport, causes)
 
 
 def payload_of(value: object) -> tuple[bytes, dict[str, str]]:

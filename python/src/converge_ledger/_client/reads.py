@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from .._errors import LedgerError, client_error
 from .._wire.protobuf import Message
+from .._wire.retry import logger
 from .._wire.schemas import GET, READ_ANY, READ_HOME
 from .._wire.transport import Transport
 from .acknowledged import AcknowledgedSequences
@@ -47,6 +48,8 @@ class Reader:
 
     async def entries(self, wanted: Range) -> AsyncGenerator[Entry, None]:
         """Raises HISTORY_REPLACED if a restore replaces the entries between two pages."""
+        if self._acknowledged.is_doubted(checked_text("context", wanted.context)):
+            await self._settle_doubt(wanted.context)
         request = self._first_request(wanted)
         left = None if wanted.limit is None else checked_number("limit", wanted.limit)
         # To the server a bound of 0 means none.
@@ -73,7 +76,7 @@ class Reader:
                 request["resumeToken"] = page["resumeToken"]
 
     def _first_request(self, wanted: Range) -> Message:
-        context = checked_text("context", wanted.context)
+        context = wanted.context
         min_sequence = self._acknowledged.of(context) if wanted.min_sequence is None else wanted.min_sequence
         return {
             "contextId": context,
@@ -92,15 +95,28 @@ class Reader:
         except LedgerError as error:
             if is_behind(error) and request["read"] == READ_ANY:
                 return await self._page({**request, "read": READ_HOME})
-            # The caller is told once; later reads go on with the entries that exist.
             awaited = request["minSequence"]
-            is_unreached = error.reason == "MIN_SEQUENCE_NOT_REACHED" or error.code == "DEADLINE_EXCEEDED"
-            if is_unreached and awaited and awaited == self._acknowledged.of(request["contextId"]):
+            if not awaited or awaited != self._acknowledged.of(request["contextId"]):
+                raise
+            if error.reason == "MIN_SEQUENCE_NOT_REACHED":
+                # The caller is told once; later reads go on with the entries that exist.
                 self._acknowledged.lost(request["contextId"], error.sequence or 0)
                 remedy = "read again: if a restore has lost that entry, the next read does not wait for it"
                 message = f"the read has waited in vain for entry {awaited}, this client's last append; {remedy}"
                 raise dataclasses.replace(error, message=message, remedy=remedy) from error
+            if error.code == "DEADLINE_EXCEEDED":
+                self._acknowledged.set_doubted(request["contextId"], True)
             raise
+
+    async def _settle_doubt(self, context: str) -> None:
+        """A slow network and a lost entry end in the same timeout. A read that does not wait tells them apart."""
+        awaited = self._acknowledged.of(context)
+        request = {"contextId": context, "afterSequence": max(awaited - 1, 0), "limit": 1, "read": READ_HOME}
+        page = await self._transport.call(GET, request)
+        self._acknowledged.set_doubted(context, False)
+        if not page.get("entries"):
+            self._acknowledged.lost(context, 0)
+            logger.warning("entry %d of %r, this client's last append, is gone, as after a restore", awaited, context)
 
     async def _check_history(self, request: Message, last: Entry) -> None:
         """A page belongs to the history of the page before if the cursor of that page is still good afterwards."""

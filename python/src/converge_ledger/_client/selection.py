@@ -12,10 +12,11 @@ from typing import TYPE_CHECKING, TypeAlias, TypedDict
 from .._wire.protobuf import Message
 from .arguments import checked_number, checked_text, optional_text
 from .entry import time_of
+from .named_causes import EntryLike, cause_of
 from .time_text import TIME_ADVICE, parse_time
 
 if TYPE_CHECKING:
-    FieldValue: TypeAlias = str | int | float | bool | None
+    FieldValue: TypeAlias = str | int | float | bool | EntryLike | None
 
 PointInTime: TypeAlias = datetime | timedelta | int | str
 """A time with a zone, how long ago, nanoseconds since 1970, or a text such as `30m` or `2026-12-24T18:30`."""
@@ -30,7 +31,7 @@ class Selection(TypedDict, total=False):
     by: str | Sequence[str] | None
     """The author."""
     where: Mapping[str, FieldValue | Sequence[FieldValue]] | None
-    """By field: `meta.NAME`, `json.PATH` or `span.NAME`. All must match."""
+    """By field: `meta.NAME`, `json.PATH`, `span.NAME` or `cause`. All must match."""
     since: PointInTime | None
     """Inclusive."""
     until: PointInTime | None
@@ -62,6 +63,8 @@ def _texts(name: str, given: object) -> list[str]:
 
 def _field_text(name: str, value: object) -> str:
     """Numbers are written as JavaScript writes them."""
+    if name == "cause":
+        return str(cause_of("the value of 'cause'", value))
     if isinstance(value, float) and (value == 0 or 1e-6 <= abs(value) < 1e21):
         return format(Decimal(repr(value + 0.0)).normalize(), "f")
     if value is None or isinstance(value, (int, float)):

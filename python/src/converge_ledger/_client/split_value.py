@@ -7,12 +7,13 @@ import dataclasses
 import io
 import os
 import re
-from collections.abc import AsyncGenerator, AsyncIterable, Iterator
-from typing import NamedTuple
+from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterator, Sequence
+from typing import NamedTuple, TypeAlias
 from urllib.parse import quote
 
 from .._runtime import is_blocking
 from .arguments import utf8
+from .cause import Cause
 from .entry import Entry
 from .new_entry import PAYLOAD_BYTES_MAX, TYPE_NAME, EncodedEntry, NewEntry, encode_entry, json_bytes, too_large
 
@@ -22,6 +23,8 @@ _PART_BYTES = 2**20
 # Leaves room for "#" and the number of a part.
 _IDEMPOTENCY_KEY_BYTES_MAX = 120
 _KEY_BYTES_MAX, _METADATA_BYTES_MAX, _METADATA_PAIRS_MAX = 1024, 16 * 1024, 64
+
+ConfirmCauses: TypeAlias = Callable[[Sequence[Cause]], Awaitable[None]]
 
 
 class PartList(NamedTuple):
@@ -45,18 +48,21 @@ def part_list_of(entry: Entry) -> PartList | None:
     raise ValueError(f"entry {entry.sequence} has the type {PART_LIST_TYPE}, but names no parts")
 
 
-def entries_of_value(value: NewEntry) -> EncodedEntry | AsyncGenerator[EncodedEntry, None]:
+def entries_of_value(
+    value: NewEntry, confirm_causes: ConfirmCauses
+) -> EncodedEntry | AsyncGenerator[EncodedEntry, None]:
     """Returns the entry of a value that is in memory and fits, and otherwise the entries to append in order.
 
     The same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key
-    adds nothing.
+    adds nothing. The causes go on the last entry; `confirm_causes` gets them before the first part.
     """
     if isinstance(value, NewEntry) and _is_stream(value.value):
-        return _split(encode_entry(dataclasses.replace(value, value=b"")), value.value, bool(value.idempotency_key))
+        empty = encode_entry(dataclasses.replace(value, value=b""))
+        return _split(empty, value.value, bool(value.idempotency_key), confirm_causes)
     entry = encode_entry(value)
     if len(entry.payload) <= PAYLOAD_BYTES_MAX:
         return entry
-    return _split(entry, io.BytesIO(entry.payload), bool(value.idempotency_key))
+    return _split(entry, io.BytesIO(entry.payload), bool(value.idempotency_key), confirm_causes)
 
 
 def _is_stream(value: object) -> bool:
@@ -65,7 +71,9 @@ def _is_stream(value: object) -> bool:
     return isinstance(value, (Iterator, AsyncIterable)) or hasattr(value, "read")
 
 
-async def _split(entry: EncodedEntry, source: object, has_key: bool) -> AsyncGenerator[EncodedEntry, None]:
+async def _split(
+    entry: EncodedEntry, source: object, has_key: bool, confirm_causes: ConfirmCauses
+) -> AsyncGenerator[EncodedEntry, None]:
     name = quote(entry.idempotency_key, safe="!*'()") if has_key else os.urandom(16).hex()
     parts_key = _PARTS_KEY_PREFIX + name
     listing = entry._replace(payload=b"", metadata={**entry.metadata, TYPE_NAME: PART_LIST_TYPE})
@@ -79,6 +87,7 @@ async def _split(entry: EncodedEntry, source: object, has_key: bool) -> AsyncGen
                 continue
             if parts == 0:
                 _check_before_parts(listing)
+                await confirm_causes(listing.causes)
             while held:
                 parts += 1
                 yield EncodedEntry(parts_key, held.pop(0), {"part": str(parts)}, f"{entry.idempotency_key}#{parts}")
@@ -94,7 +103,7 @@ def _check_before_parts(listing: EncodedEntry) -> None:
     key_bytes = len(listing.key.encode())
     for field, size, limit in (
         ("key", key_bytes, _KEY_BYTES_MAX),
-        ("metadata", listing.size() - key_bytes, _METADATA_BYTES_MAX),
+        ("metadata", listing._replace(causes=()).size() - key_bytes, _METADATA_BYTES_MAX),
         ("idempotency_key", len(listing.idempotency_key.encode()), _IDEMPOTENCY_KEY_BYTES_MAX),
     ):
         if size > limit:

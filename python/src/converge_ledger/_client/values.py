@@ -6,7 +6,7 @@ from collections.abc import AsyncGenerator, Iterable
 from contextlib import aclosing
 
 from .._errors import client_error
-from .appends import BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, Appender
+from .appends import BATCH_BYTES_MAX, BATCH_CAUSES_MAX, BATCH_ENTRIES_MAX, Appender
 from .arguments import checked_number
 from .entry import Entry, Receipt
 from .new_entry import EncodedEntry, NewEntry
@@ -18,26 +18,28 @@ async def put_batch(appender: Appender, context: str, values: Iterable[NewEntry]
     receipts: list[Receipt] = []
     batch: list[EncodedEntry] = []
     ends: list[int] = []  # The position of each value's last entry in the batch.
-    size = 0
+    size = causes = 0
 
     async def send() -> None:
-        nonlocal size
+        nonlocal size, causes
         answer = await appender.append_batch(context, batch, min_copies)
         receipts.extend(answer[end] for end in ends)
         batch.clear()
         ends.clear()
-        size = 0
+        size = causes = 0
 
     async def add(entry: EncodedEntry) -> None:
-        nonlocal size
+        nonlocal size, causes
         added = entry.size()
-        if len(batch) == BATCH_ENTRIES_MAX or size + added > BATCH_BYTES_MAX:
+        is_full = len(batch) == BATCH_ENTRIES_MAX or size + added > BATCH_BYTES_MAX
+        if is_full or causes + len(entry.causes) > BATCH_CAUSES_MAX:
             await send()
         batch.append(entry)
         size += added
+        causes += len(entry.causes)
 
     for value in values:
-        entries = entries_of_value(value)
+        entries = entries_of_value(value, appender.confirm_causes)
         if isinstance(entries, EncodedEntry):
             await add(entries)
         else:

@@ -11,7 +11,7 @@ from .addresses import Address
 from .connection import TunnelRefusedError
 from .protobuf import Message
 from .response_parser import Head, NotHttpError
-from .schemas import ERROR_DETAILS
+from .schemas import CAUSES_NAME, ERROR_DETAILS
 
 GET_A_SERVER = (
     "the program converge-ledger is in the wheel converge_ledger_server, which `npm run wheels` builds "
@@ -42,6 +42,12 @@ def status_error(status: Message) -> LedgerError:
         is_network = code in _NETWORK_CODES
         return LedgerError(message, code=code, reason="UNREACHABLE" if is_network else code, transient=is_network)
     facts = info.get("metadata", {})
+    if info["reason"] == "METADATA_NAME_RESERVED" and facts.get("value") == CAUSES_NAME:
+        return client_error("UNIMPLEMENTED", "this server is of a version without causes", "update it")
+    if code == "UNIMPLEMENTED" and info["reason"] == "PATH_UNKNOWN":
+        # The server's own remedy is for a misspelled path.
+        fact = f"this server is of an older version: {message.partition(';')[0]}"
+        return client_error(code, fact, "update it", reason=info["reason"])
     return LedgerError(
         message,
         code=code,

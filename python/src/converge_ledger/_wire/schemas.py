@@ -12,6 +12,8 @@ LEDGER_SERVICE = "/converge.ledger.v1.LedgerService/"
 APPEND, GET = CONTEXT_SERVICE + "Append", CONTEXT_SERVICE + "Get"
 APPEND_BATCH, APPEND_MANY = LEDGER_SERVICE + "AppendBatch", LEDGER_SERVICE + "AppendMany"
 READ_HOME, READ_ANY = 0, 2
+CAUSES_NAME = "converge-ledger/causes"
+"""The metadata that holds an entry's causes."""
 
 ERROR_DETAILS = {
     "google.rpc.ErrorInfo": Schema(reason=(1, "text"), domain=(2, "text"), metadata=(3, "map")),
@@ -31,6 +33,7 @@ _ENTRY = Schema(
     contentHash=(8, "bytes"),
     erased=(9, Schema(erasedAtNs=(1, "number"), by=(2, "text"), reason=(3, "text"), recordSequence=(4, "number"))),
 )
+_CAUSE = Schema(contextId=(1, "text"), sequence=(2, "number"), contentHash=(3, "bytes"))
 _APPEND_REQUEST = Schema(
     contextId=(1, "text"),
     key=(2, "text"),
@@ -39,6 +42,7 @@ _APPEND_REQUEST = Schema(
     receivedLamport=(5, "number"),
     idempotencyKey=(6, "text"),
     minCopies=(8, "number"),
+    causes=(10, [_CAUSE]),
 )
 _APPEND_RESPONSE = Schema(entry=(1, _ENTRY), duplicate=(2, "bool"), durability=(3, _DURABILITY))
 _NEW_ENTRY = Schema(
@@ -47,6 +51,7 @@ _NEW_ENTRY = Schema(
     metadata=(3, "map"),
     receivedLamport=(4, "number"),
     idempotencyKey=(5, "text"),
+    causes=(6, [_CAUSE]),
 )
 _RECEIPT = Schema(
     id=(1, "text"),
