@@ -13,6 +13,7 @@ import { utf8Of } from "../core/readable-payload.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { Page } from "./answer-size.ts";
 import { readingTurn } from "./reading-turns.ts";
+import { refField } from "./refs.ts";
 import { listedHead } from "./shown-entry.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
@@ -101,6 +102,7 @@ function areMostlyNotes(hits: readonly SearchHit[]): boolean {
 
 function shownHit({ context, entry, excerpt, shortened, before, after }: SearchHit): object {
   const neighbour = (found: FoundEntry): object => ({
+    ...refField(context, found.entry.sequence),
     sequence: Number(found.entry.sequence),
     text: found.excerpt.slice(0, neighbourLengthMax).replace(/\p{Cs}$/u, ""),
   });

@@ -24,7 +24,7 @@ export interface McpParts extends Omit<Call, "signal"> {
   readonly version: string;
 }
 
-const instructions = `A lasting memory, shared with other conversations and agents. A context is a named list of entries, numbered by sequence from 1. Before a task, ask recall with a query to see what is known. Use remember for what will matter later. ${dataNotice}`;
+const instructions = `A lasting memory, shared with other conversations and agents. A context is a named list of entries, numbered by sequence from 1. Before a task, ask recall with a query to see what is known. Use remember for what will matter later, and give as causes the refs of the entries that you relied on. The tool why shows what an entry rests on, or what was built on it. ${dataNotice}`;
 const uriPrefix = "ledger://contexts/";
 const mimeType = "application/json";
 const template = {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { readableCauses } from "../client/entry.ts";
 import { type LedgerEntry, partListOf } from "../client/index.ts";
 import { joinBytes, partListType } from "../client/split-value.ts";
 import { withoutSalt } from "../core/entry.ts";
@@ -12,10 +13,12 @@ import { typeName } from "../core/readable-payload.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { type Excerpt, excerptOf } from "./excerpt.ts";
 import { readingTurn } from "./reading-turns.ts";
+import { causesFields, refField } from "./refs.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
 /** Of the payload in a list, and of the metadata. */
 const previewBytes = 2000;
+const causesBytes = 600;
 /** Shown before a word that was found. */
 const leadBytes = 200;
 const characterBytesMax = 4;
@@ -45,7 +48,8 @@ export async function readEntry(
   const [entry] = await client.last(context, { before: BigInt(sequence) + 1n, limit: 1, signal });
   if (entry?.sequence !== BigInt(sequence))
     throw wrongArgument("sequence", `is ${sequence}`, `the context has ${entry?.sequence ?? 0} entries`);
-  if (entry.erased !== undefined) return { sequence, erased: readableMark(entry.erased) };
+  if (entry.erased !== undefined)
+    return { ...refField(context, entry.sequence), sequence, erased: readableMark(entry.erased) };
   const bytes = partListOf(entry)?.bytes ?? entry.payload.length;
   if (offset > bytes) throw wrongArgument("offset", `is ${offset}`, `the entry has ${bytes} bytes`);
   const head = headOf(entry, contentBytesMax / 2);
@@ -72,13 +76,21 @@ interface Head {
   readonly [field: string]: unknown;
 }
 
-/** Returns sequence, time, key and metadata of an entry in a list. */
+/** Returns ref, sequence, time, key, causes and metadata of an entry in a list. */
 export function listedHead(entry: LedgerEntry): Head {
   return headOf(entry, previewBytes);
 }
 
-function headOf({ sequence, time, key, metadata }: LedgerEntry, metadataRoom: number): Head {
-  const head = { sequence: Number(sequence), time: time.toISOString(), key };
+function headOf(entry: LedgerEntry, metadataRoom: number): Head {
+  const { context, sequence, time, key } = entry;
+  const { metadata, causes } = readableCauses(entry);
+  const head = {
+    ...refField(context, sequence),
+    sequence: Number(sequence),
+    time: time.toISOString(),
+    key,
+    ...causesFields(causes, causesBytes),
+  };
   const pairs = withoutSalt(Object.entries(metadata));
   if (pairs.length === 0) return head;
   return {

@@ -28,16 +28,18 @@ type Parameter = { description: string } & (
   | { type: "string"; default?: string; maxLength?: number }
   | { type: "integer"; default?: number; maximum?: number }
   | { type: "boolean"; default: false }
+  | { type: "array"; items: { type: "string" }; maxItems: number; default?: never }
 );
 
 interface ValueTypes {
   string: string;
   integer: number;
   boolean: boolean;
+  array: string[];
 }
 
 /** Of each type, the value that means "not given". Some hosts make a model fill in every argument. */
-const emptyValues: ValueTypes = { string: "", integer: 0, boolean: false };
+const emptyValues: ValueTypes = { string: "", integer: 0, boolean: false, array: [] };
 
 type Arguments<Table extends Record<string, Parameter>, Needed> = {
   readonly [Name in keyof Table]:
@@ -106,7 +108,11 @@ export function tool<Table extends Record<string, Parameter>, Needed extends str
 }
 
 /** Models often send null or "" for what they leave out, and digits or truth values in quotes. */
-function valueOf(name: string, parameter: Parameter, given: unknown): string | number | boolean | undefined {
+function valueOf(
+  name: string,
+  parameter: Parameter,
+  given: unknown,
+): ValueTypes[keyof ValueTypes] | undefined {
   if (given === undefined || given === null || given === "") return undefined;
   const wrong = (remedy: string): LedgerError =>
     wrongArgument(name, `is ${quote(typeof given === "string" ? given : JSON.stringify(given))}`, remedy);
@@ -115,6 +121,14 @@ function valueOf(name: string, parameter: Parameter, given: unknown): string | n
     if (typeof given !== "string" || !given.isWellFormed()) throw wrong("give a string of valid Unicode");
     if (given.length > maxLength) throw wrong(`give at most ${maxLength} characters`);
     return given;
+  }
+  if (parameter.type === "array") {
+    const items = listOf(given).filter((item) => item !== null && item !== "");
+    if (!items.every((item): item is string => typeof item === "string" && item.isWellFormed()))
+      throw wrong("give a list of strings");
+    if (items.length > parameter.maxItems)
+      throw wrongArgument(name, `has ${items.length} items`, `give at most ${parameter.maxItems}`);
+    return items.length === 0 ? undefined : items;
   }
   if (parameter.type === "boolean") {
     if (given === true || given === "true") return true;
@@ -125,6 +139,16 @@ function valueOf(name: string, parameter: Parameter, given: unknown): string | n
   const value = typeof given === "string" && /^\d+$/.test(given) ? Number(given) : given;
   if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= maximum) return value;
   throw wrong(`give a whole number from 0 to ${maximum}`);
+}
+
+/** Models also send a single item in place of a list, or the list as a string of JSON. */
+function listOf(given: unknown): unknown[] {
+  if (typeof given !== "string" || !given.startsWith("[")) return [given].flat();
+  try {
+    return JSON.parse(given) as unknown[];
+  } catch {
+    return [given];
+  }
 }
 
 export function wrongArgument(field: string, fault: string, remedy: string): LedgerError {

@@ -254,6 +254,18 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     );
   },
 
+  async "each append of a request has its own causes"(ledger) {
+    const front = await proxyTo(ledger);
+    const client = createLedgerClient(front);
+    const fact = await client.append("fact", "k", "");
+    const [linked, plain] = await Promise.all([
+      client.append("linked", "k", "", { causes: [fact] }),
+      client.append("linked", "k", ""),
+    ]);
+    assert.deepEqual(front.methods(), ["Append", "AppendMany"]);
+    assert.deepEqual([linked.entry.toJSON().causes, plain.entry.causes], [["fact@1"], []]);
+  },
+
   async "requests stay within the limits of the server"(ledger) {
     const front = await proxyTo(ledger);
     const client = createLedgerClient(front);

@@ -17,7 +17,7 @@ async function call(name: string, given: object, stopping = signal): Promise<Ans
 }
 
 interface Schema {
-  readonly type: "string" | "integer" | "boolean";
+  readonly type: "string" | "integer" | "boolean" | "array";
   readonly default?: unknown;
   readonly minimum?: number;
 }
@@ -34,7 +34,7 @@ const sequences = ({ entries }: Answer): number[] => entries.map(({ sequence }) 
 
 test.each<[string, (schema: Schema) => unknown]>([
   ["defaults", (schema) => schema.default],
-  ["minimums", ({ type, minimum }) => ({ string: "", integer: minimum, boolean: false })[type]],
+  ["minimums", ({ type, minimum }) => ({ string: "", integer: minimum, boolean: false, array: [] })[type]],
   ["nulls", () => null],
 ])("a call filled in with %s means what it does without them", async (context, fill) => {
   // A follow does not wait while the server stops.

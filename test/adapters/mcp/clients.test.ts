@@ -29,7 +29,7 @@ test.each([
   const { client } = host;
   const context = `${way}/${generation} ü?#%`;
   expect((await client.listTools()).tools.map(({ name }) => name).join()).toBe(
-    "remember,recall,follow,contexts,prove",
+    "remember,recall,follow,contexts,prove,why",
   );
   const waiting = host.call("follow", { context });
   await untilWatchers(url, 1);
@@ -45,6 +45,12 @@ test.each([
     hasher: await loadHasher(),
   });
   expect(proven.subject.record.contextId).toBe(context);
+
+  await host.call("remember", { context, text: "cups", causes: [(await waiting).entries[0]?.ref] });
+  expect((await host.call("why", { ref: `${context}@2` })).entries).toMatchObject([
+    { text: "cups", causes: [`${context}@1`] },
+    { text: "tea" },
+  ]);
 
   expect((await client.listResourceTemplates()).resourceTemplates).toHaveLength(1);
   const uri = (await client.listResources()).resources.find(({ name }) => name === context)?.uri ?? "";

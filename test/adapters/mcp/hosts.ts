@@ -7,7 +7,7 @@ import { builtExecutable } from "../../support/built-executable.ts";
 import { until } from "../../support/until.ts";
 
 export interface Answer {
-  readonly entries: { sequence: number; text?: string; base64?: string; read_on?: object }[];
+  readonly entries: { ref: string; sequence: number; text?: string; base64?: string; read_on?: object }[];
   readonly contexts: { context: string }[];
   readonly next?: object;
   readonly note?: string;
