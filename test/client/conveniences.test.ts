@@ -24,7 +24,10 @@ describe("entries of the client", () => {
     expect(() => entries[1]?.json()).toThrow("entry 2 is not JSON");
     expect(() => entries[3]?.text()).toThrow("entry 4 is not text");
     const shown = await (await fetch(`http://127.0.0.1:${server.httpPort}/v1/contexts/c/entries`)).json();
-    expect(JSON.parse(JSON.stringify(entries))).toEqual((shown as { entries: unknown }).entries);
+    const readable = JSON.parse(JSON.stringify(entries)) as object[];
+    expect(readable.map((entry, at) => ({ ...entry, lamport: at + 1 }))).toEqual(
+      (shown as { entries: { lamport: number }[] }).entries,
+    );
     expect(() => ledger.append("c", "k", (() => 1) as never)).toThrow("function is no payload");
   });
 
