@@ -33,6 +33,20 @@ export function checkCauses(causes) {
         limit: limits.causesBytesMax,
     });
 }
+export function checkBatchCauses(inputs) {
+    let count = 0;
+    for (const { causes = [] } of inputs) {
+        checkCauses(causes);
+        count += causes.length;
+    }
+    if (count <= limits.batchCausesMax)
+        return;
+    throw refused("BATCH_TOO_LARGE", `the batch has ${count} causes, more than ${limits.batchCausesMax}`, {
+        field: "causes",
+        value: count,
+        limit: limits.batchCausesMax,
+    });
+}
 export function tooManyCauses(count) {
     return refused("CAUSES_TOO_MANY", `the entry has ${count} causes, more than ${limits.causesMax}`, {
         field: "causes",

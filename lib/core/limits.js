@@ -9,6 +9,8 @@ export const limits = {
     causesMax: 64,
     causesBytesMax: 32 * KiB,
     batchCausesMax: 4096,
+    batchCausesReadBytesMax: 512 * MiB,
+    lookUpBytesMax: 128 * MiB,
     scopesMax: 64,
     tokenNameBytesMax: 64,
     tokensMax: 100_000,

@@ -7,7 +7,7 @@
 import type { Caller } from "../access/caller.ts";
 import { covers, onContext } from "../access/scopes.ts";
 import { type Cause, type NamedCause, referenceText } from "../core/causes.ts";
-import { checkCauses } from "../core/check-causes.ts";
+import { entryBytes } from "../core/entry.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
@@ -17,6 +17,7 @@ import type { AppendInput } from "../core/validate.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { inLanes } from "../system/in-lanes.ts";
+import type { LookUpPools } from "./look-up-pools.ts";
 import { readEntry } from "./read-entry.ts";
 
 export interface LookUpParts {
@@ -24,65 +25,65 @@ export interface LookUpParts {
   /** Unguarded. */
   readonly ledger: Pick<LedgerApi, "get">;
   readonly clock: Pick<Clock, "monotonicMs" | "yield">;
+  readonly pools: LookUpPools;
 }
 
-interface FoundCause extends Cause {
+export interface FoundCause extends Cause {
   readonly lamport: bigint;
+  readonly bytes: number;
 }
 
 const lanesMax = 8;
 const sliceMs = 2;
 
-/**
- * Returns the inputs with the hashes of their causes, and with a received Lamport time that is not below that of any cause.
- * Rejects with LedgerError.
- */
+/** Returns the causes of the inputs by their `referenceText`. What `beforeRead` throws ends the lookup. Rejects with LedgerError. */
 export async function lookUpCauses(
   parts: LookUpParts,
   inputs: readonly AppendInput[],
-): Promise<AppendInput[]> {
-  const named = distinctCauses(inputs);
+  beforeRead: () => void,
+): Promise<Map<string, FoundCause>> {
+  const distinct = new Map<string, NamedCause>();
+  for (const { causes = [] } of inputs) for (const cause of causes) distinct.set(referenceText(cause), cause);
+  const named = [...distinct.values()];
   // Before any read, so that neither the answer nor its time depends on a context that the caller may not read.
   const forbidden = named.find(({ contextId }) => !covers(parts.caller.scopes, onContext("read", contextId)));
   if (forbidden !== undefined) throw unknownCause(forbidden);
   const nextSlice = timeSlices(parts.clock, sliceMs);
   const found = new Map<string, FoundCause>();
+  let readBytes = 0;
+  let hasFailed = false;
   await inLanes(named, lanesMax, async (cause) => {
-    found.set(referenceText(cause), await find(parts, cause));
+    if (hasFailed) return;
+    try {
+      beforeRead();
+      const one = await find(parts, cause);
+      readBytes += one.bytes;
+      if (readBytes > limits.batchCausesReadBytesMax) throw tooMuchToRead();
+      found.set(referenceText(cause), one);
+    } catch (error) {
+      hasFailed = true;
+      throw error;
+    }
     await nextSlice();
   });
-  return inputs.map((input) => linked(input, found));
+  return found;
 }
 
-function distinctCauses(inputs: readonly AppendInput[]): NamedCause[] {
-  const distinct = new Map<string, NamedCause>();
-  let count = 0;
-  for (const { causes = [] } of inputs) {
-    checkCauses(causes);
-    count += causes.length;
-  }
-  if (count > limits.batchCausesMax)
-    throw refused("BATCH_TOO_LARGE", `the batch has ${count} causes, more than ${limits.batchCausesMax}`, {
-      field: "causes",
-      value: count,
-      limit: limits.batchCausesMax,
-    });
-  for (const { causes = [] } of inputs) for (const cause of causes) distinct.set(referenceText(cause), cause);
-  return [...distinct.values()];
-}
-
-async function find({ caller, ledger }: LookUpParts, cause: NamedCause): Promise<FoundCause> {
-  const read = await readEntry(ledger, cause, caller.id === "" ? {} : { holder: caller }).catch(
-    (error: unknown) => {
+async function find({ caller, ledger, pools }: LookUpParts, cause: NamedCause): Promise<FoundCause> {
+  const holder = caller.id === "" ? undefined : caller;
+  const read = await pools
+    .read(caller, (hold) => readEntry(ledger, cause, { holder, hold }))
+    .catch((error: unknown) => {
       throw error instanceof LedgerError ? unreadableCause(cause, error) : error;
-    },
-  );
+    });
   if (read === undefined) throw unknownCause(cause);
   const { contextId, sequence } = cause;
-  return { contextId, sequence, contentHash: read.contentHash, lamport: read.entry.lamport };
+  const { entry, contentHash } = read;
+  return { contextId, sequence, contentHash, lamport: entry.lamport, bytes: entryBytes(entry) };
 }
 
-function linked(input: AppendInput, found: ReadonlyMap<string, FoundCause>): AppendInput {
+/** Returns the input with the hashes of its causes, and their latest Lamport time as received. Throws LedgerError. */
+export function withFoundCauses(input: AppendInput, found: ReadonlyMap<string, FoundCause>): AppendInput {
   if (input.causes === undefined) return input;
   const causes = new Set<FoundCause>();
   let { receivedLamport } = input;
@@ -113,6 +114,12 @@ function unreadableCause(cause: NamedCause, error: LedgerError): LedgerError {
   return new LedgerError(error.code, text, { ...error.facts, ...factsOf(cause) }, { cause: error });
 }
 
-function factsOf(cause: NamedCause): { readonly field: string; readonly value: string } {
+function tooMuchToRead(): LedgerError {
+  const limit = limits.batchCausesReadBytesMax;
+  const text = `the entries that the batch names as causes hold more than ${limit} bytes`;
+  return refused("BATCH_TOO_LARGE", text, { field: "causes", limit });
+}
+
+export function factsOf(cause: NamedCause): { readonly field: string; readonly value: string } {
   return { field: "causes", value: referenceText(cause).slice(0, 128) };
 }

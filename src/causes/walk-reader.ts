@@ -77,6 +77,12 @@ export class WalkReader {
     }
   }
 
+  /** Lets other calls in if the walk has used its slice of time. Rejects if the walk was cancelled. */
+  async pause(): Promise<void> {
+    await this.#nextSlice();
+    this.#parts.signal.throwIfAborted();
+  }
+
   async #read({ contextId, sequence }: EntryReference): Promise<ReadEntry | undefined> {
     const { pass, graph, signal } = this.#parts;
     let heldBytes = 0;
@@ -86,8 +92,7 @@ export class WalkReader {
     };
     try {
       const read = await readEntry(pass.ledger, { contextId, sequence }, { hold }, signal);
-      await this.#nextSlice();
-      signal.throwIfAborted();
+      await this.pause();
       graph.countRead(Math.max(readBytesMin, read === undefined ? 0 : entryBytes(read.entry)));
       if (read === undefined) return undefined;
       const { entry, contentHash } = read;

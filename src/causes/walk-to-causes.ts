@@ -1,47 +1,54 @@
-import { type Cause, causesText } from "../core/causes.ts";
+import { type Cause, causesText, parseCauses } from "../core/causes.ts";
 import { causesBytes } from "../core/check-causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import { inLanes } from "../system/in-lanes.ts";
 import type { GraphNode, WalkGraph } from "./walk-graph.ts";
 import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 /** An entry of the graph whose causes are still to be followed. */
 interface Open {
   readonly node: GraphNode;
-  readonly causes: readonly Cause[];
+  /** As they are stored. Parsed, they would take many times the memory that is counted for them. */
+  readonly causes: string;
 }
 
 /** Adds an entry and its causes to the graph, the nearest first. */
 export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: ReadEntry): Promise<void> {
+  /** By the line that names them: after a restore, entries with different hashes can have had the same place. */
   const nodes = new Map<string, GraphNode>();
-  const add = (read: ReadEntry, depth: number): Open => {
+  const next: Open[] = [];
+
+  function add(read: ReadEntry, depth: number): void {
     const node = graph.add(read, depth);
     graph.keep(causesBytes(read.causes));
-    nodes.set(nameOf(read), node);
-    return { node, causes: read.causes };
-  };
-  let level = [add(first, 0)];
-  for (let depth = 1; level.length > 0; depth += 1) {
-    const named = new Map(level.flatMap(({ causes }) => causes.map((cause) => [nameOf(cause), cause])));
-    const unread = [...named].filter(([name]) => !nodes.has(name)).map(([, cause]) => cause);
-    const next: Open[] = [];
-    while (next.length < unread.length && graph.room(depth) > 0) {
-      const causes = unread.slice(next.length, next.length + Math.min(lanesMax, graph.room(depth)));
-      for (const read of await Promise.all(causes.map((cause) => readCause(reader, cause))))
-        next.push(add(read, depth));
-    }
-    for (const { node, causes } of level)
-      for (const name of new Set(causes.map(nameOf))) {
-        const linked = nodes.get(name);
-        if (linked === undefined) graph.cutOff(node);
-        else node.links.push(linked.position);
-      }
-    level = next;
+    nodes.set(causesText([read]), node);
+    if (read.causes.length > 0) next.push({ node, causes: causesText(read.causes) });
   }
-}
 
-/** After a restore, entries with different hashes can have had the same place. */
-function nameOf(cause: Cause): string {
-  return causesText([cause]);
+  async function expand(group: readonly Open[], depth: number): Promise<void> {
+    const named = group.map(({ node, causes }) => ({ node, lines: new Set(causes.split("\n")) }));
+    const unread = [...new Set(named.flatMap(({ lines }) => [...lines]))].filter((line) => !nodes.has(line));
+    while (unread.length > 0 && graph.room(depth) > 0) {
+      const causes = unread.splice(0, Math.min(lanesMax, graph.room(depth))).flatMap(parseCauses);
+      for (const read of await inLanes(causes, lanesMax, (cause) => readCause(reader, cause)))
+        add(read, depth);
+    }
+    for (const { node, lines } of named)
+      for (const line of lines) {
+        const linked = nodes.get(line);
+        if (linked !== undefined) node.links.push(linked.position);
+        else if (!node.more) graph.cutOff(node);
+      }
+  }
+
+  add(first, 0);
+  for (let depth = 1; next.length > 0; depth += 1) {
+    const level = next.splice(0);
+    for (let at = 0; at < level.length; at += lanesMax) {
+      await expand(level.slice(at, at + lanesMax), depth);
+      await reader.pause();
+    }
+  }
 }
 
 async function readCause(reader: WalkReader, cause: Cause): Promise<ReadEntry> {

@@ -2,6 +2,7 @@ import { referenceText } from "../core/causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { causeTerm } from "../search/documents/terms.ts";
 import type { EntryIndex, EntryPlace, IndexScope } from "../search/index-port.ts";
+import { inLanes } from "../system/in-lanes.ts";
 import type { GraphNode, WalkGraph } from "./walk-graph.ts";
 import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
@@ -59,7 +60,7 @@ class EffectsWalk {
       for (const gap of gaps) graph.addGap(gap);
       for (let at = 0; at < candidates.length; at += lanesMax) {
         if (graph.hasReadEnough) return false;
-        const reads = await Promise.all(candidates.slice(at, at + lanesMax).map((each) => reader.at(each)));
+        const reads = await inLanes(candidates.slice(at, at + lanesMax), lanesMax, (each) => reader.at(each));
         if (!reads.every((read) => typeof read === "string" || this.#link(group, read))) return false;
       }
       if (candidates.length < pageMax) return true;

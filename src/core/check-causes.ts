@@ -40,6 +40,23 @@ export function checkCauses(causes: readonly NamedCause[]): void {
   });
 }
 
+/** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the entries of one batch can have their causes. */
+export function checkBatchCauses(
+  inputs: readonly { readonly causes?: readonly NamedCause[] | undefined }[],
+): void {
+  let count = 0;
+  for (const { causes = [] } of inputs) {
+    checkCauses(causes);
+    count += causes.length;
+  }
+  if (count <= limits.batchCausesMax) return;
+  throw refused("BATCH_TOO_LARGE", `the batch has ${count} causes, more than ${limits.batchCausesMax}`, {
+    field: "causes",
+    value: count,
+    limit: limits.batchCausesMax,
+  });
+}
+
 export function tooManyCauses(count: number | string): LedgerError {
   return refused("CAUSES_TOO_MANY", `the entry has ${count} causes, more than ${limits.causesMax}`, {
     field: "causes",

@@ -19,6 +19,10 @@ export const limits = {
   /** Of one entry as they are stored. With all other parts at their limits, its record stays below `recordBytesMax`. */
   causesBytesMax: 32 * KiB,
   batchCausesMax: 4096,
+  /** Of the entries that one batch names as causes. Those of one entry always fit. */
+  batchCausesReadBytesMax: 512 * MiB,
+  /** Of all appends that wait for a lookup of causes, and again of all causes that are being read. */
+  lookUpBytesMax: 128 * MiB,
   /** Of one token. */
   scopesMax: 64,
   tokenNameBytesMax: 64,

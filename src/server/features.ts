@@ -5,6 +5,7 @@
  */
 
 import { linkedWrites } from "../causes/linked-writes.ts";
+import { LookUpPools } from "../causes/look-up-pools.ts";
 import { Walker } from "../causes/walker.ts";
 import { Searcher } from "../search/searcher.ts";
 import { accessFeature, type Access } from "./access.ts";
@@ -32,12 +33,12 @@ export interface Features {
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
 export async function createFeatures(server: Foundation): Promise<Features> {
   const quotas = quotasFeature(server);
+  const lookUps = { ledger: server.ledger, clock: server.clock, pools: new LookUpPools() };
   const access = accessFeature(
     server,
     {
       sources: await callerSources(server),
-      writesOf: (caller, ledger) =>
-        linkedWrites({ caller, ledger, clock: server.clock }, quotas.writesOf(caller, ledger)),
+      writesOf: (caller, ledger) => linkedWrites({ ...lookUps, caller }, quotas.writesOf(caller, ledger)),
     },
     quotas.charges,
   );

@@ -3,9 +3,10 @@ import { Pass } from "../../src/access/pass.ts";
 import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
 import { parseScope } from "../../src/access/scopes.ts";
 import { linkedWrites } from "../../src/causes/linked-writes.ts";
+import { LookUpPools } from "../../src/causes/look-up-pools.ts";
 import { type NamedCause, parseReference } from "../../src/core/causes.ts";
 import type { Appended } from "../../src/ledger/append-unit.ts";
-import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
+import type { LedgerApi, StoredKeys } from "../../src/ledger/ledger-api.ts";
 import { input, type LedgerWorld } from "../support/ledger-world.ts";
 
 /** Returns the pass of a caller whose appends may name causes. `get` takes the place of the ledger's for their lookups. */
@@ -13,12 +14,21 @@ export function passOf(
   { ledger, clock }: LedgerWorld,
   scopes: readonly string[] = ["read:*", "append:*"],
   get: LedgerApi["get"] = (request) => ledger.get(request),
+  more: { readonly refusal?: NonNullable<Caller["refusal"]>; readonly keys?: StoredKeys } = {},
 ): Pass {
-  const caller: Caller = { id: "agent", name: "agent", author: "agent", scopes: scopes.map(parseScope) };
+  const { refusal = () => undefined, keys = ledger } = more;
+  const caller: Caller = {
+    id: "agent",
+    name: "agent",
+    author: "agent",
+    scopes: scopes.map(parseScope),
+    refusal,
+  };
+  const reads = { get, storedKeys: keys.storedKeys.bind(keys) };
   return new Pass(caller, {
     ledger,
     reserved: new ReservedContexts(ledger),
-    writesOf: () => linkedWrites({ caller, ledger: { get }, clock }, ledger),
+    writesOf: () => linkedWrites({ caller, ledger: reads, clock, pools: new LookUpPools() }, ledger),
   });
 }
 

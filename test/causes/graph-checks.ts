@@ -37,6 +37,18 @@ export async function expectWalksAgreeWithGraphs(clients: readonly LedgerClient[
     ]);
   });
   await fc.assert(property, { numRuns, endOnFailure: true });
+  await expectRetriesAreDuplicates(clients);
+}
+
+/** The retries name another hash than the cause has, as after a restore. */
+async function expectRetriesAreDuplicates(clients: readonly LedgerClient[]): Promise<void> {
+  const fact = await pick(clients, 0).append("retried/facts", "fact", "true");
+  await pick(clients, 0).append("retried/plans", "plan", "act", { causes: [fact], idempotencyKey: "once" });
+  const causes = [{ context: "retried/facts", sequence: 1, contentHash: new Uint8Array(32) }];
+  for (const client of clients)
+    expect(
+      await client.append("retried/plans", "plan", "act", { causes, idempotencyKey: "once" }),
+    ).toMatchObject({ duplicate: true });
 }
 
 async function appendGraph(

@@ -6,6 +6,7 @@ import { referenceText } from "../../src/core/causes.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
 import type { EntryIndex } from "../../src/search/index-port.ts";
+import { outcomeOf } from "../support/ledger-clock.ts";
 import { append, factsOf, input, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
 import { appendWith, named, passOf } from "./causes-world.ts";
 
@@ -159,4 +160,38 @@ test("only so many walks run at once", async () => {
   answer.resolve({ candidates: [], gaps: [] });
   await Promise.all(running);
   expect((await begin()).entries).toHaveLength(1);
+});
+
+test.each([false, true])("a walk that fails ends after all its reads (effects: %p)", async (effects) => {
+  const world = ledgerWorld();
+  for (const contextId of ["busy", "slow"]) await append(world.ledger, contextId);
+  await appendWith(passOf(world), "acts", named("busy@1", "slow@1"));
+  const get = world.ledger.get.bind(world.ledger);
+  const slow = Promise.withResolvers<void>();
+  world.ledger.get = async (request) => {
+    if (request.contextId === "busy") throw refused("OVERLOADED", "there is no room", { remedy: "retry" });
+    if (request.contextId === "slow") await slow.promise;
+    return await get(request);
+  };
+  const failure = factsOf(walk(world, "acts@1", { effects, index: indexOf(["busy@1", "slow@1"]) }));
+  expect(await outcomeOf(failure)).toBe("still waiting");
+  slow.resolve();
+  expect(await failure).toMatchObject({ reason: "OVERLOADED" });
+});
+
+test("a walk lets other calls in also while it only compares links", async () => {
+  const world = ledgerWorld();
+  for (let at = 0; at < 30; at += 1) await appendStale(world, "wide", `hidden@${at + 1}`);
+  const wide = Array.from({ length: 30 }, (_, at) => `wide@${at + 1}`);
+  await appendWith(passOf(world), "acts", named(...wide));
+  let [nowMs, turnsSinceRead] = [0, 0];
+  const clock = {
+    monotonicMs: () => (nowMs += 10),
+    yield: () => world.clock.yield().then(() => void (turnsSinceRead += 1)),
+  };
+  const pass = passOf(world, ["read:acts", "read:wide"]);
+  const hold = (): void => void (turnsSinceRead = 0);
+  const request = { contextId: "acts", sequence: 1, effects: false, depth: 1, limit: 0, hold };
+  await new Walker({ index: indexOf([]), clock }).walk(pass, request, new AbortController().signal);
+  expect(turnsSinceRead).toBeGreaterThanOrEqual(3);
 });
