@@ -21,6 +21,7 @@ interface Peer {
 
 const peers: readonly Peer[] = [
   { debianPackage: "chromium", probe: ["chromium", "--version"] },
+  { debianPackage: "chromium-headless-shell", probe: ["chromium-headless-shell", "--version"] },
   { debianPackage: "curl", probe: ["curl", "--version"] },
   { debianPackage: "etcd-server", probe: ["etcd", "--version"] },
   { debianPackage: "gcc", probe: ["gcc", "--version"] },
