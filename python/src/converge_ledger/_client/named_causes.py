@@ -45,9 +45,6 @@ def checked_causes(given: object) -> tuple[Cause, ...]:
         named = [cause_of(f"causes[{at}]", each) for at, each in enumerate(given)]
     else:
         named = [cause_of("causes", given)]
-    if isinstance(given, (set, frozenset)):
-        # The order of a set differs between processes, and a retry must name its causes in the same order.
-        named.sort(key=str)
     hashed = {str(cause): cause for cause in named if cause.content_hash}
     causes = tuple(dict.fromkeys(cause if cause.content_hash else hashed.get(str(cause), cause) for cause in named))
     if len(causes) > _CAUSES_MAX:
