@@ -25,6 +25,7 @@ const { url, admin: ledger, adminToken: token } = server;
 const hasher = await loadHasher();
 const causesName = "converge-ledger/causes";
 const large = new Uint8Array(4 * 1024 * 1024 + 1);
+const aboveBatch = new Uint8Array(9 * 1024 * 1024);
 const wrongHash = "0".repeat(64);
 const entries = (count: number): NewEntry[] => Array.from({ length: count }, () => ({ key: "k" }));
 const { receipts: facts } = await ledger.appendBatch("facts", entries(65));
@@ -103,7 +104,7 @@ test("no part of a value is stored if its causes are refused", async () => {
     [ledger, [{ context: "facts", sequence: 1, hash: wrongHash }], "CAUSE_DIFFERS"],
     [ledger, facts, "CAUSES_TOO_MANY"],
   ] as const) {
-    expect(await outcome(client.put("parts", "k", large, { causes }))).toBe(reason);
+    expect(await outcome(client.put("parts", "k", aboveBatch, { causes }))).toBe(reason);
     expect(await outcome(client.put("parts", "k", "small", { causes }))).toBe(reason);
   }
   expect(await ledger.last("parts")).toEqual([]);
@@ -223,7 +224,7 @@ test("a server without causes is named, and stores nothing", async () => {
   for (const call of [
     () => old.append("old", "k", "", options),
     () => old.appendBatch("old", entries(2), options),
-    () => old.put("old", "k", large, options),
+    () => old.put("old", "k", aboveBatch, options),
     () => old.why("facts@1"),
   ])
     expect(await call().catch(readFailure)).toMatchObject({
