@@ -253,6 +253,17 @@ describe("plain HTTP", () => {
     expect(await sendLines("none/entries", body)).toMatchObject({ reason, line: 3, appended: 0 });
   });
 
+  test("readable events have causes and lamport", async () => {
+    const address = `${server.url}/v1/contexts/t/plans/watch?from_sequence=0&readable=true`;
+    const { body } = await fetch(address, { headers: bearer(server.adminToken) });
+    let text = "";
+    for await (const bytes of body ?? []) {
+      text += Buffer.from(bytes as Uint8Array).toString();
+      if (/event: entry\ndata: .*\n/.test(text)) break;
+    }
+    expect(text).toMatch(/"causes":\["t\/facts@1"\],.*"lamport":2\}\n/);
+  });
+
   test("counts copies that lose their causes", async () => {
     const copied = await sendLines("copy3/entries", (await cli(["dump", "t/*"])).out);
     expect(copied).toMatchObject({ appended: 3, unlinked: 2 });

@@ -51,7 +51,7 @@ export function appendCommand(io: CliIo): Command {
       "--idempotency-key <ID>",
       "a second append with the same ID adds nothing, and prints the first entry",
     )
-    .option("--cause <CTX@SEQ>", "an entry that led to this one, as why prints it; may be repeated", collect)
+    .option("--cause <CTX@SEQ>", "an entry that led to this one; may be repeated", collect)
     .option(
       "--received-lamport <N>",
       "the Lamport time of what caused this entry",
