@@ -14,7 +14,10 @@ function entryWith(stored: string, lamport = 1n): Entry {
 }
 
 test("the causes of a readable line name the same entries in a new line, and none in a copy", () => {
-  const contextId = fc.string({ unit: fc.constantFrom(...'a@1 ,"\\/ä'), minLength: 1 });
+  const contextId = fc.string({
+    unit: fc.constantFrom("a", "@", "1", " ", ",", '"', "\\", "/", "ä"),
+    minLength: 1,
+  });
   const reference = fc.record({ contextId, sequence: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) });
   fc.assert(
     fc.property(fc.array(reference, { minLength: 1 }), (references) => {
