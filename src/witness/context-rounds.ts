@@ -11,6 +11,7 @@ import { coversContext } from "../core/index-patterns.ts";
 import { limits } from "../core/limits.ts";
 import type { Notices } from "../core/log.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Integrity } from "../proofs/integrity.ts";
 import { recordsOfBundle } from "../proofs/tlog/entry-bundle.ts";
 import { formatPolicy } from "../proofs/tlog/policy.ts";
 import { parseHeadRecord } from "../proofs/tlog/records.ts";
@@ -24,7 +25,9 @@ import { parseProgress, type Progress, sweepStart } from "./round-progress.ts";
 
 export interface ContextRoundsParts {
   /** Of this node alone. */
-  readonly local: () => Pick<LedgerApi, "integrity" | "list">;
+  readonly local: () => Pick<LedgerApi, "list"> & {
+    readonly integrity: Pick<Integrity, "checkpoint" | "entryBundle">;
+  };
   readonly contexts: Pick<ContextCosigning, "cosign" | "cosignedSize">;
   readonly cosigning: Pick<Cosigning, "policy">;
   /** Sorted, and none includes another. */

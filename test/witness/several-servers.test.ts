@@ -1,5 +1,8 @@
 import { expect, test } from "bun:test";
+import { verifyEvidence } from "../../src/client/evidence.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
+import { hashedOrigin } from "../../src/proofs/tlog/hashed-origin.ts";
+import { referenceHasher as hasher } from "../hash/reference-hasher.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { scrape } from "../support/scrape.ts";
@@ -16,6 +19,29 @@ async function expectCosigned(servers: readonly ServerProcess[], cosigners: numb
     expect(proven).toHaveLength(cosigners);
     expect((await scrape(url)).value("converge_ledger_signing_stopped")).toBe(0);
   }
+}
+
+/** Each server proves a newer entry below the context's own checkpoint, and all under one origin. */
+async function expectOneOrigin(servers: readonly ServerProcess[]): Promise<void> {
+  const origins = new Set<string | undefined>();
+  for (const { url } of servers) {
+    const client = createLedgerClient({ url });
+    await client.append("demo", "facts", "more");
+    const { latestSequence: sequence } = await client.describe("demo");
+    const { evidence, policy } = await client.integrity.proveCosigned("demo", {
+      sequence,
+      cosignContext: true,
+    });
+    origins.add(
+      (await verifyEvidence(evidence, { policy, hasher, requireCosignedContext: true })).checkpoint.origin,
+    );
+  }
+  expect([...origins]).toEqual([hashedOrigin("converge.local", "demo", 1, hasher)]);
+  await createLedgerClient({ url: servers[0]?.url ?? "" }).append("audit/1", "facts", "hello");
+  await until("a round has cosigned it", async () => {
+    const scraped = await Promise.all(servers.map(({ url }) => scrape(url)));
+    return scraped.some((metrics) => metrics.value("converge_ledger_cosigned_contexts_total") > 0);
+  });
 }
 
 test("the nodes of a cluster cosign each other, and one without a replica proves too", async () => {
@@ -35,6 +61,8 @@ test("the nodes of a cluster cosign each other, and one without a replica proves
     policy,
     "--witness-interval-ms",
     "300",
+    "--witness-contexts",
+    "audit/*",
   ];
   const first = held.use(await startServerProcess({ flags }));
   const joining = [...flags, "--join", /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? ""];
@@ -48,6 +76,7 @@ test("the nodes of a cluster cosign each other, and one without a replica proves
   await Bun.write(policy, `${lines.join("")}group others 2 n0 n1 n2\nquorum others\n`);
   await client.append("demo", "facts", "hello");
   await expectCosigned(nodes, 2);
+  await expectOneOrigin(nodes);
 
   const { checkpoint } = await client.integrity.checkpoint({ nodeLog: true });
   const replay = async (): Promise<number> =>
@@ -72,10 +101,19 @@ describePostgres("servers on one database", (database) => {
       "--node-name",
       "shared",
     ];
-    await Bun.write(logs, (await runExecutable(["keygen", ...store])).stdout);
+    const { stdout: key } = await runExecutable(["keygen", ...store]);
+    await Bun.write(logs, `${key}contexts ${key}`);
     const witness = held.use(await startServerProcess({ flags: ["--witness-logs", logs] }));
     await Bun.write(policy, `${await witnessLine("w", witness.url)}quorum w\n`);
-    const flags = [...store, "--witness-policy", policy, "--witness-interval-ms", "100"];
+    const flags = [
+      ...store,
+      "--witness-policy",
+      policy,
+      "--witness-interval-ms",
+      "100",
+      "--witness-contexts",
+      "audit/*",
+    ];
     const servers = await Promise.all([1, 2].map(async () => held.use(await startServerProcess({ flags }))));
     const clients = servers.map(({ url }) => createLedgerClient({ url }));
     await until("they have met there", async () => {
@@ -83,6 +121,7 @@ describePostgres("servers on one database", (database) => {
       return (await scrape(witness.url)).value('converge_ledger_witness_answers_total{status="409"}') >= 5;
     });
     await expectCosigned(servers, 1);
+    await expectOneOrigin(servers);
     expect((await runExecutable(["serve", ...store, "--witness-logs", logs])).stderr).toContain(
       "without --store",
     );
