@@ -94,8 +94,10 @@ const longFiles = [
   "store/power-loss",
   "store/wipe",
   "witness/cosigned",
+  "witness/cosigned-contexts",
   "witness/several-servers",
   "witness/stamps",
+  "witness/two-histories",
 ];
 
 /** Glob patterns from the project's root. */
