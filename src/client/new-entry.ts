@@ -34,10 +34,11 @@ export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryRefer
     metadata: { ...type, ...metadata },
     idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
-  // The copy has no causes if `entry` was read from a ledger: there they are a getter, and name entries of that ledger.
-  if (message.causes === undefined && sharedCauses === undefined && !(causesMetadataName in message.metadata))
+  // The causes of an entry that was read are a getter, and name entries of its own ledger: a copy does not take them.
+  const ownCauses = Object.hasOwn(entry, "causes") ? entry.causes : undefined;
+  if (ownCauses === undefined && sharedCauses === undefined && metadata?.[causesMetadataName] === undefined)
     return message as EntryMessage;
-  const causes = causeMessages(message.causes, sharedCauses);
+  const causes = causeMessages(ownCauses, sharedCauses);
   // Servers that would ignore the causes refuse this name. Others drop it.
   if (causes.length > 0) message.metadata[causesMetadataName] = "";
   else delete message.metadata[causesMetadataName];

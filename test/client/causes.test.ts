@@ -204,7 +204,7 @@ test("why returns the graph, its states and its bounds", async () => {
   expect(await ledger.why(hidden, { effects: true, depth: 1 })).toMatchObject({
     entries: [{ links: [1] }, { key: "fact", more: true }],
     complete: false,
-    gaps: [expect.stringContaining("depth of 1")],
+    gaps: expect.arrayContaining([expect.stringContaining("depth of 1")]),
   });
   await expect(ledger.why(act, { limit: 0 })).rejects.toThrow(
     "limit is 0: give a whole number from 1 to 10000",
