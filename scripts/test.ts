@@ -13,12 +13,15 @@
  */
 
 import { barePath } from "./steps/bare-path.ts";
+import { executable } from "./steps/executable.ts";
+import { isFresh } from "./steps/fresh.ts";
 import { goCache, warmGoCache } from "./steps/go-cache.ts";
 import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { peerDependent } from "./steps/peer-dependence.ts";
 import { bun } from "./steps/project.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
-import { mustRun, run } from "./steps/run.ts";
+import { capture, mustRun, run } from "./steps/run.ts";
+import { readStamp } from "./steps/stamp.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
 import { isQuick, longTier, testFiles, timingsFile } from "./steps/test-tiers.ts";
 import { bundleTestWriter } from "./steps/test-writer.ts";
@@ -33,9 +36,13 @@ const hasPattern = options.some((option) => !option.startsWith("-"));
 
 await installDependencies();
 if (hasPattern) await mustRun([bun, "scripts/wasm.ts"]);
-else await Promise.all([mustRun([bun, "scripts/build.ts"]), installPythonPackages()]);
+else
+  await Promise.all([
+    buildUnlessCurrent(),
+    installPythonPackages(),
+    wantsAll && !hidesPeers && warmGoCache(),
+  ]);
 await installFrameworks();
-if (wantsAll && !hidesPeers) await warmGoCache();
 
 // Every file gets its own process state: files that share one have been seen to leak into each other.
 const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timingsFile}`];
@@ -50,6 +57,12 @@ const env = {
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
 process.exitCode = await run([bun, "test", ...settings, ...selection(), ...options], { env });
+
+/** A second run on the same sources and commit uses the executable of the first. */
+async function buildUnlessCurrent(): Promise<void> {
+  const version = (await isFresh(executable)) ? (await capture([executable, "--version"])).out : "";
+  if (!version.includes(`(${(await readStamp()).commit})`)) await mustRun([bun, "scripts/build.ts"]);
+}
 
 /** A failure is left to the tests that need the packages: they try again and report it, and the other tests still run. */
 async function installPythonPackages(): Promise<void> {

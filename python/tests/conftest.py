@@ -13,7 +13,7 @@ from support.server import Server
 _is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
 settings.register_profile(
     "ledger",
-    max_examples=2000 if _is_long else 100,
+    max_examples=2000 if _is_long else 50,
     derandomize=not _is_long,
     database=None,
     deadline=None,

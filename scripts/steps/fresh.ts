@@ -10,6 +10,7 @@ const sources = [
   "package.json",
   "bun.lock",
   "scripts/build.ts",
+  "scripts/steps/bundle.ts",
   "scripts/wasm.ts",
 ];
 

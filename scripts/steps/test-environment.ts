@@ -7,8 +7,8 @@ export interface TestEnvironment extends Disposable {
 }
 
 /**
- * Runtimes are tuned for programs that run long, and those of tests end within seconds. Servers that
- * test/support/server-process.ts and the trials start inherit none of this: they run as they do for users.
+ * Runtimes are tuned for programs that run long, and those of tests end within seconds. The servers of tests inherit only the
+ * compiler's thresholds (BUN_JSC_), and those of the trials nothing: they run as they do for users.
  */
 const shortLived = {
   // Garbage is collected when the heap has grown, and not by the clock as well.

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { createLedgerClient, partListOf, readFailure } from "../../src/client/index.ts";
 import { partListType, splitValue } from "../../src/client/split-value.ts";
 import { startServerProcess } from "../support/server-process.ts";
+import { sized } from "../support/sized.ts";
 
 const MiB = 1024 * 1024;
 const server = await startServerProcess();
@@ -111,7 +112,7 @@ describe("put and read", () => {
     );
     await fc.assert(
       fc.asyncProperty(sizes, async (size) => expect(await cuts(size)).toEqual(whole)),
-      { numRuns: 25 },
+      { numRuns: sized(10, 25) },
     );
   });
 });

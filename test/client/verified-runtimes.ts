@@ -1,10 +1,9 @@
 /** Runs the scenarios of verified-scenarios.ts in other runtimes than this one. */
 
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { chromiumPath } from "../support/chromium.ts";
 
-const chromium = Bun.which("chromium") ?? Bun.which("chromium-browser") ?? Bun.which("google-chrome");
-
-export const runtimes = { node: Bun.which("node") !== null, chromium: chromium !== null };
+export const runtimes = { node: Bun.which("node") !== null, chromium: chromiumPath !== undefined };
 
 /** Returns one module that runs everything against `base` and posts the outcomes there; "" is where the page is from. */
 export async function programFor(base: string): Promise<string> {
@@ -47,16 +46,17 @@ export async function runInChromium<T>(url: string, outcome: Promise<T>): Promis
   using profile = temporaryDirectory();
   const browser = Bun.spawn(
     [
-      chromium ?? "chromium",
+      chromiumPath ?? "chromium",
       ...["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run"],
       ...["--disable-background-networking", `--user-data-dir=${profile.path}`, url],
     ],
-    { stdout: "ignore", stderr: "ignore" },
+    // A process group of its own: the command may be a script that starts the browser as its child.
+    { stdout: "ignore", stderr: "ignore", detached: true },
   );
   try {
     return await outcome;
   } finally {
-    browser.kill("SIGKILL");
+    if (browser.exitCode === null) process.kill(-browser.pid, "SIGKILL");
     await browser.exited;
   }
 }

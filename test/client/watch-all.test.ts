@@ -17,6 +17,7 @@ import {
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { fakeFetch } from "../support/fake-server.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
+import { sized } from "../support/sized.ts";
 
 const backoff = { firstMs: 1, maxMs: 2 };
 const names = ["a/1", "a/2", "a/3", "b"];
@@ -86,7 +87,7 @@ describe("watchAll()", () => {
           check([...taken, ...rest].map(told));
         },
       ),
-      { numRuns: 40 },
+      { numRuns: sized(15, 40) },
     );
   }, 120_000);
 

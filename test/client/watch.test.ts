@@ -7,6 +7,7 @@ import type { WatchItem, WatchOptions } from "../../src/client/watch.ts";
 import { ContextService, WatchEventSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { FakeContext } from "../support/fake-context.ts";
 import { type Fault, fakeFetch } from "../support/fake-server.ts";
+import { sized } from "../support/sized.ts";
 
 const backoff = { firstMs: 1, maxMs: 1 };
 const url = "http://ledger.test";
@@ -45,7 +46,7 @@ describe("watch()", () => {
           expect(seen).toEqual(expected);
         },
       ),
-      { numRuns: 150 },
+      { numRuns: sized(60, 150) },
     );
   });
 

@@ -2,10 +2,9 @@ import { afterAll, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { patienceMs, until as untilWithin } from "../support/until.ts";
+import { chromiumPath } from "../support/chromium.ts";
 
-const executablePath = Bun.which("chromium") ?? Bun.which("chromium-browser") ?? Bun.which("google-chrome");
-
-export const lacksChromium = executablePath === null;
+export const lacksChromium = chromiumPath === undefined;
 
 /** A page with cookies and storage of its own. Disposing of it fails if a script has thrown or the page broke its policy. */
 export interface Tab extends AsyncDisposable {
@@ -26,7 +25,7 @@ export function useChromium(): (url: string) => Promise<Tab> {
   setDefaultTimeout(20 * patienceMs);
   afterAll(async () => await (await browser)?.close(), 2 * patienceMs);
   return async (url) => {
-    browser ??= chromium.launch({ executablePath: executablePath ?? "", args: ["--disable-gpu"] });
+    browser ??= chromium.launch({ executablePath: chromiumPath ?? "", args: ["--disable-gpu"] });
     const context = await (await browser).newContext({ viewport: desktop, timezoneId: "UTC" });
     context.setDefaultTimeout(stepMs);
     const page = await context.newPage();

@@ -4,6 +4,7 @@ import { limits } from "../../src/core/limits.ts";
 import { StoreError } from "../../src/ledger/store-port.ts";
 import { damageWorld, type DamageWorld, fill } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
+import { sized } from "../support/sized.ts";
 
 /** The logs of two contexts that have twelve entries each: marks of others are not kept. */
 const log = 1;
@@ -55,7 +56,7 @@ test("DamageList.first() and the store tell the same as a plain set, whatever is
       expect(stored.sort()).toEqual([...model].sort());
       expect(damage.count).toBe(model.size);
     }),
-    { numRuns: 100 },
+    { numRuns: sized(40, 100) },
   );
 });
 

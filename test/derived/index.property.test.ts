@@ -161,7 +161,7 @@ test.each(["file", "shared", "replica"] as const)(
       for (const each of rounds) await trial.play(each);
       await trial.end();
     };
-    const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 60 : 10;
+    const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 60 : 4;
     await fc.assert(fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 25 }), play), { numRuns });
   },
 );

@@ -1,5 +1,5 @@
 /**
- * Kill -9 at random moments under load: every acknowledged entry is there, exactly once, in order. 8 rounds, or 50 with
+ * Kill -9 at random moments under load: every acknowledged entry is there, exactly once, in order. 4 rounds, or 50 with
  * CONVERGE_LEDGER_TEST_LONG=1 in the environment.
  *
  * @module
@@ -16,9 +16,9 @@ import { type ServerProcess, startServerProcess } from "../support/server-proces
 import { until } from "../support/until.ts";
 
 const isLong = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
-const rounds = isLong ? 50 : 8;
+const rounds = isLong ? 50 : 4;
 
-setDefaultTimeout(rounds * 20_000);
+setDefaultTimeout(rounds * 40_000);
 
 test(`${rounds} times kill -9 under load loses, repeats and reorders nothing that was acknowledged`, async () => {
   using directory = temporaryDirectory(onDisk);

@@ -133,14 +133,18 @@ test.skipIf(grpcJs.lacks !== undefined)(
 
 test("a watcher that does not read costs no memory, holds nobody up, and misses nothing when it reads on", async () => {
   await using server = await startServerProcess();
-  const client = fetchClient(server.url);
-  const payload = Buffer.alloc(1024 * 1024, "0123456789abcdef").toString("base64");
+  const body = Buffer.alloc(1024 * 1024, "0123456789abcdef");
   const appendMiB = async (context: string, count: number): Promise<void> => {
-    for (let i = 0; i < count; i += 1)
-      await answerOf(client, `${service}/Append`, { contextId: context, key: "k", payload });
+    for (let i = 0; i < count; i += 1) {
+      const answer = await fetch(`${server.url}/v1/contexts/${context}/entries?key=k`, {
+        method: "POST",
+        body,
+      });
+      expect([answer.ok, await answer.text()]).toEqual([true, expect.any(String)]);
+    }
   };
   // So that the heap has grown to what the appends alone take.
-  await appendMiB("warm up", 80);
+  await appendMiB("warm-up", 80);
   const socket = connect({ host: "127.0.0.1", port: server.httpPort });
   socket.write(`GET /v1/contexts/${contextId}/watch HTTP/1.1\r\nhost: localhost\r\n\r\n`);
   socket.pause();

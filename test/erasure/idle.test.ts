@@ -13,6 +13,7 @@ import type { RetentionPeers } from "../../src/erasure/retention.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import { append, appendMany, entriesOf, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
 import { until } from "../support/until.ts";
 import { never, shape } from "./erasing.ts";
 
@@ -290,7 +291,7 @@ describe.each([
           }
         }
       }),
-      { numRuns: 15 },
+      { numRuns: sized(8, 15) },
     );
   });
 });

@@ -25,6 +25,7 @@ import {
 import { until } from "../support/until.ts";
 import { damageOf, erase, never, request, shape, worldOf } from "./erasing.ts";
 import { blocksTable } from "../store/entry-table.ts";
+import { sized } from "../support/sized.ts";
 
 const log = { kind: "context", contextId: "c" } as const;
 const unrecorded = {
@@ -90,7 +91,7 @@ describe("an erasure", () => {
         expect([await shape(one, id), await damageOf(one, id)]).toEqual([expected.join(" "), []]);
       expect(await other.integrity.treeHead(log, 600n, "rfc6962")).toEqual(root);
     });
-    await fc.assert(property, { numRuns: 8 });
+    await fc.assert(property, { numRuns: sized(4, 8) });
   });
 
   test("of a whole context takes it off lists until it grows, and frees its bytes", async () => {

@@ -16,6 +16,7 @@ import {
   refusalOfAny,
 } from "../snapshots/format/first-implementation-fixtures.ts";
 import { joined } from "../snapshots/format/snapshot-fixtures.ts";
+import { sized } from "../support/sized.ts";
 
 const valid = firstSnapshot(firstEntries(4));
 
@@ -56,7 +57,7 @@ test("a damaged snapshot of the first implementation is refused, or has the same
       const blob = mutated(valid, changes);
       expect(isAllowed(outcome(isPacked ? packed(blob.subarray(1)) : blob))).toBe(true);
     }),
-    { numRuns: 1500, examples: [[[{ at: 0, bytes: Uint8Array.of(0, 80), removed: 0 }], true]] },
+    { numRuns: sized(600, 1500), examples: [[[{ at: 0, bytes: Uint8Array.of(0, 80), removed: 0 }], true]] },
   );
 });
 
@@ -92,7 +93,7 @@ test("any term in the place of any field is refused, or changes nothing that ver
       expect(isAllowed(outcome(firstSnapshot(firstEntries(4), { [field]: term })))).toBe(true);
       expect(isAllowed(outcome(firstSnapshot([{ ...first, [part]: term }, ...rest])))).toBe(true);
     }),
-    { numRuns: 700 },
+    { numRuns: sized(300, 700) },
   );
 });
 
@@ -101,6 +102,6 @@ test("any bytes that begin like a term are refused", () => {
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.boolean(), (bytes, isPacked) => {
       expect(outcome(isPacked ? packed(bytes) : plain(bytes))).toMatch(/^SNAPSHOT_[A-Z_]+$/);
     }),
-    { numRuns: 1500 },
+    { numRuns: sized(600, 1500) },
   );
 });

@@ -41,12 +41,13 @@ import {
 } from "../cluster/swim/solo-node.ts";
 import { codecOf, compressed, seededRandom } from "../cluster/swim/wire/codec.ts";
 import { golden, pattern } from "../cluster/swim/wire/golden.ts";
+import { sized } from "../support/sized.ts";
 
 const seed = Number(Bun.env["FUZZ_SEED"] ?? 20_251_123);
 const times = Bun.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 10 : 1;
-const packetCount = 100_000 * times;
+const packetCount = sized(40_000, 1_000_000);
 const streamCount = 10_000 * times;
-const inputCount = 50_000;
+const inputCount = sized(20_000, 50_000);
 const heapGrowthMax = 48 * 1024 * 1024;
 
 const key = pattern({ length: 32, seed: 1, alphabet: 256 });

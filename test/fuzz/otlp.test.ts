@@ -12,6 +12,7 @@ import { layOut } from "../../src/otel/layout.ts";
 import type { Steps } from "../../src/otel/message.ts";
 import { Outcome } from "../../src/otel/outcome.ts";
 import { logs } from "../../src/otel/schema.ts";
+import { sized } from "../support/sized.ts";
 
 const { storedBytesMax } = boundsOf(1);
 
@@ -93,7 +94,7 @@ test.each([
     fc.property(bodies, (body) => {
       expect(payloads(decode, body)?.filter((text) => !isJsonText(text)) ?? []).toEqual([]);
     }),
-    { numRuns: 4000 },
+    { numRuns: sized(1500, 4000) },
   );
 });
 
@@ -103,7 +104,7 @@ test("the reader accepts what JSON.parse accepts", () => {
       const text = `{"unknown":${edited(Buffer.from(json), changes).toString()}}`;
       expect(payloads(fromJson, Buffer.from(text)) !== undefined).toBe(isJsonText(text));
     }),
-    { numRuns: 3000 },
+    { numRuns: sized(1000, 3000) },
   );
 });
 

@@ -22,6 +22,7 @@ import { encodeHello, readOpening } from "../../src/cluster/peers/hello.ts";
 import { emptyKeyring } from "../../src/cluster/swim/wire/keyring.ts";
 import type { PeerCallKind } from "../../src/cluster/rules/peer-messages.ts";
 import { sampleAnswers, sampleRequests } from "../cluster/peers/sample-messages.ts";
+import { sized } from "../support/sized.ts";
 
 const kinds = Object.keys(sampleRequests) as PeerCallKind[];
 const damage = fc.array(fc.record({ at: fc.nat(), drop: fc.nat(6), put: fc.uint8Array({ maxLength: 4 }) }), {
@@ -90,7 +91,7 @@ test("readError() makes an error of anything", () => {
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       expect(readError(bytes)).toBeInstanceOf(LedgerError);
     }),
-    { numRuns: 3000 },
+    { numRuns: sized(1000, 3000) },
   );
 });
 
@@ -117,7 +118,7 @@ test("RecordReader and readFrames() find in any bytes no more than there is", ()
       for (const chunk of chunks) if (!reader.read(chunk)) break;
       expect(bytes).toBeLessThanOrEqual(chunks.reduce((sum, { length }) => sum + length, 0));
     }),
-    { numRuns: 3000 },
+    { numRuns: sized(1000, 3000) },
   );
 });
 
@@ -139,7 +140,7 @@ describe("Handshake", () => {
         if (read.kind !== "hello") return;
         expect(readOpening(encodeHello(read.hello))).toMatchObject({ kind: "hello", hello: read.hello });
       }),
-      { numRuns: 5000 },
+      { numRuns: sized(1500, 5000) },
     );
   });
 
@@ -161,7 +162,7 @@ describe("Handshake", () => {
           if (step.kind === "failed") return;
         }
       }),
-      { numRuns: 3000 },
+      { numRuns: sized(1000, 3000) },
     );
   });
 });

@@ -20,6 +20,7 @@ import { watchRequest } from "../../src/rpc/http/sse.ts";
 import { appendInput } from "../../src/rpc/messages.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 import { callHttp, callHttp2, frame, startListeners } from "../support/ledger-listeners.ts";
+import { sized } from "../support/sized.ts";
 
 const text = fc.string({ unit: anyCodePoint, maxLength: 60 }).map((one) => one.toWellFormed());
 const metadata = fc.dictionary(text, text, { maxKeys: 4 });
@@ -90,7 +91,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
         // What nothing was done to is always read.
         expect(places.length > 0 || read !== undefined).toBe(true);
       }),
-      { numRuns: 3000 },
+      { numRuns: sized(1000, 3000) },
     );
   });
 
@@ -119,7 +120,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
         );
         expect(places.length > 0 || read !== undefined).toBe(true);
       }),
-      { numRuns: 2000 },
+      { numRuns: sized(800, 2000) },
     );
   });
 
@@ -158,7 +159,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
         );
         expect(places.length > 0 || read !== undefined).toBe(true);
       }),
-      { numRuns: 2000 },
+      { numRuns: sized(800, 2000) },
     );
   });
 
@@ -167,7 +168,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
       fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => {
         for (const read of [readAppend, readBatch, readGet, readWatch]) read(noise);
       }),
-      { numRuns: 3000 },
+      { numRuns: sized(1000, 3000) },
     );
   });
 });
@@ -209,7 +210,7 @@ describe("FrameSplitter", () => {
           expect(error).toBeInstanceOf(ConnectError);
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: sized(800, 2000) },
     );
   });
 });
@@ -250,7 +251,7 @@ test("a watch over server-sent events is understood or refused with INVALID_ARGU
         expect((error as LedgerError).code).toBe("INVALID_ARGUMENT");
       }
     }),
-    { numRuns: 3000 },
+    { numRuns: sized(1000, 3000) },
   );
 });
 

@@ -16,6 +16,7 @@ import {
   write,
   zstd,
 } from "../snapshots/format/snapshot-fixtures.ts";
+import { sized } from "../support/sized.ts";
 
 const valid = write(sampleEntries(30)).bytes;
 const metadata: [string, string][] = [
@@ -72,7 +73,7 @@ test("a damaged snapshot is refused with INVALID_ARGUMENT, whatever the damage",
       fc.pre(Buffer.compare(bytes, valid) !== 0);
       expect(outcome(bytes, size)).toBe("INVALID_ARGUMENT Snapshot");
     }),
-    { numRuns: 1500 },
+    { numRuns: sized(600, 1500) },
   );
 });
 
@@ -86,7 +87,7 @@ test("a snapshot of damaged parts with a right digest is refused, or has the sam
         "INVALID_ARGUMENT Snapshot",
       ]);
     }),
-    { numRuns: 1500 },
+    { numRuns: sized(600, 1500) },
   );
 });
 
@@ -97,7 +98,7 @@ test("damaged entries in a well-formed block are refused with INVALID_ARGUMENT",
       fc.pre(bytes.length > 0);
       expect(outcome(sealed(header, block(bytes), anyEnd), size)).toBe("INVALID_ARGUMENT Snapshot");
     }),
-    { numRuns: 1500 },
+    { numRuns: sized(600, 1500) },
   );
 });
 
@@ -106,6 +107,6 @@ test("any bytes are refused with INVALID_ARGUMENT", () => {
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.boolean(), chunkBytes, (bytes, hasHeader, size) => {
       expect(outcome(hasHeader ? joined(header, bytes) : bytes, size)).toBe("INVALID_ARGUMENT Snapshot");
     }),
-    { numRuns: 1500 },
+    { numRuns: sized(600, 1500) },
   );
 });

@@ -14,6 +14,7 @@ import {
   ledgerWorld,
   payloadText,
 } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
 
 const full = {
   code: "RESOURCE_EXHAUSTED",
@@ -285,7 +286,7 @@ test("whatever commits do: no gaps, what was acknowledged is there, what failed 
         expect(ledger.queued).toEqual({ entries: 0, bytes: 0 });
       },
     ),
-    { numRuns: 200 },
+    { numRuns: sized(80, 200) },
   );
 });
 

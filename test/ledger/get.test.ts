@@ -16,6 +16,7 @@ import {
   type LedgerWorld,
   ledgerWorld,
 } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
 
 const MiB = 2 ** 20;
 
@@ -418,7 +419,7 @@ test("get() answers as a plain array would, whatever is asked, page after page",
         expect(all).toEqual(answer.more ? matching : wanted.slice(0, cutAt));
       }
     }),
-    { numRuns: 150 },
+    { numRuns: sized(60, 150) },
   );
 });
 

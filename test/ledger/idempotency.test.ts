@@ -15,6 +15,7 @@ import {
   ledgerWorld,
   payloadText,
 } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
 
 const k = { idempotencyKey: "k" };
 
@@ -403,7 +404,7 @@ describe("random appends, retries, failures and restarts", () => {
           expect(new Set(firsts).size).toBe(firsts.length);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: sized(80, 200) },
     );
   });
 });

@@ -27,6 +27,7 @@ import {
   payloadText,
 } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
+import { sized } from "../support/sized.ts";
 
 /** Neither learns what the other does, unless the test tells it by `news`. */
 function twoWriters(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
@@ -255,7 +256,7 @@ test("in whatever order the store answers: each key once, each writer in order, 
       }
     },
   );
-  await fc.assert(property, { numRuns: 150, seed: 1 });
+  await fc.assert(property, { numRuns: sized(60, 150), seed: 1 });
 });
 
 function entries(count: number): { payload: string }[] {

@@ -8,6 +8,7 @@ import { nextTurn } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import { appendBatch, entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
 
 const keys = ["a", "b", "c"];
 
@@ -156,6 +157,6 @@ test("watchers that are slow, cut off and resumed see every matching entry once,
       for (const { watcher } of clients) watcher?.close();
       expect(ledger.watchCounts()).toEqual({ watchers: 0, contexts: 0, lagging: 0 });
     }),
-    { numRuns: 150 },
+    { numRuns: sized(60, 150) },
   );
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { timingProfiles } from "../../src/cluster/swim/timing.ts";
+import { sized } from "../support/sized.ts";
 import { Cluster, type ClusterOptions, withoutLifeguard } from "./harness/cluster.ts";
 import { afterwards, chaos } from "./scenarios/chaos.ts";
 import { join, leave } from "./scenarios/join-and-leave.ts";
@@ -16,7 +17,7 @@ function converged(size: number, seed: number, options: Partial<ClusterOptions> 
 }
 
 describe("among 1,000 nodes", () => {
-  test.each([1, 2])(
+  test.each(sized([1], [1, 2]))(
     "a crash is known everywhere within 20 s (seed %i)",
     (seed) => {
       const { firstDeadMs, knownByAllMs } = oneCrash(converged(1000, seed));
@@ -52,7 +53,7 @@ describe("among 1,000 nodes", () => {
     "5 percent of lost packets kills nobody, and every suspicion is refuted",
     () => {
       const lossy = { conditions: { lossRate: 0.05 } };
-      const { falseDeaths, unrefuted, refutationP99Ms } = alarmsIn(converged(1000, 31, lossy), 30);
+      const { falseDeaths, unrefuted, refutationP99Ms } = alarmsIn(converged(1000, 31, lossy), sized(15, 30));
       expect({ falseDeaths, unrefuted }).toEqual({ falseDeaths: 0, unrefuted: 0 });
       expect(refutationP99Ms).toBeLessThanOrEqual(5000);
     },
@@ -62,8 +63,8 @@ describe("among 1,000 nodes", () => {
   test(
     "nothing but probes is sent while nothing happens, and no more by each than among 100",
     () => {
-      const large = idleLoad(converged(1000, 41), 20);
-      const small = idleLoad(converged(100, 41), 20);
+      const large = idleLoad(converged(1000, 41), sized(10, 20));
+      const small = idleLoad(converged(100, 41), sized(10, 20));
       expect(large.otherPackets).toBe(0);
       expect(large.probeMessages).toBeLessThanOrEqual(2.2);
       expect(large.packetBytes).toBeLessThanOrEqual(500);

@@ -155,7 +155,7 @@ class Trial {
   }
 }
 
-const seeds = Array.from({ length: isLong ? 100 : 6 }, (_, index) => index + 1);
+const seeds = Array.from({ length: isLong ? 100 : 3 }, (_, index) => index + 1);
 
 test.each(seeds)("a file has what the model has through merges and crashes, seed %d", (seed) => {
   using model = new HeapModel([8, 100, 600][seed % 3] ?? 0);

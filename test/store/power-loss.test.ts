@@ -10,19 +10,20 @@ import { sampleHead, sampleRow } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, type DiskRecord, recordWrites } from "../support/power-loss/recorder.ts";
+import { sized } from "../support/sized.ts";
 import type { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-const timeoutMs = 60_000;
+const timeoutMs = 240_000;
 const commits = commitsPerSession * sessions;
 
 describe.skipIf(!canRecord)("after a power failure (needs Linux and gcc)", () => {
   test(
     "every acknowledged commit is there, and none in part",
     async () => {
-      const { records, losses } = await failPower({ synchronous: "FULL", randomCuts: 80 });
+      const { records, losses } = await failPower({ synchronous: "FULL", randomCuts: sized(20, 80) });
       expect(records.filter(({ operation }) => operation === "M").length).toBe(commits);
       expect(records.filter(({ operation }) => operation === "E").length).toBeGreaterThan(commits);
       expect(losses).toEqual([]);

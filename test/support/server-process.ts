@@ -119,7 +119,12 @@ interface SpawnOptions extends Pick<ServerProcessOptions, "executable"> {
   readonly cwd?: string;
 }
 
-/** Starts the executable; the caller ends it. Settings in this process's own environment are not handed on. */
+/** The thresholds of scripts/steps/test-environment.ts, with which a short-lived server takes a quarter less processor time. */
+const compilerSettings = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => name.startsWith("BUN_JSC_")),
+);
+
+/** Starts the executable; the caller ends it. The ledger's settings in this process's own environment are not handed on. */
 export async function spawnExecutable(
   args: readonly string[],
   { env = {}, cwd, executable }: SpawnOptions = {},
@@ -127,7 +132,7 @@ export async function spawnExecutable(
   if (cwd !== undefined) mkdirSync(cwd, { recursive: true });
   const child = Bun.spawn([executable ?? (await builtExecutable()), ...args], {
     stdio: ["pipe", "pipe", "pipe"],
-    env: { PATH: process.env["PATH"] ?? "", HOME: process.env["HOME"] ?? "/", ...env },
+    env: { PATH: process.env["PATH"] ?? "", HOME: process.env["HOME"] ?? "/", ...compilerSettings, ...env },
     ...(cwd === undefined ? {} : { cwd }),
   });
   let out = "";

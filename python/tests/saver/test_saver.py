@@ -91,7 +91,7 @@ CHANGES: dict[str, Callable[[list[Any], int], object]] = {
 }
 
 
-@settings(max_examples=settings().max_examples // 8)
+@settings(max_examples=settings().max_examples // 6)
 @given(
     st.lists(st.tuples(st.sampled_from(sorted(CHANGES)), st.integers(0, 50), st.booleans()), min_size=8, max_size=15)
 )

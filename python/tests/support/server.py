@@ -15,8 +15,8 @@ EXECUTABLE = Path(os.environ.get("CONVERGE_LEDGER_TEST_EXECUTABLE") or REPOSITOR
 
 
 def plain_environment() -> dict[str, str]:
-    """Returns the environment without settings of the ledger and of the test runner's runtime."""
-    return {name: text for name, text in os.environ.items() if not name.startswith(("CONVERGE_LEDGER_", "BUN_"))}
+    """Returns the environment without settings of the ledger and of the test runner's garbage collector."""
+    return {name: text for name, text in os.environ.items() if not name.startswith(("CONVERGE_LEDGER_", "BUN_GC_"))}
 
 
 class Server:

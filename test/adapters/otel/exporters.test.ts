@@ -16,6 +16,7 @@ import { anyCodePoint } from "../../support/any-code-point.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
+import { sized } from "../../support/sized.ts";
 import { stored } from "./requests.ts";
 
 interface Recorded {
@@ -133,7 +134,7 @@ test("both encodings store the same bytes, and any body as it was given", async 
       bodies,
     );
   });
-  await fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: sized(10, 20) });
 });
 
 test.skipIf(lacksPostgres)("two servers on PostgreSQL store the same export once", async () => {

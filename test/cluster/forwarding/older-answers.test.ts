@@ -4,6 +4,7 @@ import type { GetRequest } from "../../../src/ledger/ledger-api.ts";
 import type { GetResult } from "../../../src/ledger/reader.ts";
 import { completed } from "../../../src/cluster/forwarding/cluster-reads.ts";
 import { append, appendBatch, ledgerWorld } from "../../support/ledger-world.ts";
+import { sized } from "../../support/sized.ts";
 
 const unset = { afterSequence: 0n, limit: 0, maxBytes: 0, minSequence: 0n, resumeToken: new Uint8Array() };
 const keys = Array.from({ length: 60 }, (_, i) => (i % 9 === 0 ? "rare" : "often"));
@@ -33,7 +34,7 @@ describe("an answer of a node that ignores newest_first and before_sequence", ()
         const answer = await completed(request, await fromOlder(request), fromOlder);
         expect(answer).toEqual(await ledger.get(request));
       }),
-      { numRuns: 150, seed: 1 },
+      { numRuns: sized(60, 150), seed: 1 },
     );
   });
 

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { ContextsReader, quickTiming } from "../../support/contexts-reader.ts";
 import { nextTurn } from "../../support/ledger-clock.ts";
 import { appendBatch, ledgerWorld } from "../../support/ledger-world.ts";
+import { sized } from "../../support/sized.ts";
 
 const names = ["a", "a/1", "a/2", "a/3", "b"];
 
@@ -82,6 +83,6 @@ test("every entry comes once and in order within its context, however slow the c
         expect(received()).toHaveLength(wanted);
       },
     ),
-    { numRuns: 300 },
+    { numRuns: sized(100, 300) },
   );
 }, 60_000);

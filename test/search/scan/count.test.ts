@@ -13,6 +13,7 @@ import type { ScanCall } from "../../../src/search/scan/scan.ts";
 import { TimeZone } from "../../../src/search/scan/time-buckets.ts";
 import { formatCountToken, parseCountToken, parseScanToken } from "../../../src/search/scan/tokens.ts";
 import { append, appendMany, failureOf, ledgerWorld } from "../../support/ledger-world.ts";
+import { sized } from "../../support/sized.ts";
 import { appendAt, appendSplit, callOf, damage, selection, withSilentNode } from "./scanning.ts";
 
 function count(
@@ -155,7 +156,7 @@ test("the parts of a count that is cut add up to the whole", async () => {
       expect(rows({ tally })).toEqual([...expected.values()].sort(([a], [b]) => a.localeCompare(b)));
     },
   );
-  await fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: sized(25, 50) });
 });
 
 test("a split value counts once, with its fields", async () => {

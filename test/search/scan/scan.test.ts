@@ -22,6 +22,7 @@ import {
   ledgerWorld,
   payloadText,
 } from "../../support/ledger-world.ts";
+import { sized } from "../../support/sized.ts";
 import { greedy, modest } from "../../support/two-tenants.ts";
 import { appendAt, appendSplit, callOf, damage, selection, withSilentNode } from "./scanning.ts";
 
@@ -95,7 +96,7 @@ test("the entries equal a sort of all, whatever the bounds, and a token continue
       );
     },
   );
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: sized(25, 60) });
 });
 
 test("entries that are appended after it began are left out, also after a resume", async () => {

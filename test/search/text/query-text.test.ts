@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { type Phrase, PhraseFinder, phraseOf } from "../../../src/search/text/phrase.ts";
 import { parseQueryText } from "../../../src/search/text/query-text.ts";
 import { visitWords, wordsOf } from "../../../src/search/text/words.ts";
+import { sized } from "../../support/sized.ts";
 
 test.each([
   ["When didn't we deploy, and who's deploying?", ["deploy"]],
@@ -64,6 +65,6 @@ test("no text is an error, and a text with all phrases has the terms that the in
       expect(phrases.filter((phrase) => phraseStart(text, phrase) < 0)).toEqual([]);
       if (phrases.length > 0) expect(phraseWords.some((word) => words.includes(word))).toBe(true);
     }),
-    { numRuns: 1000 },
+    { numRuns: sized(400, 1000) },
   );
 });

@@ -1,12 +1,13 @@
 import { expect, test } from "bun:test";
 import { bun, projectRoot } from "../../../scripts/steps/project.ts";
+import { sized } from "../../support/sized.ts";
 
 const limitMs = 240_000;
 
 test.each(["majority", "1"])(
   "with --write-copies %s a cluster keeps its promises where every bound is reached",
   async (writeCopies) => {
-    const options = ["--seeds", "12", "--bounds", "small", "--membership", "flapping"];
+    const options = ["--seeds", sized("3", "12"), "--bounds", "small", "--membership", "flapping"];
     const child = Bun.spawn([bun, "scripts/simulate.ts", "--write-copies", writeCopies, ...options], {
       ...{ cwd: projectRoot, stdio: ["ignore", "pipe", "inherit"] },
     });

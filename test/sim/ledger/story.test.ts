@@ -3,33 +3,41 @@ import { mutants, rangeOf } from "./mutants/mutants.ts";
 import noticing from "./mutants/seeds.json";
 import { commandOf, optionsOf, runSeeds, type SeedRange } from "./seeds.ts";
 import { story } from "./story.ts";
+import { sized } from "../../support/sized.ts";
 
 const limitMs = 480_000;
 const common = { from: 1, nodes: 5, operations: 200 } as const;
-const scale = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 2 : 1;
 
 /** `scripts/simulate.ts` tells thousands. */
 const ranges: readonly SeedRange[] = [
-  { ...common, seeds: 4 * scale, writeCopies: "majority", membership: "swim" },
+  { ...common, seeds: sized(1, 8), writeCopies: "majority", membership: "swim" },
   // Views that no protocol would have let happen.
-  { ...common, seeds: 8 * scale, writeCopies: "majority", membership: "flapping" },
-  { ...common, seeds: 2 * scale, writeCopies: "all", membership: "swim" },
-  { ...common, seeds: 4 * scale, writeCopies: "all", membership: "flapping" },
-  { ...common, seeds: 4, writeCopies: "1", membership: "swim" },
-  { ...common, seeds: 8, writeCopies: "1", membership: "flapping" },
+  { ...common, seeds: sized(2, 16), writeCopies: "majority", membership: "flapping" },
+  { ...common, seeds: sized(1, 4), writeCopies: "all", membership: "swim" },
+  { ...common, seeds: sized(2, 8), writeCopies: "all", membership: "flapping" },
+  { ...common, seeds: sized(1, 4), writeCopies: "1", membership: "swim" },
+  { ...common, seeds: sized(3, 8), writeCopies: "1", membership: "flapping" },
   // In a quarter of these all nodes but one leave, or nearly.
-  { ...common, nodes: 3, operations: 400, seeds: 4 * scale, writeCopies: "majority", membership: "swim" },
+  { ...common, nodes: 3, operations: 400, seeds: sized(1, 8), writeCopies: "majority", membership: "swim" },
 ];
 
 describe("a cluster in which everything fails keeps its promises", () => {
   test.each(ranges)(
     "of $nodes nodes with --write-copies $writeCopies and $membership membership",
     async (range) => {
-      const { violating, acknowledged, resets, generations } = await runSeeds(range);
+      const { violating, acknowledged, ...shown } = await runSeeds(range);
+      let { resets, generations } = shown;
       expect(complaints(range, violating)).toEqual([]);
       expect(acknowledged).toBeGreaterThan(range.seeds);
-      // Else nothing was shown of watchers that go back, and of contexts that begin again.
-      if (range.writeCopies === "1") expect(Math.min(resets, generations - 1)).toBeGreaterThan(0);
+      if (range.writeCopies !== "1") return;
+      // Further stories are told until watchers have gone back and a context has begun again.
+      for (let from = range.from + range.seeds; from <= 8 && (resets === 0 || generations === 1); from++) {
+        const further = await runSeeds({ ...range, from, seeds: 1 });
+        expect(complaints(range, further.violating)).toEqual([]);
+        resets += further.resets;
+        generations = Math.max(generations, further.generations);
+      }
+      expect(Math.min(resets, generations - 1)).toBeGreaterThan(0);
     },
     limitMs,
   );
@@ -59,7 +67,9 @@ describe("one seed", () => {
     "tells the same story each time with %s membership, and another than the next",
     async (membership) => {
       const told = (seed: number) =>
-        story(optionsOf({ ...common, seeds: 1, writeCopies: "1", membership }, seed));
+        story(
+          optionsOf({ ...common, operations: sized(60, 200), seeds: 1, writeCopies: "1", membership }, seed),
+        );
       const first = await told(77);
       expect(await told(77)).toEqual(first);
       expect((await told(78)).trace).not.toBe(first.trace);

@@ -1,0 +1,4 @@
+/** Chooses the size of a sample: `usual` in every run, and `long` with CONVERGE_LEDGER_TEST_LONG=1. */
+export function sized<Size>(usual: Size, long: Size): Size {
+  return process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? long : usual;
+}
