@@ -61,9 +61,7 @@ export class Linking {
     const refusal = decide(caller, "caller", Date.now());
     if (refusal !== undefined) throw refusal;
     if (clock.monotonicMs() < this.#deadlineMs) return;
-    throw refused("DEADLINE_EXCEEDED", "nothing was appended: the deadline passed while causes were read", {
-      remedy: "retry with a longer timeout",
-    });
+    throw refused("CAUSES_TIMEOUT", "nothing was appended: the deadline passed while causes were read");
   }
 
   /** Returns the failure of the linked inputs in the caller's terms, who has not sent the Lamport times that they were given. */

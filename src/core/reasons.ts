@@ -237,6 +237,7 @@ export const reasons = {
     WATCH_RESTARTED: ["watch again from your cursor", 100],
   },
   DEADLINE_EXCEEDED: {
+    CAUSES_TIMEOUT: "retry with a longer timeout",
     DEADLINE_EXCEEDED: null,
     PEER_TIMEOUT: null,
   },

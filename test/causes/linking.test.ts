@@ -129,8 +129,8 @@ test("a batch cannot make the server read gigabytes", async () => {
 });
 
 test.each([
-  ["DEADLINE_EXCEEDED", 1],
-  ["DEADLINE_EXCEEDED", 64],
+  ["CAUSES_TIMEOUT", 1],
+  ["CAUSES_TIMEOUT", 64],
   ["TOKEN_EXPIRED", 1],
   ["TOKEN_EXPIRED", 64],
 ] as const)("%s ends a lookup of %d causes, and nothing is appended", async (reason, count) => {

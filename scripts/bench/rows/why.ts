@@ -9,13 +9,14 @@ import { median } from "../measure/statistics.ts";
 import { type Ledger, startDefaultLedger } from "../peers/ledger.ts";
 import { type Row, scratchDirectory } from "../run/bench.ts";
 import { updateLogOfLogs } from "./agents/ledger-state.ts";
-import { Corpus } from "./search/corpus.ts";
+import { Corpus, type Message } from "./search/corpus.ts";
 import { InterleavedFill } from "./search/fill.ts";
 
 const entriesEach = 100;
 /** The small ledger has every hundredth context of the large one. */
 const smallStep = 100;
 const agentsMax = 10;
+const wordsEach = 8;
 const walksPerTurn = 5;
 /** The fact is the first entry of the first agent's context, and the action its last. */
 const fact = 1n;
@@ -86,11 +87,16 @@ async function fill(
     };
     const causes = new Map(agents.map((contextId, at) => [contextId, causesOf(at)]));
     const added = await store.add(
-      contextIds.map(() => corpus.message()),
+      contextIds.map(() => shortened(corpus.message())),
       causes,
     );
     before = added.filter(({ contextId }) => causes.has(contextId)).slice(0, turn === 1 ? 1 : agents.length);
   }
+}
+
+/** Short texts keep the indexing of the large ledger within minutes. */
+function shortened(message: Message): Message {
+  return { ...message, content: message.content.split(" ", wordsEach).join(" ") };
 }
 
 /** Throws unless each walk finds all entries of the graph. */
