@@ -32,7 +32,7 @@ test.each([
     let looks = 0;
     using spies = new DisposableStack();
     for (const method of ["stateOf", "profileOf"] as const) {
-      const look = MemberTable.prototype[method];
+      const look: (slot: number) => unknown = MemberTable.prototype[method];
       spies.use(spyOn(MemberTable.prototype, method)).mockImplementation(function (
         this: MemberTable,
         slot: number,
