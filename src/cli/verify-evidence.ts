@@ -58,10 +58,10 @@ export async function verifyEvidenceFile(
   const options = {
     keys: given,
     hasher,
-    ...defined({ payload: content, policy, acceptGeneration, requireCosignedContext }),
+    ...defined({ payload: content, policy, acceptGeneration: acceptGeneration?.at(-1), requireCosignedContext }),
   };
   if (isChain(text))
-    return await printChain(io, text, { ...options, acceptIncomplete, json }, (each) =>
+    return await printChain(io, text, { ...options, ...defined({ acceptGeneration }), acceptIncomplete, json }, (each) =>
       signedTime(each, roots),
     );
   const signed = await verifyEvidence(text, options);

@@ -20,7 +20,9 @@ import { hasTwoSteps, parseTwoSteps } from "../proofs/tlog/two-steps.ts";
 import { type ProvenEvidence, verifyEvidence, type VerifyEvidenceOptions } from "./evidence.ts";
 
 /** Keys, policy and generation apply to every context. `payload` is compared with that of the subject. */
-export interface VerifyChainOptions extends VerifyEvidenceOptions {
+export interface VerifyChainOptions extends Omit<VerifyEvidenceOptions, "acceptGeneration"> {
+  /** As for one entry, or a list, since contexts may be in different generations. */
+  readonly acceptGeneration?: number | readonly number[] | "any";
   /** Returns a chain with unproven causes instead of refusing it. */
   readonly acceptIncomplete?: boolean;
 }
@@ -39,10 +41,12 @@ export async function verifyChain(
 ): Promise<ProvenChain> {
   const file = parseChain(text);
   checkChainBound(file.evidence.length, limits.walkEntriesMax, "contexts");
+  // Each erased entry may bring a record of its own.
+  checkChainBound(file.entries.length + file.erased.length, 2 * limits.walkEntriesMax, "entries and records");
   const contexts: ProvenEvidence[] = [];
   for (const evidence of file.evidence)
     contexts.push(
-      await verifyEvidence(evidence, options).catch((error: unknown) => {
+      await verifyContext(evidence, options).catch((error: unknown) => {
         throw error instanceof LedgerError ? inContext(error, evidence) : error;
       }),
     );
@@ -51,6 +55,21 @@ export async function verifyChain(
   if (fault !== undefined) throw refused("EVIDENCE_MISMATCH", fault, { field: "payload" });
   if (!acceptIncomplete) checkComplete(chain);
   return chain;
+}
+
+async function verifyContext(
+  evidence: string,
+  { acceptGeneration = [], ...options }: VerifyChainOptions,
+): Promise<ProvenEvidence> {
+  if (typeof acceptGeneration !== "object") return await verifyEvidence(evidence, { ...options, acceptGeneration });
+  try {
+    return await verifyEvidence(evidence, options);
+  } catch (error) {
+    if (!(error instanceof LedgerError)) throw error;
+    const { reason, value } = error.facts;
+    if (reason !== "GENERATION_NOT_ACCEPTED" || !acceptGeneration.includes(Number(value))) throw error;
+    return await verifyEvidence(evidence, { ...options, acceptGeneration: Number(value) });
+  }
 }
 
 /** Checks a file against the verified evidence of its contexts. Throws LedgerError. */

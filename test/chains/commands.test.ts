@@ -1,9 +1,11 @@
 /** `prove --with-causes` and `verify` of the executable, on a ledger with a witness. */
 
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { until } from "../support/until.ts";
+import { patienceMs, until } from "../support/until.ts";
 import { startWitnessedLedger, type WitnessedLedger } from "../support/witnessed-ledger.ts";
+
+setDefaultTimeout(4 * patienceMs);
 
 let ledger: WitnessedLedger;
 

@@ -54,8 +54,8 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     )
     .option(
       "--accept-generation <N>",
-      "with --policy: accept a context that began again as this generation, and may have lost entries",
-      (text) => Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text)),
+      "with --policy: accept a context that began again as this generation, and may have lost entries; for a chain it may be repeated",
+      (text, earlier: readonly number[] = []) => [...earlier, Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text))],
     )
     .option(
       "--require-cosigned-context",
@@ -123,7 +123,7 @@ export interface EvidenceChoice {
   readonly keys: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
-  readonly acceptGeneration?: number;
+  readonly acceptGeneration?: readonly number[];
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
@@ -143,7 +143,7 @@ export interface VerifyFlags {
   readonly key?: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
-  readonly acceptGeneration?: number;
+  readonly acceptGeneration?: readonly number[];
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
