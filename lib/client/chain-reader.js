@@ -46,7 +46,8 @@ export class ChainReader {
     }
     #keep(contextId, entry, run) {
         this.#payloadBytes += entry.payload.length;
-        checkChainBound(this.#payloadBytes, limits.chainBytesMax, "bytes");
+        // The file has them in base64.
+        checkChainBound((this.#payloadBytes * 4) / 3, limits.chainBytesMax, "bytes");
         const read = { ...fieldsOf(entry), contextId, contentHash: new Uint8Array(entry.contentHash), run };
         this.#entries.set(referenceText(read), read);
         return read;

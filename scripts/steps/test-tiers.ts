@@ -56,6 +56,8 @@ const longFiles = [
   "backup/pieces",
   "backup/removals",
   "causes/servers",
+  "chains/commands",
+  "chains/prove-chain",
   "cli/denied-files",
   "cli/evidence",
   "cli/executable",

@@ -74,7 +74,8 @@ export class ChainReader {
 
   #keep(contextId: string, entry: LedgerEntry, run: Run): ReadEntry {
     this.#payloadBytes += entry.payload.length;
-    checkChainBound(this.#payloadBytes, limits.chainBytesMax, "bytes");
+    // The file has them in base64.
+    checkChainBound((this.#payloadBytes * 4) / 3, limits.chainBytesMax, "bytes");
     const read = { ...fieldsOf(entry), contextId, contentHash: new Uint8Array(entry.contentHash), run };
     this.#entries.set(referenceText(read), read);
     return read;

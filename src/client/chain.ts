@@ -61,7 +61,8 @@ async function verifyContext(
   evidence: string,
   { acceptGeneration = [], ...options }: VerifyChainOptions,
 ): Promise<ProvenEvidence> {
-  if (typeof acceptGeneration !== "object") return await verifyEvidence(evidence, { ...options, acceptGeneration });
+  if (typeof acceptGeneration !== "object")
+    return await verifyEvidence(evidence, { ...options, acceptGeneration });
   try {
     return await verifyEvidence(evidence, options);
   } catch (error) {

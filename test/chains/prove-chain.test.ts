@@ -2,6 +2,7 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { proveChain, type ProvenChain, verifyChain } from "../../src/client/verified.ts";
 import { referenceText } from "../../src/core/causes.ts";
+import { startGuarded } from "../access/guarded-server.ts";
 import { referenceHasher as hasher } from "../hash/reference-hasher.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { workerUrl } from "../store/sample-rows.ts";
@@ -12,7 +13,9 @@ import { patienceMs, until } from "../support/until.ts";
 setDefaultTimeout(4 * patienceMs);
 
 async function keysOf(clients: readonly LedgerClient[]): Promise<string[]> {
-  const answers = await Promise.all(clients.map(({ integrity }) => integrity.verifierKeys({ nodeLog: true })));
+  const answers = await Promise.all(
+    clients.map(({ integrity }) => integrity.verifierKeys({ nodeLog: true })),
+  );
   return answers.flatMap(({ verifierKeys }) => verifierKeys);
 }
 
@@ -22,7 +25,9 @@ async function provenLine(clients: readonly [LedgerClient, ...LedgerClient[]]): 
   const secret = await client.append("c0", "facts", "secret");
   let last = secret;
   for (let n = 0; n < 12; n += 1)
-    last = await (clients[n % clients.length] ?? client).append(`c${n % 8}`, "step", `${n}`, { causes: [last, secret] });
+    last = await (clients[n % clients.length] ?? client).append(`c${n % 8}`, "step", `${n}`, {
+      causes: [last, secret],
+    });
   await client.erase("c0", 1);
   const { text } = await proveChain(client, last, { hasher });
   const chain = await verifyChain(text, { keys: await keysOf(clients), hasher });
@@ -37,12 +42,24 @@ test("1,000 entries among others take a few calls, and one checkpoint for each c
   await using server = await startInProcessServer(workerUrl);
   const writer = createLedgerClient({ url: server.url });
   const batch = async (contextId: string, causes: readonly string[][]): Promise<void> =>
-    void (await writer.appendBatch(contextId, causes.map((each) => ({ key: "k", payload: contextId, causes: each }))));
+    void (await writer.appendBatch(
+      contextId,
+      causes.map((each) => ({ key: "k", payload: contextId, causes: each })),
+    ));
   const sequences = (count: number, first: number, step: number): number[] =>
     Array.from({ length: count }, (_, n) => first + n * step);
-  await batch("facts", sequences(1000, 1, 1).map(() => []));
-  await batch("facts", sequences(1000, 1, 1).map(() => []));
-  await batch("plans", sequences(40, 3, 49).map((first) => sequences(24, first, 2).map((n) => `facts@${n}`)));
+  await batch(
+    "facts",
+    sequences(1000, 1, 1).map(() => []),
+  );
+  await batch(
+    "facts",
+    sequences(1000, 1, 1).map(() => []),
+  );
+  await batch(
+    "plans",
+    sequences(40, 3, 49).map((first) => sequences(24, first, 2).map((n) => `facts@${n}`)),
+  );
   await batch("acts", [sequences(40, 1, 1).map((n) => `plans@${n}`)]);
   let calls = 0;
   const client = createLedgerClient({
@@ -57,23 +74,26 @@ test("1,000 entries among others take a few calls, and one checkpoint for each c
   const cut = await proveChain(client, "acts@1", { hasher, limit: 42 });
   expect(cut.chain.entries).toHaveLength(42);
   expect(cut.chain.unproven.map(({ claim }) => claim)).toEqual(Array(959).fill("beyond-bound"));
-  await expect(verifyChain(cut.text, { keys: await keysOf([client]), hasher })).rejects.toThrow("and 949 more");
+  await expect(verifyChain(cut.text, { keys: await keysOf([client]), hasher })).rejects.toThrow(
+    "and 949 more",
+  );
 });
 
 test("causes that the prover may not read, or that a restore has lost, are unproven", async () => {
-  using folder = temporaryDirectory();
-  const token = `cvl_${"a".repeat(43)}`;
-  await Bun.write(`${folder.path}/token`, token);
   await using first = await startInProcessServer(workerUrl);
-  await using second = await startInProcessServer(workerUrl, { adminTokenFile: `${folder.path}/token` });
-  const [before, admin] = [createLedgerClient({ url: first.url }), createLedgerClient({ url: second.url, token })];
-  for (const contextId of ["open/replaced", "open/lost", "closed"]) await before.append(contextId, "facts", "earlier");
+  await using second = await startGuarded();
+  const [before, admin] = [createLedgerClient({ url: first.url }), second.admin];
+  for (const contextId of ["open/replaced", "open/lost", "closed"])
+    await before.append(contextId, "facts", "earlier");
   await before.append("open/acts", "act", "done", { causes: ["open/replaced@1", "open/lost@1", "closed@1"] });
-  for (const contextId of ["open/acts", "closed"]) await admin.load(contextId, (await before.snapshot(contextId)).snapshot);
+  for (const contextId of ["open/acts", "closed"])
+    await admin.load(contextId, (await before.snapshot(contextId)).snapshot);
   await admin.append("open/replaced", "facts", "later");
-  const { secret } = await admin.access.createToken({ name: "prover", scopes: ["read:open/*"] });
+  const { token } = await admin.access.issue("prover", ["read:open/*"]);
 
-  const { text, chain } = await proveChain(createLedgerClient({ url: second.url, token: secret }), "open/acts@1", { hasher });
+  const { text, chain } = await proveChain(createLedgerClient({ url: second.url, token }), "open/acts@1", {
+    hasher,
+  });
   expect(chain.unproven.map((cause) => `${referenceText(cause)} ${cause.claim}`)).toEqual([
     "open/replaced@1 differs",
     "open/lost@1 missing",

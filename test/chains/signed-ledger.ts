@@ -47,9 +47,16 @@ export interface Signing {
 }
 
 export class SignedLedger {
-  readonly #entries: SignedEntry[] = [];
+  readonly #contexts = new Map<string, Uint8Array[]>();
+  #lamport = 0n;
 
-  add(contextId: string, text: string, causes: readonly Cause[] = [], fields: Partial<Entry> = {}): SignedEntry {
+  add(
+    contextId: string,
+    text: string,
+    causes: readonly Cause[] = [],
+    fields: Partial<Entry> = {},
+  ): SignedEntry {
+    this.#lamport += 1n;
     const sequence = this.#leaves(contextId).length + 1;
     const entry: Entry = {
       id: `id-${sequence}`,
@@ -57,15 +64,21 @@ export class SignedLedger {
       payload: encodeUtf8(text),
       sequence,
       appendedAtNs: 1_700_000_000_000_000_000n,
-      lamport: BigInt(this.#entries.length + 1),
+      lamport: this.#lamport,
       metadata: causes.length === 0 ? [] : [[causesMetadataName, causesText(causes)]],
       ...fields,
     };
     const writer = new ByteWriter();
     writeRecord(writer, contextId, entry, hasher.sha256(entry.payload));
     const record = writer.copy();
-    const signed = { contextId, sequence, contentHash: leafHash(record, hasher), record, payload: entry.payload };
-    this.#entries.push(signed);
+    const signed = {
+      contextId,
+      sequence,
+      contentHash: leafHash(record, hasher),
+      record,
+      payload: entry.payload,
+    };
+    this.#contexts.set(contextId, [...this.#leaves(contextId), signed.contentHash]);
     return signed;
   }
 
@@ -76,22 +89,39 @@ export class SignedLedger {
   /** Returns evidence in two steps, below a log of logs with one leaf. */
   evidence(entry: SignedEntry, { node = 0, generation = 1, isCosigned = true }: Signing = {}): string {
     const leaves = this.#leaves(entry.contextId);
-    const head = headRecord({ contextId: entry.contextId, generation, size: leaves.length, root: expectedRoot(leaves) });
+    const head = headRecord({
+      contextId: entry.contextId,
+      generation,
+      size: leaves.length,
+      root: expectedRoot(leaves),
+    });
     const { name, privateKey, publicKey } = nodes[node];
     const body = checkpointBody({ origin: name, size: 1, root: leafHash(head, hasher) });
-    const own = { name, keyId: keyIdOf(name, publicKey, hasher), signature: sign(null, encodeUtf8(body), privateKey) };
+    const own = {
+      name,
+      keyId: keyIdOf(name, publicKey, hasher),
+      signature: sign(null, encodeUtf8(body), privateKey),
+    };
     const cosignature = {
       name: witness.name,
       keyId: keyIdOf(witness.name, witness.publicKey, hasher, keyTypes.witness),
-      signature: Buffer.concat([new Uint8Array(8), sign(null, cosignedMessage(body, 0n), witness.privateKey)]),
+      signature: Buffer.concat([
+        new Uint8Array(8),
+        sign(null, cosignedMessage(body, 0n), witness.privateKey),
+      ]),
     };
-    const steps = { headRecord: head, entryRecord: entry.record, hashes: this.line(entry).hashes, stamp: undefined };
+    const steps = {
+      headRecord: head,
+      entryRecord: entry.record,
+      hashes: this.line(entry).hashes,
+      stamp: undefined,
+    };
     const checkpoint = formatNote(body, isCosigned ? [own, cosignature] : [own]);
     return formatEvidence({ record: formatTwoSteps(steps), index: 0, hashes: [], checkpoint });
   }
 
   #leaves(contextId: string): Uint8Array[] {
-    return this.#entries.filter((entry) => entry.contextId === contextId).map(({ contentHash }) => contentHash);
+    return this.#contexts.get(contextId) ?? [];
   }
 }
 

@@ -8,10 +8,11 @@ import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { type ChainFile, formatChain, parseChain } from "../../src/proofs/tlog/chain-file.ts";
+import { openChain } from "../../src/proofs/tlog/open-chain.ts";
 import { referenceHasher as hasher } from "../hash/reference-hasher.ts";
 import { patienceMs } from "../support/until.ts";
 import { chainCases, type ChainOptions, chainVectors, type Verdict, wholeText } from "./chain-cases.ts";
-import { nodeKeys, pathIn, policy } from "./signed-ledger.ts";
+import { nodeKeys, pathIn, policy, type SignedEntry, SignedLedger } from "./signed-ledger.ts";
 
 setDefaultTimeout(patienceMs);
 
@@ -30,7 +31,9 @@ async function verdictOf(text: string, options: ChainOptions): Promise<Verdict> 
     });
     return {
       entries: entries.map((entry) => `${referenceText(entry)} ${decodeUtf8(entry.payload)}`),
-      erased: erased.map((cause) => `${referenceText(cause)} ${cause.recordSequence} ${cause.by} ${cause.reason}`),
+      erased: erased.map(
+        (cause) => `${referenceText(cause)} ${cause.recordSequence} ${cause.by} ${cause.reason}`,
+      ),
       unproven: unproven.map((cause) => `${referenceText(cause)} ${cause.claim}`),
     };
   } catch (error) {
@@ -72,22 +75,32 @@ test("any removed or repeated line is refused", async () => {
   const lines = wholeText.split("\n");
   for (const [at, line] of lines.entries())
     for (const changed of [lines.toSpliced(at, 1), lines.toSpliced(at, 0, line)])
-      expect(await verdictOf(changed.join("\n"), { policy, accept_incomplete: true })).toHaveProperty("refused");
+      expect(await verdictOf(changed.join("\n"), { policy, accept_incomplete: true })).toHaveProperty(
+        "refused",
+      );
 });
 
 test("the parser reads what was written", () => {
   const unit = fc.constantFrom("a", "1", "@", "%", " ", "\n", "-", "/", "é", "😀");
   const hash = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  const place = { contextId: fc.string({ unit, minLength: 1 }), sequence: fc.maxSafeNat().map((n) => n || 1) };
+  const place = {
+    contextId: fc.string({ unit, minLength: 1 }),
+    sequence: fc.maxSafeNat().map((n) => n || 1),
+  };
   const hashes = fc.array(hash, { maxLength: 3 });
   const file = fc.record<ChainFile>({
     subject: fc.record(place),
     evidence: fc.array(fc.string({ unit })),
     entries: fc.array(fc.record({ record: fc.uint8Array(), payload: fc.uint8Array(), hashes })),
     erased: fc.array(fc.record({ ...place, contentHash: hash, recordSequence: fc.maxSafeNat(), hashes })),
-    unproven: fc.array(fc.record({ ...place, contentHash: hash, claim: fc.constantFrom("missing", "beyond-bound") })),
+    unproven: fc.array(
+      fc.record({ ...place, contentHash: hash, claim: fc.constantFrom("missing", "beyond-bound") }),
+    ),
   });
-  fc.assert(fc.property(file, (written) => expect(parseChain(formatChain(written))).toEqual(written)), { numRuns: 50 });
+  fc.assert(
+    fc.property(file, (written) => expect(parseChain(formatChain(written))).toEqual(written)),
+    { numRuns: 50 },
+  );
 });
 
 test("writer and parser enforce the limits", async () => {
@@ -103,6 +116,31 @@ test("writer and parser enforce the limits", async () => {
     wholeText + "entry - - -\n".repeat(2 * limits.walkEntriesMax),
   ])
     expect(await verdictOf(text, { policy })).toEqual({ refused: "CHAIN_TOO_LARGE" });
+});
+
+test("a chain has at most 10,000 entries", () => {
+  const ledger = new SignedLedger();
+  // Each context has one leaf, which is its root, so that no path is needed.
+  let causes: SignedEntry[] = [];
+  const entries = Array.from(
+    { length: limits.walkEntriesMax + 1 },
+    (_, n) => (causes = [ledger.add(`c${n}`, "", causes)])[0] as SignedEntry,
+  );
+  const open = (count: number): unknown => {
+    const members = entries.slice(0, count);
+    const lines = members.map((entry) => ({ ...entry, hashes: [] }));
+    const file = {
+      subject: { contextId: `c${count - 1}`, sequence: 1 },
+      evidence: [],
+      entries: lines,
+      erased: [],
+      unproven: [],
+    };
+    const trees = members.map((entry) => ({ ...entry, size: 1, root: entry.contentHash }));
+    return openChain(file, trees, hasher).entries.length;
+  };
+  expect(() => open(limits.walkEntriesMax + 1)).toThrow("more than 10000 entries");
+  expect(open(3)).toBe(3);
 });
 
 test("the paths of a run follow from those of its ends", async () => {

@@ -39,7 +39,11 @@ export function checkChainBound(count, limit, unit) {
         throw refused("CHAIN_TOO_LARGE", `the evidence of the chain has more than ${limit} ${unit}`, { limit });
 }
 function field(bytes) {
-    return bytes.length === 0 ? emptyField : base64(bytes);
+    if (bytes.length === 0)
+        return emptyField;
+    // Far faster for megabytes, but not every runtime has it yet.
+    const native = bytes.toBase64;
+    return native === undefined ? base64(bytes) : native.call(bytes);
 }
 function name({ contextId, sequence }) {
     return `${escapeContextId(contextId)}@${sequence}`;

@@ -17,6 +17,7 @@ from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
 from ._client.new_entry import NewEntry
 from ._client.notice import Notice
+from ._client.prove_chain import ChainEvidence
 from ._client.search import FoundEntry, SearchHit, SearchResult
 from ._client.selection import Selection
 from ._client.split_value import PartList, part_list_of
@@ -29,6 +30,7 @@ __all__ = [
     "Cause",
     "CauseGraph",
     "Causes",
+    "ChainEvidence",
     "Consumer",
     "ConsumerLag",
     "ContextInfo",

@@ -55,7 +55,10 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     .option(
       "--accept-generation <N>",
       "with --policy: accept a context that began again as this generation, and may have lost entries; for a chain it may be repeated",
-      (text, earlier: readonly number[] = []) => [...earlier, Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text))],
+      (text, earlier: readonly number[] | undefined) => [
+        ...(earlier ?? []),
+        Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text)),
+      ],
     )
     .option(
       "--require-cosigned-context",

@@ -83,7 +83,10 @@ export function checkChainBound(count: number, limit: number, unit: string): voi
 }
 
 function field(bytes: Uint8Array): string {
-  return bytes.length === 0 ? emptyField : base64(bytes);
+  if (bytes.length === 0) return emptyField;
+  // Far faster for megabytes, but not every runtime has it yet.
+  const native = (bytes as { readonly toBase64?: () => string }).toBase64;
+  return native === undefined ? base64(bytes) : native.call(bytes);
 }
 
 function name({ contextId, sequence }: EntryReference): string {

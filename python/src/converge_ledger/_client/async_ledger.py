@@ -27,6 +27,7 @@ from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
+from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
 from .scan import GapTeller, scan
 from .search import SearchResult, read_result
@@ -360,6 +361,28 @@ class AsyncLedger:
             self._transport,
             context,
             sequence,
+            unwitnessed=unwitnessed,
+            cosign_context=cosign_context,
+            wait_for_witnesses=wait_for_witnesses,
+        )
+
+    async def prove_chain(
+        self,
+        entry: EntryLike,
+        *,
+        depth: int | None = None,
+        limit: int | None = None,
+        unwitnessed: bool = False,
+        cosign_context: bool = False,
+        wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
+    ) -> ChainEvidence:
+        """Returns the evidence of an entry and up to 10,000 that led to it, with their payloads, for `verify_chain`."""
+        return await prove_chain(
+            self._transport,
+            self._reader,
+            cause_of("entry", entry),
+            depth=depth,
+            limit=limit,
             unwitnessed=unwitnessed,
             cosign_context=cosign_context,
             wait_for_witnesses=wait_for_witnesses,

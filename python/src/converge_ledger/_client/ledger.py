@@ -113,6 +113,7 @@ class Ledger:
     save_consumer = _call(AsyncLedger.save_consumer)
     delete_consumer = _call(AsyncLedger.delete_consumer)
     prove = _call(AsyncLedger.prove)
+    prove_chain = _call(AsyncLedger.prove_chain)
     keys = _call(AsyncLedger.keys)
     erase = _call(AsyncLedger.erase)
     erase_value = _call(AsyncLedger.erase_value)

@@ -49,9 +49,9 @@ async def prove(
     }
     deadline = time.monotonic() + checked_seconds("wait_for_witnesses", wait_for_witnesses)
     if cosign_context:
-        cosigned: Message | None = await _with_cosigned_context(transport, {**request, "unwitnessed": unwitnessed})
+        cosigned: Message | None = await with_cosigned_context(transport, {**request, "unwitnessed": unwitnessed})
     else:
-        cosigned = None if unwitnessed else await _when_cosigned(transport, request, deadline)
+        cosigned = None if unwitnessed else await when_cosigned(transport, request, deadline)
     if cosigned is not None:
         text: str = cosigned.get("evidence", "")
         keys = parse_policy(cosigned.get("policy", "")).logs
@@ -68,7 +68,7 @@ async def verifier_keys(transport: Transport, context: str | None = None) -> lis
     return list((await transport.call(_SERVICE + "GetVerifierKeys", request)).get("verifierKeys", ()))
 
 
-async def _with_cosigned_context(transport: Transport, request: Message) -> Message:
+async def with_cosigned_context(transport: Transport, request: Message) -> Message:
     answer = await transport.call(_SERVICE + "ProveCosigned", {**request, "cosignContext": True})
     if parse_hashed_origin(parse_evidence(answer.get("evidence", "")).checkpoint.origin) is None:
         message = "the server is of a version that cannot have a context cosigned"
@@ -76,7 +76,7 @@ async def _with_cosigned_context(transport: Transport, request: Message) -> Mess
     return answer
 
 
-async def _when_cosigned(transport: Transport, request: Message, deadline: float) -> Message | None:
+async def when_cosigned(transport: Transport, request: Message, deadline: float) -> Message | None:
     """Returns None if the server has no witnesses."""
     while True:
         try:

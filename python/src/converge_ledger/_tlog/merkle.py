@@ -10,9 +10,13 @@ def leaf_hash(record: bytes) -> bytes:
 
 def is_included(record: bytes, index: int, path: Sequence[bytes], size: int, root: bytes) -> bool:
     """Tells whether `path`, from the leaf's sibling upwards, leads from leaf `index` to the root of `size` leaves."""
+    return has_leaf(leaf_hash(record), index, path, size, root)
+
+
+def has_leaf(leaf: bytes, index: int, path: Sequence[bytes], size: int, root: bytes) -> bool:
     if not 0 <= index < size:
         return False
-    node, last = leaf_hash(record), size - 1
+    node, last = leaf, size - 1
     siblings = iter(path)
     while last > 0:
         # A last node without a sibling moves up unchanged.

@@ -19,6 +19,8 @@ _REASONS = {
     "VERIFIER_KEY_INVALID": ("INVALID_ARGUMENT", "copy the whole line that the signer's `converge-ledger key` prints"),
     "POLICY_INVALID": ("INVALID_ARGUMENT", "correct the policy; https://c2sp.org/tlog-policy has the format"),
     "EVIDENCE_MISMATCH": ("FAILED_PRECONDITION", _DISTRUST),
+    "CHAIN_TOO_LARGE": ("INVALID_ARGUMENT", "prove a part of the chain, with depth or limit"),
+    "CHAIN_INCOMPLETE": ("FAILED_PRECONDITION", "ask for evidence of these entries, or give accept_incomplete"),
     "SIGNATURE_INVALID": ("FAILED_PRECONDITION", _DISTRUST),
     "GENERATION_NOT_ACCEPTED": (
         "FAILED_PRECONDITION",

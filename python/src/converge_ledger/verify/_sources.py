@@ -15,13 +15,13 @@ Source = str | bytes | os.PathLike[str]
 _FILE_BYTES_MAX = 2 * limits.EVIDENCE_BYTES_MAX + 2
 
 
-def read_text(source: Source, field: str, reason: str) -> str:
+def read_text(source: Source, field: str, reason: str, bytes_max: int = _FILE_BYTES_MAX) -> str:
     """Decodes UTF-8, or UTF-16 as Windows shells save it. A byte-order mark stays for the parser to remove."""
     if isinstance(source, str):
         return source
-    data = _read_bytes(source, field, _FILE_BYTES_MAX)
-    if len(data) > _FILE_BYTES_MAX:
-        raise refused(reason, f"{field} has more than {_FILE_BYTES_MAX} bytes", field=field, limit=_FILE_BYTES_MAX)
+    data = _read_bytes(source, field, bytes_max)
+    if len(data) > bytes_max:
+        raise refused(reason, f"{field} has more than {bytes_max} bytes", field=field, limit=bytes_max)
     encoding = _encoding_of(data)
     try:
         return data.decode(encoding)
