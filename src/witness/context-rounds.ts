@@ -5,11 +5,11 @@
  * @module
  */
 
-import { LedgerError, quote, systemErrorText } from "../core/errors.ts";
+import { LedgerError, systemErrorText } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { coversContext } from "../core/index-patterns.ts";
 import { limits } from "../core/limits.ts";
-import type { Notices } from "../core/log.ts";
+import type { Log, Notices } from "../core/log.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Integrity } from "../proofs/integrity.ts";
 import { recordsOfBundle } from "../proofs/tlog/entry-bundle.ts";
@@ -34,6 +34,7 @@ export interface ContextRoundsParts {
   readonly patterns: readonly string[];
   readonly files: Pick<WitnessFiles, "read" | "write" | "pathOf">;
   readonly hasher: Hasher;
+  readonly log: Pick<Log, "debug">;
   readonly notices: Notices;
 }
 
@@ -195,8 +196,11 @@ export class ContextRounds {
   }
 
   async #cosign(contextId: string, signal: AbortSignal): Promise<string | null> {
+    // Notices go into the log, which has context ids only at level debug.
     const miss = (why: string): void => {
-      this.#progress = { ...this.#progress, missed: `context ${quote(contextId)} is not cosigned: ${why}` };
+      this.#parts.log.debug("a context is not cosigned", { contextId, why });
+      const missed = `a context is not cosigned, which --log-level debug names: ${why}`;
+      this.#progress = { ...this.#progress, missed };
     };
     try {
       const outcome = await this.#parts.contexts.cosign(contextId, signal);
@@ -206,7 +210,7 @@ export class ContextRounds {
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
       // A node of a cluster may have given its copy away.
-      if (error.code !== "NOT_FOUND") miss(error.message);
+      if (error.code !== "NOT_FOUND") miss(error.facts.reason);
     }
     return null;
   }

@@ -158,14 +158,13 @@ export class Witness {
   }
 
   async #advance(request: SignedRequest): Promise<WitnessAnswer> {
-    const { files, hasher, clock, notices } = this.#parts;
+    const { files, clock, notices } = this.#parts;
     const { note, checkpoint } = request;
     const { origin } = checkpoint;
-    const originHash = hex(hasher.sha256(encodeUtf8(origin)));
+    const originHash = this.#hashOf(origin);
     const stored = this.#stored.get(origin);
     const kept = stored?.note ?? (await this.cosigned(originHash));
-    const first = kept === undefined ? await this.#beginning() : parseAnyCheckpoint(parseNote(kept).text);
-    if (first === undefined) throw new Error(`log-${originHash} is damaged`);
+    const first = await this.#headIn(kept, originHash);
     const refusal = this.#refusal(request, first, kept);
     if (refusal !== undefined) return refusal;
     const line = this.#cosign(note.text);
@@ -185,7 +184,9 @@ export class Witness {
   #advanceContext(request: SignedRequest, origin: HashedOrigin, originsMax: number): Promise<WitnessAnswer> {
     const { note, checkpoint } = request;
     return this.#contexts.withState(origin, async ({ kept, replace }) => {
-      const first = kept ?? (await this.#beginning());
+      // A version without `contexts` lines may have cosigned this origin as a log.
+      const originHash = this.#hashOf(checkpoint.origin);
+      const first = kept ?? (await this.#headIn(await this.cosigned(originHash), originHash));
       const refusal = this.#refusal(request, first, `${first.size}:${hex(first.root)}`);
       if (refusal !== undefined) return refusal;
       if (!(await replace(checkpoint, originsMax)))
@@ -196,6 +197,17 @@ export class Witness {
       this.#parts.notices.clear(notice);
       return cosignedAnswer(this.#cosign(note.text));
     });
+  }
+
+  #hashOf(origin: string): string {
+    return hex(this.#parts.hasher.sha256(encodeUtf8(origin)));
+  }
+
+  /** Returns the state in the stored note of a log. Rejects if that is damaged. */
+  async #headIn(note: string | undefined, originHash: string): Promise<TreeHead> {
+    const head = note === undefined ? await this.#beginning() : parseAnyCheckpoint(parseNote(note).text);
+    if (head === undefined) throw new Error(`log-${originHash} is damaged`);
+    return head;
   }
 
   /** Returns the state of an origin that was never cosigned. Rejects if the states were deleted under the running witness. */

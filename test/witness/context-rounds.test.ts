@@ -3,6 +3,7 @@
 import { expect, test } from "bun:test";
 import { ByteWriter } from "../../src/core/byte-writer.ts";
 import { limits } from "../../src/core/limits.ts";
+import type { LogFields } from "../../src/core/log.ts";
 import { noWitnesses } from "../../src/proofs/tlog/policy.ts";
 import { headRecord } from "../../src/proofs/tlog/records.ts";
 import type { ContextOutcome } from "../../src/witness/context-cosigning.ts";
@@ -15,6 +16,7 @@ class World {
   readonly files = new Map<string, string>();
   answer: (contextId: string) => ContextOutcome["kind"] = () => "cosigned";
   notice: string | undefined;
+  debugged: LogFields | undefined;
   readonly #sizes = new Map<string, number>();
   readonly #leaves: Uint8Array[] = [];
   #asked: string[] = [];
@@ -49,6 +51,7 @@ class World {
         pathOf: (name) => name,
       },
       hasher,
+      log: { debug: (_, fields) => void (this.debugged = fields) },
       notices: {
         raise: (_, { detail }) => void (this.notice = detail),
         clear: () => (this.notice = undefined),
@@ -150,7 +153,9 @@ test("a refused context holds up no other, and is tried again ever more rarely u
   const counts: number[] = [];
   for (let round = 0; round < 8; round++) counts.push((await world.round()).length);
   expect(counts).toEqual([1, 0, 1, 0, 0, 0, 1, 0]);
-  expect(world.notice).toContain('"audit/00003" is not cosigned');
+  expect(world.notice).toContain("a context is not cosigned");
+  expect(world.notice).not.toContain("audit/");
+  expect(world.debugged).toMatchObject({ contextId: "audit/00003" });
   world.answer = () => "cosigned";
   await world.start();
   expect(await world.round()).toContain("audit/00003");

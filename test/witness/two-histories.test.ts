@@ -133,6 +133,32 @@ describe("an operator who signs by hand", () => {
     ).toBe("accepted");
   });
 
+  test("gets no second history from a witness that had the origin as a log before its upgrade", async () => {
+    const origin = hashedOrigin("hand.example", "upgraded", 1, hasher);
+    const [name, key] = signers.first;
+    await Bun.write(
+      `${witness.data}/witness/log-${createHash("sha256").update(origin).digest("hex")}`,
+      signNote(checkpointBody({ origin, size: 3, root: rootOf(historyOf("upgraded", 3)) }), name, [key]),
+    );
+    const verdictFor = async (records: readonly Uint8Array[]): Promise<string> =>
+      await verdictOn(await evidenceOf("upgraded", records, { signer: "first" }));
+    expect(await verdictFor(rewritten("upgraded", 5))).toBe("QUORUM_NOT_MET");
+    expect(await verdictFor(historyOf("upgraded", 4))).toBe("accepted");
+  });
+
+  test("has two histories of one accepted generation, which only their origins tell apart", async () => {
+    const policy = `log ${keyOf("restored")}\n${quorum}`;
+    const options = { policy, hasher, requireCosignedContext: true, acceptGeneration: 5000 };
+    const [kept, again] = await Promise.all(
+      [
+        await evidenceOf("both", historyOf("both", 3), { signer: "restored" }),
+        await evidenceOf("both", rewritten("both", 3), { signer: "restored", generation: 5000 }),
+      ].map((evidence) => verifyEvidence(evidence, options)),
+    );
+    expect([kept?.generation, again?.generation]).toEqual([5000, 5000]);
+    expect(again?.checkpoint.origin).toBe(`${kept?.checkpoint.origin}@5000`);
+  });
+
   test("gets one of many histories cosigned that race, and outsiders cannot test the id", async () => {
     const histories = [1, 2, 3, 4, 5, 6].map((at) =>
       historyOf("race", 3).with(0, sampleRecord(90 + at, "race")),
@@ -209,6 +235,16 @@ describe.skipIf(!hasGo)("an operator who runs servers", () => {
       await Bun.write(`${policy}-weak`, text);
       expect(await check(first, ...required.with(1, `${policy}-weak`))).toEqual(said(1, fault));
     }
+  });
+
+  test("has no id accepted that is not UTF-8: several would be printed alike, each with its own origin", async () => {
+    const withInvalidId = (proof: string): string =>
+      proof.replace(/(?<=^extra ).+/m, (extra) =>
+        btoa(atob(extra).replaceAll("orders", `order${String.fromCharCode(0xff)}`)),
+      );
+    expect(await check(forged(first, { "proof.tlog-proof": withInvalidId }), ...required)).toEqual(
+      said(1, "is not UTF-8"),
+    );
   });
 
   test("has a fork on a second node accepted only by an auditor who does not require a cosigned context", async () => {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 const headHeader = "converge-ledger/head/v1\n"
@@ -50,6 +51,7 @@ func openProof() proof {
 	record := fields(headRecord)
 	record.header(headHeader)
 	head := head{string(record.sized()), record.u64(), record.u64(), asHash(record)}
+	require(utf8.ValidString(head.context), "the id of the context is not UTF-8")
 	record = fields(entryRecord)
 	record.header(entryHeader)
 	context, _, _, sequence := record.sized(), record.sized(), record.sized(), record.u64()
