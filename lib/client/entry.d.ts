@@ -36,6 +36,8 @@ export interface ReadableEntry {
     readonly id: string;
     readonly hash: string;
 }
+/** Returns the descriptor of a receipt's `context`, which behaves like that of an entry. */
+export declare function contextProperty(context: string): PropertyDescriptor;
 /** Returns the causes as `context@sequence`, and the other metadata. */
 export declare function readableCauses({ metadata }: Pick<Entry, "metadata">): {
     metadata: Entry["metadata"];

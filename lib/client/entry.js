@@ -14,8 +14,14 @@ class EntryView {
     get context() {
         return this.#context;
     }
+    set context(value) {
+        setOwnField(this, "context", value);
+    }
     get causes() {
         return parseCauses(asEntry(this).metadata[causesMetadataName]).map(({ contextId, sequence, contentHash }) => withJsonNumbers({ context: contextId, sequence: BigInt(sequence), hash: hex(contentHash) }));
+    }
+    set causes(value) {
+        setOwnField(this, "causes", value);
     }
     get time() {
         return new Date(Number(asEntry(this).appendedAtNs / 1000000n));
@@ -65,6 +71,18 @@ class EntryView {
             hash: hex(contentHash),
         };
     }
+}
+function setOwnField(target, name, value) {
+    Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
+}
+export function contextProperty(context) {
+    return {
+        configurable: true,
+        get: () => context,
+        set(value) {
+            setOwnField(this, "context", value);
+        },
+    };
 }
 class LinkedEntryView extends EntryView {
     [Symbol.for("nodejs.util.inspect.custom")]() {

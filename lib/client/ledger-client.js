@@ -19,7 +19,7 @@ import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
 import { count } from "./count.js";
-import { ledgerEntry, payloadOf } from "./entry.js";
+import { contextProperty, ledgerEntry, payloadOf } from "./entry.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
 import { groupCalls } from "./group-calls.js";
@@ -103,7 +103,7 @@ export function createLedgerClient(options) {
             const request = { contextId, entries: sent, proof, minCopies, salt };
             const hasCauses = sent.some((entry) => entry.causes !== undefined);
             const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
-            const context = { value: contextId };
+            const context = contextProperty(contextId);
             for (const receipt of answer.receipts) {
                 acknowledged.note(contextId, receipt.sequence);
                 Object.defineProperty(receipt, "context", context);

@@ -5,7 +5,10 @@
  */
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { SelectionSchema } from "../gen/converge/ledger/v1/search_pb.js";
+import { type EntryReference } from "./causes.js";
 export type FieldValue = string | number | bigint | boolean | null;
+/** Entries are values of the field `cause` only. */
+type FilterValues = FieldValue | EntryReference | readonly (FieldValue | EntryReference)[];
 /** A Date, nanoseconds since 1970, or a text such as `30m`, `2d` or `2026-12-24T18:30`, which is in UTC. */
 export type PointInTime = Date | bigint | string;
 export interface SelectionOptions {
@@ -18,8 +21,8 @@ export interface SelectionOptions {
     readonly key?: string | readonly string[] | undefined;
     /** The author. */
     readonly by?: string | readonly string[] | undefined;
-    /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with `context@sequence`. All must match. */
-    readonly where?: Readonly<Record<string, FieldValue | readonly FieldValue[]>> | undefined;
+    /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
+    readonly where?: Readonly<Record<string, FilterValues>> | undefined;
     /** Inclusive. */
     readonly since?: PointInTime | undefined;
     /** Exclusive. */
@@ -27,5 +30,6 @@ export interface SelectionOptions {
     /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
     readonly timeField?: string | undefined;
 }
-/** Throws RangeError for a time that cannot be read. */
+/** Throws RangeError for a time that cannot be read, and TypeError for a cause that names no entry. */
 export declare function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema>;
+export {};

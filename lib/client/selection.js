@@ -1,5 +1,7 @@
+import { referenceText } from "../core/causes.js";
 import { quote } from "../core/errors.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
+import { readReference } from "./causes.js";
 export function selectionMessage(options) {
     const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
     const fields = [
@@ -11,11 +13,16 @@ export function selectionMessage(options) {
         contextId: context,
         prefix,
         text,
-        filters: fields.flatMap(([field, given]) => given === undefined ? [] : { field, values: [given].flat().map(String) }),
+        filters: fields.flatMap(([field, given]) => given === undefined ? [] : { field, values: [given].flat().map((value) => valueText(field, value)) }),
         sinceNs: boundOf("since", options.since),
         untilNs: boundOf("until", options.until),
         timeField,
     };
+}
+function valueText(field, value) {
+    return field === "cause" && typeof value !== "string"
+        ? referenceText(readReference(value, "where.cause"))
+        : String(value);
 }
 function boundOf(name, time) {
     if (time === undefined)

@@ -59,11 +59,19 @@ class EntryView {
     return this.#context;
   }
 
+  set context(value: unknown) {
+    setOwnField(this, "context", value);
+  }
+
   get causes(): EntryCause[] {
     return parseCauses(asEntry(this).metadata[causesMetadataName]).map(
       ({ contextId, sequence, contentHash }) =>
         withJsonNumbers({ context: contextId, sequence: BigInt(sequence), hash: hex(contentHash) }),
     );
+  }
+
+  set causes(value: unknown) {
+    setOwnField(this, "causes", value);
   }
 
   get time(): Date {
@@ -115,6 +123,22 @@ class EntryView {
       hash: hex(contentHash),
     };
   }
+}
+
+/** Replaces a getter by an ordinary field. Programs for earlier versions assign their own `context` to entries and receipts. */
+function setOwnField(target: object, name: string, value: unknown): void {
+  Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
+}
+
+/** Returns the descriptor of a receipt's `context`, which behaves like that of an entry. */
+export function contextProperty(context: string): PropertyDescriptor {
+  return {
+    configurable: true,
+    get: () => context,
+    set(this: object, value: unknown) {
+      setOwnField(this, "context", value);
+    },
+  };
 }
 
 /** An entry with causes, which `console.log` shows as references. */

@@ -46,7 +46,7 @@ import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
 import { count, type CountOptions } from "./count.ts";
-import { ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
+import { contextProperty, ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { type Failure, readFailure } from "./failure.ts";
 import type { Fetch } from "./foreign-answer.ts";
@@ -300,7 +300,7 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       const request = { contextId, entries: sent, proof, minCopies, salt };
       const hasCauses = sent.some((entry) => entry.causes !== undefined);
       const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
-      const context = { value: contextId };
+      const context = contextProperty(contextId);
       for (const receipt of answer.receipts) {
         acknowledged.note(contextId, receipt.sequence);
         Object.defineProperty(receipt, "context", context);

@@ -5,11 +5,16 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { referenceText } from "../core/causes.ts";
 import { quote } from "../core/errors.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { SelectionSchema } from "../gen/converge/ledger/v1/search_pb.ts";
+import { type EntryReference, readReference } from "./causes.ts";
 
 export type FieldValue = string | number | bigint | boolean | null;
+
+/** Entries are values of the field `cause` only. */
+type FilterValues = FieldValue | EntryReference | readonly (FieldValue | EntryReference)[];
 
 /** A Date, nanoseconds since 1970, or a text such as `30m`, `2d` or `2026-12-24T18:30`, which is in UTC. */
 export type PointInTime = Date | bigint | string;
@@ -24,8 +29,8 @@ export interface SelectionOptions {
   readonly key?: string | readonly string[] | undefined;
   /** The author. */
   readonly by?: string | readonly string[] | undefined;
-  /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with `context@sequence`. All must match. */
-  readonly where?: Readonly<Record<string, FieldValue | readonly FieldValue[]>> | undefined;
+  /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
+  readonly where?: Readonly<Record<string, FilterValues>> | undefined;
   /** Inclusive. */
   readonly since?: PointInTime | undefined;
   /** Exclusive. */
@@ -34,10 +39,10 @@ export interface SelectionOptions {
   readonly timeField?: string | undefined;
 }
 
-/** Throws RangeError for a time that cannot be read. */
+/** Throws RangeError for a time that cannot be read, and TypeError for a cause that names no entry. */
 export function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema> {
   const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
-  const fields: (readonly [string, FieldValue | readonly FieldValue[] | undefined])[] = [
+  const fields: (readonly [string, FilterValues | undefined])[] = [
     ["key", key],
     ["by", by],
     ...Object.entries(where ?? {}),
@@ -47,12 +52,18 @@ export function selectionMessage(options: SelectionOptions): MessageInitShape<ty
     prefix,
     text,
     filters: fields.flatMap(([field, given]) =>
-      given === undefined ? [] : { field, values: [given].flat().map(String) },
+      given === undefined ? [] : { field, values: [given].flat().map((value) => valueText(field, value)) },
     ),
     sinceNs: boundOf("since", options.since),
     untilNs: boundOf("until", options.until),
     timeField,
   };
+}
+
+function valueText(field: string, value: unknown): string {
+  return field === "cause" && typeof value !== "string"
+    ? referenceText(readReference(value as EntryReference, "where.cause"))
+    : String(value);
 }
 
 function boundOf(name: string, time: PointInTime | undefined): bigint {

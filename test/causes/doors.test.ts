@@ -245,6 +245,11 @@ describe("plain HTTP", () => {
     expect(await ask("contexts/h/a/entries/9/why")).toMatchObject({ status: 404, reason: "ENTRY_UNKNOWN" });
   });
 
+  test.each(["search", "entries", "count"])("%s refuses a filter that names no entry", async (route) => {
+    for (const cause of ["t/facts", "t/facts@01"])
+      expect(await ask(`${route}?cause=${cause}`)).toMatchObject({ reason: "CAUSE_INVALID", value: cause });
+  });
+
   test.each([
     ["t/facts@9", "CAUSE_UNKNOWN"],
     ["t/facts", "CAUSE_INVALID"],

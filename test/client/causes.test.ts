@@ -125,6 +125,24 @@ test("context and causes are no fields, so a copy of an entry is as it was", asy
   }
 });
 
+test("a program may store fields of its own as context and causes", async () => {
+  const { entry } = await ledger.append("labelled", "k", "text");
+  const receipt = await ledger.put("labelled", "k", "text");
+  const own = { context: "mine", causes: ["rain"] };
+  for (const fields of [entry, receipt]) expect({ ...Object.assign(fields, own) }).toMatchObject(own);
+});
+
+test("the filter on causes takes entries, and refuses a value that names none", async () => {
+  const source = await ledger.append("filtered", "k", "source");
+  await ledger.append("filtered", "k", "result", { causes: [source] });
+  for (const cause of [source, source.entry, ["facts@2", source]]) {
+    const found = await Array.fromAsync(ledger.scan({ context: "filtered", where: { cause } }));
+    expect(found.map(({ entry }) => entry.text())).toEqual(["result"]);
+  }
+  expect(await outcome(ledger.count({ where: { cause: "filtered" } }))).toBe("CAUSE_INVALID");
+  expect(await ledger.count({ where: { cause: 1 } }).catch(String)).toContain("where.cause is a number");
+});
+
 test("an entry is printed with references in place of hashes", async () => {
   const { entry } = await ledger.append("printed", "k", "text", { causes: ["facts@1"] });
   expect(entry.toJSON().causes).toEqual(["facts@1"]);

@@ -211,6 +211,10 @@ def test_stored_causes_are_read_and_other_lines_skipped(lines: list[Cause | str]
     assert parse_causes(text) == [line for line in lines if isinstance(line, Cause)]
 
 
+def test_a_hash_in_capitals_is_no_link() -> None:
+    assert parse_causes(f"{'A' * 64} facts@1\n{'a' * 64} facts@2") == [Cause("facts", 2, b"\xaa" * 32)]
+
+
 def chain(length: int, text: str) -> CauseGraph:
     texts: dict[str, Any] = {"key": text, "by": text, "excerpt": text, "time": None, "erased": None, "lamport": 0}
     entries = [

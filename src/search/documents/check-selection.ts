@@ -1,3 +1,4 @@
+import { parseReference } from "../../core/causes.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Selection } from "../selection.ts";
@@ -26,6 +27,7 @@ export function checkSelection({ text, filters, timeField }: Selection): void {
     for (const { length } of values)
       if (length > valueLengthMax)
         throw tooMany("filters", `a value of ${subject}`, length, valueLengthMax, "characters");
+    if (field === "cause") for (const value of values) checkCauseValue(value);
   }
   if (timeField !== "") checkFieldName(timeField, "time_field");
 }
@@ -50,6 +52,15 @@ function fieldAdvice(name: string): string {
   return /^(?!(?:json|meta)\b)\w[\w.-]*$/.test(name)
     ? `use json.${name} for a value in the payload, or one of ${fields}`
     : `use ${fields}`;
+}
+
+/** A misspelled cause would match nothing, as if no entry were built on it. */
+function checkCauseValue(value: string): void {
+  if (parseReference(value) !== undefined) return;
+  throw refused("CAUSE_INVALID", `the cause ${quote(value)} is not the name of an entry`, {
+    field: "filters",
+    value: value.slice(0, 128),
+  });
 }
 
 /** `json.status!=ok` arrives as a filter on the field `json.status!`, which would match nothing. */

@@ -9,7 +9,7 @@ from .._wire.schemas import CAUSES_NAME
 
 _SEQUENCE_MAX = 2**53 - 1
 _SEQUENCE = re.compile("[1-9][0-9]{0,15}")
-_HASH_AND_SPACE = re.compile("[0-9a-fA-F]{64} ")
+_HASH_AND_SPACE = re.compile("[0-9a-f]{64} ")
 
 
 @dataclass(frozen=True, slots=True)
