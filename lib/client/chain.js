@@ -67,8 +67,8 @@ function inContext(error, evidence) {
     const entry = claimedEntry(evidence);
     if (entry === undefined)
         return error;
-    const message = `context ${quote(entry.contextId)}: ${error.message}`;
-    return new LedgerError(error.code, message, error.facts, { cause: error });
+    error.message = `context ${quote(entry.contextId)}: ${error.message}`;
+    return error;
 }
 function claimedEntry(evidence) {
     try {

@@ -105,8 +105,8 @@ export function checkComplete({ unproven }: OpenedChain): void {
 function inContext(error: LedgerError, evidence: string): LedgerError {
   const entry = claimedEntry(evidence);
   if (entry === undefined) return error;
-  const message = `context ${quote(entry.contextId)}: ${error.message}`;
-  return new LedgerError(error.code, message, error.facts, { cause: error });
+  error.message = `context ${quote(entry.contextId)}: ${error.message}`;
+  return error;
 }
 
 function claimedEntry(evidence: string): EntryReference | undefined {

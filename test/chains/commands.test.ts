@@ -77,6 +77,7 @@ test("both commands name what a bound has cut off, and verify fails unless that 
   });
   const unwitnessed = await ledger.run("verify", "cut", "--policy", "policy", "--accept-incomplete");
   expect(unwitnessed.stderr).toContain('context "payments": no witness of the policy has cosigned');
+  expect(unwitnessed.stderr.match(/ask for evidence/g)).toHaveLength(1);
 });
 
 test("witnesses cosign each context of a chain, and an auditor can require that", async () => {

@@ -10,7 +10,7 @@ from .._errors import client_error
 from .._tlog.chain_file import ChainFile, Claim, EntryLine, ErasedLine, UnprovenCause, format_chain
 from .._tlog.evidence_file import parse_evidence
 from .._tlog.limits import CHAIN_ENTRIES_MAX
-from .._tlog.open_chain import ContextTree, links_in, open_chain
+from .._tlog.open_chain import ContextTree, open_chain
 from .._tlog.opening import open_evidence
 from .._tlog.policy import parse_policy
 from .._tlog.records import ENTRY_HEADER
@@ -121,7 +121,7 @@ async def _members_of(subject: Entry, walk: CauseGraph, reader: ChainReader) -> 
     members, seen = _Members({}), set[Cause]()
     entries, records = [subject], list[Entry]()
     for effect in entries:
-        for cause in links_in(effect.metadata):
+        for cause in effect.causes:
             if cause in seen:
                 continue
             seen.add(cause)

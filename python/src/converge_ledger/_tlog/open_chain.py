@@ -97,13 +97,7 @@ def _open_entry(line: EntryLine) -> OpenedEntry:
     link = Cause(record.context, record.sequence, leaf_hash(line.record))
     if (len(line.payload), sha256(line.payload).digest()) != (record.payload_bytes, record.payload_sha256):
         raise _mismatch("payload", f"the payload of {_name(link)} is not the one that its record names")
-    return OpenedEntry(link, record, line.payload, links_in(record.metadata))
-
-
-def links_in(metadata: Mapping[str, str]) -> list[Cause]:
-    """As for the server, a line with a hash in upper case names no cause."""
-    lines = metadata.get(CAUSES_NAME, "").split("\n")
-    return parse_causes("\n".join(line for line in lines if line[:64] == line[:64].lower()))
+    return OpenedEntry(link, record, line.payload, parse_causes(record.metadata.get(CAUSES_NAME, "")))
 
 
 def _check_path(link: Cause, path: Sequence[bytes], contexts: Mapping[str, ContextTree]) -> None:
