@@ -131,10 +131,10 @@ async function startLoad(server: InProcessServer): Promise<Load> {
     },
   });
   const grpcAppends = [0, 1, 2, 3].map((i) =>
-    journal.appendThroughFailures(counting(client, "grpc"), `grpc ${i % 2}`, () => isOver),
+    journal.appendThroughFailures(counting(client, "grpc"), `grpc ${i % 2}`, () => isOver, 10),
   );
   const httpAppends = [0, 1, 2, 3].map((i) =>
-    journal.appendThroughFailures(counting(http, "http"), `http ${i % 2}`, () => isOver),
+    journal.appendThroughFailures(counting(http, "http"), `http ${i % 2}`, () => isOver, 10),
   );
   const watches = ["grpc 0", "http 0"].flatMap((contextId) => [
     watchOverGrpc(client, contextId, () => isOver),

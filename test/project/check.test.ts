@@ -1,4 +1,4 @@
-import { describe, expect, test } from "bun:test";
+import { afterAll, describe, expect, test } from "bun:test";
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { checks } from "../../scripts/steps/checks.ts";
@@ -8,7 +8,14 @@ import { projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 
 /** Linting everything takes several minutes where other tests run beside it. */
-const timeoutMs = 600_000;
+const timeoutMs = 1_200_000;
+
+// Each thread of the linter works out the same types again, and other test files use the other cores.
+const threads = process.env["GOMAXPROCS"];
+process.env["GOMAXPROCS"] = threads ?? "1";
+afterAll(() => {
+  if (threads === undefined) delete process.env["GOMAXPROCS"];
+});
 
 describe("the project's files pass", () => {
   test.each(checks.map((check) => [check.name, check] as const))(

@@ -8,6 +8,7 @@ import { SQL } from "bun";
 import { appendFileSync, chownSync, existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { copyOrInitialize } from "./postgres-template.ts";
 import { until } from "./until.ts";
 
 /** The folder of the programs: that of `initdb` on the PATH, or Debian's newest. Undefined if there is none. */
@@ -58,11 +59,15 @@ export async function startPostgres({
       ...{ cwd: directory.path, env: { LC_ALL: "C" }, stdio: ["ignore", "ignore", log] },
       ...(isRoot ? { uid: nobody, gid: nobody } : {}),
     });
-  const made =
-    standbyOf === undefined
-      ? spawn("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync")
-      : spawn("pg_basebackup", "-d", urlOf(standbyOf, "postgres"), "-R", "-c", "fast", "--no-sync");
-  if ((await made.exited) !== 0) throw new Error(`PostgreSQL has no data directory:\n${await log.text()}`);
+  const makeData = async (program: string, ...args: string[]): Promise<void> => {
+    if ((await spawn(program, ...args, "--no-sync").exited) !== 0)
+      throw new Error(`PostgreSQL has no data directory:\n${await log.text()}`);
+  };
+  if (standbyOf === undefined)
+    await copyOrInitialize(join(postgresPrograms ?? "", "initdb"), data, () =>
+      makeData("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8"),
+    );
+  else await makeData("pg_basebackup", "-d", urlOf(standbyOf, "postgres"), "-R", "-c", "fast");
   const port = freePort();
   const all = {
     port,
@@ -73,7 +78,7 @@ export async function startPostgres({
   };
   const lines = Object.entries(all).map(([name, value]) => `${name} = '${value}'\n`);
   appendFileSync(join(data, "postgresql.conf"), lines.join(""));
-  let child = made;
+  let child: Bun.Subprocess;
   let databases = 0;
   const server: PostgresServer = {
     ...{ port, data },
