@@ -30,6 +30,8 @@ export interface CauseMessage {
 export declare function readReference(reference: EntryReference, name: string): NamedCause;
 /** Returns the causes of all lists, each once. Throws TypeError for a wrong value, and LedgerError for too many. */
 export declare function causeMessages(...lists: (readonly EntryReference[] | undefined)[]): CauseMessage[];
+/** Throws TypeError for the option `cause`: the command line and plain HTTP have that name, and nothing would be linked. */
+export declare function checkedAppendOptions<Options extends object>(options: Options): Options;
 /** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
 export declare function explainedAppend(error: unknown): unknown;
 export declare function withoutCauses(): ConnectError;

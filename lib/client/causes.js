@@ -63,6 +63,11 @@ export function causeMessages(...lists) {
         contentHash,
     }));
 }
+export function checkedAppendOptions(options) {
+    if ("cause" in options)
+        throw new TypeError("an append has no option cause: write causes: [entry]");
+    return options;
+}
 export function explainedAppend(error) {
     const { reason, message } = readFailure(error);
     return reason === "METADATA_NAME_RESERVED" && message.includes(`"${causesMetadataName}"`)

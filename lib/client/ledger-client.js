@@ -14,7 +14,7 @@ import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.js";
 import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
-import { explainedAppend } from "./causes.js";
+import { checkedAppendOptions, explainedAppend } from "./causes.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
@@ -91,14 +91,16 @@ export function createLedgerClient(options) {
     };
     const calls = {
         append: async (contextId, ...given) => {
-            const [added, { signal, proof = false, minCopies = 0, salt = false, causes }] = readAppend(given);
+            const [added, appending] = readAppend(given);
+            const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
             const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
             const answer = await write(request.causes !== undefined, signal, (how) => contexts.append(request, how));
             const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
             acknowledged.note(contextId, entry.sequence);
             return { ...answer, entry };
         },
-        appendBatch: async (contextId, entries, { signal, proof = false, minCopies = 0, salt = false, causes } = {}) => {
+        appendBatch: async (contextId, entries, appending = {}) => {
+            const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
             const sent = entries.map((entry) => entryMessage(entry, causes));
             const request = { contextId, entries: sent, proof, minCopies, salt };
             const hasCauses = sent.some((entry) => entry.causes !== undefined);

@@ -90,6 +90,12 @@ export function causeMessages(...lists: (readonly EntryReference[] | undefined)[
   }));
 }
 
+/** Throws TypeError for the option `cause`: the command line and plain HTTP have that name, and nothing would be linked. */
+export function checkedAppendOptions<Options extends object>(options: Options): Options {
+  if ("cause" in options) throw new TypeError("an append has no option cause: write causes: [entry]");
+  return options;
+}
+
 /** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
 export function explainedAppend(error: unknown): unknown {
   const { reason, message } = readFailure(error);

@@ -41,7 +41,7 @@ import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
-import { type EntryReference, explainedAppend } from "./causes.ts";
+import { checkedAppendOptions, type EntryReference, explainedAppend } from "./causes.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
@@ -282,7 +282,8 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
   };
   const calls: Omit<LedgerClient, keyof ValueCalls> = {
     append: async (contextId: string, ...given: AppendArguments) => {
-      const [added, { signal, proof = false, minCopies = 0, salt = false, causes }] = readAppend(given);
+      const [added, appending] = readAppend(given);
+      const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
       const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
       const answer = await write(request.causes !== undefined, signal, (how) =>
         contexts.append(request, how),
@@ -291,11 +292,8 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
       acknowledged.note(contextId, entry.sequence);
       return { ...answer, entry };
     },
-    appendBatch: async (
-      contextId,
-      entries,
-      { signal, proof = false, minCopies = 0, salt = false, causes } = {},
-    ) => {
+    appendBatch: async (contextId, entries, appending = {}) => {
+      const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
       const sent = entries.map((entry) => entryMessage(entry, causes));
       const request = { contextId, entries: sent, proof, minCopies, salt };
       const hasCauses = sent.some((entry) => entry.causes !== undefined);

@@ -80,6 +80,7 @@ describe("the command line", () => {
     expect(effects.out).toContain("t/acts@1\tTIME");
     expect(effects.out).toEndWith("└─ (more effects may follow: a bound was reached)\n");
     expect(effects.err).toContain("incomplete: the walk ended at its limit of 2 entries");
+    expect(effects.err).toContain("Erased effects have lost their links");
   });
 
   test("why names erased and forbidden causes, and its JSON is that of plain HTTP", async () => {

@@ -174,6 +174,12 @@ test.each<[unknown, string]>([
   expect(String(error)).toContain(text);
 });
 
+test("the option cause, which would link nothing, is a TypeError", async () => {
+  const options = { cause: "facts@1", minCopies: 0 };
+  await expect(ledger.append("wrong", "k", "", options)).rejects.toThrow("write causes: [entry]");
+  await expect(ledger.put("wrong", "k", "", options)).rejects.toThrow("write causes: [entry]");
+});
+
 test("any context id can be written in a reference", () => {
   const place = fc.record({ contextId: fc.string({ minLength: 1 }), sequence: fc.integer({ min: 1 }) });
   fc.assert(

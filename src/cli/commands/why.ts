@@ -66,6 +66,10 @@ async function printTree(session: Session, result: WhyResult, direction: Directi
   await session.io.stdout.write(text);
   const found = countText(entries.length - 1, direction.slice(0, -1), direction);
   const scope = direction === "effects" ? " in the contexts that you may read" : "";
-  await notify(session, "bounds", `${found}${scope}, within --depth ${depth} and --limit ${limit}`);
+  const erased =
+    direction === "effects"
+      ? ". Erased effects have lost their links, so they and their own effects are not listed"
+      : "";
+  await notify(session, "bounds", `${found}${scope}, within --depth ${depth} and --limit ${limit}${erased}`);
   for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
 }

@@ -288,6 +288,7 @@ class AsyncLedger:
         """Returns the entries that led to an entry, or with `effects` those that were built on it.
 
         The walk ends after `depth` links (default: 100) or `limit` entries (200). Each may be up to 10,000.
+        Erased effects have lost their links, so they and their own effects are not listed.
         """
         return await why(self._transport, cause_of("entry", entry), bool(effects), depth, limit)
 
