@@ -42,9 +42,12 @@ export async function verdictOf(given: Given): Promise<Verdict | undefined> {
     const { reason, field, message } = readFailure(cause);
     if (!["EVIDENCE_MISMATCH", "SIGNATURE_INVALID", "QUORUM_NOT_MET"].includes(reason)) throw cause;
     if (field === "key")
-      throw new Error(`No signature was checked: ${message}. Ask the operator for the key that signed it.`, {
-        cause,
-      });
+      throw new Error(
+        `No signature was checked: ${message}. Ask the operator for the key that signed it, not the sender of the file.`,
+        {
+          cause,
+        },
+      );
     const isPasted = field === "payload" && typeof given.payload === "string";
     const hint = isPasted ? "; pasting can change line ends, so try the payload as a file" : "";
     return { kind: "mismatch", message: message + hint };

@@ -11,9 +11,7 @@ import { type ChainFile } from "../proofs/tlog/chain-file.js";
 import { type ContextTree, type OpenedChain } from "../proofs/tlog/open-chain.js";
 import { type ProvenEvidence, type VerifyEvidenceOptions } from "./evidence.js";
 /** Keys, policy and generation apply to every context. `payload` is compared with that of the subject. */
-export interface VerifyChainOptions extends Omit<VerifyEvidenceOptions, "acceptGeneration"> {
-    /** As for one entry, or a list, since contexts may be in different generations. */
-    readonly acceptGeneration?: number | readonly number[] | "any";
+export interface VerifyChainOptions extends VerifyEvidenceOptions {
     /** Returns a chain with unproven causes instead of refusing it. */
     readonly acceptIncomplete?: boolean;
 }

@@ -16,7 +16,7 @@ export async function verifyChain(text, { acceptIncomplete = false, payload, ...
     checkChainBound(file.entries.length + file.erased.length, 2 * limits.walkEntriesMax, "entries and records");
     const contexts = [];
     for (const evidence of file.evidence)
-        contexts.push(await verifyContext(evidence, options).catch((error) => {
+        contexts.push(await verifyEvidence(evidence, options).catch((error) => {
             throw error instanceof LedgerError ? inContext(error, evidence) : error;
         }));
     const chain = provenChain(file, contexts, options.hasher);
@@ -26,21 +26,6 @@ export async function verifyChain(text, { acceptIncomplete = false, payload, ...
     if (!acceptIncomplete)
         checkComplete(chain);
     return chain;
-}
-async function verifyContext(evidence, { acceptGeneration = [], ...options }) {
-    if (typeof acceptGeneration !== "object")
-        return await verifyEvidence(evidence, { ...options, acceptGeneration });
-    try {
-        return await verifyEvidence(evidence, options);
-    }
-    catch (error) {
-        if (!(error instanceof LedgerError))
-            throw error;
-        const { reason, value } = error.facts;
-        if (reason !== "GENERATION_NOT_ACCEPTED" || !acceptGeneration.includes(Number(value)))
-            throw error;
-        return await verifyEvidence(evidence, { ...options, acceptGeneration: Number(value) });
-    }
 }
 export function provenChain(file, contexts, hasher) {
     return { ...openChain(file, contexts.map(treeOf), hasher), contexts };

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { type AcceptedGeneration } from "./accepted-generation.js";
 import { type Cosigner } from "./cosigners.js";
 import type { EntryRecord } from "../core/entry.js";
 import type { Hasher } from "../core/hasher.js";
@@ -19,8 +20,11 @@ export interface VerifyEvidenceOptions {
     readonly keys?: readonly string[];
     /** The text of a [policy](https://c2sp.org/tlog-policy): its logs are trusted like `keys`, and its quorum must have cosigned. */
     readonly policy?: string;
-    /** With a policy, a context whose generation is above that of its log is refused, unless this is that generation. */
-    readonly acceptGeneration?: number | "any";
+    /**
+     * With a policy, a context that began again is refused unless this is its generation. A context with an accepted generation
+     * passes in no other. A number applies to every context, an object to the context ids that it names.
+     */
+    readonly acceptGeneration?: AcceptedGeneration;
     /** Refuses evidence unless the quorum of `policy` has cosigned the context's own checkpoint, which rules out a second history. */
     readonly requireCosignedContext?: boolean;
     /** What the entry's payload is claimed to be, if anything. */

@@ -1,10 +1,10 @@
+import { checkGeneration } from "./accepted-generation.js";
 import { checkSignatures } from "./check-signatures.js";
 import { checkCosignedContext } from "./cosigned-context.js";
 import { checkQuorum } from "./cosigners.js";
 import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
-import { beganAgain } from "../proofs/tlog/hashed-origin.js";
 import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
@@ -26,13 +26,8 @@ export async function verifyEvidence(text, { keys = [], policy: policyText, acce
     await checkSignatures(signatures);
     if (requireCosignedContext === true)
         checkCosignedContext(checkpoint.origin, policy, options.keys);
-    const isAccepted = policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
-    if (!isAccepted && beganAgain(generation, checkpoint.origin))
-        throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
-            reason: "GENERATION_NOT_ACCEPTED",
-            value: generation,
-            remedy: `ask the operator which entries it lost, then verify with --accept-generation ${generation}`,
-        });
+    if (policyText !== undefined)
+        checkGeneration({ contextId: subject.record.contextId, generation, origin: checkpoint.origin }, acceptGeneration);
     const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
     const signers = signatures.map(({ key }) => key);
     const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));
@@ -56,4 +51,4 @@ function mismatch(part, message) {
     };
     return new LedgerError("FAILED_PRECONDITION", message, facts);
 }
-const keyRemedy = "keys carry the name of the log they sign: use the one that `converge-ledger key CTX` prints for this context, or `converge-ledger key` for a log of logs";
+const keyRemedy = "keys carry the name of the log they sign: use the one that `converge-ledger key CTX` prints for this context, or `converge-ledger key` for a log of logs, and take it only from a source that you trust";

@@ -61,16 +61,13 @@ export async function verifyEvidenceFile(
     ...defined({
       payload: content,
       policy,
-      acceptGeneration: acceptGeneration?.at(-1),
+      acceptGeneration,
       requireCosignedContext,
     }),
   };
   if (isChain(text))
-    return await printChain(
-      io,
-      text,
-      { ...options, ...defined({ acceptGeneration }), acceptIncomplete, json },
-      (each) => signedTime(each, roots),
+    return await printChain(io, text, { ...options, acceptIncomplete, json }, (each) =>
+      signedTime(each, roots),
     );
   const signed = await verifyEvidence(text, options);
   // Programs that read the output for evidence in one step get no lines that they do not know.

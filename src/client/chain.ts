@@ -20,9 +20,7 @@ import { hasTwoSteps, parseTwoSteps } from "../proofs/tlog/two-steps.ts";
 import { type ProvenEvidence, verifyEvidence, type VerifyEvidenceOptions } from "./evidence.ts";
 
 /** Keys, policy and generation apply to every context. `payload` is compared with that of the subject. */
-export interface VerifyChainOptions extends Omit<VerifyEvidenceOptions, "acceptGeneration"> {
-  /** As for one entry, or a list, since contexts may be in different generations. */
-  readonly acceptGeneration?: number | readonly number[] | "any";
+export interface VerifyChainOptions extends VerifyEvidenceOptions {
   /** Returns a chain with unproven causes instead of refusing it. */
   readonly acceptIncomplete?: boolean;
 }
@@ -46,7 +44,7 @@ export async function verifyChain(
   const contexts: ProvenEvidence[] = [];
   for (const evidence of file.evidence)
     contexts.push(
-      await verifyContext(evidence, options).catch((error: unknown) => {
+      await verifyEvidence(evidence, options).catch((error: unknown) => {
         throw error instanceof LedgerError ? inContext(error, evidence) : error;
       }),
     );
@@ -55,22 +53,6 @@ export async function verifyChain(
   if (fault !== undefined) throw refused("EVIDENCE_MISMATCH", fault, { field: "payload" });
   if (!acceptIncomplete) checkComplete(chain);
   return chain;
-}
-
-async function verifyContext(
-  evidence: string,
-  { acceptGeneration = [], ...options }: VerifyChainOptions,
-): Promise<ProvenEvidence> {
-  if (typeof acceptGeneration !== "object")
-    return await verifyEvidence(evidence, { ...options, acceptGeneration });
-  try {
-    return await verifyEvidence(evidence, options);
-  } catch (error) {
-    if (!(error instanceof LedgerError)) throw error;
-    const { reason, value } = error.facts;
-    if (reason !== "GENERATION_NOT_ACCEPTED" || !acceptGeneration.includes(Number(value))) throw error;
-    return await verifyEvidence(evidence, { ...options, acceptGeneration: Number(value) });
-  }
 }
 
 /** Checks a file against the verified evidence of its contexts. Throws LedgerError. */

@@ -120,7 +120,7 @@ function checkGeneration(origin: string, keys: readonly string[]): void {
   const [why] = names.includes(origin) ? [] : names.flatMap((name) => generationsText(origin, name) ?? []);
   if (why === undefined) return;
   const remedy =
-    "take the key that `converge-ledger key` prints now, and read the context from its beginning";
+    "ask the operator what was lost, take the key that `converge-ledger key` prints now from a source that you trust, and read the context from its beginning";
   throw new VerificationError("new-generation", `the checkpoint is of ${origin}; ${why}; ${remedy}`);
 }
 

@@ -8,6 +8,7 @@
  * @module
  */
 
+import { type AcceptedGeneration, checkGeneration } from "./accepted-generation.ts";
 import { checkSignatures } from "./check-signatures.ts";
 import { checkCosignedContext } from "./cosigned-context.ts";
 import { checkQuorum, type Cosigner } from "./cosigners.ts";
@@ -23,7 +24,6 @@ import {
   openEvidence,
   parseEvidence,
 } from "../proofs/tlog/evidence.ts";
-import { beganAgain } from "../proofs/tlog/hashed-origin.ts";
 import { type OpenedTwoSteps, openTwoSteps } from "../proofs/tlog/open-two-steps.ts";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.ts";
 import { hasTwoSteps } from "../proofs/tlog/two-steps.ts";
@@ -34,8 +34,11 @@ export interface VerifyEvidenceOptions {
   readonly keys?: readonly string[];
   /** The text of a [policy](https://c2sp.org/tlog-policy): its logs are trusted like `keys`, and its quorum must have cosigned. */
   readonly policy?: string;
-  /** With a policy, a context whose generation is above that of its log is refused, unless this is that generation. */
-  readonly acceptGeneration?: number | "any";
+  /**
+   * With a policy, a context that began again is refused unless this is its generation. A context with an accepted generation
+   * passes in no other. A number applies to every context, an object to the context ids that it names.
+   */
+  readonly acceptGeneration?: AcceptedGeneration;
   /** Refuses evidence unless the quorum of `policy` has cosigned the context's own checkpoint, which rules out a second history. */
   readonly requireCosignedContext?: boolean;
   /** What the entry's payload is claimed to be, if anything. */
@@ -99,14 +102,11 @@ export async function verifyEvidence(
   const { subject, generation, index, checkpoint, signatures } = opened;
   await checkSignatures(signatures);
   if (requireCosignedContext === true) checkCosignedContext(checkpoint.origin, policy, options.keys);
-  const isAccepted =
-    policyText === undefined || acceptGeneration === "any" || acceptGeneration === generation;
-  if (!isAccepted && beganAgain(generation, checkpoint.origin))
-    throw new LedgerError("FAILED_PRECONDITION", `the context began again, as generation ${generation}`, {
-      reason: "GENERATION_NOT_ACCEPTED",
-      value: generation,
-      remedy: `ask the operator which entries it lost, then verify with --accept-generation ${generation}`,
-    });
+  if (policyText !== undefined)
+    checkGeneration(
+      { contextId: subject.record.contextId, generation, origin: checkpoint.origin },
+      acceptGeneration,
+    );
   const { entryRecord = file.record, head, stamp } = steps?.kind === "match" ? steps : {};
   const signers = signatures.map(({ key }) => key);
   const unknown = opened.unknown.filter((name) => !cosigners.some(({ key }) => signerName(key) === name));
@@ -133,4 +133,4 @@ function mismatch(part: EvidencePart, message: string): LedgerError {
 }
 
 const keyRemedy =
-  "keys carry the name of the log they sign: use the one that `converge-ledger key CTX` prints for this context, or `converge-ledger key` for a log of logs";
+  "keys carry the name of the log they sign: use the one that `converge-ledger key CTX` prints for this context, or `converge-ledger key` for a log of logs, and take it only from a source that you trust";

@@ -5,12 +5,19 @@ import { causesMetadataName } from "../../src/core/entry.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type ChainFile, type ErasedLine, formatChain } from "../../src/proofs/tlog/chain-file.ts";
-import { nodeKeys, policy, type SignedEntry, SignedLedger, type Signing } from "./signed-ledger.ts";
+import {
+  nodeKeys,
+  policy,
+  restoredKey,
+  type SignedEntry,
+  SignedLedger,
+  type Signing,
+} from "./signed-ledger.ts";
 
 export interface ChainOptions {
   readonly keys?: readonly string[];
   readonly policy?: string;
-  readonly accept_generation?: readonly number[];
+  readonly accept_generation?: number | Readonly<Record<string, number>>;
   readonly require_cosigned_context?: boolean;
   readonly accept_incomplete?: boolean;
   readonly payload?: string;
@@ -90,6 +97,9 @@ const proven = {
 };
 const mismatch = (field: string): Verdict => ({ refused: `EVIDENCE_MISMATCH ${field}` });
 const malformed = { refused: "EVIDENCE_MALFORMED" };
+const notAccepted = { refused: "GENERATION_NOT_ACCEPTED" };
+const keptOrigin = { ...chainOf([loaded]), evidence: [ledger.restoredEvidence(loaded)] };
+const restoredPolicy = { policy: `log ${restoredKey}\n${policy}`, require_cosigned_context: true };
 const lenient = { keys: nodeKeys, accept_incomplete: true };
 
 const cases: readonly (readonly [
@@ -123,10 +133,51 @@ const cases: readonly (readonly [
   [
     "one of two later generations is accepted",
     later,
-    { refused: "GENERATION_NOT_ACCEPTED" },
-    { policy, accept_generation: [3] },
+    notAccepted,
+    { policy, accept_generation: { payments: 3 } },
   ],
-  ["both later generations are accepted", later, proven, { policy, accept_generation: [2, 3] }],
+  [
+    "both later generations are accepted",
+    later,
+    proven,
+    { policy, accept_generation: { plans: 2, payments: 3 } },
+  ],
+  [
+    "the generations are accepted for the wrong contexts",
+    later,
+    notAccepted,
+    { policy, accept_generation: { plans: 3, payments: 2 } },
+  ],
+  [
+    "a context has the history before its accepted generation",
+    whole,
+    notAccepted,
+    { policy, accept_generation: { plans: 2 } },
+  ],
+  [
+    "one generation is accepted for all, and one context is in it",
+    withErased(chainOf(members, { plans: { generation: 2 } })),
+    notAccepted,
+    { policy, accept_generation: 2 },
+  ],
+  [
+    "a generation is accepted for a context that is not in the chain",
+    whole,
+    proven,
+    { policy, accept_generation: { other: 2 } },
+  ],
+  [
+    "a restored context has kept its first origin",
+    keptOrigin,
+    { entries: ["loaded@1 loaded"], erased: [], unproven: [] },
+    restoredPolicy,
+  ],
+  [
+    "the new key has signed the history before the accepted generation",
+    keptOrigin,
+    notAccepted,
+    { ...restoredPolicy, accept_generation: { loaded: 5 } },
+  ],
   ["an entry is left out", withoutFact, mismatch("link"), lenient],
   ["an erased entry is left out", chainOf([action, plan, fact]), mismatch("link"), lenient],
   [

@@ -9,6 +9,7 @@ import type { EntryLine } from "../../src/proofs/tlog/chain-file.ts";
 import { checkpointBody } from "../../src/proofs/tlog/checkpoint.ts";
 import { cosignedMessage } from "../../src/proofs/tlog/cosignature.ts";
 import { formatEvidence, leafHash } from "../../src/proofs/tlog/evidence.ts";
+import { hashedOrigin } from "../../src/proofs/tlog/hashed-origin.ts";
 import { headRecord } from "../../src/proofs/tlog/records.ts";
 import { formatNote } from "../../src/proofs/tlog/signed-note.ts";
 import { formatTwoSteps } from "../../src/proofs/tlog/two-steps.ts";
@@ -30,6 +31,8 @@ function signer(name: string): Signer {
 }
 
 const nodes = [signer("ledger.example/n1"), signer("ledger.example/n2")] as const;
+const restored = signer("ledger.example/n1@5");
+export const restoredKey = formatVerifierKey(restored.name, restored.publicKey, hasher);
 const witness = signer("witness.example");
 export const nodeKeys = nodes.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher));
 const witnessKey = formatVerifierKey(witness.name, witness.publicKey, hasher, keyTypes.witness);
@@ -95,34 +98,46 @@ export class SignedLedger {
       size: leaves.length,
       root: expectedRoot(leaves),
     });
-    const { name, privateKey, publicKey } = nodes[node];
-    const body = checkpointBody({ origin: name, size: 1, root: leafHash(head, hasher) });
-    const own = {
-      name,
-      keyId: keyIdOf(name, publicKey, hasher),
-      signature: sign(null, encodeUtf8(body), privateKey),
-    };
-    const cosignature = {
-      name: witness.name,
-      keyId: keyIdOf(witness.name, witness.publicKey, hasher, keyTypes.witness),
-      signature: Buffer.concat([
-        new Uint8Array(8),
-        sign(null, cosignedMessage(body, 0n), witness.privateKey),
-      ]),
-    };
+    const body = checkpointBody({ origin: nodes[node].name, size: 1, root: leafHash(head, hasher) });
     const steps = {
       headRecord: head,
       entryRecord: entry.record,
       hashes: this.line(entry).hashes,
       stamp: undefined,
     };
-    const checkpoint = formatNote(body, isCosigned ? [own, cosignature] : [own]);
+    const checkpoint = signedNote(body, nodes[node], isCosigned);
     return formatEvidence({ record: formatTwoSteps(steps), index: 0, hashes: [], checkpoint });
+  }
+
+  /** Returns evidence under the context's first origin at the witness, signed after a restore. */
+  restoredEvidence(entry: SignedEntry): string {
+    const leaves = this.#leaves(entry.contextId);
+    const origin = hashedOrigin("ledger.example", entry.contextId, 1, hasher);
+    const body = checkpointBody({ origin, size: leaves.length, root: expectedRoot(leaves) });
+    return formatEvidence({
+      ...this.line(entry),
+      index: entry.sequence - 1,
+      checkpoint: signedNote(body, restored, true),
+    });
   }
 
   #leaves(contextId: string): Uint8Array[] {
     return this.#contexts.get(contextId) ?? [];
   }
+}
+
+function signedNote(body: string, { name, privateKey, publicKey }: Signer, isCosigned: boolean): string {
+  const own = {
+    name,
+    keyId: keyIdOf(name, publicKey, hasher),
+    signature: sign(null, encodeUtf8(body), privateKey),
+  };
+  const cosignature = {
+    name: witness.name,
+    keyId: keyIdOf(witness.name, witness.publicKey, hasher, keyTypes.witness),
+    signature: Buffer.concat([new Uint8Array(8), sign(null, cosignedMessage(body, 0n), witness.privateKey)]),
+  };
+  return formatNote(body, isCosigned ? [own, cosignature] : [own]);
 }
 
 /** RFC 6962, section 2.1.1. */

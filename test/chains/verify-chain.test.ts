@@ -1,5 +1,6 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import fc from "fast-check";
+import { addGeneration } from "../../src/cli/accept-generation.ts";
 import { runPaths } from "../../src/client/run-paths.ts";
 import { verifyChain, verifyEvidence } from "../../src/client/verified.ts";
 import { referenceText } from "../../src/core/causes.ts";
@@ -49,6 +50,26 @@ test.each(chainCases)("$name", async ({ text, options, verdict }) => {
 
 test("the shared vectors are these cases", async () => {
   expect(await Bun.file("test/vectors/chains.json").json()).toEqual(chainVectors);
+});
+
+test("the failure of a context names the context, and the remedy once", async () => {
+  await expect(verifyChain(wholeText, { policy, hasher, acceptGeneration: { plans: 2 } })).rejects.toThrow(
+    /^context "plans": [^;]*superseded history; accept a generation [^;]*; in a chain[^;]*$/,
+  );
+});
+
+test("--accept-generation gives a context at most one generation", () => {
+  expect(addGeneration("5", undefined)).toBe(5);
+  expect(addGeneration("a@b@2", addGeneration("7@3", undefined))).toEqual({ "7": 3, "a@b": 2 });
+  for (const [text, earlier] of [
+    ["5", 4],
+    ["a@5", 4],
+    ["5", { a: 4 }],
+    ["a@5", { a: 4 }],
+  ] as const)
+    expect(() => addGeneration(text, earlier)).toThrow("one accepted generation");
+  for (const text of ["", "0", "a", "a@", "@2"])
+    expect(() => addGeneration(text, undefined)).toThrow("N or CTX@N");
 });
 
 test("the verifier of single entries refuses a chain, and accepts its pieces", async () => {

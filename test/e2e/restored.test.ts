@@ -139,8 +139,8 @@ describe("after keygen --restored", () => {
     }
   });
 
-  test("an auditor with the old key or an old checkpoint is told that it is no forgery", async () => {
-    const why = /restored from a copy: that is no forgery/;
+  test("an auditor with the old key or an old checkpoint is told that it may be a restore or a forgery", async () => {
+    const why = /may be a restore from a copy, or a forgery/;
     const evidence = await run(
       "verify",
       `${folder}/demo-restored.tlog-proof`,
@@ -172,7 +172,7 @@ describe("after keygen --restored", () => {
   test("a verifying client with the old key is told, too", async () => {
     expect(await readAgain()).toMatchObject({
       fault: "new-generation",
-      message: expect.stringMatching(/restored from a copy: that is no forgery/),
+      message: expect.stringMatching(/may be a restore from a copy, or a forgery/),
     });
   });
 

@@ -146,17 +146,15 @@ describe("an operator who signs by hand", () => {
     expect(await verdictFor(historyOf("upgraded", 4))).toBe("accepted");
   });
 
-  test("has two histories of one accepted generation, which only their origins tell apart", async () => {
-    const policy = `log ${keyOf("restored")}\n${quorum}`;
+  test("gets no superseded history accepted beside an accepted generation, with either key", async () => {
+    const policy = `log ${keyOf("first")}\nlog ${keyOf("restored")}\n${quorum}`;
     const options = { policy, hasher, requireCosignedContext: true, acceptGeneration: 5000 };
-    const [kept, again] = await Promise.all(
-      [
-        await evidenceOf("both", historyOf("both", 3), { signer: "restored" }),
-        await evidenceOf("both", rewritten("both", 3), { signer: "restored", generation: 5000 }),
-      ].map((evidence) => verifyEvidence(evidence, options)),
-    );
-    expect([kept?.generation, again?.generation]).toEqual([5000, 5000]);
-    expect(again?.checkpoint.origin).toBe(`${kept?.checkpoint.origin}@5000`);
+    for (const signer of ["first", "restored"] as const) {
+      const superseded = await evidenceOf("both", historyOf("both", 3), { signer });
+      await expect(verifyEvidence(superseded, options)).rejects.toThrow("may be a superseded history");
+    }
+    const again = await evidenceOf("both", rewritten("both", 3), { signer: "restored", generation: 5000 });
+    expect((await verifyEvidence(again, options)).checkpoint.origin).toEndWith("@5000");
   });
 
   test("gets one of many histories cosigned that race, and outsiders cannot test the id", async () => {
@@ -273,6 +271,16 @@ describe.skipIf(!hasGo)("an operator who runs servers", () => {
     expect(await check(kept, ...required)).toEqual(said(0, `generation ${generation}`));
 
     const accept = ["--accept-generation", generation];
+    const superseded = said(1, "may be a superseded history");
+    for (const earlier of [first, kept])
+      expect(await check(earlier, ...required, ...accept)).toEqual(superseded);
+    const plain = await exported(restored, "orders");
+    const hint = said(0, "--require-cosigned-context");
+    expect(await check(plain, "--policy", policy)).toEqual(hint);
+    expect(await cli(restored.url, "verify", `${plain}/proof.tlog-proof`, "--policy", policy)).toEqual(hint);
+    expect(await check(plain, "--policy", policy, "--accept-generation", `${generation}0`)).toEqual(
+      superseded,
+    );
     const file = `${folder}/orders.tlog-proof`;
     expect((await cli(restored.url, "prove", "orders", "--cosign-context", "-o", file)).code).toBe(0);
     expect(await cli(restored.url, "verify", file, ...required)).toEqual(said(1, accept.join(" ")));

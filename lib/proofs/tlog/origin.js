@@ -39,10 +39,8 @@ export function generationsText(one, other) {
     if (first.log !== second.log || first.generation === second.generation)
         return undefined;
     const later = first.generation > second.generation ? first : second;
-    const why = later.generation >= timesFrom
-        ? "when its ledger was restored from a copy"
-        : "when entries were superseded in this node's copy";
-    return `both are one log, of which ${later.origin} is the generation that began ${why}: that is no forgery, and what was signed before stays valid under its own name and key`;
+    const why = later.generation >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
+    return `${later.origin} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
 }
 export function parseContextOrigin(origin) {
     // Neither an escaped id nor a generation has a slash.

@@ -52,8 +52,8 @@ def test_stamp_is_reported_as_not_checked() -> None:
 
 
 def test_later_generation_is_explained() -> None:
-    assert "restore" in str(verify_case(CASES["a later generation"]).not_checked)
-    with pytest.raises(VerificationError, match="no forgery"):
+    assert "restore: require_cosigned_context" in str(verify_case(CASES["a later generation"]).not_checked)
+    with pytest.raises(VerificationError, match="may be a restore, a fork or a forgery"):
         verify_case(CASES["the key of another generation"])
 
 

@@ -4,9 +4,10 @@ import { defined } from "../../core/defined.ts";
 import { hex } from "../../core/hex.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
 import { decodeTextFile } from "../../core/text-file.ts";
+import { addGeneration, type GenerationFlag } from "../accept-generation.ts";
 import type { CliIo } from "../cli-io.ts";
 import { DamagedError, UsageError } from "../errors.ts";
-import { addSettings, collect, loadSettings, wholeNumber } from "../options.ts";
+import { addSettings, collect, loadSettings } from "../options.ts";
 import { BarLine, countLine } from "../progress.ts";
 import { addServerOptions, logChoice, type Session, type SessionOptions, withSession } from "../session.ts";
 import { countText, damageLine, escapeText, row } from "../text.ts";
@@ -54,11 +55,8 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     )
     .option(
       "--accept-generation <N>",
-      "with --policy: accept a context that began again as this generation, and may have lost entries; for a chain it may be repeated",
-      (text, earlier: readonly number[] | undefined) => [
-        ...(earlier ?? []),
-        Number(wholeNumber(BigInt(Number.MAX_SAFE_INTEGER))(text)),
-      ],
+      "with --policy: accept this generation of a context that began again, and no other; for a chain, repeat it as CTX@N",
+      addGeneration,
     )
     .option(
       "--require-cosigned-context",
@@ -126,7 +124,7 @@ export interface EvidenceChoice {
   readonly keys: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
-  readonly acceptGeneration?: readonly number[];
+  readonly acceptGeneration?: GenerationFlag;
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
@@ -146,7 +144,7 @@ export interface VerifyFlags {
   readonly key?: readonly string[];
   readonly payload?: string;
   readonly policy?: string;
-  readonly acceptGeneration?: readonly number[];
+  readonly acceptGeneration?: GenerationFlag;
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;

@@ -36,6 +36,7 @@ export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findi
     notShown.push(
       "that the witnesses are independent of the operator",
       "that the context was not changed before the witnesses first cosigned it",
+      "that the context has not begun again since, under the origin of a later generation",
     );
   } else {
     shown.push(`that log has only grown since it was first shown to ${cosigners.join(", ")}`);
@@ -46,7 +47,7 @@ export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findi
   }
   if (isHashed ? generation > 1 : /@\d+$/.test(origin))
     notShown.push(
-      "that no entries were lost before this log began: it is a later generation, as after a restore",
+      `that no entries were lost before this log began: it is a later generation, as after a restore${isHashed ? "" : ". To notice lost entries that witnesses had cosigned, verify with --require-cosigned-context"}`,
     );
   if (beganAgain(generation, origin))
     notShown.push(`that the context never had other entries: it began again, as generation ${generation}`);

@@ -70,8 +70,8 @@ export function isAboveItsLog(generation: number, origin: string): boolean {
 const timesFrom = 1_000_000_000_000;
 
 /**
- * Says of two origins, if they are one log in two generations, that this is no forgery, and why it is so; undefined if they
- * are anything else.
+ * Explains two origins that name one log in two generations; undefined for any others. Anyone can choose a name, so the text
+ * promises nothing.
  */
 export function generationsText(one: string, other: string): string | undefined {
   const [first, second] = [one, other].map((origin) => {
@@ -80,11 +80,8 @@ export function generationsText(one: string, other: string): string | undefined 
   }) as [Generation, Generation];
   if (first.log !== second.log || first.generation === second.generation) return undefined;
   const later = first.generation > second.generation ? first : second;
-  const why =
-    later.generation >= timesFrom
-      ? "when its ledger was restored from a copy"
-      : "when entries were superseded in this node's copy";
-  return `both are one log, of which ${later.origin} is the generation that began ${why}: that is no forgery, and what was signed before stays valid under its own name and key`;
+  const why = later.generation >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
+  return `${later.origin} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
 }
 
 interface Generation {

@@ -108,7 +108,7 @@ describe("checkCheckpointPair()", () => {
     expect(grown).toMatchObject({ kind: "grown", second: { origin: restored } });
     const lost = checkCheckpointPair({ ...both, checkpoints: [signed(5), later(otherRecords)], hashes: [] });
     expect(lost).toMatchObject({ kind: "mismatch", part: "origin" });
-    expect(lost.message).toContain("that is no forgery");
+    expect(lost.message).toContain("may be a restore from a copy, or a forgery");
   });
 
   test("refuses a checkpoint that no given key signed", () => {

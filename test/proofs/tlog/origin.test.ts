@@ -187,14 +187,14 @@ describe("parseNodeOrigin()", () => {
 
 describe("generationsText()", () => {
   test.each([
-    ["a/n1/demo", "a/n1/demo@1766289180123", "a/n1/demo@1766289180123", "restored from a copy"],
-    ["a/n1/demo@3", "a/n1/demo", "a/n1/demo@3", "entries were superseded"],
-    ["a/n1", "a/n1@1766289180123", "a/n1@1766289180123", "restored from a copy"],
-  ])("says of %s and %s that they are one log, and why", (one, other, later, why) => {
+    ["a/n1/demo", "a/n1/demo@1766289180123", "a/n1/demo@1766289180123", "a restore from a copy"],
+    ["a/n1/demo@3", "a/n1/demo", "a/n1/demo@3", "superseded entries"],
+    ["a/n1", "a/n1@1766289180123", "a/n1@1766289180123", "a restore from a copy"],
+  ])("says of %s and %s that their names prove nothing", (one, other, later, why) => {
     const text = generationsText(one, other);
-    expect(text).toContain(`${later} is the generation that began`);
+    expect(text).toContain(`${later} is named as a later generation`);
     expect(text).toContain(why);
-    expect(text).toContain("no forgery");
+    expect(text).toEndWith("or a forgery");
   });
 
   test.each([

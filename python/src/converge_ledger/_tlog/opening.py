@@ -166,8 +166,8 @@ def _given_instead(origin: str, keys: Sequence[VerifierKey]) -> str:
     log = split_generation(origin)
     if log is not None and any(name.partition("@")[0] == log.name for name in names):
         return (
-            f"the key is of {_listed(names)}: another generation of the same log, as after a restore. "
-            "That is no forgery; each generation has a verifier key of its own"
+            f"the key is of {_listed(names)}, which is named as another generation of the same log. "
+            "A name proves nothing: this may be a restore, a fork or a forgery"
         )
     return f"the key is of {_listed(names)}"
 

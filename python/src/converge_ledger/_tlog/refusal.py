@@ -24,14 +24,14 @@ _REASONS = {
     "SIGNATURE_INVALID": ("FAILED_PRECONDITION", _DISTRUST),
     "GENERATION_NOT_ACCEPTED": (
         "FAILED_PRECONDITION",
-        "ask the operator which entries it lost, then give accept_generation",
+        "ask the operator which entries it lost, then give accept_generation; for a chain, as {context: generation}",
     ),
     "CONTEXT_NOT_COSIGNED": ("FAILED_PRECONDITION", "ask for evidence that was made with cosign_context"),
     "QUORUM_NOT_MET": ("FAILED_PRECONDITION", "ask a server whose --witness-policy has these witnesses for evidence"),
 }
 _REMEDIES_OF_PARTS = {
     "key": "a key carries the name of its log: use the one that `converge-ledger key CTX` prints for this context, "
-    "or `converge-ledger key` for a log of logs",
+    "or `converge-ledger key` for a log of logs, and take it only from a source that you trust",
     "payload": "give the bytes of the entry exactly as they are stored, such as entry.payload",
 }
 _QUOTE_LENGTH_MAX = 64

@@ -1,6 +1,6 @@
 """Verifies evidence of a chain of causes."""
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -77,7 +77,7 @@ def verify_chain(
     keys: Source | Iterable[Source] = (),
     policy: Source | None = None,
     payload: Source | None = None,
-    accept_generation: int | Collection[int] | None = None,
+    accept_generation: int | Mapping[str, int] | None = None,
     require_cosigned_context: bool = False,
     accept_incomplete: bool = False,
 ) -> ProvenChain:
@@ -87,7 +87,7 @@ def verify_chain(
 
     Args:
         payload: The claimed payload of the subject.
-        accept_generation: May be several, since contexts may be in different generations.
+        accept_generation: A number applies to every context. If only some began again, give generations by context id.
         accept_incomplete: Returns a chain with unproven causes instead of raising CHAIN_INCOMPLETE.
     """
     file = parse_chain(read_text(evidence, "evidence", "EVIDENCE_MALFORMED", CHAIN_BYTES_MAX))
@@ -100,9 +100,9 @@ def verify_chain(
         keys=[read_text(source, "keys", "VERIFIER_KEY_INVALID") for source in sources],
         policy=None if policy is None else read_text(policy, "policy", "POLICY_INVALID"),
         require_cosigned_context=require_cosigned_context,
+        accept_generation=accept_generation,
     )
-    generations = [accept_generation] if isinstance(accept_generation, int) else [*(accept_generation or ())]
-    contexts = tuple(_verify_context(verify, text, generations) for text in file.evidence)
+    contexts = tuple(_verify_context(verify, text) for text in file.evidence)
     chain = open_chain(file, map(_tree_of, contexts))
     if payload is not None and read_payload(payload) != chain.entries[0].payload:
         raise mismatch("payload", "the given payload is not that of the subject")
@@ -120,12 +120,10 @@ def verify_chain(
     return ProvenChain(entries, tuple(chain.erased), tuple(chain.unproven), contexts)
 
 
-def _verify_context(verify: Callable[..., ProvenEvidence], text: str, generations: list[int]) -> ProvenEvidence:
+def _verify_context(verify: Callable[[str], ProvenEvidence], text: str) -> ProvenEvidence:
     try:
-        return verify(text, accept_generation=generations[0] if generations else None)
+        return verify(text)
     except VerificationError as error:
-        if error.reason == "GENERATION_NOT_ACCEPTED" and len(generations) > 1:
-            return _verify_context(verify, text, generations[1:])
         context = _claimed_context(text)
         if context is None:
             raise

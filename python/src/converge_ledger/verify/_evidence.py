@@ -1,6 +1,6 @@
 """Verifies one evidence file."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from .._tlog.evidence_file import parse_evidence
 from .._tlog.keys import VerifierKey
@@ -20,7 +20,7 @@ def verify_evidence(
     keys: Source | Iterable[Source] = (),
     policy: Source | None = None,
     payload: Source | None = None,
-    accept_generation: int | None = None,
+    accept_generation: int | Mapping[str, int] | None = None,
     require_cosigned_context: bool = False,
 ) -> ProvenEvidence:
     """Returns the facts that evidence proves, or raises VerificationError. Each input is text, bytes or a Path.
@@ -30,8 +30,8 @@ def verify_evidence(
         keys: The verifier keys that you trust, as `converge-ledger key CTX` prints them. Keys of other logs do no harm.
         policy: A tlog-policy. Its logs are trusted like `keys`, and its quorum of witnesses must have cosigned.
         payload: The claimed payload of the entry, to compare with the hash in the evidence.
-        accept_generation: With a policy, a context whose generation is above that of its log is refused, unless this
-            is that generation.
+        accept_generation: With a policy, a context that began again is refused unless this is its generation. A context
+            with an accepted generation passes in no other. A mapping has generations by context id.
         require_cosigned_context: Refuses evidence unless the quorum of the policy has cosigned the context's own
             checkpoint, which rules out a second history.
     """
@@ -45,9 +45,10 @@ def verify_evidence(
         check_signature(key, file.note.text, signature)
     if require_cosigned_context:
         _check_cosigned_context(file.checkpoint.origin, trust, trusted_keys)
-    is_accepted = policy is None or accept_generation == opened.generation
-    if not is_accepted and began_again(opened.generation, file.checkpoint.origin):
-        raise refused("GENERATION_NOT_ACCEPTED", f"the context began again, as generation {opened.generation}")
+    if policy is not None:
+        context = opened.subject.context
+        accepted = accept_generation.get(context) if isinstance(accept_generation, Mapping) else accept_generation
+        _check_generation(opened.generation, file.checkpoint.origin, accepted)
     signers = tuple(key.signer for key in opened.signatures)
     verified = {*signers, *(cosigner.signer for cosigner in cosigners)}
     subject = opened.subject
@@ -64,6 +65,24 @@ def verify_evidence(
         unknown_signers=tuple(line.signer for line in file.note.signatures if line.signer not in verified),
         stamp=opened.stamp,
     )
+
+
+def _check_generation(generation: int, origin: str, accepted: int | None) -> None:
+    """Each value of `accepted` admits one origin at the witnesses, and so one history."""
+    if began_again(generation, origin):
+        if accepted != generation:
+            raise refused("GENERATION_NOT_ACCEPTED", f"the context began again, as generation {generation}")
+        return
+    # The key of a later generation can sign the superseded history again, but only under the first origin.
+    hashed = parse_hashed_origin(origin)
+    shown = generation if hashed is None else hashed.generation
+    if accepted is not None and accepted != shown:
+        message = (
+            f"the evidence has the history of generation {shown}, and generation {accepted} is accepted: "
+            "it may be a superseded history"
+        )
+        remedy = "accept a generation only for a context that began again; in a chain, as {context: generation}"
+        raise refused("GENERATION_NOT_ACCEPTED", message, remedy=remedy)
 
 
 def _check_cosigned_context(origin: str, policy: Policy, keys: Sequence[VerifierKey]) -> None:

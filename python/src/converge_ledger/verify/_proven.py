@@ -118,10 +118,13 @@ class ProvenEvidence:
                 if self._has_hashed_origin
                 else "that the log has no second history of the context: `export --with-node-log` finds one"
             )
+            if self._has_hashed_origin:
+                statements.append("that the context has not begun again since, under the origin of a later generation")
         else:
             statements.append("that the operator shows others the same history: no witness was checked")
         if self.generation > 1 if self._has_hashed_origin else "@" in self.checkpoint.origin:
-            statements.append("that no entries were lost before this generation of the log began, as in a restore")
+            hint = "" if self._has_hashed_origin else ": require_cosigned_context notices those that were cosigned"
+            statements.append(f"that no entries were lost before this generation of the log began, as in a restore{hint}")
         if began_again(self.generation, self.checkpoint.origin):
             statements.append(
                 f"that the context never had other entries: it began again, as generation {self.generation}"

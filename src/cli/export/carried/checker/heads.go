@@ -58,5 +58,6 @@ func checkOwnCheckpoint(trusted policy, logged head, entries *tree) bool {
 	}
 	proves("no other history of the context was cosigned under the origin %s by %s", escape(signed.origin, false), strings.Join(cosigners, ", "))
 	leavesOpen("that the context was not changed before the witnesses first cosigned it")
+	leavesOpen("that the context has not begun again since, under the origin of a later generation")
 	return isLater
 }

@@ -18,7 +18,7 @@ func main() {
 	script := flag.String("script", "", "the folder that this checker is from")
 	policyFile := flag.String("policy", "", "your own tlog-policy")
 	authority := flag.String("timestamp-ca", "", "root certificates of the authority for time, as PEM")
-	accepted := flag.Uint64("accept-generation", 0, "accept a context that began again as this generation")
+	accepted := flag.Uint64("accept-generation", 0, "accept this generation of a context that began again, and no other")
 	needsOwn := flag.Bool("require-cosigned-context", false, "require that the quorum has cosigned the context itself")
 	flag.Parse()
 	require(flag.NArg() == 0, "%q is no option", flag.Arg(0))
@@ -55,7 +55,11 @@ func main() {
 		leavesOpen("that the witnesses are independent of the operator")
 	}
 	if strings.Contains(proof.checkpoint.origin, "@") {
-		leavesOpen("that no entries were lost before this log began: it is a later generation, as after a restore. Ask the operator what was lost")
+		hint := ""
+		if !*needsOwn {
+			hint = ". To notice lost entries that witnesses had cosigned, give --require-cosigned-context"
+		}
+		leavesOpen("that no entries were lost before this log began: it is a later generation, as after a restore. Ask the operator what was lost%s", hint)
 	}
 	checkStamp(proof, *authority)
 	var superseded uint64
@@ -65,7 +69,7 @@ func main() {
 		leavesOpen("that the log has no second history of this context: ask for an export --with-node-log, or --cosign-context")
 	}
 	hasLaterOrigin := hasOwn && checkOwnCheckpoint(trusted, head, entries)
-	checkGeneration(proof, superseded, *accepted, hasLaterOrigin)
+	checkGeneration(proof, superseded, *accepted, hasOwn, hasLaterOrigin)
 	leavesOpen("that what was sent is true, that everything was sent, or that there are no later entries")
 	leavesOpen("the times in the entries, which are from the operator's clock")
 
@@ -82,15 +86,22 @@ func main() {
 }
 
 // A context can begin again while its log goes on, so the auditor's keys still fit. Only the auditor can accept that.
-func checkGeneration(proof proof, superseded, accepted uint64, hasLaterOrigin bool) {
+func checkGeneration(proof proof, superseded, accepted uint64, hasOwn, hasLaterOrigin bool) {
 	generation, logGeneration := proof.head.generation, uint64(1)
 	if _, digits, isLater := strings.Cut(proof.checkpoint.origin, "@"); isLater {
 		logGeneration = must(strconv.ParseUint(digits, 10, 64))
+	}
+	// The key of a later generation can sign the superseded history again, but only under the first origin.
+	if hasOwn && !hasLaterOrigin {
+		require(accepted <= 1, "context.checkpoint has the history of generation 1, and generation %d is accepted: it may be a superseded history. "+
+			"If the context has lost no cosigned entries, check an export without --with-node-log, and leave out --accept-generation", accepted)
 	}
 	finding := fmt.Sprintf("it began again, as generation %d", generation)
 	if superseded > 0 {
 		finding += fmt.Sprintf(", and records of earlier generations are no beginning of these entries: %d", superseded)
 	} else if generation <= logGeneration && !hasLaterOrigin {
+		require(accepted == 0 || accepted == generation || hasOwn, "the folder has the history of generation %d, and generation %d is accepted: "+
+			"it may be a superseded history. Accept a generation only for a context that began again", generation, accepted)
 		return
 	}
 	require(accepted == generation, "the context may have had other entries: %s. A restore or a fork does that, and so does a forger. "+

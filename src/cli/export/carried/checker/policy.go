@@ -114,7 +114,8 @@ func (trusted policy) check(signed checkpoint, maySign func(name string) bool) (
 			}
 		}
 	}
-	require(isSigned, "no key in a line `log` of the policy has signed the checkpoint of %s; it needs the key of that name, not that of a context", signed.origin)
+	require(isSigned, "no key in a line `log` of the policy has signed the checkpoint of %s; it needs the key of that name, not that of a context. "+
+		"A new name may be a restore or a forgery: take a key only from a source that you trust", signed.origin)
 	for _, group := range trusted.groups {
 		count := uint64(0)
 		for _, member := range group.members {
