@@ -94,6 +94,7 @@ test("restore says what to do about admin.token", async () => {
   await until("the token is written", () => existsSync(at("guarded/admin.token")));
   await succeeds(["backup", at("tokens"), "--url", server.url, "--token-file", at("guarded/admin.token")]);
   const { stderr } = await runExecutable(["restore", at("tokens"), "--data", at("with-tokens")]);
+  expect(stderr).toContain("auditors need that key in their policies, and witnesses in --witness-logs");
   expect(stderr).toContain("admin.token is not restored");
 });
 

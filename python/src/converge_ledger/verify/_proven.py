@@ -124,7 +124,9 @@ class ProvenEvidence:
             statements.append("that the operator shows others the same history: no witness was checked")
         if self.generation > 1 if self._has_hashed_origin else "@" in self.checkpoint.origin:
             hint = "" if self._has_hashed_origin else ": require_cosigned_context notices those that were cosigned"
-            statements.append(f"that no entries were lost before this generation of the log began, as in a restore{hint}")
+            statements.append(
+                f"that no entries were lost before this generation of the log began, as in a restore{hint}"
+            )
         if began_again(self.generation, self.checkpoint.origin):
             statements.append(
                 f"that the context never had other entries: it began again, as generation {self.generation}"
