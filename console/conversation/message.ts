@@ -1,0 +1,79 @@
+/**
+ * A message as people read it, whichever framework has stored it.
+ *
+ * @module
+ */
+
+import type { Json } from "../payload/json.ts";
+
+export interface Message {
+  /** `user`, `assistant`, `system` or `tool`. Any other role is shown as it is written. */
+  readonly role: string;
+  readonly parts: readonly Part[];
+  /** The entry that first stored the message in this form. Missing outside a context, as in a span. */
+  readonly sequence?: bigint | undefined;
+  readonly timeNs?: bigint | undefined;
+  readonly tokens?: Tokens | undefined;
+  readonly model?: string | undefined;
+  /** The subgraph or subagent that the message belongs to. Missing in the main conversation. */
+  readonly agent?: string | undefined;
+}
+
+export interface Tokens {
+  readonly input: number;
+  readonly output: number;
+}
+
+export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Unread;
+
+/** Shown as Markdown. */
+export interface Prose {
+  readonly kind: "text" | "reasoning";
+  readonly text: string;
+}
+
+export interface ToolCall {
+  readonly kind: "call";
+  /** Empty if the framework gives none. */
+  readonly id: string;
+  readonly name: string;
+  /** A string that holds JSON is shown as that JSON, here and in a result. */
+  readonly arguments: Json;
+}
+
+/** Shown beside the latest earlier call with this id, or alone if there is none. */
+export interface ToolResult {
+  readonly kind: "result";
+  readonly callId: string;
+  readonly name?: string | undefined;
+  readonly value: Json;
+  readonly isError: boolean;
+}
+
+/** An image or another file. An address is shown as text and never loaded. */
+export interface Attachment {
+  readonly kind: "file";
+  readonly name?: string | undefined;
+  readonly mediaType?: string | undefined;
+  /** An address, a `data:` URL, or the id of a file at a provider. */
+  readonly url?: string | undefined;
+  readonly base64?: string | undefined;
+}
+
+/** Any other content, as a folded tree. */
+export interface Data {
+  readonly kind: "data";
+  readonly label: string;
+  readonly value: Json;
+}
+
+/** Content that cannot be shown. `reason` is a whole sentence. */
+export interface Unread {
+  readonly kind: "unread";
+  readonly reason: string;
+}
+
+/** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
+export function jsonOf(value: unknown): Json {
+  return new TextEncoder().encode(JSON.stringify(value ?? null));
+}
