@@ -5,6 +5,7 @@
  */
 
 import { useLayoutEffect, useMemo } from "preact/hooks";
+import { followContext } from "../shell/follow.ts";
 import { explain, ledger } from "../shell/server.ts";
 import { Feed } from "./feed.ts";
 import type { Filter } from "./stretch.ts";
@@ -34,7 +35,7 @@ export function useFeed(
       new Feed(
         {
           get: (range) => ledger.get(contextId, { ...range, signal }),
-          watch: (stop) => ledger.watch(contextId, { after: "now", heartbeatMs: 5000, signal: stop }),
+          watch: (stop) => followContext(contextId, { after: "now", signal: stop }),
           explain,
         },
         { key, search },
@@ -44,7 +45,7 @@ export function useFeed(
   );
   useLayoutEffect(() => {
     let visible: AbortController | undefined;
-    // Browsers allow six connections to a host over HTTP/1.1, for all tabs together.
+    // A hidden tab leaves its stream to others.
     const follow = (): void => {
       visible?.abort();
       visible = new AbortController();

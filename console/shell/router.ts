@@ -5,19 +5,21 @@
  */
 
 import { computed, signal } from "@preact/signals";
+import { basePathOf } from "./base-path.ts";
+
+const namedPages = ["search", "traces", "verify", "cluster", "health"] as const;
 
 export type Route =
-  | { readonly page: "contexts" | "verify" | "cluster" | "health" | "unknown" }
+  | { readonly page: "contexts" | (typeof namedPages)[number] | "unknown" }
   | { readonly page: "context"; readonly contextId: string }
-  | { readonly page: "entry"; readonly contextId: string; readonly sequence: bigint };
+  | { readonly page: "entry" | "why"; readonly contextId: string; readonly sequence: bigint };
 
-type Query = Readonly<Record<string, string>>;
+/** A parameter with a list is repeated. */
+type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 /** A copy that was saved has no server, and only verifies. */
 export const isSavedCopy = location.protocol === "file:" || !location.pathname.includes("/console/");
-/** The path below which a proxy serves the ledger; usually empty. It may contain `/console/`, and so may an id. */
-export const basePath =
-  location.pathname.split(/\/console\/(?:c\/|e\/\d|(?!(?:.*\/)?console\/))/, 1)[0] ?? "";
+export const basePath = basePathOf(location.pathname);
 const root = `${basePath}/console/`;
 
 export const address = signal(new URL(location.href));
@@ -28,15 +30,16 @@ export const route = computed((): Route =>
 
 function routeOf(rest: string): Route {
   if (rest === "") return { page: "contexts" };
-  if (rest === "verify" || rest === "cluster" || rest === "health") return { page: rest };
+  const named = namedPages.find((page) => page === rest);
+  if (named !== undefined) return { page: named };
   // The id comes last, because proxies and people turn %2F into a slash.
-  const [, sequence, id] = /^(?:c|e\/([1-9]\d{0,15}))\/(.+)$/.exec(rest) ?? [];
+  const [, kind, sequence, id] = /^(?:c|(e|why)\/([1-9]\d{0,15}))\/(.+)$/.exec(rest) ?? [];
   if (id === undefined) return { page: "unknown" };
   try {
     const contextId = decodeURIComponent(id);
     return sequence === undefined
       ? { page: "context", contextId }
-      : { page: "entry", contextId, sequence: BigInt(sequence) };
+      : { page: kind === "why" ? "why" : "entry", contextId, sequence: BigInt(sequence) };
   } catch {
     return { page: "unknown" };
   }
@@ -48,7 +51,10 @@ export function parameter(name: string): string {
 
 /** Returns the address of a page. Empty parameters are left out. */
 export function pageLink(page: string, query: Query = {}): string {
-  const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== "")).toString();
+  const pairs = Object.entries(query).flatMap(([name, values = ""]) =>
+    [values].flat().map((value) => [name, value]),
+  );
+  const search = new URLSearchParams(pairs.filter(([, value]) => value !== "")).toString();
   return `${root}${page}${search === "" ? "" : `?${search}`}`;
 }
 
@@ -58,6 +64,19 @@ export function contextLink(contextId: string, at?: bigint, query: Query = {}): 
 
 export function entryLink(contextId: string, sequence: bigint): string {
   return pageLink(`e/${sequence}/${encodeURIComponent(contextId)}`);
+}
+
+export function whyLink(contextId: string, sequence: bigint): string {
+  return pageLink(`why/${sequence}/${encodeURIComponent(contextId)}`);
+}
+
+/** Takes the parameters of `GET /v1/search`. */
+export function searchLink(query: Query = {}): string {
+  return pageLink("search", query);
+}
+
+export function tracesLink(query: Query = {}): string {
+  return pageLink("traces", query);
 }
 
 export function go(link: string, how: "pushState" | "replaceState" = "pushState"): void {

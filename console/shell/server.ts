@@ -7,7 +7,6 @@
 import { signal } from "@preact/signals";
 import { readFailure } from "../../src/client/failure.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
-import type { ValueCalls } from "../../src/client/value-calls.ts";
 import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
 import { basePath, isSavedCopy } from "./router.ts";
 
@@ -23,17 +22,7 @@ export const tokenWanted = signal<string | undefined>(undefined);
 /** What src/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
   LedgerClient,
-  | "consume"
-  | "scan"
-  | "count"
-  | "consumers"
-  | "groups"
-  | "erase"
-  | "compact"
-  | "watchAll"
-  | "membership"
-  | "search"
-  | keyof ValueCalls
+  "consume" | "groups" | "erase" | "compact" | "eraseValue" | "watchAll" | "membership"
 > & {
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };

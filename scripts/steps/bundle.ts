@@ -1,4 +1,4 @@
-import { buildPage } from "../../src/console/build-page.ts";
+import { buildConsole } from "../../src/console/build-console.ts";
 import { projectRoot } from "./project.ts";
 import type { Stamp } from "./stamp.ts";
 
@@ -18,7 +18,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
     splitting: true,
     define: {
       BUILD_VERSION: JSON.stringify(stamp.version),
-      BUILD_CONSOLE: JSON.stringify(JSON.stringify(await buildPage())),
+      BUILD_CONSOLE: JSON.stringify(JSON.stringify(await buildConsole())),
       BUILD_COMMIT: JSON.stringify(stamp.commit),
     },
     ...options,

@@ -92,6 +92,8 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByText("team/a").waitFor();
     expect(await page.getByRole("link").allTextContents()).toEqual([
       "Contexts",
+      "Search",
+      "Traces",
       "Verify",
       "Sort by last change",
       "team/",

@@ -1,0 +1,36 @@
+import type { JSX } from "preact";
+import { lazy } from "./lazy.tsx";
+import { Heading } from "./parts.tsx";
+import { route } from "./router.ts";
+
+const ContextsPage = lazy(async () => (await import("../contexts/contexts-page.tsx")).ContextsPage);
+
+const ContextPage = lazy(async () => (await import("../context/context-page.tsx")).ContextPage);
+
+const EntryPage = lazy(async () => (await import("../entry/entry-page.tsx")).EntryPage);
+
+const VerifyPage = lazy(async () => (await import("../verify/verify-page.tsx")).VerifyPage);
+
+const ClusterPage = lazy(async () => (await import("../health/cluster-page.tsx")).ClusterPage);
+
+const HealthPage = lazy(async () => (await import("../health/health-page.tsx")).HealthPage);
+
+export function Page(): JSX.Element {
+  const now = route.value;
+  switch (now.page) {
+    case "contexts":
+      return <ContextsPage />;
+    case "context":
+      return <ContextPage contextId={now.contextId} />;
+    case "entry":
+      return <EntryPage contextId={now.contextId} sequence={now.sequence} />;
+    case "verify":
+      return <VerifyPage />;
+    case "cluster":
+      return <ClusterPage />;
+    case "health":
+      return <HealthPage />;
+    default:
+      return <Heading title="There is no such page" />;
+  }
+}
