@@ -51,14 +51,14 @@ function pageFile({ html, policy }: ConsolePage): ServedFile {
     "content-security-policy": `${policy}; frame-ancestors 'none'`,
     "cross-origin-opener-policy": "same-origin",
     "referrer-policy": "same-origin",
-    "cache-control": "private, no-cache",
+    "cache-control": "no-cache",
   });
 }
 
 function moduleFile(text: string): ServedFile {
   return servedFile(text, {
     "content-type": "text/javascript; charset=utf-8",
-    "cache-control": "private, max-age=31536000, immutable",
+    "cache-control": "max-age=31536000, immutable",
   });
 }
 
