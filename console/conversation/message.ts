@@ -7,6 +7,8 @@
 import type { Json } from "../payload/json.ts";
 
 export interface Message {
+  /** Unique in its conversation, and the same while the message changes. */
+  readonly id?: string | undefined;
   /** `user`, `assistant`, `system` or `tool`. Any other role is shown as it is written. */
   readonly role: string;
   readonly parts: readonly Part[];
@@ -17,6 +19,8 @@ export interface Message {
   readonly model?: string | undefined;
   /** The subgraph or subagent that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
+  /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
+  readonly dropped?: "removed" | "branch" | undefined;
 }
 
 export interface Tokens {
@@ -24,7 +28,7 @@ export interface Tokens {
   readonly output: number;
 }
 
-export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Unread;
+export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice | Unread;
 
 /** Shown as Markdown. */
 export interface Prose {
@@ -65,6 +69,13 @@ export interface Data {
   readonly kind: "data";
   readonly label: string;
   readonly value: Json;
+}
+
+/** An event of the run, such as a compaction, an interrupt or a failure. */
+export interface Notice {
+  readonly kind: "notice";
+  readonly text: string;
+  readonly isError?: boolean | undefined;
 }
 
 /** Content that cannot be shown. `reason` is a whole sentence. */

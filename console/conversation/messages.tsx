@@ -1,39 +1,53 @@
-import type { JSX } from "preact";
-import { Branch } from "../payload/tree.tsx";
-import { Badge, Text } from "../shell/parts.tsx";
-import type { Message, Part } from "./message.ts";
+import type { ComponentChildren, JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { Paged } from "../payload/bounded.tsx";
+import { shortened } from "../payload/json.ts";
+import { type Parent, Text } from "../shell/parts.tsx";
+import type { Message } from "./message.ts";
+import { TurnView } from "./turn.tsx";
+import { turnsOf } from "./turns.ts";
 
-/** Messages in their order, oldest first. */
-export function Messages({ of }: { readonly of: readonly Message[] }): JSX.Element {
+/** Messages in their order, oldest first, `step` at a time. */
+export function Messages({
+  of,
+  step = 50,
+}: {
+  readonly of: readonly Message[];
+  readonly step?: number;
+}): JSX.Element {
+  const turns = useMemo(() => turnsOf(of), [of]);
+  const part = (from: number, to: number): ComponentChildren =>
+    turns.slice(from, to).map((turn, index, shown) => (
+      <OfAgent key={turn.key} name={turn.message.agent} previous={shown[index - 1]?.message.agent}>
+        <TurnView of={turn} />
+      </OfAgent>
+    ));
   return (
     <div class="messages payload">
-      {of.map(({ role, parts }) => (
-        <div class="message said">
-          <b>
-            <Text of={role} />
-          </b>
-          <div class="bubble">{parts.map(shown)}</div>
-        </div>
-      ))}
+      <Paged of={turns} step={step} show={(from, to) => [part(from, to), turns.length]} />
     </div>
   );
 }
 
-function shown(part: Part): JSX.Element {
-  if (part.kind === "call") return <Branch name={part.name} of={part.arguments} />;
-  if (part.kind === "data") return <Branch name={part.label} of={part.value} />;
-  if (part.kind === "result")
-    return (
-      <>
-        {part.isError && <Badge tone="bad">failed</Badge>}
-        <Branch name="result" of={part.value} />
-      </>
-    );
-  const text =
-    part.kind === "file" ? (part.name ?? "file") : part.kind === "unread" ? part.reason : part.text;
+interface OfAgentProps extends Parent {
+  readonly name: string | undefined;
+  /** The agent of the message above. */
+  readonly previous: string | undefined;
+}
+
+/** Sets the messages of a subgraph or subagent apart, and names it above the first one. */
+export function OfAgent({ name, previous, children }: OfAgentProps): JSX.Element {
   return (
-    <p class="written">
-      <Text of={text} />
-    </p>
+    <div class={name ? "turn of-agent" : "turn"}>
+      {name && name !== previous && (
+        <p class="agent-name">
+          Within{" "}
+          <b>
+            <Text of={shortened(name)} />
+          </b>
+        </p>
+      )}
+      {children}
+    </div>
   );
 }

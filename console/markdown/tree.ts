@@ -42,7 +42,9 @@ function targetOf(address: string): string | undefined {
 
 /** Returns undefined for a text with too many elements, or too deep ones. */
 export function treeOf(text: string): Node[] | undefined {
-  const tokens = parser.parse(text, {}).flatMap((token) => (token.type === "inline" ? (token.children ?? []) : token));
+  const tokens = parser
+    .parse(text, {})
+    .flatMap((token) => (token.type === "inline" ? (token.children ?? []) : token));
   if (tokens.length > tokensMax) return undefined;
   const root: Node[] = [];
   const open = [root];
@@ -63,9 +65,11 @@ function nodeOf(token: Token): Node {
   const attribute = (name: string): string => `${token.attrGet(name) ?? ""}`;
   if (type === "text") return content;
   if (type === "code_inline") return { tag: "code", children: [content] };
-  if (type === "fence" || type === "code_block") return { tag: "pre", children: [content.replace(/\n$/, "")] };
+  if (type === "fence" || type === "code_block")
+    return { tag: "pre", children: [content.replace(/\n$/, "")] };
   if (type === "heading_open") return { tag: "heading", children: [] };
-  if (type === "ordered_list_open") return { tag: "ol", children: [], start: Number(attribute("start") || 1) };
+  if (type === "ordered_list_open")
+    return { tag: "ol", children: [], start: Number(attribute("start") || 1) };
   if (type === "link_open" || type === "image") {
     const target = targetOf(attribute(type === "image" ? "src" : "href"));
     const children = type === "image" ? [`Image, not loaded${content && `: ${content}`}`] : [];

@@ -27,10 +27,11 @@ interface PictureProps {
   readonly of: Uint8Array;
   readonly format: string;
   readonly pixelsMax: number;
+  readonly name?: string;
 }
 
 /** A few bytes can stand for gigabytes of pixels. Those are decoded for painting, so the image is hidden until its size is known. */
-export function Picture({ of, format, pixelsMax }: PictureProps): JSX.Element {
+export function Picture({ of, format, pixelsMax, name = "The payload" }: PictureProps): JSX.Element {
   const [url, setUrl] = useState<string>();
   const [[caption, isShown], setLoaded] = useState<[string, boolean]>(["", false]);
   useEffect(() => {
@@ -43,7 +44,7 @@ export function Picture({ of, format, pixelsMax }: PictureProps): JSX.Element {
     <>
       <img
         src={url}
-        alt="The payload"
+        alt={name}
         hidden={!isShown}
         onError={() => setLoaded([`The image cannot be read. ${remedy}`, false])}
         onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) => {

@@ -63,12 +63,12 @@ export function Fold({ head, children }: Parent & { readonly head: ComponentChil
   );
 }
 
-export function LongText({
+export function LongText<Source>({
   of,
   read,
 }: {
-  readonly of: Uint8Array;
-  readonly read: (bytes: Uint8Array) => string;
+  readonly of: Source;
+  readonly read: (source: Source) => string;
 }): JSX.Element {
   return (
     <Paged
@@ -85,4 +85,8 @@ export function LongText({
       }}
     />
   );
+}
+
+export function PlainText({ of }: { readonly of: string }): JSX.Element {
+  return <LongText of={of} read={String} />;
 }

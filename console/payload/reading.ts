@@ -27,6 +27,11 @@ export interface Reading {
 const imageStarts =
   /^(?:(?<png>89504e470d0a1a0a)|(?<jpeg>ffd8ff)|(?<gif>474946383[79]61)|(?<webp>52494646.{8}57454250))/;
 
+export function imageFormatOf(bytes: Uint8Array): string | undefined {
+  const formats = imageStarts.exec(hex(bytes.subarray(0, 12)))?.groups ?? {};
+  return Object.entries(formats).find(([, start]) => start)?.[0];
+}
+
 /** Returns `read` with its results kept while their entries exist. */
 export function cached<T>(read: (payload: Uint8Array) => T): (entry: Entry) => T {
   const results = new WeakMap<Entry, T>();
@@ -38,8 +43,7 @@ export function cached<T>(read: (payload: Uint8Array) => T): (entry: Entry) => T
 }
 
 export const readingOf = cached((payload): Reading => {
-  const head = hex(payload.subarray(0, 12));
-  const image = Object.entries(imageStarts.exec(head)?.groups ?? {}).find(([, start]) => start)?.[0];
+  const image = imageFormatOf(payload);
   if (image) return { views: ["Image", "Hex"], ending: image, tag: image, line: size(payload.length) };
   const binary: Reading = { views: ["Hex"], ending: "bin", tag: "binary", line: size(payload.length) };
   let text: string;

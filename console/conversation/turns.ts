@@ -1,0 +1,71 @@
+/**
+ * Arranges messages for reading: a result moves to its call.
+ *
+ * @module
+ */
+
+import type { Message, Part, ToolCall, ToolResult } from "./message.ts";
+
+export interface Answer {
+  readonly result: ToolResult;
+  /** The message that the result came in. */
+  readonly message: Message;
+}
+
+/** A message without the results that have moved, and with the results of its own calls. */
+export interface Turn {
+  readonly key: string;
+  readonly message: Message;
+  readonly parts: readonly Part[];
+  readonly answers: ReadonlyMap<ToolCall, Answer>;
+}
+
+export interface Totals {
+  readonly messages: number;
+  readonly calls: number;
+  readonly failures: number;
+  readonly input: number;
+  readonly output: number;
+}
+
+export function turnsOf(messages: readonly Message[]): Turn[] {
+  const waiting = new Map<string, { call: ToolCall; answers: Map<ToolCall, Answer> }>();
+  const turns: Turn[] = [];
+  const keys = new Set<string>();
+  for (const [index, message] of messages.entries()) {
+    const answers = new Map<ToolCall, Answer>();
+    const parts = message.parts.filter((part) => {
+      if (part.kind === "call" && part.id !== "") waiting.set(part.id, { call: part, answers });
+      if (part.kind !== "result") return true;
+      const caller = waiting.get(part.callId);
+      caller?.answers.set(caller.call, { result: part, message });
+      return !waiting.delete(part.callId);
+    });
+    if (parts.length === 0 && message.parts.length > 0) continue;
+    const key = message.id === undefined || keys.has(`id ${message.id}`) ? `at ${index}` : `id ${message.id}`;
+    keys.add(key);
+    turns.push({ key, message, parts, answers });
+  }
+  return turns;
+}
+
+/** Returns the message of a turn, and those that its results came in. */
+export function messagesOf({ message, answers }: Turn): Message[] {
+  return [message, ...[...answers.values()].map((answer) => answer.message)];
+}
+
+export function isFailure(part: Part): boolean {
+  return (part.kind === "result" || part.kind === "notice") && part.isError === true;
+}
+
+/** Dropped messages count too: their tokens were spent. */
+export function totalsOf(messages: readonly Message[]): Totals {
+  const totals = { messages: messages.length, calls: 0, failures: 0, input: 0, output: 0 };
+  for (const { parts, tokens } of messages) {
+    totals.calls += parts.filter(({ kind }) => kind === "call").length;
+    totals.failures += parts.filter(isFailure).length;
+    totals.input += tokens?.input ?? 0;
+    totals.output += tokens?.output ?? 0;
+  }
+  return totals;
+}
