@@ -15,26 +15,22 @@ import type { Link, Node, treeOf } from "./tree.ts";
 const lengthMax = 30_000;
 const marks = /[*_`#>[|~]|^ {0,3}(?:[-+=]|\d{1,9}[.)] )/m;
 const parse = signal<typeof treeOf | undefined>(undefined);
-let loading: Promise<void> | undefined;
 
 /** Tells if a text may look different as Markdown. */
 export function hasMarkdown(text: string): boolean {
   return text.length <= lengthMax && marks.test(text);
 }
 
-/** Never rejects: without the parser, texts are shown as they are written. */
-export function loadParser(): Promise<void> {
-  return (loading ??= import("./tree.ts").then(
-    (module) => void (parse.value = module.treeOf),
-    () => (loading = undefined),
-  ));
+export async function loadParser(): Promise<void> {
+  parse.value = (await import("./tree.ts")).treeOf;
 }
 
 export function Markdown({ of }: { readonly of: string }): JSX.Element {
   const parser = parse.value;
   return useMemo(() => {
     const isMarked = hasMarkdown(of);
-    if (isMarked && !parser) void loadParser();
+    // Without the parser, the text stays as it is written.
+    if (isMarked && !parser) loadParser().catch(() => {});
     const tree = isMarked ? parser?.(of) : undefined;
     if (tree?.length) return <div class="markdown">{tree.map(element)}</div>;
     const isTooLarge = of.length > lengthMax || (isMarked && parser && !tree);
