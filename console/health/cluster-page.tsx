@@ -48,12 +48,16 @@ export function ClusterPage(): JSX.Element {
         <Problem text={problem} />
       </>
     );
-  const { members, metrics } = value;
+  const { gossip, members, metrics } = value;
+  const hasReplicas = gossip?.on === true;
   const inState = (wanted: MemberState): number => members.filter(({ state }) => state === wanted).length;
   const figures = {
     "Nodes alive": `${count(inState(MemberState.ALIVE))} of ${count(members.length - inState(MemberState.LEFT))}`,
-    "Led here, with a copy behind": count(metrics.sum("led_contexts_behind")),
-    "Led here, short of replicas": count(metrics.sum("led_contexts_short")),
+    ...(hasReplicas &&
+      members.length > 1 && {
+        "Led here, with a copy behind": count(metrics.sum("led_contexts_behind")),
+        "Led here, short of replicas": count(metrics.sum("led_contexts_short")),
+      }),
     "Damaged here": count(metrics.sum("scrub_damaged")),
   };
   return (
@@ -79,7 +83,13 @@ export function ClusterPage(): JSX.Element {
         </p>
       )}
       <h2>Replicas</h2>
-      <Replicas />
+      {hasReplicas ? (
+        <Replicas />
+      ) : (
+        <p class="card">
+          This server is not a node of a cluster: it keeps every context in its own file or database.
+        </p>
+      )}
     </>
   );
 }

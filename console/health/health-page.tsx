@@ -4,6 +4,7 @@ import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Table, Text, type Tone } from "../shell/parts.tsx";
 import { may, textOf } from "../shell/server.ts";
 import { Chart, Figures, pointsMax } from "./figures.tsx";
+import { Consumers, Indexes } from "./lags.tsx";
 import { type Metrics, readMetrics } from "./metrics.ts";
 
 interface Health {
@@ -48,6 +49,8 @@ function Details({ checks, metrics, points }: Health): JSX.Element {
         <Chart name="Entries written" unit="a second" points={points.map(({ rate }) => rate)} />
         <Chart name="Mean time of an append" unit="ms" points={points.map(({ latencyMs }) => latencyMs)} />
       </div>
+      <Consumers />
+      <Indexes metrics={metrics} />
       <h2>What /readyz says</h2>
       <Table name="Checks" columns={["Part", "State", "Detail"]}>
         {checks.map(({ tone, name, detail }) => (

@@ -5,6 +5,7 @@ export interface Metrics {
   readonly atMs: number;
   /** Returns the sum of the series of a metric whose labels have this text; the name is without `converge_ledger_`. */
   sum(name: string, label?: string): number;
+  has(name: string): boolean;
 }
 
 export async function readMetrics(signal: AbortSignal): Promise<Metrics> {
@@ -13,6 +14,7 @@ export async function readMetrics(signal: AbortSignal): Promise<Metrics> {
   ];
   return {
     atMs: performance.now(),
+    has: (wanted) => series.some(([, name]) => name === wanted),
     sum: (wanted, label = "") =>
       series.reduce(
         (sum, [, name, labels = "", value]) =>
