@@ -30,7 +30,7 @@ export function Chart({ name, unit, points }: ChartProps): JSX.Element {
     value > 0 ? `M${pointsMax - points.length + index + 0.5} 100v${(-100 * value) / top}` : "",
   );
   return (
-    <figure class="card chart">
+    <figure class="card rate">
       <figcaption>
         <span class="muted">{name}</span>{" "}
         <strong>{Number.isFinite(last) ? `${roughly(last)} ${unit}` : "–"}</strong>

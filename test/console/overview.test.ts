@@ -125,7 +125,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByRole("row", { name: "storage ready" }).waitFor();
     await until("both charts have a bar", async () => {
       await client.append("orders", "facts", "more");
-      return (await page.locator('.chart path[d^="M"]').count()) === 2;
+      return (await page.locator('.rate path[d^="M"]').count()) === 2;
     });
     await expectAccessible(page, "health");
 
