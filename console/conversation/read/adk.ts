@@ -1,0 +1,102 @@
+/**
+ * A session of Google's ADK. Events that only change the state are bookkeeping.
+ *
+ * @module
+ */
+
+import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import type { Part } from "../message.ts";
+import {
+  dataPart,
+  type FormatReader,
+  type History,
+  type Outcome,
+  type StoredMessage,
+  storedMessage,
+  type StoredValue,
+} from "./format-reader.ts";
+import { marked } from "./history-order.ts";
+import { tokensOf } from "./message-of.ts";
+import { partsOf, prose } from "./parts.ts";
+import { asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+
+export class AdkReader implements FormatReader {
+  readonly #messages: StoredMessage[] = [];
+  /** The places in `#messages` that no rewind has undone, ascending. */
+  readonly #live: number[] = [];
+  /** The place of each invocation's first message. */
+  readonly #invocations = new Map<string, number>();
+  /** Payloads of more than 4 MiB, by sequence, until an entry points to them. */
+  readonly #large = new Map<string, Uint8Array>();
+  /** The first agent that has spoken. */
+  #mainAgent: string | undefined;
+
+  add(value: StoredValue): Outcome {
+    const { key, metadata } = value;
+    if (key === "large") this.#large.set(String(value.sequence), value.payload.slice());
+    const large = metadata["large"];
+    const payload = large === undefined ? value.payload : this.#large.get(large);
+    this.#large.delete(large ?? "");
+    if (key === "large" || (key === "snapshot" && "through" in metadata)) return "read";
+    if (!/^(?:events?|created)$/.test(key) || !("follows" in metadata)) return "foreign";
+    if (key === "created") return "read";
+    const json = payload && parseJson(payload);
+    const events: unknown[] = Array.isArray(json) ? json : [json];
+    if (!events.every(isJsonObject)) return "unreadable";
+    for (const event of events) this.#addEvent(event, value);
+    return "read";
+  }
+
+  history(): History {
+    const live = new Set(this.#live);
+    return {
+      messages: this.#messages.map((message, at) => marked(message, live.has(at) ? undefined : "removed")),
+    };
+  }
+
+  #addEvent(event: JsonObject, value: StoredValue): void {
+    const actions = asObject(event["actions"]);
+    const rewound =
+      this.#invocations.get(firstText(actions["rewind_before_invocation_id"]) ?? "") ?? Infinity;
+    while ((this.#live.at(-1) ?? -1) >= rewound) this.#live.pop();
+    const invocation = firstText(event["invocation_id"]);
+    if (invocation !== undefined && !this.#invocations.has(invocation))
+      this.#invocations.set(invocation, this.#messages.length);
+
+    const summary = partsOf(asObject(asObject(actions["compaction"])["compacted_content"])["parts"]);
+    const parts = [...eventParts(event), ...summary];
+    if (parts.length === 0 || event["partial"] === true) return;
+    const author = firstText(event["author"]) ?? "user";
+    const isUser = author === "user" || event["input_transcription"] !== undefined;
+    if (!isUser) this.#mainAgent ??= author;
+    const speaker = parts[0]?.kind === "result" ? "tool" : isUser ? "user" : "assistant";
+    const message = {
+      role: summary.length > 0 ? "system" : speaker,
+      parts,
+      timeNs: timeNsOf(event["timestamp"]),
+      tokens: tokensOf(event["usage_metadata"]),
+      model: firstText(event["model_version"]),
+      agent: isUser || author === this.#mainAgent ? undefined : author,
+    };
+    this.#live.push(this.#messages.push(storedMessage(message, value)) - 1);
+  }
+}
+
+function eventParts({
+  content,
+  input_transcription,
+  output_transcription,
+  output,
+  error_code,
+  error_message,
+}: JsonObject): Part[] {
+  const said = [
+    ...partsOf(asObject(content)["parts"]),
+    ...[input_transcription, output_transcription].flatMap((spoken) =>
+      prose("text", asObject(spoken)["text"]),
+    ),
+  ];
+  const error = firstText(error_message, error_code);
+  if (error !== undefined) return [...said, dataPart("error", error)];
+  return said.length > 0 || output === undefined || output === null ? said : [dataPart("output", output)];
+}

@@ -1,0 +1,147 @@
+/**
+ * The resumable streams of the AI SDK. They have only the answers: the application stores the user's messages. Each step of an
+ * answer becomes a message, whose sequence is that of the last entry that added to it.
+ *
+ * @module
+ */
+
+import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import type { Message, Part } from "../message.ts";
+import {
+  dataPart,
+  type FormatReader,
+  type History,
+  type Outcome,
+  type StoredMessage,
+  type StoredValue,
+} from "./format-reader.ts";
+import { tokensOf } from "./message-of.ts";
+import { callOf, deniedParts, partsOf, resultParts } from "./parts.ts";
+import { asList, asObject, firstText, parseJson } from "./values.ts";
+
+interface Step {
+  /** By the kind and id of the part. */
+  readonly parts: Map<string, readonly Part[]>;
+  readonly timeNs: bigint;
+  sequence: bigint;
+  facts: Pick<Message, "tokens" | "model">;
+  /** Undefined after a change. */
+  message: StoredMessage | undefined;
+}
+
+/** Events that say nothing new. The whole input of a tool follows its deltas. */
+const framing = /^(?:(?:text|reasoning|tool-input)-(?:start|end)|tool-input-delta|finish-step)$/;
+
+export class AiSdkReader implements FormatReader {
+  readonly #steps: Step[] = [];
+  /** The step that each producer writes. */
+  readonly #open = new Map<string, Step>();
+  /** The latest step with each call, by the call's id. */
+  readonly #calls = new Map<string, Step>();
+  readonly #messageIds = new Set<string>();
+
+  add(value: StoredValue): Outcome {
+    const { key, metadata } = value;
+    if (key === "start" || /^state:\d+$/.test(key)) return "read";
+    const producer = metadata["producer"];
+    if (key !== "message" && (key !== "chunks" || producer === undefined)) return "foreign";
+    const json = parseJson(value.payload);
+    if (key === "message" && isJsonObject(json)) this.#addContinued(json, value);
+    else if (!Array.isArray(json)) return "unreadable";
+    for (const chunk of asList(json)) this.#addChunk(producer ?? "", chunk, value);
+    return "read";
+  }
+
+  history(): History {
+    const messages = this.#steps.map((step) => {
+      const { parts, sequence, timeNs, facts } = step;
+      step.message ??= { role: "assistant", parts: [...parts.values()].flat(), sequence, timeNs, ...facts };
+      return step.message;
+    });
+    return { messages: messages.filter(({ parts }) => parts.length > 0) };
+  }
+
+  /** The page's copy of a message adds the results of the tools that ran in the page. */
+  #addContinued({ id, parts }: JsonObject, value: StoredValue): void {
+    const messageId = firstText(id) ?? "";
+    const stored = partsOf(parts);
+    const isKnown =
+      this.#messageIds.has(messageId) ||
+      stored.some((part) => part.kind === "call" && this.#calls.has(part.id));
+    this.#messageIds.add(messageId);
+    const fresh = isKnown ? undefined : this.#newStep(value);
+    for (const [at, part] of stored.entries()) {
+      if (part.kind === "call" && fresh !== undefined) this.#calls.set(part.id, fresh);
+      const name = part.kind === "result" ? `result ${part.callId}` : String(at);
+      const step = fresh ?? (part.kind === "result" ? this.#calls.get(part.callId) : undefined);
+      if (step !== undefined && !step.parts.has(name)) change(step, value).parts.set(name, [part]);
+    }
+  }
+
+  #addChunk(producer: string, chunk: unknown, value: StoredValue): void {
+    // A stream of plain text has strings. Those of server-sent events are their end, and comments.
+    const isText = typeof chunk === "string" && !/^(?:data)?:/.test(chunk);
+    const event = isText ? { type: "text-delta", delta: chunk } : asObject(chunk);
+    const type = firstText(event["type"]);
+    if (type === undefined || framing.test(type)) return;
+    const open = this.#open.get(producer);
+    const step =
+      open === undefined || (type === "start-step" && open.parts.size > 0) ? this.#newStep(value) : open;
+    this.#open.set(producer, step);
+    const callId = firstText(event["toolCallId"]) ?? "";
+    const put = (target: Step, name: string, parts: readonly Part[]): void =>
+      void change(target, value).parts.set(name, parts);
+    const putResult = (parts: readonly Part[]): void =>
+      put(this.#calls.get(callId) ?? step, `result ${callId}`, parts);
+
+    if (type === "text-delta" || type === "reasoning-delta") {
+      const kind = type === "text-delta" ? "text" : "reasoning";
+      const name = `${kind} ${firstText(event["id"]) ?? ""}`;
+      const [earlier] = step.parts.get(name) ?? [];
+      put(step, name, [
+        { kind, text: (earlier?.kind === kind ? earlier.text : "") + (firstText(event["delta"]) ?? "") },
+      ]);
+    } else if (type === "tool-input-available" || type === "tool-input-error") {
+      this.#calls.set(callId, step);
+      put(step, `call ${callId}`, [callOf(event)]);
+      if (type === "tool-input-error") putResult(resultParts(callId, undefined, event["errorText"], true));
+    } else if (type === "tool-output-available")
+      putResult(resultParts(callId, undefined, event["output"], false));
+    else if (type === "tool-output-error")
+      putResult(resultParts(callId, undefined, event["errorText"], true));
+    else if (type === "tool-output-denied") putResult(deniedParts(callId));
+    else if (/^(?:start|start-step|finish|message-metadata)$/.test(type)) this.#addFacts(step, event, value);
+    else if (event["transient"] !== true) {
+      // A data part replaces the earlier one with its id.
+      const name = `${type} ${firstText(event["id"]) ?? step.parts.size}`;
+      put(
+        step,
+        name,
+        type === "file" ? partsOf(event) : [dataPart(type, event["data"] ?? event["errorText"] ?? event)],
+      );
+    }
+  }
+
+  /** The SDK sends tokens and the model only if the application puts them into the metadata of the message. */
+  #addFacts(step: Step, { messageId, messageMetadata }: JsonObject, value: StoredValue): void {
+    if (typeof messageId === "string") this.#messageIds.add(messageId);
+    if (!isJsonObject(messageMetadata)) return;
+    const { totalUsage, usage, model, modelId } = messageMetadata;
+    change(step, value).facts = {
+      tokens: tokensOf(totalUsage ?? usage ?? messageMetadata) ?? step.facts.tokens,
+      model: firstText(model, modelId) ?? step.facts.model,
+    };
+  }
+
+  #newStep({ sequence, timeNs }: StoredValue): Step {
+    const step: Step = { parts: new Map(), sequence, timeNs, facts: {}, message: undefined };
+    this.#steps.push(step);
+    return step;
+  }
+}
+
+function change(step: Step, { sequence }: StoredValue): Step {
+  step.sequence = sequence;
+  step.message = undefined;
+  return step;
+}

@@ -1,0 +1,96 @@
+/**
+ * A transcript of the Claude Agent SDK or of Claude Code. A subagent has a transcript of its own, in another context.
+ *
+ * @module
+ */
+
+import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import type { Message } from "../message.ts";
+import {
+  dataPart,
+  type Dropped,
+  type FormatReader,
+  type History,
+  type Outcome,
+  type StoredMessage,
+  storedMessage,
+  type StoredValue,
+} from "./format-reader.ts";
+import { marked } from "./history-order.ts";
+import { messageOf } from "./message-of.ts";
+import { asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+
+interface Line {
+  readonly parent: Line | undefined;
+  /** The nearest prompt among its ancestors. Parallel tool calls fork the chain too, so only prompts tell branches apart. */
+  readonly turn: Line | undefined;
+  readonly isPrompt: boolean;
+  message: StoredMessage | undefined;
+}
+
+export class ClaudeReader implements FormatReader {
+  /** By uuid. */
+  readonly #lines = new Map<string, Line>();
+  /** The line that has the tokens of a response. Each block of a response is a line, and each repeats the usage. */
+  readonly #counted = new Map<string, Line>();
+  #lastPrompt: Line | undefined;
+
+  add(value: StoredValue): Outcome {
+    if (/^summary(?::python)?$/.test(value.key)) return "read";
+    if (!value.key.startsWith("line:")) return "foreign";
+    const json = parseJson(value.payload);
+    if (!isJsonObject(json)) return "unreadable";
+    const uuid = firstText(json["uuid"]) ?? String(value.sequence);
+    if (this.#lines.has(uuid)) return "read";
+    const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]) ?? "");
+    const message = lineMessage(json);
+    const agent =
+      json["isSidechain"] === true
+        ? firstText(json["attributionAgent"], json["agentId"], "subagent")
+        : undefined;
+    const line: Line = {
+      parent,
+      turn: parent?.isPrompt ? parent : parent?.turn,
+      isPrompt: json["type"] === "user" && message?.role === "user" && agent === undefined,
+      message: message && storedMessage({ ...message, agent, timeNs: timeNsOf(json["timestamp"]) }, value),
+    };
+    this.#lines.set(uuid, line);
+    if (line.isPrompt) this.#lastPrompt = line;
+    const responseId = firstText(asObject(json["message"])["id"]);
+    if (responseId === undefined || message?.tokens === undefined) return "read";
+    const earlier = this.#counted.get(responseId);
+    if (earlier?.message !== undefined) earlier.message = { ...earlier.message, tokens: undefined };
+    this.#counted.set(responseId, line);
+    return "read";
+  }
+
+  history(): History {
+    const chain = new Set<Line>();
+    for (let line = this.#lastPrompt; line !== undefined; line = line.parent) chain.add(line);
+    /** A line that does not descend from the chain may be cut off from it by an erased line. */
+    const forked = new Set<Line>();
+    const messages: StoredMessage[] = [];
+    for (const line of this.#lines.values()) {
+      const { parent, turn, isPrompt, message } = line;
+      const isFork =
+        isPrompt && parent !== undefined && (chain.has(parent) || (turn !== undefined && chain.has(turn)));
+      if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
+      const dropped: Dropped | undefined = forked.has(line) ? "branch" : undefined;
+      if (message !== undefined) messages.push(marked(message, dropped));
+    }
+    return { messages };
+  }
+}
+
+function lineMessage(line: JsonObject): Message | undefined {
+  const { type, subtype, isMeta, isCompactSummary, compactMetadata } = line;
+  const attachment = asObject(line["attachment"]);
+  // A prompt that was typed while the agent worked.
+  if (attachment["type"] === "queued_command" && attachment["commandMode"] !== "task-notification")
+    return messageOf({ role: "user", content: attachment["prompt"] });
+  if (subtype === "compact_boundary")
+    return { role: "system", parts: [dataPart("compaction", compactMetadata)] };
+  if ((type !== "user" && type !== "assistant") || isMeta === true) return undefined;
+  const message = messageOf(line["message"]);
+  return message && isCompactSummary === true ? { ...message, role: "system" } : message;
+}

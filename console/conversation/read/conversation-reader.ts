@@ -1,0 +1,145 @@
+/**
+ * Reads the entries of a context, oldest first, into its messages. It may begin at any entry.
+ *
+ * @module
+ */
+
+import { erasureKey } from "../../../src/adapters/erase.ts";
+import { joinBytes, partListType, partsKeyPrefix } from "../../../src/client/split-value.ts";
+import { typeName } from "../../../src/core/readable-payload.ts";
+import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
+import type { FormatReader, Outcome, StoredMessage } from "./format-reader.ts";
+import { asObject, firstText, parseJson } from "./values.ts";
+
+export interface Conversation {
+  /** A message that has not changed is the same object in each result. */
+  readonly messages: readonly StoredMessage[];
+  /** The number of erased entries. */
+  readonly erased: number;
+  /** The sequences of the framework's entries that cannot be decoded, such as encrypted ones. */
+  readonly unreadable: readonly bigint[];
+  /** The sequences of the entries that are neither messages nor the framework's bookkeeping. */
+  readonly foreign: readonly bigint[];
+  /** True if the history refers to earlier messages that are erased or were not added. */
+  readonly lacksBeginning: boolean;
+  /** True if entries were erased after they were added. There are no messages then: add all entries to `restarted()`. */
+  readonly isStale: boolean;
+  /** True if entries were ignored because of the limits. Begin at a later entry with `restarted()`. */
+  readonly isFull: boolean;
+}
+
+export interface ReadLimits {
+  readonly entries: number;
+  /** Of payloads, keys and metadata. */
+  readonly bytes: number;
+}
+
+/** What one reader takes. Its memory is proportional to this. */
+export const readLimits: ReadLimits = { entries: 100_000, bytes: 128 * 2 ** 20 };
+
+export class ConversationReader {
+  readonly #newFormatReader: () => FormatReader;
+  readonly #limits: ReadLimits;
+  readonly #format: FormatReader;
+  /** The parts of split values whose last entry has not come, by their key. */
+  readonly #parts = new Map<string, Uint8Array[]>();
+  readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
+  /** Ascending, of the entries that were added with their contents. */
+  readonly #sequences: bigint[] = [];
+  /** Entries that were added and are erased now. A server may still send their contents while the erasure runs. */
+  #erasedLater = new Set<bigint>();
+  #isStale = false;
+  #latest = 0n;
+  #entries = 0;
+  #bytes = 0;
+  #erased = 0;
+  #conversation: Conversation | undefined;
+
+  constructor(newFormatReader: () => FormatReader, limits: ReadLimits = readLimits) {
+    this.#newFormatReader = newFormatReader;
+    this.#limits = limits;
+    this.#format = newFormatReader();
+  }
+
+  /** Ignores an entry that is not newer than the last one. */
+  add(entry: Entry): void {
+    if (entry.sequence <= this.#latest) return;
+    this.#latest = entry.sequence;
+    this.#conversation = undefined;
+    this.#entries += 1;
+    this.#bytes += entry.payload.length + entry.key.length + Object.entries(entry.metadata).join().length;
+    if (entry.key === erasureKey && entry.metadata["converge-ledger/erases"] !== undefined)
+      this.#erase(entry);
+    else if (this.#isFull()) return;
+    else if (entry.erased !== undefined || this.#erasedLater.has(entry.sequence)) this.#erased += 1;
+    else {
+      this.#sequences.push(entry.sequence);
+      const outcome = this.#read(entry);
+      if (outcome !== "read") this.#skipped[outcome].push(entry.sequence);
+    }
+  }
+
+  conversation(): Conversation {
+    if (this.#conversation !== undefined) return this.#conversation;
+    const { messages, lacksBeginning = false } = this.#format.history();
+    this.#conversation = {
+      messages: this.#isStale ? [] : messages,
+      erased: this.#erased,
+      unreadable: [...this.#skipped.unreadable],
+      foreign: [...this.#skipped.foreign],
+      lacksBeginning,
+      isStale: this.#isStale,
+      isFull: this.#isFull(),
+    };
+    return this.#conversation;
+  }
+
+  /** Returns an empty reader that knows the erasures which this one has seen. */
+  restarted(): ConversationReader {
+    const reader = new ConversationReader(this.#newFormatReader, this.#limits);
+    reader.#erasedLater = new Set(this.#erasedLater);
+    return reader;
+  }
+
+  #isFull(): boolean {
+    return this.#entries > this.#limits.entries || this.#bytes > this.#limits.bytes;
+  }
+
+  #read({ key, metadata, payload, sequence, appendedAtNs: timeNs }: Entry): Outcome {
+    if (key.startsWith(partsKeyPrefix) && metadata["part"] !== undefined) {
+      const parts = this.#parts.get(key) ?? [];
+      // A payload is a view of the whole answer that it came in.
+      parts.push(payload.slice());
+      this.#parts.set(key, parts);
+      return "read";
+    }
+    const whole = metadata[typeName] === partListType ? this.#joined(payload) : payload;
+    return whole === undefined
+      ? "unreadable"
+      : this.#format.add({ key, metadata, payload: whole, sequence, timeNs });
+  }
+
+  /** Returns undefined if a part is missing. */
+  #joined(partList: Uint8Array): Uint8Array | undefined {
+    const list = asObject(parseJson(partList));
+    const key = firstText(list["partsKey"]) ?? "";
+    const whole = joinBytes(this.#parts.get(key) ?? []);
+    this.#parts.delete(key);
+    return whole.length === list["bytes"] ? whole : undefined;
+  }
+
+  #erase(record: Entry): void {
+    const { from, to } = asObject(parseJson(record.payload));
+    if (typeof from !== "number" || typeof to !== "number") return;
+    const sequences = this.#sequences;
+    let [low, high] = [0, sequences.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((sequences[middle] ?? 0n) < from) low = middle + 1;
+      else high = middle;
+    }
+    while (high < sequences.length && (sequences[high] ?? 0n) <= to) high += 1;
+    for (const sequence of sequences.splice(low, high - low)) this.#erasedLater.add(sequence);
+    if (high > low) this.#isStale = true;
+  }
+}

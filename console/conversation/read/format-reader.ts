@@ -1,0 +1,50 @@
+/**
+ * What the reader of one framework's entries gets and gives.
+ *
+ * @module
+ */
+
+import { jsonOf, type Message, type Part } from "../message.ts";
+
+export interface StoredMessage extends Message {
+  readonly sequence: bigint;
+  /** Set if the framework's history no longer has the message: it was popped, trimmed or compacted, or is on an abandoned branch. */
+  readonly dropped?: Dropped | undefined;
+}
+
+export type Dropped = "removed" | "branch";
+
+/** An entry that is not erased, with the whole payload of a split value. */
+export interface StoredValue {
+  readonly key: string;
+  readonly metadata: Readonly<Record<string, string>>;
+  readonly payload: Uint8Array;
+  readonly sequence: bigint;
+  readonly timeNs: bigint;
+}
+
+/** `foreign`: the entry is not the framework's. `unreadable`: it has the framework's key, but its payload cannot be decoded. */
+export type Outcome = "read" | "foreign" | "unreadable";
+
+export interface History {
+  readonly messages: readonly StoredMessage[];
+  /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */
+  readonly lacksBeginning?: boolean;
+}
+
+export interface FormatReader {
+  add(value: StoredValue): Outcome;
+  history(): History;
+}
+
+/** A message's own time is preferred to that of its entry. */
+export function storedMessage(
+  message: Message,
+  { sequence, timeNs }: Pick<StoredValue, "sequence" | "timeNs">,
+): StoredMessage {
+  return { ...message, sequence, timeNs: message.timeNs ?? timeNs };
+}
+
+export function dataPart(label: string, value: unknown): Part {
+  return { kind: "data", label, value: jsonOf(value) };
+}

@@ -1,0 +1,73 @@
+/**
+ * The messages in the value of a LangGraph channel, or in a write to it.
+ *
+ * @module
+ */
+
+import { unpacked } from "../../../src/search/documents/formats/langgraph-msgpack.ts";
+import { recordValue } from "../../../src/search/documents/formats/langgraph.ts";
+import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import type { Message } from "../message.ts";
+import type { StoredValue } from "./format-reader.ts";
+import { fieldsOf, messageOf } from "./message-of.ts";
+import { asList, asObject, firstText, parseJson } from "./values.ts";
+
+export const mainChannel = "messages";
+/** The id of a `RemoveMessage` that empties the list. */
+export const removeAllId = "__remove_all__";
+
+export interface ChannelItem {
+  readonly id: string | undefined;
+  /** Undefined for the removal of the message with this id. */
+  readonly message: Message | undefined;
+}
+
+/** Returns undefined for the output of another serializer. */
+export function decoded({ metadata, payload }: StoredValue): unknown {
+  const type = metadata["type"] ?? "json";
+  if (type === "bytes" || type === "null") return null;
+  return type === "msgpack" ? unpacked(payload) : type === "json" ? parseJson(payload) : undefined;
+}
+
+export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
+  // LangGraph's own channels have copies of inputs, and triggers.
+  if (/^(?:__|branch:|join:)/.test(channel)) return [];
+  const value = unwrapped(stored);
+  const overwritten = asObject(value)["__overwrite__"];
+  if (overwritten !== undefined)
+    return [{ id: removeAllId, message: undefined }, ...asList(overwritten).flatMap(itemOf)];
+  if (Array.isArray(value)) return (channel === mainChannel ? value.map(expanded) : value).flatMap(itemOf);
+  return channel === mainChannel ? itemOf(expanded(value)) : "lc" in asObject(value) ? itemOf(value) : [];
+}
+
+/** The reducer of messages also takes a text, or a pair of a role and a text. */
+function expanded(value: unknown): unknown {
+  if (typeof value === "string") return { role: "user", content: value };
+  return Array.isArray(value) && value.length === 2
+    ? { role: value[0] as unknown, content: value[1] as unknown }
+    : value;
+}
+
+function itemOf(value: unknown): ChannelItem[] {
+  const outer = asObject(value);
+  const fields: JsonObject = Object.fromEntries(
+    Object.entries(fieldsOf(outer)).map(([name, field]) => [name, unwrapped(field)]),
+  );
+  const id = firstText(fields["id"]);
+  if (fields["type"] === "remove" || asList(outer["id"]).at(-1) === "RemoveMessage")
+    return [{ id, message: undefined }];
+  const message = messageOf({ id: outer["id"], type: outer["type"], kwargs: fields });
+  if (message === undefined) return [];
+  return [
+    {
+      id,
+      message: message.role === "assistant" ? { ...message, agent: firstText(fields["name"]) } : message,
+    },
+  ];
+}
+
+function unwrapped(value: unknown): unknown {
+  if (!isJsonObject(value)) return value;
+  const inner = value["lg_name"] === "DeltaSnapshot" ? value["value"] : recordValue(value);
+  return inner === undefined ? value : inner;
+}

@@ -1,0 +1,100 @@
+/**
+ * One JSON value as a message: `role` and `content`, an item of OpenAI's Responses API, or a message of LangChain.
+ *
+ * @module
+ */
+
+import type { JsonObject } from "../../../src/search/documents/payload.ts";
+import type { Message, Part, Tokens } from "../message.ts";
+import { callOf, partsOf, resultParts } from "./parts.ts";
+import { asList, asObject, firstText, timeNsOf } from "./values.ts";
+
+const roles: ReadonlyMap<string, string> = new Map([
+  ["human", "user"],
+  ["ai", "assistant"],
+  ["model", "assistant"],
+  ["developer", "system"],
+  ["function", "tool"],
+]);
+const langChainType = /^(human|ai|system|tool|function)(?:Message(?:Chunk)?)?$/i;
+const itemType = /^(?:reasoning|\w+_call(?:_output|_result)?)$/;
+
+/** Returns undefined for any other value, and for a message without content. */
+export function messageOf(value: unknown): Message | undefined {
+  const outer = asObject(value);
+  const fields = fieldsOf(outer);
+  const type = firstText(asList(outer["id"]).at(-1), fields["type"], outer["type"]) ?? "";
+  const sender = /^(?:human|assistant)$/.exec(firstText(fields["sender"]) ?? "")?.[0];
+  const named = firstText(fields["role"], sender) ?? langChainType.exec(type)?.[1]?.toLowerCase();
+  const isItem = itemType.test(type) && ("id" in outer || "call_id" in outer || "callId" in outer);
+  if (named === undefined && !isItem) return undefined;
+  const role = named === undefined ? "assistant" : (roles.get(named) ?? named);
+  const parts = named === undefined ? partsOf(outer) : partsOfMessage(role, fields);
+  if (parts.length === 0) return undefined;
+  const response = asObject(fields["response_metadata"]);
+  return {
+    // Anthropic sends the results of tools as the user.
+    role: parts[0]?.kind === "result" && !parts.some(({ kind }) => kind === "text") ? "tool" : role,
+    parts,
+    timeNs: timeNsOf(outer["timestamp"] ?? outer["created_at"] ?? outer["createdAt"]),
+    tokens: tokensOf(
+      fields["usage_metadata"] ?? fields["usage"] ?? response["token_usage"] ?? response["usage"],
+    ),
+    model: firstText(fields["model"], response["model_name"], response["model"]),
+  };
+}
+
+/** LangChain, a choice of OpenAI and a line of Claude each wrap the fields of a message. */
+export function fieldsOf(outer: JsonObject): JsonObject {
+  return "role" in outer ? outer : asObject(outer["kwargs"] ?? outer["message"] ?? outer["data"] ?? outer);
+}
+
+/** Returns undefined if nothing is counted. */
+export function tokensOf(value: unknown): Tokens | undefined {
+  const usage = asObject(value);
+  const sum = (names: string): number =>
+    names.split(" ").reduce((total, name) => {
+      const count = usage[name];
+      return total + (typeof count === "number" && Number.isSafeInteger(count) && count > 0 ? count : 0);
+    }, 0);
+  // Anthropic counts cached input apart, and Gemini counts thoughts apart.
+  const input =
+    sum("input_tokens cache_read_input_tokens cache_creation_input_tokens") ||
+    sum("prompt_tokens") ||
+    sum("inputTokens promptTokens prompt_token_count");
+  const output =
+    sum("output_tokens") ||
+    sum("completion_tokens") ||
+    sum("outputTokens completionTokens candidates_token_count thoughts_token_count");
+  return input + output === 0 ? undefined : { input, output };
+}
+
+function partsOfMessage(role: string, fields: JsonObject): Part[] {
+  const contents = [
+    "parts",
+    "content",
+    "content_blocks",
+    "refusal",
+    ...("sender" in fields ? ["text"] : []),
+  ].map((name) => fields[name]);
+  const content =
+    contents.find((each) => (Array.isArray(each) ? each.length > 0 : Boolean(each))) ?? fields["content"];
+  const said = partsOf(content);
+  if (role === "tool" && content !== undefined && !said.some(({ kind }) => kind === "result")) {
+    const callId = firstText(fields["tool_call_id"], fields["toolCallId"]) ?? "";
+    return resultParts(callId, firstText(fields["name"]), content, fields["status"] === "error");
+  }
+  const extra = asObject(fields["additional_kwargs"]);
+  const reasoning = firstText(fields["reasoning_content"], fields["reasoning"], extra["reasoning_content"]);
+  const listed = [fields["tool_calls"], fields["toolCalls"], fields["invalid_tool_calls"]].flatMap(asList);
+  const calls = (fields["function_call"] ? [fields["function_call"]] : listed).map((call) =>
+    callOf(asObject(call)),
+  );
+  // LangChain has a call both in the provider's content and in `tool_calls`.
+  const ids = new Set(calls.map(({ id }) => id));
+  return [
+    ...(reasoning === undefined ? [] : [{ kind: "reasoning", text: reasoning } as const]),
+    ...said.filter((part) => part.kind !== "call" || !ids.has(part.id)),
+    ...calls,
+  ];
+}

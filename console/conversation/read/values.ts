@@ -1,0 +1,51 @@
+/**
+ * Parses stored JSON within limits, and reads members whose type is not known.
+ *
+ * @module
+ */
+
+import { parseExactJson } from "../../../src/core/exact-json.ts";
+import { scanJson } from "../../../src/core/json-scan.ts";
+import { utf8Of } from "../../../src/core/readable-payload.ts";
+import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+
+const depthMax = 512;
+const valuesMax = 1_000_000;
+
+/** Returns undefined for bytes that are no JSON, or are past a limit. */
+export function parseJson(bytes: Uint8Array): unknown {
+  const text = utf8Of(bytes) ?? "";
+  try {
+    return scanJson(text, depthMax).values > valuesMax ? undefined : parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns an empty object for any other value. */
+export function asObject(value: unknown): JsonObject {
+  return isJsonObject(value) ? value : {};
+}
+
+/** Returns an empty list for any other value. */
+export function asList(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+/** Returns the first string that is not empty. */
+export function firstText(...values: unknown[]): string | undefined {
+  return values.find((value): value is string => typeof value === "string" && value !== "");
+}
+
+/** Takes an ISO time, or seconds or milliseconds since 1970. */
+export function timeNsOf(value: unknown): bigint | undefined {
+  const fromNumber = typeof value === "number" ? value * (value < 1e11 ? 1000 : 1) : Number.NaN;
+  const ms = typeof value === "string" ? isoMs(value) : fromNumber;
+  return ms > 0 && ms < Date.UTC(10_000) ? BigInt(Math.floor(ms)) * 1_000_000n : undefined;
+}
+
+/** A time without an offset is UTC, as it is for `import`. */
+function isoMs(text: string): number {
+  const match = /^\d{4}-\d\d-\d\d[T ][\d:.]{5,18}(Z|[+-]\d\d:?\d\d)?$/.exec(text);
+  return match === null ? Number.NaN : Date.parse(match[1] === undefined ? `${text}Z` : text);
+}
