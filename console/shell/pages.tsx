@@ -5,6 +5,8 @@ import { route } from "./router.ts";
 
 const ContextsPage = lazy(async () => (await import("../contexts/contexts-page.tsx")).ContextsPage);
 
+const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
+
 const ContextPage = lazy(async () => (await import("../context/context-page.tsx")).ContextPage);
 
 const EntryPage = lazy(async () => (await import("../entry/entry-page.tsx")).EntryPage);
@@ -20,6 +22,8 @@ export function Page(): JSX.Element {
   switch (now.page) {
     case "contexts":
       return <ContextsPage />;
+    case "search":
+      return <SearchPage />;
     case "context":
       return <ContextPage contextId={now.contextId} />;
     case "entry":

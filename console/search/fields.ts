@@ -1,0 +1,82 @@
+/**
+ * The fields that the page suggests: those that every ledger may have, and those of the hits.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../src/core/entry.ts";
+import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { indexedFieldsOf } from "../../src/search/documents/fields.ts";
+import { spanFieldsOf } from "../../src/search/documents/span-fields.ts";
+
+/** The values of each field. */
+export type Suggestions = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** The fields to filter and group by. */
+export const namedFields: ReadonlyMap<string, string> = new Map([
+  ["key", "Key"],
+  ["by", "Author"],
+  ["context", "Context"],
+  ["span.status", "Span status"],
+  ["span.kind", "Span kind"],
+  ["span.tool", "Tool"],
+  ["span.model", "Model"],
+  ["span.service", "Service"],
+  ["span.conversation", "Conversation"],
+  ["span.name", "Span name"],
+]);
+
+export const namedSums: ReadonlyMap<string, string> = new Map([
+  ["span.total_tokens", "Tokens"],
+  ["span.input_tokens", "Input tokens"],
+  ["span.output_tokens", "Output tokens"],
+  ["span.duration_ms", "Milliseconds of spans"],
+]);
+
+const fixedValues: Readonly<Record<string, readonly string[]>> = {
+  "span.status": ["error", "ok"],
+  "span.kind": ["llm", "tool", "agent", "chain", "retriever", "embedding", "reranker", "other"],
+};
+const fieldsMax = 200;
+const valuesMax = 12;
+
+export function fieldLabel(field: string): string {
+  return namedFields.get(field) ?? namedSums.get(field) ?? field;
+}
+
+export function suggestionsOf(hits: readonly { context: string; entry: EntryMessage }[]): Suggestions {
+  const suggestions = new Map(namedFields.keys().map((field) => [field, new Set(fixedValues[field])]));
+  for (const { context, entry } of hits)
+    for (const [field, value] of [["context", context] as const, ...indexedFieldsOf(searchedEntry(entry))]) {
+      const values = suggestions.get(field) ?? new Set();
+      if (value === "" || values.size >= valuesMax) continue;
+      if (suggestions.has(field) || suggestions.size < fieldsMax) suggestions.set(field, values.add(value));
+    }
+  return suggestions;
+}
+
+/** Returns the suggested fields of metadata and payloads, in alphabetical order. */
+export function ownFields(suggestions: Suggestions): string[] {
+  return [...suggestions.keys()].filter((field) => /^(?:meta|json)\./.test(field)).toSorted();
+}
+
+/** Numbers of more than 12 digits are times or ids. */
+export function summableFields(suggestions: Suggestions): string[] {
+  return ownFields(suggestions).filter((field) =>
+    suggestions
+      .get(field)
+      ?.values()
+      .every((value) => /^-?\d{1,12}(?:\.\d+)?$/.test(value)),
+  );
+}
+
+/** Returns the fields `span.*` of an entry; none unless it is a span. */
+export function spanFields(entry: EntryMessage): ReadonlyMap<string, string> {
+  return new Map(spanFieldsOf(searchedEntry(entry)));
+}
+
+/** Returns an entry in the form that the server's search reads. */
+function searchedEntry({ id, key, payload, sequence, appendedAtNs, metadata, lamport }: EntryMessage): Entry {
+  const pairs = Object.entries(metadata);
+  return { id, key, payload, sequence: Number(sequence), appendedAtNs, metadata: pairs, lamport };
+}

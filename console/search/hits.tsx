@@ -1,0 +1,131 @@
+import type { JSX } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
+import { authorMetadataName } from "../../src/core/entry.ts";
+import { parseQueryText } from "../../src/search/text/query-text.ts";
+import { count, roughly } from "../shell/format.ts";
+import { Badge, Text, Time } from "../shell/parts.tsx";
+import { contextLink, entryLink, tracesLink, whyLink } from "../shell/router.ts";
+import { spanFields } from "./fields.ts";
+import { markedPieces } from "./marks.ts";
+
+interface HitsProps {
+  readonly hits: readonly SearchHit[];
+  /** The server has accepted these words. */
+  readonly words: string;
+}
+
+/** After Back, the hit that was opened has the focus again. */
+export function Hits({ hits, words }: HitsProps): JSX.Element {
+  const terms = new Set(parseQueryText(words).words);
+  const list = useRef<HTMLOListElement>(null);
+  useEffect(() => {
+    const opened = hits.findIndex((hit) => nameOf(hit) === history.state);
+    list.current?.children[opened]?.querySelector("a")?.focus();
+  }, [hits]);
+  const remember = (hit: SearchHit, { target }: Event): void => {
+    if (target instanceof Element && target.closest("a") !== null) history.replaceState(nameOf(hit), "");
+  };
+  return (
+    <ol class="hits card flush" aria-label="Hits" ref={list}>
+      {hits.map((hit) => (
+        <li key={nameOf(hit)} onClick={(event) => remember(hit, event)}>
+          <Hit hit={hit} terms={terms} />
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function nameOf({ context, entry }: SearchHit): string {
+  return `${context}@${entry.sequence}`;
+}
+
+interface Marking {
+  readonly terms: ReadonlySet<string>;
+}
+
+function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element {
+  const { context, entry, excerpt, before, after } = hit;
+  const span = spanFields(entry);
+  const author = entry.metadata[authorMetadataName];
+  const neighbours = (entries: readonly FoundEntry[]): JSX.Element[] =>
+    entries
+      .filter((neighbour) => neighbour.excerpt !== "")
+      .map((neighbour) => (
+        <a class="hit-neighbour" href={contextLink(context, neighbour.entry.sequence)}>
+          <Marked text={neighbour.excerpt} terms={terms} />
+        </a>
+      ));
+  return (
+    <>
+      <div class="hit-head">
+        <a class="hit-place" href={contextLink(context, entry.sequence)}>
+          <Text of={span.get("span.name") || context} />
+        </a>
+        {span.size > 0 && <SpanFacts span={span} />}
+        <Time ns={entry.appendedAtNs} />
+      </div>
+      {neighbours(before)}
+      <p class="hit-text">
+        {excerpt === "" ? <span class="muted">No text</span> : <Marked text={excerpt} terms={terms} />}
+      </p>
+      {neighbours(after)}
+      <div class="hit-foot">
+        {span.size > 0 ? <SpanOrigin span={span} /> : entry.key !== "" && <Text of={entry.key} />}
+        {author !== undefined && <Text of={`by ${author}`} />}
+        <a href={entryLink(context, entry.sequence)}>Entry {String(entry.sequence)}</a>
+        <a href={whyLink(context, entry.sequence)}>Why</a>
+      </div>
+    </>
+  );
+}
+
+interface SpanProps {
+  readonly span: ReadonlyMap<string, string>;
+}
+
+function SpanFacts({ span }: SpanProps): JSX.Element {
+  const [durationMs, tokens] = [span.get("span.duration_ms"), span.get("span.total_tokens")];
+  return (
+    <>
+      {span.get("span.status") === "error" ? <Badge tone="bad">error</Badge> : <Badge tone="plain">ok</Badge>}
+      {durationMs !== undefined && <span>{durationText(Number(durationMs))}</span>}
+      {tokens !== undefined && <span>{count(Number(tokens))} tokens</span>}
+    </>
+  );
+}
+
+function durationText(ms: number): string {
+  return ms < 1000 ? `${roughly(ms)} ms` : `${roughly(ms / 1000)} s`;
+}
+
+function SpanOrigin({ span }: SpanProps): JSX.Element {
+  const [service, conversation] = [span.get("span.service"), span.get("span.conversation")];
+  return (
+    <>
+      <Text of={service === undefined ? "span" : `span of ${service}`} />
+      {conversation !== undefined && (
+        <a href={tracesLink({ service, conversation })}>
+          Conversation <Text of={conversation} />
+        </a>
+      )}
+    </>
+  );
+}
+
+function Marked({ text, terms }: Marking & { readonly text: string }): JSX.Element {
+  return (
+    <span class="marked">
+      {markedPieces(text, terms).map((piece, index) =>
+        index % 2 === 0 ? (
+          <Text of={piece} />
+        ) : (
+          <mark>
+            <Text of={piece} />
+          </mark>
+        ),
+      )}
+    </span>
+  );
+}

@@ -1,0 +1,73 @@
+/**
+ * The question of the search page, which is its address: the parameters of `GET /v1/search`, and `group_by` and `sum` of `GET /v1/count`.
+ *
+ * @module
+ */
+
+import type { SelectionOptions } from "../../src/client/selection.ts";
+
+/** The values of each parameter. None is empty. */
+export type Question = ReadonlyMap<string, readonly string[]>;
+/** An empty value or list removes the parameter. */
+export type Changes = Readonly<Record<string, string | readonly string[]>>;
+
+const scopeNames: readonly string[] = ["q", "context", "prefix", "since", "until", "time"];
+const viewNames: readonly string[] = ["around", "page", "group_by", "sum"];
+
+export function isField(name: string): boolean {
+  return /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name);
+}
+
+/** Unknown parameters are left out, and only a filter has several values. */
+export function questionOf(parameters: URLSearchParams): Question {
+  const question = new Map<string, readonly string[]>();
+  for (const [name, value] of parameters) {
+    if (value === "") continue;
+    if (isField(name)) question.set(name, [...new Set([...(question.get(name) ?? []), value])]);
+    else if (scopeNames.includes(name) || viewNames.includes(name)) question.set(name, [value]);
+  }
+  return question;
+}
+
+export function valueOf(question: Question, name: string): string {
+  return question.get(name)?.[0] ?? "";
+}
+
+/** Returns the parameters of a changed question, on its first page unless the changes name another. */
+export function changed(question: Question, changes: Changes): Changes {
+  return { ...Object.fromEntries(question), page: "", ...changes };
+}
+
+/** Returns the changes that add a value to a filter. A context replaces the prefix. */
+export function withValue(question: Question, field: string, value: string): Changes {
+  if (field === "context") return { context: value, prefix: "" };
+  return { [field]: [...new Set([...(question.get(field) ?? []), value])] };
+}
+
+export function isAboutSpans(question: Question): boolean {
+  return valueOf(question, "key") === "span" || question.keys().some((name) => name.startsWith("span."));
+}
+
+export function selectionOf(question: Question): SelectionOptions {
+  const given = (name: string): string | undefined => question.get(name)?.[0];
+  return {
+    text: given("q"),
+    context: given("context"),
+    prefix: given("prefix")?.replace(/\*$/, ""),
+    since: given("since"),
+    until: given("until"),
+    timeField: given("time"),
+    where: Object.fromEntries(question.entries().filter(([name]) => isField(name))),
+  };
+}
+
+/** Returns the parameters with which `/v1/count` and `/v1/entries` select the entries of a question. */
+export function selectionParameters(question: Question): URLSearchParams {
+  const pairs = [...question]
+    .filter(([name]) => !viewNames.includes(name))
+    .flatMap(([name, values]) => values.map((value): [string, string] => [name, value]));
+  const parameters = new URLSearchParams(pairs);
+  // Only entries with this key have span fields, and the server then reads no others.
+  if (isAboutSpans(question) && !question.has("key")) parameters.set("key", "span");
+  return parameters;
+}

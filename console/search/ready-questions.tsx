@@ -1,0 +1,27 @@
+import type { JSX } from "preact";
+import { searchLink } from "../shell/router.ts";
+import type { Changes } from "./question.ts";
+
+/** Questions that need no field names. */
+export function ReadyQuestions(): JSX.Element {
+  // A whole day first, so that the first bar can be compared with the others.
+  const since = new Date(Date.now() - 30 * 86_400_000).toISOString().slice(0, 10);
+  const failedTools = { "span.kind": "tool", "span.status": "error" };
+  const tokens = { key: "span", since, sum: "span.total_tokens" };
+  const questions: Readonly<Record<string, Changes>> = {
+    "Which tool calls failed today?": { ...failedTools, since: "00:00" },
+    "Which tools fail most?": { ...failedTools, since: "30d", group_by: "span.tool" },
+    "How many tokens a day?": { ...tokens, group_by: "day" },
+    "Which models use the tokens?": { ...tokens, group_by: "span.model" },
+    "Which contexts were busiest today?": { since: "00:00", group_by: "context" },
+  };
+  return (
+    <nav class="chips" aria-label="Ready questions">
+      {Object.entries(questions).map(([text, parameters]) => (
+        <a class="chip" href={searchLink(parameters)}>
+          {text}
+        </a>
+      ))}
+    </nav>
+  );
+}

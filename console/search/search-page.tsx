@@ -1,0 +1,112 @@
+import type { JSX } from "preact";
+import { useMemo, useRef, useState } from "preact/hooks";
+import type { SearchResult } from "../../src/client/search.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Heading, Problem } from "../shell/parts.tsx";
+import { address, searchLink } from "../shell/router.ts";
+import { ledger } from "../shell/server.ts";
+import { Downloads } from "./downloads.tsx";
+import { suggestionsOf } from "./fields.ts";
+import { Filters } from "./filters.tsx";
+import { Gaps } from "./gaps.tsx";
+import { Hits } from "./hits.tsx";
+import { QuestionForm } from "./question-form.tsx";
+import {
+  changed,
+  isAboutSpans,
+  type Question,
+  questionOf,
+  selectionOf,
+  selectionParameters,
+  valueOf,
+} from "./question.ts";
+import { ReadyQuestions } from "./ready-questions.tsx";
+import { Totals } from "./totals.tsx";
+
+const hitsPerPage = 20;
+
+export function SearchPage(): JSX.Element {
+  const { search, searchParams } = address.value;
+  const question = useMemo(() => questionOf(searchParams), [search]);
+  const [repeats, setRepeats] = useState(0);
+  const selection = `${repeats} ${selectionParameters(question).toString()}`;
+  const [pageToken, around] = [valueOf(question, "page"), aroundOf(question)];
+  const { value: result, problem } = useLoaded(
+    (signal) => ledger.search({ ...selectionOf(question), limit: hitsPerPage, around, pageToken, signal }),
+    [selection, pageToken, around],
+  );
+  const suggestions = useMemo(() => suggestionsOf(result?.hits ?? []), [result]);
+
+  // A count begins after the hits have come, and only if it can find something. It lasts from page to page.
+  const counted = useRef("");
+  if (result !== undefined && (result.hits.length > 0 || !result.complete)) counted.current = selection;
+
+  const words = valueOf(question, "q");
+  return (
+    <>
+      <Heading title="Search" />
+      <div class="card page search-question">
+        <QuestionForm question={question} onRepeat={() => setRepeats(repeats + 1)} />
+        <Filters question={question} suggestions={suggestions} />
+      </div>
+      {words === "" && <ReadyQuestions />}
+      <Problem text={problem} />
+      {counted.current === selection && (
+        <Totals key={selection} question={question} suggestions={suggestions} />
+      )}
+      <div class="search-summary">
+        <p role="status">{problem === undefined && summaryOf(question, result)}</p>
+        {/^[^"“”]+\s[^"“”]+$/.test(words) && (
+          <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
+        )}
+        {counted.current === selection && <Downloads question={question} />}
+      </div>
+      <Gaps title="Some entries were not searched" gaps={result?.gaps ?? []} />
+      {result !== undefined && result.hits.length > 0 && <Hits hits={result.hits} words={words} />}
+      <Pages question={question} next={result?.nextPageToken ?? ""} />
+    </>
+  );
+}
+
+/** Without words the neighbours are mostly hits too, and the neighbours of a span are unrelated to it. */
+function aroundOf(question: Question): number {
+  const given = valueOf(question, "around");
+  return /^\d$/.test(given) ? Number(given) : Number(question.has("q") && !isAboutSpans(question));
+}
+
+function summaryOf(question: Question, result: SearchResult | undefined): string {
+  if (result === undefined) return "Searching…";
+  const { length } = result.hits;
+  if (length === 0) {
+    if (question.has("page")) return "There are no more hits.";
+    if (question.size === 0) return "There are no entries that you may read.";
+    return isAboutSpans(question)
+      ? "No span matches. Spans come from OpenTelemetry traces; try a longer time or fewer filters."
+      : "No entry matches. Try other words, a longer time or fewer filters.";
+  }
+  const hits = length === 1 ? "hit" : "hits";
+  const order = question.has("q") ? "best first" : "newest first";
+  if (question.has("page")) return `${length} more ${hits}, ${order}`;
+  return `${result.nextPageToken === "" ? "" : "The first "}${length} ${hits}, ${order}`;
+}
+
+function Pages({
+  question,
+  next,
+}: {
+  readonly question: Question;
+  readonly next: string;
+}): JSX.Element | null {
+  if (next === "" && !question.has("page")) return null;
+  const link = (name: string, page: string): JSX.Element => (
+    <a class="button" href={searchLink(changed(question, { page }))} onClick={() => scrollTo(0, 0)}>
+      {name}
+    </a>
+  );
+  return (
+    <nav class="chips" aria-label="Pages of hits">
+      {question.has("page") && link("First page", "")}
+      {next !== "" && link("Next page", next)}
+    </nav>
+  );
+}

@@ -1,0 +1,184 @@
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { Chart } from "../chart/chart.tsx";
+import { periodName, timeUnits } from "../chart/periods.ts";
+import { count } from "../shell/format.ts";
+import { Problem, Table, Text } from "../shell/parts.tsx";
+import { go, searchLink } from "../shell/router.ts";
+import { type Counting, useCounting } from "./counting.ts";
+import { FieldOptions } from "./field-options.tsx";
+import { fieldLabel, namedFields, namedSums, ownFields, type Suggestions, summableFields } from "./fields.ts";
+import { Gaps } from "./gaps.tsx";
+import { changed, type Changes, isField, type Question, selectionParameters, valueOf } from "./question.ts";
+import {
+  barsMax,
+  chosenUnit,
+  countedUnit,
+  narrowed,
+  rangeOf,
+  timeBars,
+  type TimeRange,
+} from "./time-bars.ts";
+
+const sums: ReadonlyMap<string, string> = new Map([["", "Entries"], ...namedSums]);
+const groupings: ReadonlyMap<string, string> = new Map([
+  ["", "over time"],
+  ...timeUnits.map((unit) => [unit, `per ${unit}`] as const),
+  ...Array.from(namedFields, ([field, label]) => [field, `by ${label.toLowerCase()}`] as const),
+]);
+const valueRowsMax = 20;
+
+interface TotalsProps {
+  readonly question: Question;
+  readonly suggestions: Suggestions;
+}
+
+/** Counts or sums of all entries that a question selects: over time, or by the values of a field. */
+export function Totals({ question, suggestions }: TotalsProps): JSX.Element {
+  const [sum, groupBy] = [valueOf(question, "sum"), valueOf(question, "group_by")];
+  const choose = (name: string, { value }: HTMLSelectElement): void =>
+    go(searchLink(changed(question, { [name]: value, page: valueOf(question, "page") })));
+  return (
+    <section class="card totals" aria-label="Totals">
+      <div class="totals-choice">
+        <select aria-label="Add up" value={sum} onChange={(event) => choose("sum", event.currentTarget)}>
+          <FieldOptions named={sums} found={[...summableFields(suggestions), sum]} />
+        </select>
+        <select
+          aria-label="Group"
+          value={groupBy}
+          onChange={(event) => choose("group_by", event.currentTarget)}
+        >
+          <FieldOptions named={groupings} found={[...ownFields(suggestions), groupBy]} />
+        </select>
+      </div>
+      <Count key={JSON.stringify([sum, groupBy])} question={question} />
+    </section>
+  );
+}
+
+function Count({ question }: { readonly question: Question }): JSX.Element {
+  const range = useMemo(() => rangeOf(question, Date.now()), []);
+  const [sum, groupBy] = [valueOf(question, "sum"), valueOf(question, "group_by")];
+  const isOverTime = groupBy === "" || chosenUnit(question) !== undefined;
+  const parameters = selectionParameters(question);
+  parameters.set("group_by", isOverTime ? countedUnit(question, range) : groupBy);
+  if (sum !== "") parameters.set("sum", sum);
+  parameters.set("allow_gaps", "true");
+  const counting = useCounting(`/v1/count?${parameters.toString()}`);
+  const view = { question, counting, name: sum === "" ? "Entries" : fieldLabel(sum) };
+  return (
+    <>
+      <Progress counting={counting} />
+      <Problem text={counting.problem} />
+      <Gaps title="Some entries were not counted" gaps={counting.gaps} />
+      {isOverTime ? <OverTime {...view} range={range} /> : <ByValue {...view} field={groupBy} />}
+      {counting.skipped > 0 && (
+        <p class="totals-note">Values that are not numbers, and were left out: {count(counting.skipped)}.</p>
+      )}
+      {question.has("q") && (
+        <p class="totals-note">Totals include every stored copy of a message. The hits show it once.</p>
+      )}
+    </>
+  );
+}
+
+function Progress({ counting }: { readonly counting: Counting }): JSX.Element {
+  const { total, next, isRunning, resume, stop } = counting;
+  const soFar = total === 0 ? "" : ` ${count(total)} so far`;
+  const unfinished = isRunning ? `Counting…${soFar}` : `Incomplete: the count has paused.${soFar}`;
+  return (
+    <div class="totals-progress">
+      <span role="status" class={next !== undefined && !isRunning ? "badge warn" : undefined}>
+        {next === undefined ? `${count(total)} in total` : unfinished}
+      </span>
+      {next !== undefined && (
+        <button type="button" onClick={isRunning ? stop : resume}>
+          {isRunning ? "Stop" : "Continue counting"}
+        </button>
+      )}
+    </div>
+  );
+}
+
+interface ViewProps {
+  readonly question: Question;
+  readonly counting: Counting;
+  /** Of the counted or summed quantity. */
+  readonly name: string;
+}
+
+function OverTime({ question, counting, name, range }: ViewProps & { range: TimeRange }): JSX.Element {
+  const { unit, bars } = useMemo(() => timeBars(question, range, counting.groups), [counting.groups]);
+  const title = `${name} per ${unit}`;
+  const linkTo = (fromMs: number, toMs: number): string =>
+    searchLink(changed(question, narrowed(range, fromMs, toMs)));
+  const rows = bars.filter(({ value }) => value !== 0).toReversed();
+  return (
+    <>
+      <Chart name={title} bars={bars} onPick={(fromMs, toMs) => go(linkTo(fromMs, toMs))} />
+      {bars.length === barsMax && (
+        <p class="totals-note">
+          Only the last {barsMax} {unit}s are shown. Choose a larger unit or a shorter time.
+        </p>
+      )}
+      <details>
+        <summary>Values as a table</summary>
+        <Table name={title} columns={["Time (UTC)", [name, "number"]]}>
+          {rows.map((bar) => (
+            <tr>
+              <th scope="row">
+                <a href={linkTo(bar.fromMs, bar.toMs)}>{periodName(bar)}</a>
+              </th>
+              <td class="number">{count(bar.value)}</td>
+            </tr>
+          ))}
+        </Table>
+      </details>
+    </>
+  );
+}
+
+function ByValue({ question, counting, name, field }: ViewProps & { field: string }): JSX.Element | null {
+  const groups = useMemo(
+    () =>
+      [...counting.groups]
+        .filter(([value, amount]) => value !== null || amount !== 0)
+        .toSorted(([, a], [, b]) => b - a),
+    [counting.groups],
+  );
+  const largest = groups[0]?.[1];
+  if (largest === undefined) return null;
+  const only = (value: string): Changes => {
+    if (isField(field)) return { [field]: value };
+    return field === "context" ? { context: value, prefix: "" } : { context: "", prefix: value };
+  };
+  return (
+    <>
+      <Table name={`${name} by ${fieldLabel(field)}`} columns={[fieldLabel(field), [name, "number"]]}>
+        {groups.slice(0, valueRowsMax).map(([value, amount]) => (
+          <tr>
+            <th scope="row">
+              {value ? (
+                <a href={searchLink(changed(question, { ...only(value), group_by: "" }))}>
+                  <Text of={value} />
+                </a>
+              ) : (
+                <span class="muted">{value === null ? "without this field" : "empty"}</span>
+              )}
+            </th>
+            <td class="number totals-share">
+              <span style={{ width: `${largest > 0 ? (100 * Math.max(0, amount)) / largest : 0}%` }} />
+              {count(amount)}
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {groups.length > valueRowsMax && (
+        <p class="totals-note">
+          The largest {valueRowsMax} of {count(groups.length)} groups.
+        </p>
+      )}
+    </>
+  );
+}
