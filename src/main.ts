@@ -14,6 +14,7 @@ import { asError } from "./core/errors.ts";
 import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
 import { withoutPassword } from "./core/postgres-url.ts";
+import type { DemoOptions } from "./demo/demo.ts";
 import type { OpenStore } from "./ledger/store-port.ts";
 import type { LocalMemory } from "./mcp/local-memory.ts";
 import { NoticeBoard } from "./server/notice-board.ts";
@@ -35,6 +36,7 @@ function tools(): Tools {
   const loadHasher = async (): Promise<Hasher> => await (await import("./hash/load-hasher.ts")).loadHasher();
   return {
     serve,
+    demo,
     localMemory,
     loadHasher,
     async *verifyData(directory) {
@@ -110,6 +112,21 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
   return await ended(server, log, hangUps);
 }
 
+async function demo(options: DemoOptions): Promise<void> {
+  const stopping = new AbortController();
+  for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const)
+    process.on(signal, () => (stopping.signal.aborted ? process.exit(1) : stopping.abort()));
+  const { runDemo } = await import("./demo/demo.ts");
+  await runDemo(options, {
+    start(config, clock) {
+      const log = createProcessLog(config);
+      return start({ config, log, within: endOnMistakes(log), clock });
+    },
+    atExit: (callback) => process.on("exit", callback),
+    stopping: stopping.signal,
+  });
+}
+
 async function localMemory(): Promise<LocalMemory> {
   const [{ LocalMemory }, { memoryConfig }] = await Promise.all([
     import("./mcp/local-memory.ts"),
@@ -123,7 +140,7 @@ async function localMemory(): Promise<LocalMemory> {
 
 /** Opens the storage, and starts a server on it. */
 async function start(
-  options: Pick<ServerOptions, "config" | "log" | "within" | "print" | "isLocalMemory">,
+  options: Pick<ServerOptions, "config" | "log" | "within" | "print" | "isLocalMemory" | "clock">,
 ): Promise<Server> {
   const { config, log } = options;
   const notices = new NoticeBoard(log, () => performance.now());

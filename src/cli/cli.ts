@@ -92,7 +92,7 @@ const shortHelp = `converge-ledger stores what happened in append-only contexts.
   converge-ledger append demo facts "hello"
   converge-ledger tail demo -f
 
-"converge-ledger help" shows all commands.
+"converge-ledger demo" shows the console with made-up data. "converge-ledger help" shows all commands.
 `;
 
 /** Makes the grammar of one command; `program` is what it belongs to. */
@@ -101,6 +101,7 @@ type MakeCommand = (io: CliIo, tools: Tools, program: Command) => Command;
 /** Every command, in the order of the help text. */
 const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   serve: async () => (await import("./commands/serve.ts")).serveCommand,
+  demo: async () => (await import("./commands/demo.ts")).demoCommand,
   append: async () => (await import("./commands/append.ts")).appendCommand,
   import: async () => (await import("./commands/import.ts")).importCommand,
   get: async () => (await import("./commands/get.ts")).getCommand,

@@ -2,6 +2,7 @@ import type { BackupTools, ListRequest } from "../backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../config.ts";
 import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
+import type { DemoOptions } from "../demo/demo.ts";
 import type { LocalMemory } from "../mcp/local-memory.ts";
 import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../proofs/integrity.ts";
 
@@ -9,6 +10,8 @@ import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../proofs/integr
 export interface Tools {
   /** Runs a server until it is told to stop, and returns the exit code. */
   serve(settings: Resolved<"server">): Promise<number>;
+  /** Serves a temporary ledger with made-up data until it is told to stop. Throws an Error that says why it cannot. */
+  demo(options: DemoOptions): Promise<void>;
   loadHasher(): Promise<Hasher>;
   /** Returns the ledger in `~/.converge-ledger`, whose server this process runs if no other does. */
   localMemory(): Promise<LocalMemory>;

@@ -29,7 +29,8 @@ export class DatesAhead {
   /** The newest entry of a context is of `appendedAtNs`. Called for every context in every commit. */
   saw(contextId: string, appendedAtNs: bigint): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#readMs >= readMs) this.#readClock(nowMs);
+    // The clock may have been set forward since it was read.
+    if (nowMs - this.#readMs >= readMs || appendedAtNs > this.#latestNs) this.#readClock(nowMs);
     if (appendedAtNs <= this.#latestNs) {
       if (this.#ahead.size > 0 && this.#ahead.delete(contextId)) this.#tell();
       return;

@@ -5,6 +5,7 @@
  */
 
 import type { ConfigError } from "../config.ts";
+import type { Clock } from "../core/ports.ts";
 import { answerBudget } from "../rpc/byte-budget.ts";
 import { PrometheusMetrics } from "../rpc/metrics.ts";
 import type { Within } from "../supervisor/spec.ts";
@@ -26,6 +27,8 @@ export interface ServerOptions extends FoundationOptions {
   readonly process: Pick<NodeJS.Process, "cpuUsage" | "memoryUsage">;
   /** Lets parts learn of errors that nobody catches. */
   readonly within?: Within;
+  /** The system's clock unless given. */
+  readonly clock?: Clock;
 }
 
 export interface Server {
@@ -57,8 +60,7 @@ export interface Server {
  * setting names cannot be used; with ListenError or, for gossip, LedgerError if an address cannot be used.
  */
 export async function startServer(options: ServerOptions): Promise<Server> {
-  const { config, log, notices, build } = options;
-  const clock = createSystemClock();
+  const { config, log, notices, build, clock = createSystemClock() } = options;
   const readProcess = watchProcess(options.process);
   const [draining, over] = [new AbortController(), new AbortController()];
   over.signal.addEventListener("abort", () => options.postgres?.stopWaiting());

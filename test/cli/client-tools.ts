@@ -4,6 +4,7 @@ import { loadHasher } from "../../src/hash/load-hasher.ts";
 /** What commands need that serve nothing and touch no data directory; with anything else the command fails. */
 export const clientTools: Tools = {
   serve: () => Promise.reject(new Error("serve was called")),
+  demo: () => Promise.reject(new Error("demo was called")),
   loadHasher,
   localMemory: () => Promise.reject(new Error("localMemory was called")),
   verifyData: () => {

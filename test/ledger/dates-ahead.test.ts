@@ -34,3 +34,11 @@ test("entries that are dated ahead are told if they come in a snapshot", async (
   await loadSnapshot(loading.ledger, "c", await snapshotOf(from, "c"));
   expect(loading.told).toEqual(["c", 1]);
 });
+
+test("a clock that is set forward between two appends dates nothing ahead", async () => {
+  const { ledger, clock, told } = datedLedger();
+  await append(ledger, "c");
+  clock.wallNs += 30n * hourNs;
+  await append(ledger, "c");
+  expect(told).toEqual([]);
+});

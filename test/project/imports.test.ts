@@ -161,6 +161,17 @@ const rules: Readonly<Record<string, Rule>> = {
   client: { mayUse: ["core", "hash", "proofs", "gen"], packages: [...connect, "@connectrpc/connect-web"] },
   // Adapters use what the package exports, like any program.
   adapters: { mayUse: ["client/index.ts"], packages: ["@langchain/"] },
+  demo: {
+    mayUse: [
+      "core",
+      "config.ts",
+      "adapters",
+      "client/index.ts",
+      "server/server.ts",
+      "system/system-clock.ts",
+    ],
+    packages: ["node:"],
+  },
   // The flags of serve and config are the table of settings, which itself uses core alone.
   cli: {
     mayUse: [
@@ -177,6 +188,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "search/scan/output",
       "search/documents/field-time.ts",
       "adapters/names.ts",
+      "demo/demo.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
       "tasks/or-aborted.ts",

@@ -1,0 +1,94 @@
+/**
+ * Gives a script its times, ids and token counts.
+ *
+ * @module
+ */
+
+import { type AgentName, agents } from "./agents.ts";
+import type { SeededRandom } from "./random.ts";
+import { timeoutError, timeoutMs } from "./work/failures.ts";
+import type { Script, ToolUse, Turn } from "./work/script.ts";
+
+interface Timed {
+  readonly id: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface ToolCall extends Timed {
+  readonly name: string;
+  readonly args: object;
+  /** JSON, or the message of the failure. */
+  readonly output: string;
+  readonly hasFailed: boolean;
+}
+
+/** An answer of the model: text, or tool calls, which begin at its end. */
+export interface Reply extends Timed {
+  readonly text: string;
+  readonly calls: readonly ToolCall[];
+  readonly inputTokens: number;
+  readonly outputTokens: number;
+}
+
+/** A question, and the agent's work on it. */
+export interface Run extends Timed {
+  readonly question: string;
+  readonly replies: readonly Reply[];
+}
+
+export interface Conversation extends Timed {
+  readonly agent: AgentName;
+  readonly runs: readonly Run[];
+}
+
+export function playScript({ agent, turns }: Script, startMs: number, random: SeededRandom): Conversation {
+  const id = random.uuid();
+  let nowMs = startMs;
+  let contextTokens: number = agents[agent].promptTokens;
+
+  const reply = (text: string, uses: readonly ToolUse[]): Reply => {
+    const outputTokens =
+      tokensOf(text + uses.map(({ args }) => JSON.stringify(args)).join("")) + random.integer(8, 30);
+    const endMs = nowMs + random.integer(300, 900) + outputTokens * random.integer(9, 16);
+    const calls = uses.map((use) => callOf(use, endMs + random.integer(2, 9), random));
+    const made = {
+      id: random.hex(24),
+      startMs: nowMs,
+      endMs,
+      text,
+      calls,
+      inputTokens: contextTokens,
+      outputTokens,
+    };
+    contextTokens += outputTokens + tokensOf(calls.map(({ output }) => output).join(""));
+    nowMs = endOfCalls(made) + random.integer(3, 12);
+    return made;
+  };
+  const run = ({ question, rounds, answer }: Turn, index: number): Run => {
+    if (index > 0) nowMs += random.integer(6000, 40_000);
+    const askedMs = nowMs;
+    nowMs += random.integer(8, 25);
+    contextTokens += tokensOf(question);
+    const replies = [...rounds.map((uses) => reply("", uses)), reply(answer, [])];
+    return { id: random.uuid(), startMs: askedMs, endMs: nowMs, question, replies };
+  };
+  const runs = turns.map(run);
+  return { id, agent, startMs, endMs: nowMs, runs };
+}
+
+/** The time at which a reply and all its tool calls have ended. */
+export function endOfCalls({ endMs, calls }: Reply): number {
+  return Math.max(endMs, ...calls.map((call) => call.endMs));
+}
+
+function callOf({ name, args, result }: ToolUse, startMs: number, random: SeededRandom): ToolCall {
+  const hasFailed = typeof result === "string";
+  const endMs = startMs + (result === timeoutError ? timeoutMs : random.integer(40, 700));
+  const output = hasFailed ? result : JSON.stringify(result);
+  return { id: `call_${random.hex(16)}`, startMs, endMs, name, args, output, hasFailed };
+}
+
+function tokensOf(text: string): number {
+  return Math.ceil(text.length / 4);
+}

@@ -1,0 +1,56 @@
+/**
+ * Turns scripts and notes into timed writes.
+ *
+ * @module
+ */
+
+import type { AgentName, Shop, Step } from "./agents.ts";
+import { type Conversation, playScript } from "./conversation.ts";
+import { claudeAgentSteps } from "./layouts/claude-agent.ts";
+import { langgraphSteps } from "./layouts/langgraph.ts";
+import { openaiAgentsSteps } from "./layouts/openai-agents.ts";
+import { traceSteps } from "./layouts/traces.ts";
+import { SeededRandom } from "./random.ts";
+import type { Note, Script } from "./work/script.ts";
+
+const layouts: Readonly<Record<AgentName, (conversation: Conversation, random: SeededRandom) => Step[]>> = {
+  support: langgraphSteps,
+  billing: openaiAgentsSteps,
+  research: claudeAgentSteps,
+};
+
+const noteGapMs = 1500;
+
+/** Returns the steps in the order of their times. The seed decides ids and durations. */
+export function scriptSteps(script: Script, startMs: number, seed: string): Step[] {
+  const random = new SeededRandom(`steps of ${seed}`);
+  const conversation = playScript(script, startMs, random);
+  return inOrder([
+    ...layouts[script.agent](conversation, random),
+    ...traceSteps(conversation, random),
+    ...(script.notes ?? []).map((note, index) =>
+      noteStep(note, conversation.endMs + (index + 1) * noteGapMs),
+    ),
+  ]);
+}
+
+export function noteStep({ agent, context, key, payload, label, causes = [] }: Note, atMs: number): Step {
+  return {
+    atMs,
+    async run(shop) {
+      const options = { causes: causes.map((cause) => labelledEntry(shop, cause)) };
+      const { entry } = await shop[agent].ledger.append(context, key, payload, options);
+      if (label !== undefined) shop.labelled.set(label, `${context}@${entry.sequence}`);
+    },
+  };
+}
+
+export function labelledEntry({ labelled }: Shop, label: string): string {
+  const entry = labelled.get(label);
+  if (entry === undefined) throw new Error(`the demo has no note with the label "${label}"`);
+  return entry;
+}
+
+export function inOrder(steps: readonly Step[]): Step[] {
+  return steps.toSorted((a, b) => a.atMs - b.atMs);
+}

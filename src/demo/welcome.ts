@@ -1,0 +1,37 @@
+/**
+ * What the demo prints when it is ready.
+ *
+ * @module
+ */
+
+import { storyInvoice, storyRefund } from "./work/wrong-fact.ts";
+
+export interface Welcome {
+  readonly url: string;
+  readonly directory: string;
+  readonly live: boolean;
+  /** The entry of the refund, as CONTEXT@SEQUENCE. */
+  readonly refund: string;
+}
+
+export function welcomeText({ url, directory, live, refund }: Welcome): string {
+  const questions = [
+    [`Which conversation mentioned invoice ${storyInvoice}?`, `search '"${storyInvoice}"'`],
+    [
+      "Which tool calls failed today?",
+      "search --where span.kind=tool --where span.status=error --since 00:00",
+    ],
+    ["How many tokens were used each day?", "count --group-by day --sum span.total_tokens"],
+    [`Why was refund ${storyRefund} made?`, `why ${refund}`],
+  ];
+  return `A month of work by a shop's support, billing and research agents. All of the data is made up.
+
+Open the console: ${url}/console/
+
+Questions to try there, or in another terminal:
+
+${questions.map(([question, command]) => `  ${question}\n    converge-ledger ${command} --url ${url}\n`).join("\n")}
+${live ? "New work keeps arriving. " : ""}Ctrl-C stops the demo and removes its ledger, with anything that you add:
+${directory}
+`;
+}
