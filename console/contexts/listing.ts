@@ -4,18 +4,18 @@
  * @module
  */
 
-import { listedPrefix } from "../../src/client/context-pattern.ts";
 import { folded } from "../../src/core/text-search.ts";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { ledger } from "../shell/server.ts";
 
 const shownMax = 200;
+/** Each of these has a preview, which is a call. */
+export const recentShownMax = 25;
 /** The rest of a folder is passed over, so that a large one does not hide those after it. */
 const perFolderMax = 12;
 const callsMax = 10;
 
 export interface Listing {
-  /** Without the star of a pattern. */
   readonly prefix: string;
   readonly contexts: ContextInfo[];
   /** Folders that have more than is listed. */
@@ -31,15 +31,14 @@ export interface Wanted {
   readonly after: string;
   /** Text that ids contain, in any case. */
   readonly filter: string;
-  /** `recent` for the order of the last change; `after` is a page token then. */
-  readonly order: string;
+  /** In the order of the last change, `after` is a page token. */
+  readonly order: "recent" | "id";
 }
 
 export async function readListing(
-  { prefix: given, after, filter, order }: Wanted,
+  { prefix, after, filter, order }: Wanted,
   signal: AbortSignal,
 ): Promise<Listing> {
-  const prefix = await listedPrefix({ client: ledger, signal }, given);
   const listing: Listing = {
     prefix,
     contexts: [],
@@ -55,7 +54,7 @@ export async function readListing(
     const page = await ledger.listRecent({
       prefix,
       pageToken: after,
-      limit: filter === "" ? shownMax : limit,
+      limit: filter === "" ? recentShownMax : limit,
       signal,
     });
     onUnanswered(page.unanswered);

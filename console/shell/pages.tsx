@@ -3,7 +3,7 @@ import { lazy } from "./lazy.tsx";
 import { Heading } from "./parts.tsx";
 import { route } from "./router.ts";
 
-const ContextsPage = lazy(async () => (await import("../contexts/contexts-page.tsx")).ContextsPage);
+const HomePage = lazy(async () => (await import("../home/home-page.tsx")).HomePage);
 
 const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
 
@@ -21,7 +21,7 @@ export function Page(): JSX.Element {
   const now = route.value;
   switch (now.page) {
     case "contexts":
-      return <ContextsPage />;
+      return <HomePage />;
     case "search":
       return <SearchPage />;
     case "context":

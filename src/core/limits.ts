@@ -224,6 +224,9 @@ export const limits = {
   /** Entries of its scope that a search reads because the index lacks them, and their size. */
   searchFreshEntriesMax: 5000,
   searchFreshBytesMax: 8 * MiB,
+  /** Periods of one histogram, and the pages of 1,024 entries after which it begins no further segment. */
+  histogramStepsMax: 400,
+  histogramPagesMax: 2048,
   /** Searches in the index of one server. */
   searchesRunningMax: 4,
   searchesWaitingMax: 256,

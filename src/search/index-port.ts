@@ -81,8 +81,25 @@ export interface IndexAnswer {
   readonly gaps: readonly string[];
 }
 
+/** Adjacent periods of equal length. */
+export interface Periods {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly steps: number;
+}
+
+export interface HistogramQuery extends IndexScope, Periods {}
+
+/** Counts come from the index alone: unlike candidates, they are not checked against the ledger. */
+export interface Histogram {
+  /** The entries of each period. */
+  readonly counts: readonly number[];
+  readonly gaps: readonly string[];
+}
+
 /** Answers cover every entry that was acknowledged before the call, or name a gap. Methods reject with LedgerError. */
 export interface EntryIndex {
   statistics(scope: IndexScope, words: readonly string[], signal: AbortSignal): Promise<WordStatistics>;
   find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer>;
+  histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram>;
 }

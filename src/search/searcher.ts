@@ -10,9 +10,10 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { SharedPool } from "../core/shared-pool.ts";
+import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
 import { checkSelection } from "./documents/matcher.ts";
-import type { EntryIndex } from "./index-port.ts";
+import type { EntryIndex, Histogram, Periods } from "./index-port.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
 
@@ -38,13 +39,29 @@ export class Searcher {
     checkAtMost("around", request.around, limits.searchAroundMax);
     checkVector(request);
     const contexts = readableParts(pass, request.selection.contexts);
+    const parts = { ...this.#parts, ledger: pass.ledger, contexts, holder: pass.caller };
+    return await this.#run(pass, signal, (ended) => new SearchRun(parts, request, ended).answer());
+  }
+
+  /** Counts the entries below a prefix that the caller may read, by the times in the index. Rejects with LedgerError. */
+  async histogram(pass: Pass, prefix: string, periods: Periods, signal: AbortSignal): Promise<Histogram> {
+    checkText("prefix", prefix);
+    const contexts = readableParts(pass, { id: prefix, isPrefix: true });
+    const query = { ...periods, contexts, holder: pass.caller };
+    return await this.#run(pass, signal, (ended) => this.#parts.index.histogram(query, ended));
+  }
+
+  async #run<Result>(
+    pass: Pass,
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
     const share = this.#running.take(pass.caller, 1);
     if (share === undefined) throw overloaded();
     const displaced = new AbortController();
     share.onCut(() => displaced.abort(overloaded()));
     try {
-      const parts = { ...this.#parts, ledger: pass.ledger, contexts, holder: pass.caller };
-      return await new SearchRun(parts, request, AbortSignal.any([signal, displaced.signal])).answer();
+      return await work(AbortSignal.any([signal, displaced.signal]));
     } finally {
       share.close();
     }

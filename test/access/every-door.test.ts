@@ -77,6 +77,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "POST /v1/search": { "POST /v1/search": "read:*" },
   "GET /v1/entries": { "GET /v1/entries": "read:*", "GET /v1/entries?context=c": "read:c" },
   "GET /v1/count": { "GET /v1/count": "read:*", "GET /v1/count?context=c": "read:c" },
+  "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
+  "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },
+  "GET /v1/overview/preview": { "GET /v1/overview/preview?context=c": "read:c" },
   "GET /v1/contexts": { "GET /v1/contexts": "read:*" },
   "GET /v1/contexts/{context}": { "GET /v1/contexts/c": "read:c" },
   "GET /v1/contexts/{context}/entries": {

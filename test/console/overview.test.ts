@@ -13,6 +13,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await using tab = await open(server.url);
     const { page } = tab;
     await page.getByText("There are no contexts yet").waitFor();
+    await page.getByText("converge-ledger demo").waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.getByRole("button", { name: "Copy the command" }).press("Enter");
     await page.getByText("Copied").waitFor();
@@ -29,6 +30,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
       "z<img src=x>\u202etxt",
     ];
     await Promise.all(ids.map((id) => client.append(id, "facts", "hello")));
+    await page.getByRole("link", { name: "Sort by id" }).press("Enter");
     await page.getByRole("link", { name: "z<img src=x>\\u202etxt" }).waitFor();
     await until("a context that grows is marked", async () => {
       await client.append("orders", "facts", "more");
@@ -48,12 +50,13 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
 
     await client.append("runs/1300", "facts", "more");
     await page.getByRole("link", { name: "Sort by last change" }).press("Enter");
-    await page.locator("tbody tr:first-child").getByText("runs/1300").waitFor();
+    await page.locator(".recent li:first-child").getByText("runs/1300").waitFor();
     await page.getByRole("link", { name: "Sort by id" }).press("Enter");
 
     await page.getByRole("link", { name: "Up to all contexts" }).press("Enter");
     await page.getByLabel("Filter").fill("PORT/43");
-    await page.reload();
+    expect(new URL(page.url()).search).toBe("?filter=PORT%2F43&order=id");
+    await page.goto(`${server.url}/console/?filter=PORT%2F43`);
     await page.getByRole("table").waitFor();
     expect(await page.locator("tbody a").allTextContents()).toEqual([
       "agents/",
@@ -90,15 +93,10 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     ]);
     await page.reload();
     await page.getByText("team/a").waitFor();
-    expect(await page.getByRole("link").allTextContents()).toEqual([
-      "Contexts",
-      "Search",
-      "Traces",
-      "Verify",
-      "Sort by last change",
-      "team/",
-      "team/a",
-    ]);
+    await page.getByText("1 context · 1 entry").waitFor();
+    await page.getByText("1 entry in the last").waitFor();
+    expect(await page.locator(".overview a").allTextContents()).toEqual(["team/", "Sort by id", "team/a"]);
+    expect(await page.getByRole("link", { name: /Cluster|Health/ }).count()).toBe(0);
 
     await Promise.all([
       page.waitForEvent("load"),

@@ -1,4 +1,5 @@
 import { setDefaultTimeout, test } from "bun:test";
+import { expectOverview, expectOverviewOfTenant } from "../search/overview/overview-checks.ts";
 import {
   expectErasedEntriesGone,
   expectTenantsApart,
@@ -22,5 +23,7 @@ describePostgres("servers on one database", (database) => {
     await expectWordsAndFilters({ writeUrl: first.url, searchUrl: second.url });
     await expectErasedEntriesGone({ writeUrl: second.url, searchUrl: first.url });
     await expectTenantsApart({ writeUrl: first.url, searchUrl: second.url });
+    await expectOverview({ writeUrl: first.url, searchUrl: second.url });
+    await expectOverviewOfTenant({ writeUrl: first.url, searchUrl: second.url });
   });
 });

@@ -6,16 +6,18 @@ import { openTab, type Tab } from "../peers/chromium.ts";
 import { startLedger } from "../peers/ledger.ts";
 import { type Bench, type Row, scratchDirectory } from "../run/bench.ts";
 import { until } from "../run/until.ts";
+import { firstScreenLines } from "./console-first-screen.ts";
 
 const largeBytes = 4 * 2 ** 20;
 const large = `{"document":"${"some words ".repeat(largeBytes / 10).slice(0, largeBytes - 15)}"}`;
 
-/** The page of a long and busy context in Chromium, through a crash of the server; and that of one with only large payloads. */
+/** The first screen and a search of a large ledger. The page of a long and busy context in Chromium, through a crash of the server; and that of one with only large payloads. */
 export const consolePage: Row = {
   name: "console",
   needs: ["chromium"],
   onRequest: true,
   run: async (bench) => {
+    const firstScreen = await firstScreenLines(bench);
     await using data = await scratchDirectory(bench, "console");
     await using servers = new AsyncDisposableStack();
     const ledger = servers.use(await startLedger(bench, data.path));
@@ -44,6 +46,7 @@ export const consolePage: Row = {
       servers.use(await startLedger(bench, data.path, ["--http", `127.0.0.1:${ledger.ports.connect}`]));
     };
     return [
+      ...firstScreen,
       ...(await measure(bench, "1M entries, 200/s, kill -9", `${ledger.url}/console/c/long`, async (page) => {
         const [latest] = await Promise.all([write(3 * phaseMs), crash()]);
         await appears(page, `.sequence[href*="/${latest}/"]`);

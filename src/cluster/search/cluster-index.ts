@@ -8,6 +8,8 @@
 import { LedgerError } from "../../core/errors.ts";
 import type {
   EntryIndex,
+  Histogram,
+  HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
@@ -21,7 +23,14 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import { type CopyRules, othersAlive } from "../rules/view.ts";
-import { type CountAnswer, countCall, type FindAnswer, findCall, type FindQuestion } from "./index-calls.ts";
+import {
+  type CountAnswer,
+  countCall,
+  type FindAnswer,
+  findCall,
+  type FindQuestion,
+  histogramCall,
+} from "./index-calls.ts";
 import { bestCandidates, sumOfStatistics } from "./joined-answers.ts";
 import type { NodeIndex } from "./node-index.ts";
 
@@ -41,6 +50,9 @@ export class ClusterIndex implements EntryIndex {
       this.#here.count(question, signal),
     ),
     on(findCall, (question, { signal = new AbortController().signal }) => this.#here.find(question, signal)),
+    on(histogramCall, (question, { signal = new AbortController().signal }) =>
+      this.#here.histogram(question, signal),
+    ),
   ];
   readonly #parts: IndexParts;
   readonly #here: NodeIndex;
@@ -80,9 +92,29 @@ export class ClusterIndex implements EntryIndex {
           found.flatMap(({ candidates }) => candidates),
           query.limit,
         ),
-        gaps: [...new Set(found.flatMap(({ gaps }) => gaps)), ...this.#gapsWithout(answers, search)],
+        gaps: [
+          ...new Set(found.flatMap(({ gaps }) => gaps)),
+          ...this.#gapsWithout(answers, search, "searched"),
+        ],
       };
     }
+  }
+
+  /** A context that moves to another node during the call may be counted twice, or not at all. */
+  async histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram> {
+    const search: Search = { signal, failed: new Map() };
+    const answers = await this.#askAlive(search, (nodeId, nodes) =>
+      nodeId === this.#parts.view.selfId
+        ? this.#here.histogram({ ...query, nodes }, signal)
+        : this.#call(nodeId, histogramCall, { ...query, nodes }, signal),
+    );
+    const parts = [...answers.values()];
+    return {
+      counts: Array.from({ length: query.steps }, (_, step) =>
+        parts.reduce((sum, { counts }) => sum + (counts[step] ?? 0), 0),
+      ),
+      gaps: [...new Set(parts.flatMap(({ gaps }) => gaps)), ...this.#gapsWithout(answers, search, "counted")],
+    };
   }
 
   /** Returns undefined unless the query is about one context, and its leader answers. */
@@ -123,24 +155,27 @@ export class ClusterIndex implements EntryIndex {
   }
 
   /** Returns the counts of the nodes that take part, in the order of their ids. */
-  async #count(
-    scope: IndexScope,
-    words: readonly string[],
+  #count(scope: IndexScope, words: readonly string[], search: Search): Promise<Map<string, CountAnswer>> {
+    return this.#askAlive(search, (nodeId, nodes) =>
+      nodeId === this.#parts.view.selfId
+        ? this.#here.count({ ...scope, nodes, words }, search.signal)
+        : this.#call(nodeId, countCall, { ...scope, nodes, words }, search.signal),
+    );
+  }
+
+  /** Asks the nodes that are alive. If some fail, the others are asked again with their new shares. */
+  async #askAlive<Output>(
     search: Search,
-  ): Promise<Map<string, CountAnswer>> {
+    ask: (nodeId: string, nodes: readonly string[]) => Promise<Output>,
+  ): Promise<Map<string, Output>> {
     for (;;) {
       const { view } = this.#parts;
       if (!view.hasExchanged && view.roster().every((nodeId) => nodeId === view.selfId)) throw notExchanged();
       const nodes = [view.selfId, ...othersAlive(view)]
         .filter((nodeId) => !search.failed.has(nodeId))
         .toSorted();
-      const question = { ...scope, nodes, words };
-      const counts = await this.#askAll(nodes, search, (nodeId) =>
-        nodeId === view.selfId
-          ? this.#here.count(question, search.signal)
-          : this.#call(nodeId, countCall, question, search.signal),
-      );
-      if (counts !== undefined) return counts;
+      const answers = await this.#askAll(nodes, search, (nodeId) => ask(nodeId, nodes));
+      if (answers !== undefined) return answers;
     }
   }
 
@@ -182,7 +217,11 @@ export class ClusterIndex implements EntryIndex {
     return call.decodeAnswer(body);
   }
 
-  #gapsWithout(answers: ReadonlyMap<string, FindAnswer>, { failed }: Search): string[] {
+  #gapsWithout(
+    answers: ReadonlyMap<string, unknown>,
+    { failed }: Search,
+    verb: "searched" | "counted",
+  ): string[] {
     const { view } = this.#parts;
     const missing = view.roster().filter((nodeId) => !answers.has(nodeId));
     if (canDoWithout(missing, view, this.#rules)) return [];
@@ -190,7 +229,7 @@ export class ClusterIndex implements EntryIndex {
       const why = hasReason(failed.get(nodeId), "FORWARD_UNKNOWN")
         ? "is of an older version"
         : "does not answer";
-      return `node ${view.nameOf(nodeId)} ${why}, and may have entries that were not searched`;
+      return `node ${view.nameOf(nodeId)} ${why}, and may have entries that were not ${verb}`;
     });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The two calls of a search between nodes. A further kind of ranking is a case in `search.proto` and in the two functions at the end.
+ * The calls of a search between nodes. A further kind of ranking is a case in `search.proto` and in the two functions at the end.
  *
  * @module
  */
@@ -14,8 +14,12 @@ import {
   IndexFindAnswerSchema,
   type IndexFindQuestion,
   IndexFindQuestionSchema,
+  IndexHistogramAnswerSchema,
+  IndexHistogramQuestionSchema,
 } from "../../gen/converge/peer/v1/search_pb.ts";
 import type {
+  Histogram,
+  HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
@@ -37,6 +41,8 @@ export interface FindQuestion extends Area, IndexQuery {
   /** True if only the leader of the one context may answer. */
   readonly asLeader: boolean;
 }
+
+export interface HistogramQuestion extends Area, HistogramQuery {}
 
 export interface CountAnswer extends WordStatistics {
   /** The version of the node's `ContextShares` before it began. */
@@ -98,6 +104,22 @@ export const findCall: ForwardedCall<FindQuestion, FindAnswer> = messageCall(
       gaps,
       assignment,
     }),
+  },
+);
+
+export const histogramCall: ForwardedCall<HistogramQuestion, Histogram> = messageCall(
+  "index-histogram",
+  { question: IndexHistogramQuestionSchema, answer: IndexHistogramAnswerSchema },
+  {
+    toQuestion: ({ fromMs, stepMs, steps, ...area }: HistogramQuestion) => ({
+      area: areaMessage(area),
+      fromMs,
+      stepMs,
+      steps,
+    }),
+    toInput: ({ area, fromMs, stepMs, steps }) => ({ ...areaOf(area), fromMs, stepMs, steps }),
+    toAnswer: ({ counts, gaps }: Histogram) => ({ counts: [...counts], gaps: [...gaps] }),
+    toOutput: ({ counts, gaps }) => ({ counts, gaps }),
   },
 );
 

@@ -5,13 +5,19 @@
  */
 
 import { refused } from "../../core/reasons.ts";
-import type { ContextShare, EntryIndex } from "../../search/index-port.ts";
+import type { ContextShare, EntryIndex, Histogram } from "../../search/index-port.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import type { Replicas } from "../replication/replicas.ts";
 import { notHome } from "../replication/refusals.ts";
 import type { SharePurpose } from "../rules/search-share.ts";
 import { ContextShares } from "./context-shares.ts";
-import type { CountAnswer, CountQuestion, FindAnswer, FindQuestion } from "./index-calls.ts";
+import type {
+  CountAnswer,
+  CountQuestion,
+  FindAnswer,
+  FindQuestion,
+  HistogramQuestion,
+} from "./index-calls.ts";
 
 type NodeParts = Pick<ClusterParts, "view" | "routing" | "clock">;
 
@@ -41,6 +47,10 @@ export class NodeIndex {
     if (asLeader) await this.#requireLead(query.contexts[0]?.id ?? "");
     const answer = await this.#index.find({ ...query, share: this.#shareAmong(nodes, "candidates") }, signal);
     return { ...answer, assignment: this.#shares.version };
+  }
+
+  async histogram({ nodes, ...query }: HistogramQuestion, signal: AbortSignal): Promise<Histogram> {
+    return await this.#index.histogram({ ...query, share: this.#shareAmong(nodes, "statistics") }, signal);
   }
 
   async #requireLead(contextId: string): Promise<void> {

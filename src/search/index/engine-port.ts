@@ -11,7 +11,7 @@ import type {
   SegmentSet,
   SourceEntry as StoredEntry,
 } from "../../derived/segments.ts";
-import type { Candidate, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
 import type { Vector } from "../vectors/vector.ts";
 
 export { SegmentError } from "../../derived/segments.ts";
@@ -31,6 +31,12 @@ export interface SourceEntry extends StoredEntry {
 /** Returns stored rows in the order of their addresses; undefined for a missing one. */
 export type ReadRows = (index: string, rows: readonly RowAddress[]) => Promise<(Uint8Array | undefined)[]>;
 
+export interface SegmentHistogram {
+  readonly counts: readonly number[];
+  /** True if older segments were left out. Counted segments are cached, so the next call gets further. */
+  readonly isCut: boolean;
+}
+
 /** Long work lets other calls in between. Methods reject with SegmentError, or with the error of `ReadRows`. */
 export interface IndexEngine extends SegmentEngine<SourceEntry> {
   /** Like `build`, but the segment stays in the engine's memory until `release`, and can be part of sets. */
@@ -40,4 +46,6 @@ export interface IndexEngine extends SegmentEngine<SourceEntry> {
   statistics(set: SegmentSet, scope: IndexScope, words: readonly string[]): Promise<WordStatistics>;
   /** The result does not depend on how entries are divided into segments. */
   find(set: SegmentSet, query: IndexQuery): Promise<readonly Candidate[]>;
+  /** Begins no further segment once it has read `pagesMax` pages of entries. */
+  histogram(set: SegmentSet, query: HistogramQuery, pagesMax: number): Promise<SegmentHistogram>;
 }

@@ -16,6 +16,8 @@ import { StoreError } from "../../ledger/store-port.ts";
 import type {
   Candidate,
   EntryIndex,
+  Histogram,
+  HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
@@ -34,6 +36,11 @@ const gapTexts = {
   uncovered:
     "contexts that the server's --index leaves out were not searched; they can be searched one at a time",
   cut: `some older entries are not in the index yet, or --index leaves them out; of those a search reads the newest ${limits.searchFreshEntriesMax} or ${mebibytes} MiB`,
+} as const;
+
+const histogramGapTexts = {
+  uncovered: "contexts that the server's --index leaves out are not counted",
+  cut: "the index is catching up, and some older entries are not counted yet",
 } as const;
 
 export class StoreIndex implements EntryIndex {
@@ -69,6 +76,19 @@ export class StoreIndex implements EntryIndex {
       this.#engine.find(set, { ...query, holder: undefined });
     const { result, gaps } = await this.search(query, signal, ask);
     return { candidates: result, gaps };
+  }
+
+  async histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram> {
+    const ask = (set: SegmentSet): ReturnType<IndexEngine["histogram"]> =>
+      this.#engine.histogram(set, { ...query, holder: undefined }, limits.histogramPagesMax);
+    const { result, gaps } = await this.search(query, signal, ask);
+    return {
+      counts: result.counts,
+      gaps: [
+        ...(gaps.includes(gapTexts.uncovered) ? [histogramGapTexts.uncovered] : []),
+        ...(gaps.includes(gapTexts.cut) || result.isCut ? [histogramGapTexts.cut] : []),
+      ],
+    };
   }
 
   /** Searches the stored segments alone. `lags` is true if they lack entries of the scope that the patterns cover. */

@@ -46,6 +46,7 @@ export function withEmbeddings(
 ): EntryIndex {
   return {
     statistics: (scope, terms, signal) => words.statistics(scope, terms, signal),
+    histogram: (query, signal) => words.histogram(query, signal),
     async find(query, signal) {
       if (query.inEmbeddings !== true) return await words.find(query, signal);
       if (query.ranking.kind !== "vector" || query.ranking.vector.model !== model)

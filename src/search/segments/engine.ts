@@ -6,11 +6,12 @@
 
 import { randomInt } from "node:crypto";
 import { encodeUtf8 } from "../../core/utf8.ts";
-import type { Candidate, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
 import type {
   BuiltSegment,
   IndexEngine,
   ReadRows,
+  SegmentHistogram,
   SegmentInfo,
   SegmentSet,
   SequenceRange,
@@ -22,6 +23,7 @@ import { Lanes } from "./lanes.ts";
 import { Pace } from "./pace.ts";
 import { BestEntries } from "./query/best-entries.ts";
 import { Filters } from "./query/filters.ts";
+import { countPeriods } from "./query/histogram.ts";
 import { rankNewest } from "./query/newest.ts";
 import { PostingTable } from "./query/posting-table.ts";
 import { defaultPreselection, type Preselection } from "./query/preselection.ts";
@@ -151,6 +153,18 @@ class SegmentEngine implements IndexEngine {
         await this.#vectors.rank(set.seed, scope, filters, ranking.vector, best, pace);
       else await rankNewest(scope, filters, ranking.before, best, pace);
       return best.candidates(pace);
+    });
+  }
+
+  histogram(set: SegmentSet, query: HistogramQuery, pagesMax: number): Promise<SegmentHistogram> {
+    const { fromMs, stepMs, steps } = query;
+    const segments = set.segments.filter(
+      ({ firstMs, lastMs }) => lastMs >= fromMs && firstMs < fromMs + steps * stepMs,
+    );
+    const open = this.#opener({ ...set, segments });
+    return this.#searches.run(async () => {
+      const pace = new Pace();
+      return countPeriods(await open(pace), query, pagesMax, pace);
     });
   }
 

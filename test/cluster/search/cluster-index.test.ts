@@ -62,6 +62,7 @@ class SearchedWorld extends ReplicatedWorld {
           const { length } = await entriesAt(node, scope);
           return { entries: length, length, frequencies: [length] };
         },
+        histogram: async (query) => ({ counts: [(await entriesAt(node, query)).length], gaps: [] }),
         find: async (query) => {
           await this.beforeFind(nodeId);
           this.rankings.push(query.ranking);
@@ -196,4 +197,16 @@ test("a vector reaches the index of the leader with its model and its signs", as
   } as const;
   expect(await world.found(third, { ...everything, ranking })).toEqual([1]);
   expect([world.answering, world.rankings]).toEqual([[leader.nodeId], [ranking, ranking, ranking]]);
+});
+
+test("a histogram counts an entry once, and names the older nodes that it cannot do without", async () => {
+  using world = new SearchedWorld("majority");
+  const [leader, second, third] = await world.begin();
+  const query = { contexts: everything.contexts, fromMs: 0, stepMs: 1, steps: 1 };
+  expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [] });
+  world.older.add(leader.nodeId);
+  expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [] });
+  world.older.add(second.nodeId);
+  const gap = expect.stringContaining("is of an older version, and may have entries that were not counted");
+  expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [gap, gap] });
 });

@@ -4,6 +4,7 @@ import { Database } from "bun:sqlite";
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient, type SearchOptions } from "../../../src/client/index.ts";
 import { dataPaths } from "../../../src/store/data-directory.ts";
+import { expectOverview } from "../../search/overview/overview-checks.ts";
 import { workerUrl } from "../../store/sample-rows.ts";
 import { type InProcessServer, startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs, until } from "../../support/until.ts";
@@ -142,6 +143,9 @@ test("an erasure takes a vector out of the index of every node", async () => {
   expect((await b.client.erase("embedded", 2)).pending).toEqual([]);
   expect(holders()).toBe(0);
 });
+
+test("an overview covers the entries of all nodes, each once", () =>
+  expectOverview({ writeUrl: a.server.url, searchUrl: b.server.url }));
 
 test("without one node the others cover its contexts, and two missing nodes are named", async () => {
   await untilBalanced();

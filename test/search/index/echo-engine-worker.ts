@@ -37,6 +37,7 @@ serveEngine((readRows: ReadRows): IndexEngine => {
       return { entries: Number(share?.version), length: 0, frequencies: selected.map(Number) };
     },
     find: () => Promise.reject(new RangeError("too far")),
+    histogram: async () => ({ counts: [], isCut: false }),
     release: async () => {},
   };
 });

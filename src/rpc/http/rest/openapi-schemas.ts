@@ -107,6 +107,35 @@ export const schemas = {
       next,
     },
   },
+  Activity: {
+    type: "object",
+    required: ["counts", "gaps"],
+    properties: { counts: { type: "array", items: whole }, gaps: { type: "array", items: text } },
+  },
+  Folders: {
+    type: "object",
+    required: ["folders", "more", "gaps"],
+    properties: {
+      folders: { type: "array", items: ref("Folder") },
+      more: { type: "boolean", description: "True if there may be further folders." },
+      gaps: { type: "array", items: text },
+    },
+  },
+  Folder: {
+    type: "object",
+    required: ["prefix", "contexts", "entries", "more"],
+    properties: {
+      prefix: text,
+      contexts: whole,
+      entries: whole,
+      more: { type: "boolean", description: "True if the counts are lower bounds." },
+    },
+  },
+  Preview: {
+    type: "object",
+    required: ["text", "gaps"],
+    properties: { text, gaps: { type: "array", items: text } },
+  },
   CountGroup: {
     type: "object",
     required: ["group", "count", "sums"],

@@ -31,6 +31,7 @@ import {
   readParameters,
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
+import { overviewRoutes } from "./overview-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
 import { walkRoutes } from "./walk-routes.ts";
@@ -186,6 +187,7 @@ export const routes: readonly Route[] = [
   },
   ...searchRoutes,
   ...scanRoutes,
+  ...overviewRoutes,
   ...consumerRoutes,
 ];
 

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/search.proto.
  */
 export const file_converge_peer_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEilwUKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAEj4KBnZlY3RvchgJIAEoCzIsLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uQnlWZWN0b3JIABIVCg1pbl9lbWJlZGRpbmdzGAogASgIGhYKBVRlcm1zEg0KBXRlcm1zGAEgAygJGlUKB0J5V29yZHMSDQoFd29yZHMYASADKAkSDAoEbmVhchgCIAEoCBItCgZjb3VudHMYAyABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzGikKCEJ5VmVjdG9yEg0KBW1vZGVsGAEgASgJEg4KBnZhbHVlcxgCIAEoDBo2CgZOZXdlc3QSLAoGYmVmb3JlGAEgASgLMhwuY29udmVyZ2UucGVlci52MS5JbmRleFBsYWNlQgkKB3JhbmtpbmdCCgoIX2Zyb21fbXNCDQoLX3Rocm91Z2hfbXMixwEKD0luZGV4RmluZEFuc3dlchI/CgpjYW5kaWRhdGVzGAEgAygLMisuY29udmVyZ2UucGVlci52MS5JbmRleEZpbmRBbnN3ZXIuQ2FuZGlkYXRlEgwKBGdhcHMYAiADKAkSEgoKYXNzaWdubWVudBgDIAEoCRpRCglDYW5kaWRhdGUSDwoHdGltZV9tcxgBIAEoARISCgpjb250ZXh0X2lkGAIgASgJEhAKCHNlcXVlbmNlGAMgASgBEg0KBXNjb3JlGAQgASgBYgZwcm90bzM");
+  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEilwUKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAEj4KBnZlY3RvchgJIAEoCzIsLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uQnlWZWN0b3JIABIVCg1pbl9lbWJlZGRpbmdzGAogASgIGhYKBVRlcm1zEg0KBXRlcm1zGAEgAygJGlUKB0J5V29yZHMSDQoFd29yZHMYASADKAkSDAoEbmVhchgCIAEoCBItCgZjb3VudHMYAyABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzGikKCEJ5VmVjdG9yEg0KBW1vZGVsGAEgASgJEg4KBnZhbHVlcxgCIAEoDBo2CgZOZXdlc3QSLAoGYmVmb3JlGAEgASgLMhwuY29udmVyZ2UucGVlci52MS5JbmRleFBsYWNlQgkKB3JhbmtpbmdCCgoIX2Zyb21fbXNCDQoLX3Rocm91Z2hfbXMixwEKD0luZGV4RmluZEFuc3dlchI/CgpjYW5kaWRhdGVzGAEgAygLMisuY29udmVyZ2UucGVlci52MS5JbmRleEZpbmRBbnN3ZXIuQ2FuZGlkYXRlEgwKBGdhcHMYAiADKAkSEgoKYXNzaWdubWVudBgDIAEoCRpRCglDYW5kaWRhdGUSDwoHdGltZV9tcxgBIAEoARISCgpjb250ZXh0X2lkGAIgASgJEhAKCHNlcXVlbmNlGAMgASgBEg0KBXNjb3JlGAQgASgBInQKFkluZGV4SGlzdG9ncmFtUXVlc3Rpb24SKQoEYXJlYRgBIAEoCzIbLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhBcmVhEg8KB2Zyb21fbXMYAiABKAESDwoHc3RlcF9tcxgDIAEoARINCgVzdGVwcxgEIAEoDSI0ChRJbmRleEhpc3RvZ3JhbUFuc3dlchIOCgZjb3VudHMYASADKAESDAoEZ2FwcxgCIAMoCWIGcHJvdG8z");
 
 /**
  * The contexts that a node answers for.
@@ -384,4 +384,58 @@ export type IndexFindAnswer_Candidate = Message<"converge.peer.v1.IndexFindAnswe
  */
 export const IndexFindAnswer_CandidateSchema: GenMessage<IndexFindAnswer_Candidate> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_search, 6, 0);
+
+/**
+ * @generated from message converge.peer.v1.IndexHistogramQuestion
+ */
+export type IndexHistogramQuestion = Message<"converge.peer.v1.IndexHistogramQuestion"> & {
+  /**
+   * @generated from field: converge.peer.v1.IndexArea area = 1;
+   */
+  area?: IndexArea | undefined;
+
+  /**
+   * @generated from field: double from_ms = 2;
+   */
+  fromMs: number;
+
+  /**
+   * @generated from field: double step_ms = 3;
+   */
+  stepMs: number;
+
+  /**
+   * @generated from field: uint32 steps = 4;
+   */
+  steps: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexHistogramQuestion.
+ * Use `create(IndexHistogramQuestionSchema)` to create a new message.
+ */
+export const IndexHistogramQuestionSchema: GenMessage<IndexHistogramQuestion> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 7);
+
+/**
+ * @generated from message converge.peer.v1.IndexHistogramAnswer
+ */
+export type IndexHistogramAnswer = Message<"converge.peer.v1.IndexHistogramAnswer"> & {
+  /**
+   * @generated from field: repeated double counts = 1;
+   */
+  counts: number[];
+
+  /**
+   * @generated from field: repeated string gaps = 2;
+   */
+  gaps: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexHistogramAnswer.
+ * Use `create(IndexHistogramAnswerSchema)` to create a new message.
+ */
+export const IndexHistogramAnswerSchema: GenMessage<IndexHistogramAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 8);
 

@@ -1,0 +1,65 @@
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
+import { readOverview } from "../home/overview.ts";
+import { count, dateOf, utcTime } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Badge, Text } from "../shell/parts.tsx";
+import { contextLink } from "../shell/router.ts";
+import { hasJustGrown, type Shown } from "./growth.ts";
+import { recentShownMax } from "./listing.ts";
+
+/** Contexts by their last change. A filter may match more than a page; only the first have previews then. */
+export function RecentContexts({ shown }: { readonly shown: Shown }): JSX.Element {
+  return (
+    <ul class="card flush recent" aria-label="Contexts">
+      {shown.contexts.map((context, index) => (
+        <li key={context.contextId}>
+          <span class="recent-id">
+            <a href={contextLink(context.contextId)}>
+              <Text of={context.contextId} />
+            </a>{" "}
+            {hasJustGrown(shown, context) && <Badge tone="good">active</Badge>}
+          </span>
+          <Age of={dateOf(context.lastAppendedAtNs)} />
+          {index < recentShownMax && <Preview context={context} />}
+          <span class="note recent-count">
+            {count(context.latestSequence)} {context.latestSequence === 1n ? "entry" : "entries"}
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** Is read again when the context grows, and when an erasure has made it smaller. */
+function Preview({ context }: { readonly context: ContextInfo }): JSX.Element {
+  const { contextId, latestSequence, bytes } = context;
+  const { value, problem } = useLoaded(
+    (signal) => readOverview("preview", { context: contextId }, signal),
+    [latestSequence, bytes],
+  );
+  const line = useRef("");
+  if (value !== undefined) line.current = value.text || (value.gaps[0] ?? "");
+  else if (problem !== undefined) line.current = `No preview: ${problem}`;
+  return (
+    <p class="recent-preview">
+      <Text of={line.current} />
+    </p>
+  );
+}
+
+function Age({ of: date }: { readonly of: Date }): JSX.Element {
+  return (
+    <time class="note" dateTime={date.toISOString()} title={utcTime(date)}>
+      {ageText(date)}
+    </time>
+  );
+}
+
+function ageText(date: Date): string {
+  const minutes = Math.floor((Date.now() - date.getTime()) / 60_000);
+  if (minutes < -1 || minutes >= 24 * 60) return `${utcTime(date).slice(0, 16)}Z`;
+  if (minutes < 1) return "just now";
+  return minutes < 60 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
+}

@@ -1,0 +1,43 @@
+import type { JSX } from "preact";
+import { count } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Problem, Text } from "../shell/parts.tsx";
+import { pageLink, parameter } from "../shell/router.ts";
+import { Gaps } from "./gaps.tsx";
+import { type Folder, readOverview } from "./overview.ts";
+
+/** The folders directly below a prefix. Shows nothing if there are none. */
+export function Folders({ prefix }: { readonly prefix: string }): JSX.Element | null {
+  const { value, problem } = useLoaded(
+    (signal) => readOverview("folders", { prefix }, signal),
+    [prefix],
+    10_000,
+  );
+  if (problem === undefined && (value === undefined || value.folders.length === 0)) return null;
+  return (
+    <section class="folders" aria-labelledby="folders-title">
+      <h2 id="folders-title">Folders</h2>
+      <ul class="card">
+        {value?.folders.map((folder) => (
+          <li key={folder.prefix}>
+            <a href={pageLink("", { prefix: folder.prefix, span: parameter("span") })}>
+              <Text of={folder.prefix.slice(prefix.lastIndexOf("/") + 1)} />
+            </a>
+            <span class="note">{countsOf(folder)}</span>
+          </li>
+        ))}
+      </ul>
+      {value?.more === true && (
+        <p class="note">There may be more folders. Type the start of a name in the search box.</p>
+      )}
+      <Gaps of={value?.gaps} />
+      <Problem text={problem} />
+    </section>
+  );
+}
+
+function countsOf({ contexts, entries, more }: Folder): string {
+  const counted = (value: number, one: string, many: string): string =>
+    more ? `${count(value)}+ ${many}` : `${count(value)} ${value === 1 ? one : many}`;
+  return `${counted(contexts, "context", "contexts")} · ${counted(entries, "entry", "entries")}`;
+}

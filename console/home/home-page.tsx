@@ -1,0 +1,80 @@
+/**
+ * The first screen. Its parts load independently, so that a slow one delays no other.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { listedPrefix } from "../../src/client/context-pattern.ts";
+import { ContextList, useContexts, wantedContexts } from "../contexts/context-list.tsx";
+import { Command } from "../shell/copy.tsx";
+import { useLoaded } from "../shell/loading.ts";
+import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
+import { pageLink, parameter } from "../shell/router.ts";
+import { caller, ledger, outage, serverUrl } from "../shell/server.ts";
+import { Activity } from "./activity.tsx";
+import { Folders } from "./folders.tsx";
+import { SearchBox } from "./search-box.tsx";
+
+export function HomePage(): JSX.Element {
+  const given = parameter("prefix");
+  const listed = useLoaded((signal) => listedPrefix({ client: ledger, signal }, given), [given]);
+  const prefix = given.endsWith("*") ? listed.value : given;
+  return prefix === undefined ? <Problem text={listed.problem} /> : <Overview prefix={prefix} />;
+}
+
+function Overview({ prefix }: { readonly prefix: string }): JSX.Element {
+  const wanted = wantedContexts(prefix);
+  const { value, problem } = useContexts(wanted);
+  const isLive = outage.value === "" && problem === undefined;
+  const hasNone = value?.contexts.length === 0 && value.next === undefined && value.unanswered.size === 0;
+  const isEmpty = hasNone && prefix + wanted.after + wanted.filter === "";
+  const parent = prefix.replace(/[^/]*\/?$/, "");
+  return (
+    <>
+      <Heading title={prefix === "" ? "Contexts" : `Contexts in ${prefix}`}>
+        <span role="status">
+          <Badge tone={isLive ? "good" : "warn"}>{isLive ? "live" : "not live"}</Badge>
+        </span>
+        {prefix !== "" && (
+          <a href={pageLink("", { prefix: parent, order: parameter("order"), span: parameter("span") })}>
+            Up to <Text of={parent || "all contexts"} />
+          </a>
+        )}
+      </Heading>
+      <Problem text={problem} />
+      {isEmpty ? (
+        <Beginning />
+      ) : (
+        <>
+          <SearchBox prefix={prefix} />
+          <Activity prefix={prefix} />
+          <div class="overview">
+            <Folders prefix={prefix} />
+            <ContextList shown={value} wanted={wanted} />
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+function Beginning(): JSX.Element {
+  if (caller.value?.id !== "") return <p class="card">There is no context that this token may read.</p>;
+  return (
+    <div class="card page">
+      <p>There are no contexts yet. Append an entry, and it appears here:</p>
+      <Command
+        name="the command"
+        words={[
+          "curl",
+          "-d",
+          '{"role":"user","content":"Hello"}',
+          `${serverUrl}/v1/contexts/demo/entries?key=messages`,
+        ]}
+      />
+      <p>To look around first, start a temporary ledger with a month of example conversations and traces:</p>
+      <Command name="the demo command" words={["converge-ledger", "demo"]} />
+    </div>
+  );
+}

@@ -1,0 +1,107 @@
+/**
+ * Summaries whose cost is bounded however large the ledger is. The console's first screen shows them.
+ *
+ * @module
+ */
+
+import { limits } from "../../../core/limits.ts";
+import { withoutControls } from "../../../core/utf8.ts";
+import { checkContextId } from "../../../core/validate.ts";
+import { HitReader } from "../../../search/hit-reader.ts";
+import { listFolders } from "../../../search/overview/folders.ts";
+import { previewOf } from "../../../search/overview/preview.ts";
+import { type QueryParameter, wrongParameter } from "./parameters.ts";
+import type { Asked, Route } from "./routes.ts";
+
+const prefix: QueryParameter = {
+  name: "prefix",
+  schema: { type: "string" },
+  description: "only contexts whose ids begin with this",
+};
+
+/** The end of the year 9999. */
+const timeMsMax = 253_402_300_799_999;
+
+const activityParameters: readonly QueryParameter[] = [
+  prefix,
+  {
+    name: "from_ms",
+    schema: { type: "integer", minimum: 0, maximum: timeMsMax },
+    guesses: ["since", "from"],
+    description: "the start of the first period, in milliseconds since 1970",
+  },
+  {
+    name: "step_ms",
+    schema: { type: "integer", minimum: 1, maximum: timeMsMax },
+    description: "the length of a period",
+  },
+  {
+    name: "steps",
+    schema: { type: "integer", minimum: 1, maximum: limits.histogramStepsMax },
+    description: "the number of periods",
+  },
+];
+
+export const overviewRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/overview/activity",
+    operation: "Search",
+    name: "countActivity",
+    summary: "Count entries by period, from the search index",
+    parameters: activityParameters,
+    answers: {
+      200: { description: "A count for each period.", content: { "application/json": "Activity" } },
+    },
+    answer: answerActivity,
+  },
+  {
+    method: "GET",
+    template: "/v1/overview/folders",
+    operation: "ListContexts",
+    name: "listFolders",
+    summary: "List the folders directly below a prefix, with counts",
+    parameters: [prefix],
+    answers: { 200: { description: "Up to 50 folders.", content: { "application/json": "Folders" } } },
+    answer: answerFolders,
+  },
+  {
+    method: "GET",
+    template: "/v1/overview/preview",
+    operation: "Get",
+    name: "previewContext",
+    summary: "Get one line of the newest text in a context",
+    parameters: [{ name: "context", schema: { type: "string" }, description: "the id of the context" }],
+    answers: { 200: { description: "Decoded text, or a key.", content: { "application/json": "Preview" } } },
+    answer: answerPreview,
+  },
+];
+
+async function answerActivity({ query, searcher, pass, request }: Asked): Promise<Response> {
+  const required = (name: string): number => {
+    const value = query.number(name);
+    if (value === undefined) throw wrongParameter(name, "", "is missing", "give from_ms, step_ms and steps");
+    return value;
+  };
+  const periods = { fromMs: required("from_ms"), stepMs: required("step_ms"), steps: required("steps") };
+  return uncached(await searcher.histogram(pass, query.text("prefix") ?? "", periods, request.signal));
+}
+
+async function answerFolders({ query, ledger, scans, holder, request }: Asked): Promise<Response> {
+  using slot = scans.open(holder, request.signal);
+  return uncached(await listFolders(ledger, query.text("prefix") ?? "", () => slot.pause()));
+}
+
+async function answerPreview({ query, ledger, answers, request }: Asked): Promise<Response> {
+  const contextId = query.text("context") ?? "";
+  checkContextId(contextId);
+  using account = answers.open();
+  const reader = new HitReader(ledger, (bytes) => account.add(bytes), request.signal);
+  return uncached({ text: await previewOf(reader, contextId), gaps: [...reader.gaps] });
+}
+
+function uncached(answer: object): Response {
+  return new Response(`${withoutControls(JSON.stringify(answer))}\n`, {
+    headers: { "content-type": "application/json", "cache-control": "no-store" },
+  });
+}

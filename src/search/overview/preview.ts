@@ -1,0 +1,51 @@
+/**
+ * One line that says what was last written to a context.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { excerptOfPassages } from "../documents/excerpt.ts";
+import { fieldValues } from "../documents/fields.ts";
+import { gistPassages } from "../documents/gist.ts";
+import { entryTextOf } from "../documents/passages.ts";
+import { isSearchable } from "../documents/read-document.ts";
+import { isPart } from "../documents/split-values.ts";
+import type { HitReader } from "../hit-reader.ts";
+
+const lengthMax = 200;
+/** The newest entry is read alone, because it usually has text. */
+const readSizes = [1, 15] as const;
+/** Payloads that one preview decodes. A larger entry is passed over. */
+const decodedBytesMax = 512 * 1024;
+
+/** Returns the text of the newest entry that has any; else the newest key; else nothing. Rejects with LedgerError. */
+export async function previewOf(reader: Pick<HitReader, "beside">, contextId: string): Promise<string> {
+  let [before, room, state, key] = [0, decodedBytesMax, "", ""];
+  for (const size of readSizes) {
+    for (const { entry } of await reader.beside(contextId, before, "before", size)) {
+      before = entry.sequence;
+      if (!isSearchable(entry) || isPart(entry)) continue;
+      key ||= entry.key;
+      if (entry.payload.length > room) continue;
+      room -= entry.payload.length;
+      const { text, isState } = lineOf(entry);
+      if (text !== "" && !isState) return text;
+      state ||= text;
+    }
+    if (before <= 1) break;
+  }
+  return state || key;
+}
+
+/** `isState` is true for a graph's channels other than messages, which show only if no message is near. */
+function lineOf(entry: Entry): { readonly text: string; readonly isState: boolean } {
+  if (fieldValues(entry, "json.partsKey").length > 0) return { text: "", isState: false };
+  const entryText = entryTextOf(entry);
+  const passages = gistPassages(entryText);
+  return {
+    text: excerptOfPassages(passages, undefined, lengthMax),
+    isState:
+      entryText.source?.framework === "langgraph" && passages.every(({ message }) => message.id === ""),
+  };
+}
