@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
-import { sortMetadata, withoutSalt } from "../../src/core/entry.ts";
+import { causesMetadataName, sortMetadata, withoutSalt } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -12,8 +12,9 @@ import { ProofBadge, type ProofState, TrustedKey, useProofs } from "../proof/pro
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem, Text } from "../shell/parts.tsx";
-import { contextLink, entryLink } from "../shell/router.ts";
+import { contextLink, entryLink, whyLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
+import { Causes } from "./causes.tsx";
 import type { ShownEntry } from "./checked-evidence.ts";
 import { Evidence } from "./evidence.tsx";
 
@@ -64,6 +65,11 @@ export function EntryPage({
           </a>
         </p>
         {entry && <ProofBadge state={proofOf(entry)} />}
+        {entry && (
+          <a class="button" href={whyLink(contextId, sequence)} title="Show its causes and effects">
+            Why
+          </a>
+        )}
         <nav class="row at-end" aria-label="Entries">
           {step("Previous", sequence - 1n)}
           {step("Next", sequence + 1n)}
@@ -85,8 +91,14 @@ export function EntryPage({
             <section class="card page">
               <h2>Details</h2>
               <dl class="facts">
+                <Causes metadata={entry.metadata} />
                 <EntryFacts
-                  of={{ ...entry, metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))) }}
+                  of={{
+                    ...entry,
+                    metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))).filter(
+                      ([name]) => name !== causesMetadataName,
+                    ),
+                  }}
                 />
                 <Fact name="Hash" text={hex(entry.contentHash)} />
                 <Fact name="Copies">

@@ -11,6 +11,8 @@ const ContextPage = lazy(async () => (await import("../context/context-page.tsx"
 
 const EntryPage = lazy(async () => (await import("../entry/entry-page.tsx")).EntryPage);
 
+const WhyPage = lazy(async () => (await import("../why/why-page.tsx")).WhyPage);
+
 const VerifyPage = lazy(async () => (await import("../verify/verify-page.tsx")).VerifyPage);
 
 const ClusterPage = lazy(async () => (await import("../health/cluster-page.tsx")).ClusterPage);
@@ -28,6 +30,8 @@ export function Page(): JSX.Element {
       return <ContextPage contextId={now.contextId} />;
     case "entry":
       return <EntryPage contextId={now.contextId} sequence={now.sequence} />;
+    case "why":
+      return <WhyPage contextId={now.contextId} sequence={now.sequence} />;
     case "verify":
       return <VerifyPage />;
     case "cluster":

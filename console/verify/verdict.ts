@@ -1,28 +1,54 @@
+import { type ProvenChain, verifyChain } from "../../src/client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
 import { readFailure } from "../../src/client/failure.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeTextFile } from "../../src/core/text-file.ts";
+import { isChain } from "../../src/proofs/tlog/chain-file.ts";
 import { parseEvidence } from "../../src/proofs/tlog/evidence.ts";
 import { parsePolicy } from "../../src/proofs/tlog/policy.ts";
 import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
 import { pageHasher } from "../proof/hasher.ts";
 import { keysFor, keysIn } from "../proof/keys.ts";
 import { size } from "../shell/format.ts";
+import { generationsIn } from "./generations.ts";
 
 /** `key` is keys or a policy. */
 export type Part = "evidence" | "key" | "payload";
 /** Files, or text that was pasted. An empty text is not given. */
 export type Given = Readonly<Partial<Record<Part, Blob | string>>>;
+
+export interface Choices {
+  readonly acceptIncomplete?: boolean;
+  readonly requireCosignedContext?: boolean;
+  /** `N`, or `CONTEXT@N` on each line. */
+  readonly generations?: string;
+}
+
+export interface ChainVerdict {
+  readonly kind: "chain";
+  readonly chain: ProvenChain;
+  /** False for an incomplete chain, unless the reader has chosen to accept one. */
+  readonly isAccepted: boolean;
+}
+
+/** `refused` is evidence that is intact, and does not meet the reader's choices. */
 export type Verdict =
-  (ProvenEvidence & { readonly kind: "match" }) | { readonly kind: "mismatch"; readonly message: string };
+  | (ProvenEvidence & { readonly kind: "match" })
+  | ChainVerdict
+  | { readonly kind: "mismatch" | "refused"; readonly message: string };
+
+const refusals = ["GENERATION_NOT_ACCEPTED", "CONTEXT_NOT_COSIGNED"];
+const mismatches = ["EVIDENCE_MISMATCH", "SIGNATURE_INVALID", "QUORUM_NOT_MET"];
+/** Enough for the first line of a chain in UTF-16, and whole code units. */
+const beginningBytes = 48;
 
 /** Any line of a policy, so that one which is cut short is refused, and not read as keys without a quorum. */
 const policyLine = /^\s*(?:quorum\s|(?:log|witness\s+\S+)\s+\S+\+[0-9a-f]{8}\+)/m;
 
 /** Returns undefined while the evidence or the key is missing. Rejects if something cannot be read or checked. */
-export async function verdictOf(given: Given): Promise<Verdict | undefined> {
+export async function verdictOf(given: Given, choices: Choices = {}): Promise<Verdict | undefined> {
   const hasher = await pageHasher();
   const evidence = given.evidence && (await evidenceIn(given.evidence));
   const trusted = given.key ? await textOf("key", given.key) : "";
@@ -31,16 +57,27 @@ export async function verdictOf(given: Given): Promise<Verdict | undefined> {
   if (signers && signers.length === 0)
     throw new Error("The policy names no log. Add a line `log KEY`, with what `converge-ledger key` prints.");
   const payload = given.payload ? await bytesOf("payload", given.payload) : undefined;
+  const acceptGeneration = generationsIn(choices.generations ?? "");
+  const { requireCosignedContext, acceptIncomplete = false } = choices;
   if (!evidence || !signers) return undefined;
-  const keys = keysFor(evidence.origin, signers, hasher).map(({ name, publicKey }) =>
-    formatVerifierKey(name, publicKey, hasher),
+  if (policy === undefined && (acceptGeneration !== undefined || requireCosignedContext))
+    throw new Error(
+      `${requireCosignedContext ? "Requiring a cosigned context" : "Accepting a generation"} needs a policy that names witnesses. Give one in place of the key.`,
+    );
+  const keys = (evidence.origin === undefined ? signers : keysFor(evidence.origin, signers, hasher)).map(
+    ({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher),
   );
+  const options = { keys, hasher, ...defined({ policy, payload, acceptGeneration, requireCosignedContext }) };
   try {
-    const proven = await verifyEvidence(evidence.text, { keys, hasher, ...defined({ policy, payload }) });
-    return { ...proven, kind: "match" };
+    if (evidence.origin !== undefined)
+      return { ...(await verifyEvidence(evidence.text, options)), kind: "match" };
+    const chain = await verifyChain(evidence.text, { ...options, acceptIncomplete: true });
+    return { kind: "chain", chain, isAccepted: chain.complete || acceptIncomplete };
   } catch (cause) {
     const { reason, field, message } = readFailure(cause);
-    if (!["EVIDENCE_MISMATCH", "SIGNATURE_INVALID", "QUORUM_NOT_MET"].includes(reason)) throw cause;
+    if (refusals.includes(reason)) return { kind: "refused", message: asError(cause).message };
+    const isBrokenChain = evidence.origin === undefined && reason.endsWith("_MALFORMED");
+    if (!mismatches.includes(reason) && !isBrokenChain) throw cause;
     if (field === "key")
       throw new Error(
         `No signature was checked: ${message}. Ask the operator for the key that signed it, not the sender of the file.`,
@@ -54,14 +91,18 @@ export async function verdictOf(given: Given): Promise<Verdict | undefined> {
   }
 }
 
-async function evidenceIn(given: Blob | string): Promise<{ text: string; origin: string }> {
+/** A chain has no single origin. */
+async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?: string }> {
   // A selection rarely ends exactly where the file does.
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
+  if (isChain(text)) return { text };
   try {
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {
-    throw new Error(`${asError(cause).message}. Give the whole .tlog-proof file, unchanged.`, { cause });
+    throw new Error(`${asError(cause).message}. Give the whole .tlog-proof file or .chain file, unchanged.`, {
+      cause,
+    });
   }
 }
 
@@ -76,8 +117,10 @@ async function textOf(part: Part, given: Blob | string): Promise<string> {
 
 async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
   const blob = typeof given === "string" ? new Blob([given]) : given;
-  // UTF-16 takes twice the room.
-  const bytesMax = part === "payload" ? limits.payloadBytesMax : 2 * limits.evidenceBytesMax;
+  // UTF-16 takes twice the room. A chain has the limit of `converge-ledger verify` in any encoding.
+  const textBytesMax =
+    part === "evidence" && (await beginsLikeChain(blob)) ? limits.chainBytesMax : 2 * limits.evidenceBytesMax;
+  const bytesMax = part === "payload" ? limits.payloadBytesMax : textBytesMax;
   if (blob.size > bytesMax)
     throw new Error(
       `The ${part} is larger than ${size(bytesMax)}, which no ${part} is. Choose another file.`,
@@ -86,5 +129,13 @@ async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
     return new Uint8Array(await blob.arrayBuffer());
   } catch (cause) {
     throw new Error(`The ${part} cannot be read. Choose the file again.`, { cause });
+  }
+}
+
+async function beginsLikeChain(blob: Blob): Promise<boolean> {
+  try {
+    return isChain(decodeTextFile(new Uint8Array(await blob.slice(0, beginningBytes).arrayBuffer())));
+  } catch {
+    return false;
   }
 }

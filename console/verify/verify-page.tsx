@@ -3,26 +3,36 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { hex } from "../../src/core/hex.ts";
 import { inWords } from "../../src/proofs/tlog/in-words.ts";
-import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { noWebCrypto } from "../proof/trusted-key.tsx";
 import { count, size } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
 import { isSavedCopy, pageLink } from "../shell/router.ts";
-import { type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
+import { ChoiceFields } from "./choices.tsx";
+import { Conclusions, findingsOf, SignatureFacts } from "./findings.tsx";
+import { ChainMembers, ChainSummary } from "./proven-chain.tsx";
+import { type Choices, type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
 
 export function VerifyPage(): JSX.Element {
   const [given, setGiven] = useState<Given>({});
+  const [choices, setChoices] = useState<Choices>({});
+  const clear = (): void => {
+    setGiven({});
+    setChoices({});
+  };
   const give = (part: Part, value: Blob | string): void =>
     setGiven((before) => ({ ...before, [part]: value }));
-  const { value: verdict, problem } = useLoaded<Verdict | undefined>(() => verdictOf(given), [given]);
+  const { value: verdict, problem } = useLoaded<Verdict | undefined>(
+    () => verdictOf(given, choices),
+    [given, choices],
+  );
   useLayoutEffect(() => takeDrops(give), []);
   const shared = { given, give };
   return (
     <>
       <Heading title="Verify evidence">
-        <button type="button" class="at-end" onClick={() => setGiven({})}>
+        <button type="button" class="at-end" onClick={clear}>
           Clear
         </button>
       </Heading>
@@ -40,7 +50,7 @@ export function VerifyPage(): JSX.Element {
       </p>
       <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
       <div class="beside">
-        <Field {...shared} part="evidence" label="Evidence" hint="A .tlog-proof file" />
+        <Field {...shared} part="evidence" label="Evidence" hint="A .tlog-proof file or a .chain file" />
         <Field
           {...shared}
           part="key"
@@ -49,9 +59,20 @@ export function VerifyPage(): JSX.Element {
         />
         <Field {...shared} part="payload" label="Payload (optional)" hint="Compared byte for byte" />
       </div>
+      <ChoiceFields
+        choices={choices}
+        choose={(change) => setChoices((before) => ({ ...before, ...change }))}
+      />
       <Problem text={problem} />
       <div role="status">
         {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "chain" && <ChainSummary verdict={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "refused" && (
+          <p class="card">
+            <Badge tone="bad">not accepted</Badge> The check fails: <Text of={verdict.message} />.
+          </p>
+        )}
+        {given.evidence && given.key && !verdict && !problem && <p class="muted">Checking…</p>}
         {verdict?.kind === "mismatch" && (
           <p class="card">
             <Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.
@@ -61,6 +82,7 @@ export function VerifyPage(): JSX.Element {
           <p class="muted">Now add the {given.key ? "evidence" : "key or policy"}.</p>
         )}
       </div>
+      {verdict?.kind === "chain" && <ChainMembers chain={verdict.chain} />}
     </>
   );
 }
@@ -77,7 +99,11 @@ function takeDrops(give: Give): () => void {
     const field = files.length === 1 ? (event.target as Element).closest("section[id]") : null;
     for (const file of files) {
       const other = /\.v?key\b|(?:^|[.-])policy$/.test(file.name) ? "key" : "payload";
-      give((field?.id as Part | undefined) ?? (file.name.includes(".tlog-proof") ? "evidence" : other), file);
+      give(
+        (field?.id as Part | undefined) ??
+          (/\.tlog-proof|\.chain(?: \(\d+\))?$/.test(file.name) ? "evidence" : other),
+        file,
+      );
     }
   };
   for (const type of ["dragover", "drop"] as const) addEventListener(type, take, { signal: stop.signal });
@@ -132,15 +158,8 @@ function Proven({
   readonly evidence: ProvenEvidence;
   readonly hasPayload: boolean;
 }): JSX.Element {
-  const { subject, checkpoint, signers, unknown, head, cosigners = [], stamp } = evidence;
+  const { subject, cosigners = [] } = evidence;
   const { kind, record } = subject;
-  const { shown, notShown } = inWords({
-    isEntry: kind === "entry",
-    generation: evidence.generation,
-    origin: checkpoint.origin,
-    cosigners: cosigners.map(({ name }) => name),
-    stamp: stamp && { timeMs: stamp.timeMs, isTrusted: false },
-  });
   return (
     <div class="card page">
       <p>
@@ -156,13 +175,7 @@ function Proven({
         {kind === "entry" &&
           (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
       </p>
-      <div class="beside">
-        <Sentences title="This shows" sentences={shown} />
-        <Sentences
-          title="Not proven"
-          sentences={[...notShown, "who owns a key, or that nothing was erased since"]}
-        />
-      </div>
+      <Conclusions {...inWords({ ...findingsOf(evidence), isEntry: kind === "entry" })} />
       <dl class="facts">
         {kind === "entry" ? (
           <>
@@ -172,44 +185,8 @@ function Proven({
         ) : (
           <Fact name="Root" text={hex(record.root)} />
         )}
-        {head && <Fact name="Context" text={treeText(head)} />}
-        <Fact name={head ? "Log of logs" : "Checkpoint"} text={treeText(checkpoint)} />
-        <Fact name="Signed by" text={signers.map(signerName).join("\n")} />
-        {cosigners.map(({ name, key, time }) => (
-          <Fact name="Cosigned by" text={`${name} (${signerName(key)}) at ${time.toISOString()}`} />
-        ))}
-        {stamp && (
-          <Fact name="Stamp">
-            <code>{new Date(stamp.timeMs).toISOString()}</code> Its authority is not checked in the browser.
-          </Fact>
-        )}
-        <Fact name="Not checked" text={unknown.join("\n")} />
+        <SignatureFacts of={evidence} />
       </dl>
-    </div>
-  );
-}
-
-function treeText(tree: { readonly size: number; readonly root: Uint8Array }): string {
-  return `size ${count(tree.size)}, root ${hex(tree.root)}`;
-}
-
-function Sentences({
-  title,
-  sentences,
-}: {
-  readonly title: string;
-  readonly sentences: readonly string[];
-}): JSX.Element {
-  return (
-    <div>
-      <h2>{title}</h2>
-      <ul class="sentences" aria-label={title}>
-        {sentences.map((sentence) => (
-          <li>
-            <Text of={sentence} />
-          </li>
-        ))}
-      </ul>
     </div>
   );
 }

@@ -1,0 +1,78 @@
+import type { JSX } from "preact";
+import type { LedgerClient } from "../../src/client/ledger-client.ts";
+import { proveChain } from "../../src/client/make-chain.ts";
+import type { LinkedEntry } from "../../src/client/why.ts";
+import { referenceText } from "../../src/core/causes.ts";
+import { hex } from "../../src/core/hex.ts";
+import { claimInWords } from "../../src/proofs/tlog/chain-in-words.ts";
+import { chainCounts } from "../proof/chain-counts.ts";
+import { pageHasher } from "../proof/hasher.ts";
+import {
+  type Attempt,
+  cosignedWords,
+  type Made,
+  SaveEvidence,
+  unwitnessedWords,
+} from "../proof/save-evidence.tsx";
+import { fileName } from "../proof/save.ts";
+import { noWebCrypto } from "../proof/trusted-key.tsx";
+import { Command } from "../shell/copy.tsx";
+import { count } from "../shell/format.ts";
+import { pageLink } from "../shell/router.ts";
+import { ledger, serverUrl } from "../shell/server.ts";
+import { nameOf } from "./entry-card.tsx";
+
+const unprovenShownMax = 10;
+
+export function ChainEvidence({ entry }: { readonly entry: LinkedEntry }): JSX.Element {
+  const name = fileName(`${entry.context}-${entry.sequence}.chain`);
+  const target = [...(entry.context.startsWith("-") ? ["--"] : []), nameOf(entry)];
+  return (
+    <section class="card page" aria-label="Evidence">
+      <SaveEvidence
+        label="Evidence of the chain"
+        name={name}
+        make={(attempt) => checkedChain(entry, attempt)}
+      >
+        A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has this entry
+        and its causes <strong>with their payloads</strong>, and no effects. A later erasure does not reach
+        it.
+      </SaveEvidence>
+      <Command
+        name="the command for the evidence"
+        words={["converge-ledger", "prove", "--with-causes", "--url", serverUrl, "-o", name, ...target]}
+      />
+      <Command name="the command for the key" words={["converge-ledger", "key", "--url", serverUrl]} />
+    </section>
+  );
+}
+
+/** `proveChain` verifies the file with the keys that the server names. */
+async function checkedChain(entry: LinkedEntry, attempt: Attempt): Promise<Made> {
+  if (noWebCrypto)
+    throw new Error(
+      `Not saved, because the file cannot be checked: ${noWebCrypto}, or use the command below.`,
+    );
+  // proveChain calls only why, get and integrity, which the smaller client of the console has.
+  const { text, chain } = await proveChain(ledger as LedgerClient, entry, {
+    ...attempt,
+    hasher: await pageHasher(),
+  });
+  const { subject, contexts, unproven } = chain;
+  if (referenceText(subject) !== nameOf(entry) || hex(subject.contentHash) !== entry.hash)
+    throw new Error("Not saved: the evidence is not of the entry that is shown. Reload the page.");
+  const cosigners = (contexts[0]?.cosigners ?? [])
+    .map(({ name }) => name)
+    .filter((name) => contexts.every((context) => context.cosigners?.some((other) => other.name === name)));
+  const saved = contexts.every((context) => context.cosigners === undefined)
+    ? unwitnessedWords
+    : cosigners.length > 0
+      ? cosignedWords(cosigners)
+      : "Saved. No single witness has cosigned all its contexts.";
+  const gaps = unproven
+    .slice(0, unprovenShownMax)
+    .map((cause) => `${referenceText(cause)} (${claimInWords(cause.claim)})`);
+  if (unproven.length > gaps.length) gaps.push(`and ${count(unproven.length - gaps.length)} more`);
+  const incomplete = ` The chain is incomplete, and verifies only if that is accepted. Unproven: ${gaps.join(", ")}.`;
+  return { text, outcome: `${saved} It has ${chainCounts(chain)}.${chain.complete ? "" : incomplete}` };
+}
