@@ -19,11 +19,11 @@ export interface Span {
   readonly isError: boolean;
 }
 
-export interface Row {
-  readonly span: Span;
+export interface Row<Of extends Span = Span> {
+  readonly span: Of;
   readonly depth: number;
   /** Why a span with a parent stands at the top. */
-  readonly note: string;
+  readonly note: "" | "parent missing" | "cycle of parents";
   /** The time axis of its trace. */
   readonly axis: { readonly start: bigint; readonly length: number };
 }
@@ -67,22 +67,22 @@ function spanOf(json: Json): Span | undefined {
 }
 
 /** Returns each span once: the newest trace first, and children after their parent in the order of their start. */
-export function rowsOf(spans: readonly Span[]): Row[] {
+export function rowsOf<Of extends Span>(spans: readonly Of[]): Row<Of>[] {
   const sorted = spans.toSorted((a, b) => Number(a.start - b.start));
   return [...Map.groupBy(sorted, (span) => span.traceId).values()].reverse().flatMap(treeOf);
 }
 
-function treeOf(spans: readonly Span[]): Row[] {
+function treeOf<Of extends Span>(spans: readonly Of[]): Row<Of>[] {
   const start = spans[0]?.start ?? 0n;
-  const length = Math.max(...spans.map((span) => Number(span.start - start) + (span.length ?? 0)));
+  const length = spans.reduce((end, span) => Math.max(end, Number(span.start - start) + (span.length ?? 0)), 0);
   const axis = { start, length };
   const ids = new Set(spans.map((span) => span.id));
   const children = Map.groupBy(spans, (span) => span.parentId);
-  const rows = new Map<Span, Row>();
+  const rows = new Map<Of, Row<Of>>();
   // Spans that no root leads to have a cycle among their ancestors.
   for (const span of [...spans.filter(({ parentId }) => !ids.has(parentId)), ...spans]) {
-    const note = span.parentId && (ids.has(span.parentId) ? "cycle of parents" : "parent not shown");
-    const waiting: Row[] = [{ span, depth: 0, note, axis }];
+    const note = span.parentId === "" ? "" : ids.has(span.parentId) ? "cycle of parents" : "parent missing";
+    const waiting: Row<Of>[] = [{ span, depth: 0, note, axis }];
     for (let row = waiting.pop(); row; row = waiting.pop()) {
       if (rows.has(row.span)) continue;
       rows.set(row.span, row);
@@ -95,5 +95,6 @@ function treeOf(spans: readonly Span[]): Row[] {
 
 export function duration(ns: number | undefined): string {
   if (ns === undefined) return "no end";
-  return ns < 1e9 ? `${roughly(ns / 1e6)} ms` : `${roughly(ns / 1e9)} s`;
+  if (ns < 1e9) return `${roughly(ns / 1e6)} ms`;
+  return ns < 600e9 ? `${roughly(ns / 1e9)} s` : `${roughly(ns / 60e9)} min`;
 }

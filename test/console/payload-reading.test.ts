@@ -197,7 +197,7 @@ describe("spans", () => {
     expect(rows.map(({ span, depth, note }) => `${span.id} ${depth} ${note}`.trim())).toEqual([
       "1 0",
       "2 1",
-      "3 0 parent not shown",
+      "3 0 parent missing",
       "4 0 cycle of parents",
       "5 1",
     ]);

@@ -83,13 +83,17 @@ export const spanFieldNames: readonly string[] = Object.keys(readers);
 
 export const spanFieldsOf: (entry: Entry) => readonly Field[] = lastResult((entry: Entry): Field[] => {
   const span = entry.key === "span" ? telemetryRecordOf(entry) : undefined;
-  if (span === undefined) return [];
+  return span === undefined ? [] : fieldsOfSpan(span);
+});
+
+/** The console shows the same values as searches and counts. */
+export function fieldsOfSpan(span: TelemetryRecord): Field[] {
   const kind = spanKindOf(span.attributes);
   return Object.entries(readers).flatMap(([name, read]): Field[] => {
     const value = read(span, kind);
     return value === undefined ? [] : [[name, value]];
   });
-});
+}
 
 export function spanKindOf(attributes: JsonObject): string {
   const values = kindNames.flatMap((name) => firstText(attributes, [name])?.toLowerCase() ?? []);

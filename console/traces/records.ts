@@ -1,0 +1,141 @@
+/**
+ * Reads spans and log records from entries: those that `/v1/traces` and `/v1/logs` store, and OTLP JSON that a program appended.
+ *
+ * @module
+ */
+
+import { parseExactJson } from "../../src/core/exact-json.ts";
+import { decodeUtf8 } from "../../src/core/utf8.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
+import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
+import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
+import { shortened, trimmed } from "../payload/json.ts";
+import { readingOf } from "../payload/reading.ts";
+import { type Span, spansOf } from "../payload/spans.ts";
+
+/** Enough for a row of the tree. Attributes are parsed again for the span that is selected. */
+export interface TraceSpan extends Span {
+  readonly entry: Entry;
+  readonly kind: string;
+  readonly service: string;
+  readonly conversation: string;
+  readonly model: string;
+  readonly tool: string;
+  readonly inputTokens: number | undefined;
+  readonly outputTokens: number | undefined;
+  readonly totalTokens: number | undefined;
+}
+
+export interface TraceLog {
+  readonly entry: Entry;
+  readonly spanId: string;
+  readonly timeNs: bigint;
+  readonly severity: string;
+  readonly isError: boolean;
+  readonly line: string;
+}
+
+/** Severity numbers come in groups of four. */
+const severities = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
+const errorSeverity = 17;
+
+export function spansIn(entry: Entry): TraceSpan[] {
+  const stored = entry.key === "span" ? storedRecordOf(entry) : undefined;
+  if (stored === undefined) {
+    if (readingOf(entry).views[0] !== "Trace") return [];
+    return spansOf(trimmed(entry.payload)).map((span) => withFields(span, entry, recordOf(span.json)));
+  }
+  const text = (name: string): string => shortened(scalarText(stored.record[name]) ?? "");
+  const end = nanosecondsOf(text("endTimeUnixNano"));
+  const start = nanosecondsOf(text("startTimeUnixNano")) ?? end ?? entry.appendedAtNs;
+  const span: Span = {
+    json: trimmed(entry.payload),
+    traceId: text("traceId"),
+    id: text("spanId"),
+    parentId: text("parentSpanId").replace(/^0+$/, ""),
+    name: text("name"),
+    start,
+    length: end === undefined || end < start ? undefined : Number(end - start),
+    isError: false,
+  };
+  return [withFields(span, entry, stored)];
+}
+
+function withFields(span: Span, entry: Entry, record: TelemetryRecord): TraceSpan {
+  const fields = new Map(fieldsOfSpan(record));
+  const text = (name: string): string => shortened(fields.get(`span.${name}`) ?? "");
+  const number = (name: string): number | undefined => (text(name) === "" ? undefined : Number(text(name)));
+  return {
+    ...span,
+    isError: span.isError || text("status") === "error",
+    entry,
+    kind: text("kind"),
+    service: text("service"),
+    conversation: text("conversation"),
+    model: text("model"),
+    tool: text("tool"),
+    inputTokens: number("input_tokens"),
+    outputTokens: number("output_tokens"),
+    totalTokens: number("total_tokens"),
+  };
+}
+
+export function logIn(entry: Entry): TraceLog | undefined {
+  const stored = entry.key === "log" ? storedRecordOf(entry) : undefined;
+  if (stored === undefined) return undefined;
+  const { record, attributes } = stored;
+  const text = (name: string): string => scalarText(record[name]) ?? "";
+  const level = Number(text("severityNumber"));
+  const body = scalarText(record["body"]) ?? (record["body"] ? JSON.stringify(record["body"]) : "");
+  const event = text("eventName") || (scalarText(attributes["event.name"]) ?? "");
+  return {
+    entry,
+    spanId: text("spanId"),
+    timeNs:
+      nanosecondsOf(text("timeUnixNano")) ?? nanosecondsOf(text("observedTimeUnixNano")) ?? entry.appendedAtNs,
+    severity: shortened(text("severityText")) || (severities[Math.floor((level - 1) / 4)] ?? ""),
+    isError: level >= errorSeverity,
+    line: shortened(`${event} ${body}`.trim()),
+  };
+}
+
+function storedRecordOf({ payload }: Entry): TelemetryRecord | undefined {
+  const found = recordOf(payload);
+  return isJsonObject(found.record["resource"]) && isJsonObject(found.record["scope"]) ? found : undefined;
+}
+
+/** The record is empty if the bytes are no JSON object. */
+export function recordOf(json: Uint8Array): TelemetryRecord {
+  const parsed = parsedJson(json);
+  const record = isJsonObject(parsed) ? parsed : {};
+  return {
+    record,
+    attributes: attributesOf(record),
+    resourceAttributes: attributesOf(objectAt(record, "resource")),
+  };
+}
+
+function parsedJson(json: Uint8Array): unknown {
+  try {
+    return parseExactJson(decodeUtf8(json));
+  } catch {
+    return undefined;
+  }
+}
+
+/** OTLP JSON has a list of keys and typed values where the ledger stores a plain object. */
+export function attributesOf(owner: JsonObject): JsonObject {
+  const pairs = owner["attributes"];
+  if (!Array.isArray(pairs)) return objectAt(owner, "attributes");
+  return Object.fromEntries(
+    pairs.filter(isJsonObject).map((pair) => {
+      const [typed] = Object.values(objectAt(pair, "value"));
+      return [scalarText(pair["key"]) ?? "", typed ?? pair["value"] ?? null];
+    }),
+  );
+}
+
+export function nanosecondsOf(digits: string | undefined): bigint | undefined {
+  return digits !== undefined && /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
+}
