@@ -6,7 +6,9 @@
 
 import { signal } from "@preact/signals";
 import { partListType, partsKeyPrefix } from "../../src/client/split-value.ts";
-import { erasesMetadataName, recordedErasure } from "../../src/core/erasure.ts";
+import type { WatchItem } from "../../src/client/watch.ts";
+import { erasesMetadataName, type Erasure, recordedErasure } from "../../src/core/erasure.ts";
+import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Bound, type Get, walk } from "../context/stretch.ts";
 import { logIn, spansIn, type TraceLog, type TraceSpan } from "./records.ts";
@@ -52,6 +54,9 @@ export class TraceReader {
   #steps = 1;
   #used = { entries: 0, bytes: 0 };
   #isReading = false;
+  #last: Pick<Entry, "sequence" | "contentHash"> | undefined;
+  /** The last erasures. A page that was under way may still bring their entries. */
+  #erasures: readonly Erasure[] = [];
   /** Changes when the history is replaced, so that a read that is under way is dropped. */
   #history = 0;
 
@@ -62,28 +67,50 @@ export class TraceReader {
     this.#step = bound;
   }
 
-  /** Reads up to the newest sequence. Never rejects. */
-  async reach(latest: bigint): Promise<void> {
-    if (latest < this.state.peek().through) this.reset();
-    this.#show({ latest, isOpen: true });
-    await this.#read();
-  }
-
-  /** Takes an entry that the watch has brought. An erasure applies at once, also beyond the bound. */
-  async arrived(entry: Entry): Promise<void> {
-    this.#erase(entry);
-    await this.reach(entry.sequence);
+  /** Follows a watch that begins at the newest entry, until it ends or fails. The watch only says that there is something to read. */
+  async follow(watch: () => AsyncIterable<WatchItem>): Promise<void> {
+    let isReset = false;
+    for await (const item of watch()) {
+      if (item.kind === "caught-up") {
+        if (!(await this.#isSameHistory())) this.#reset();
+        this.#reach(item.latestSequence);
+      } else if (item.kind === "entry") {
+        this.#erase(item.entry);
+        this.#reach(item.entry.sequence);
+      } else if (item.kind === "reset") {
+        // This stream would send the whole new history.
+        this.#reset();
+        isReset = true;
+        break;
+      }
+    }
+    if (isReset) await this.follow(watch);
   }
 
   /** Raises the bound by its first size. */
-  async readMore(): Promise<void> {
+  readMore(): void {
     this.#steps += 1;
     this.#show({ isFull: false });
-    await this.#read();
+    this.#reach(this.state.peek().latest);
   }
 
-  reset(): void {
+  #reach(latest: bigint): void {
+    this.#show({ latest, isOpen: true });
+    if (!this.#isReading) this.#read().catch((error: unknown) => this.fail(error));
+  }
+
+  async #isSameHistory(): Promise<boolean> {
+    const last = this.#last;
+    if (last === undefined) return true;
+    const range = { after: last.sequence - 1n, through: last.sequence };
+    const [stored] = await Array.fromAsync(walk(this.#source.get, range, "newer", "", 1));
+    return typeof stored === "bigint" || (stored !== undefined && sameBytes(stored.contentHash, last.contentHash));
+  }
+
+  #reset(): void {
     this.#history += 1;
+    this.#last = undefined;
+    this.#erasures = [];
     this.#used = { entries: 0, bytes: 0 };
     this.#show({ ...unread, latest: 0n, isOpen: false, wasReset: true });
   }
@@ -93,15 +120,13 @@ export class TraceReader {
   }
 
   async #read(): Promise<void> {
-    if (this.#isReading) return;
     this.#isReading = true;
     try {
       for (let now = this.state.peek(); now.through < now.latest && !now.isFull; now = this.state.peek())
         await this.#readPage(now);
-    } catch (error) {
-      this.fail(error);
+    } finally {
+      this.#isReading = false;
     }
-    this.#isReading = false;
   }
 
   async #readPage({ through: after, latest }: TraceState): Promise<void> {
@@ -140,8 +165,9 @@ export class TraceReader {
         continue;
       }
       this.#used.bytes += item.payload.length;
-      if (item.erased) erased.push(item.sequence);
-      else if (item.metadata[erasesMetadataName]) records.push(item);
+      this.#last = { sequence: item.sequence, contentHash: item.contentHash.slice() };
+      if (item.metadata[erasesMetadataName]) records.push(item);
+      else if (item.erased || this.#erasures.some((erasure) => covers(erasure, item))) erased.push(item.sequence);
       else if ((this.#key === "" || item.key === this.#key) && !item.key.startsWith(partsKeyPrefix)) {
         const found = spansIn(item);
         const log = logIn(item);
@@ -160,7 +186,8 @@ export class TraceReader {
     const sequence = Number(record.sequence);
     const erasure = recordedErasure({ ...record, sequence, metadata: Object.entries(record.metadata) });
     if (erasure === undefined) return;
-    const isGone = (entry: Entry): boolean => entry.sequence >= erasure.from && entry.sequence <= erasure.to;
+    this.#erasures = [...this.#erasures.slice(-99), erasure];
+    const isGone = (entry: Entry): boolean => covers(erasure, entry);
     const { spans, logs, others, erased } = this.state.peek();
     const gone = new Set([...[...spans, ...logs].map(({ entry }) => entry), ...others].filter(isGone));
     if (gone.size === 0) return;
@@ -175,4 +202,8 @@ export class TraceReader {
   #show(change: Partial<TraceState>): void {
     this.state.value = { ...this.state.peek(), ...change };
   }
+}
+
+function covers({ from, to }: Erasure, { sequence }: Entry): boolean {
+  return sequence >= from && sequence <= to;
 }

@@ -1,0 +1,156 @@
+/**
+ * Finds the input, output and errors of a span in the attributes of each instrumentation.
+ *
+ * @module
+ */
+
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
+import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
+import { jsonOf, type Message, type Part } from "../conversation/message.ts";
+import { attributesOf } from "./records.ts";
+import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
+
+/** Messages if the span has any; otherwise a plain value, or neither. */
+export interface Side {
+  readonly messages: readonly Message[];
+  readonly value: unknown;
+}
+
+export interface Failure {
+  readonly message: string;
+  readonly stack: string;
+}
+
+export interface SpanContents {
+  readonly input: Side;
+  readonly output: Side;
+  readonly failures: readonly Failure[];
+}
+
+/** An event of a span, or a log record. */
+interface SpanEvent {
+  readonly name: string;
+  readonly attributes: JsonObject;
+  readonly body: unknown;
+}
+
+const inputNames = [
+  "gen_ai.tool.call.arguments",
+  "ai.toolCall.args",
+  "ai.toolCall.input",
+  "tool_arguments",
+  "input.value",
+  "traceloop.entity.input",
+  "ai.values",
+  "ai.value",
+];
+const outputNames = [
+  "gen_ai.tool.call.result",
+  "ai.toolCall.result",
+  "ai.toolCall.output",
+  "tool_response",
+  "output.value",
+  "traceloop.entity.output",
+  "final_result",
+];
+const flattenedDepthMax = 12;
+
+/** `logs` are the log records of the span, in which some instrumentations put its messages. */
+export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord[]): SpanContents {
+  const { record, attributes } = span;
+  const events = [...[record["events"]].flat().filter(isJsonObject), ...logs.map((log) => log.record)].map(eventOf);
+  const sources = [attributes, ...events.map((event) => event.attributes)];
+  const side = (read: (from: JsonObject) => Message[], eventName: RegExp, names: readonly string[]): Side => ({
+    messages: sources.map(read).find(({ length }) => length > 0) ?? eventMessages(events, eventName),
+    value: decoded(names.map((name) => attributes[name]).find((value) => value !== undefined)),
+  });
+  return {
+    input: side(inputMessages, /^gen_ai\.(\w+)\.message$/, inputNames),
+    output: side(outputMessages, /^gen_ai\.choice$/, outputNames),
+    failures: failuresOf(record, events),
+  };
+}
+
+function eventOf(event: JsonObject): SpanEvent {
+  const attributes = attributesOf(event);
+  const name = scalarText(event["name"] ?? event["eventName"] ?? attributes["event.name"]) ?? "";
+  return { name, attributes, body: event["body"] };
+}
+
+function inputMessages(attributes: JsonObject): Message[] {
+  const prompt = decoded(attributes["ai.prompt"]);
+  const call = isJsonObject(prompt) ? prompt : {};
+  const instructions = partsOf(decoded(attributes["gen_ai.system_instructions"]) ?? call["system"]);
+  const messages = messagesOf(
+    attributes["gen_ai.input.messages"] ??
+      attributes["ai.prompt.messages"] ??
+      call["messages"] ??
+      call["prompt"] ??
+      unflattened(attributes, "llm.input_messages") ??
+      unflattened(attributes, "gen_ai.prompt") ??
+      attributes["gen_ai.prompt"] ??
+      (isJsonObject(prompt) ? undefined : prompt),
+    "user",
+  );
+  const isRepeated = messages[0]?.role === "system";
+  return instructions.length === 0 || isRepeated ? messages : [{ role: "system", parts: instructions }, ...messages];
+}
+
+function outputMessages(attributes: JsonObject): Message[] {
+  const listed =
+    attributes["gen_ai.output.messages"] ??
+    unflattened(attributes, "llm.output_messages") ??
+    unflattened(attributes, "gen_ai.completion") ??
+    attributes["gen_ai.completion"];
+  if (listed !== undefined) return messagesOf(listed, "assistant");
+  const reasoning = scalarText(attributes["ai.response.reasoning"]);
+  const object = attributes["ai.response.object"];
+  const parts: Part[] = [
+    ...(reasoning ? [{ kind: "reasoning", text: reasoning } as const] : []),
+    ...[decoded(attributes["ai.response.toolCalls"])].flat().filter(isJsonObject).map(callOf),
+    ...partsOf(attributes["ai.response.text"]),
+    ...(object === undefined ? [] : [{ kind: "data", label: "object", value: jsonOf(decoded(object)) } as const]),
+  ];
+  return parts.length === 0 ? [] : [{ role: "assistant", parts }];
+}
+
+/** Earlier GenAI conventions have one event for each message. The first group of `name` is the role. */
+function eventMessages(events: readonly SpanEvent[], name: RegExp): Message[] {
+  return events.flatMap((event) => {
+    const found = name.exec(event.name);
+    return found ? messageOf(decoded(event.body) ?? event.attributes, found[1] ?? "assistant") : [];
+  });
+}
+
+/** Returns the list that is spread over attributes such as `PREFIX.0.message.role`; undefined if there is none. */
+function unflattened(attributes: JsonObject, prefix: string): unknown[] | undefined {
+  const leaves = Object.entries(attributes)
+    .filter(([name]) => name.startsWith(`${prefix}.`) && /^\d/.test(name.slice(prefix.length + 1)))
+    .map(([name, value]): Leaf => [name.slice(prefix.length + 1).split(".", flattenedDepthMax), value]);
+  return leaves.length === 0 ? undefined : [nested(leaves)].flat();
+}
+
+type Leaf = readonly [path: readonly string[], value: unknown];
+
+function nested(leaves: readonly Leaf[]): unknown {
+  const whole = leaves.find(([path]) => path.length === 0);
+  if (whole !== undefined) return whole[1];
+  const members = Array.from(
+    Map.groupBy(leaves, ([path]) => path[0] ?? ""),
+    ([name, inner]) => [name, nested(inner.map(([path, value]) => [path.slice(1), value]))] as const,
+  );
+  if (!members.every(([name]) => /^\d+$/.test(name))) return Object.fromEntries(members);
+  return members.toSorted(([one], [other]) => Number(one) - Number(other)).map(([, value]) => value);
+}
+
+function failuresOf(record: JsonObject, events: readonly SpanEvent[]): Failure[] {
+  const thrown = events
+    .filter(({ name }) => name === "exception")
+    .map(({ attributes }) => {
+      const text = (name: string): string => scalarText(attributes[`exception.${name}`]) ?? "";
+      return { message: [text("type"), text("message")].filter(Boolean).join(": "), stack: text("stacktrace") };
+    });
+  const message = scalarText(objectAt(record, "status")["message"]) ?? "";
+  const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));
+  return isTold ? thrown : [{ message, stack: "" }, ...thrown];
+}
