@@ -1,0 +1,129 @@
+/**
+ * Finds traces, newest first, a page at a time. The work for a page does not grow with the number of traces.
+ *
+ * @module
+ */
+
+import type { LedgerClient } from "../../src/client/ledger-client.ts";
+import type { SearchHit, SearchOptions } from "../../src/client/search.ts";
+import { scalarText } from "../../src/search/documents/payload.ts";
+import { segmentOf, tracePrefixOf } from "./links.ts";
+import { recordOf } from "./records.ts";
+import { summaryOf, type TraceSummary } from "./trace-summary.ts";
+
+/** Empty means any. */
+export type TraceFilter = Readonly<Record<"prefix" | "service" | "conversation" | "status" | "since" | "until", string>>;
+
+export interface Listing {
+  /** In the order in which they were found. */
+  readonly traces: readonly TraceSummary[];
+  /** Also those that were left out for their status. */
+  readonly seen: ReadonlySet<string>;
+  /** Found, and not yet summed up. */
+  readonly waiting: readonly string[];
+  /** Undefined after the last page. */
+  readonly pageToken: string | undefined;
+  readonly gaps: readonly string[];
+}
+
+type Ledger = Pick<LedgerClient, "count" | "search" | "listRecent">;
+
+interface Found {
+  readonly contextIds: readonly string[];
+  readonly nextPageToken: string;
+  readonly gaps: readonly string[];
+}
+
+export const emptyListing: Listing = { traces: [], seen: new Set(), waiting: [], pageToken: "", gaps: [] };
+
+const pageSize = 100;
+/** Counts that run at once: a browser has six connections. */
+const lanes = 3;
+/** Bounds the work of one request for more, as a multiple of the traces that it asks for. */
+const effortMax = 10;
+
+export function hasMore({ waiting, pageToken }: Listing): boolean {
+  return waiting.length > 0 || pageToken !== undefined;
+}
+
+/** Yields ever longer listings, until `amount` traces have been added, there are no more, or the effort is spent. */
+export async function* extend(
+  ledger: Ledger,
+  filter: TraceFilter,
+  before: Listing,
+  amount: number,
+  signal: AbortSignal,
+): AsyncGenerator<Listing, void> {
+  let listing = before;
+  const lacking = (): number => before.traces.length + amount - listing.traces.length;
+  for (let effort = 0; lacking() > 0 && hasMore(listing) && effort < effortMax * amount; ) {
+    if (listing.waiting.length === 0) {
+      const { contextIds, nextPageToken, gaps } = await find(ledger, filter, listing.pageToken ?? "", signal);
+      const fresh = new Set(contextIds.filter((id) => tracePrefixOf(id) === filter.prefix)).difference(listing.seen);
+      listing = {
+        traces: listing.traces,
+        seen: fresh.union(listing.seen),
+        waiting: [...fresh],
+        pageToken: nextPageToken || undefined,
+        gaps: [...new Set([...listing.gaps, ...gaps])],
+      };
+      effort += pageSize / 4;
+    } else {
+      const ids = listing.waiting.slice(0, Math.min(lacking(), 25));
+      const found = await summariesOf(ledger, ids, signal);
+      const traces = [...listing.traces, ...found.filter((trace) => hasStatus(trace, filter.status))];
+      listing = { ...listing, traces, waiting: listing.waiting.slice(ids.length) };
+      effort += ids.length;
+    }
+    yield listing;
+  }
+}
+
+async function summariesOf(ledger: Ledger, ids: readonly string[], signal: AbortSignal): Promise<TraceSummary[]> {
+  const summaries: TraceSummary[] = [];
+  const work = ids.entries();
+  const lane = async (): Promise<void> => {
+    for (const [at, id] of work) summaries[at] = await summaryOf(ledger, id, signal);
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+  return summaries;
+}
+
+function hasStatus({ spans, failed }: TraceSummary, status: string): boolean {
+  return status === "" || (spans > 0 && failed > 0 === (status === "error"));
+}
+
+async function find(ledger: Ledger, filter: TraceFilter, pageToken: string, signal: AbortSignal): Promise<Found> {
+  const selection = selectionOf(filter);
+  if (selection === undefined) {
+    const page = await ledger.listRecent({ prefix: `${filter.prefix}traces/`, limit: pageSize, pageToken, signal });
+    return {
+      contextIds: page.contexts.map(({ contextId }) => contextId),
+      nextPageToken: page.nextPageToken,
+      gaps: page.unanswered.map((node) => `node ${node} did not answer, so traces stored only there are missing`),
+    };
+  }
+  const times = { since: filter.since || undefined, until: filter.until || undefined };
+  const page = await ledger.search({ ...selection, ...times, limit: pageSize, pageToken, signal });
+  return { ...page, contextIds: page.hits.map(traceOf) };
+}
+
+/** Prefers the small entries that name traces in the contexts of services and conversations. Undefined means all traces. */
+function selectionOf({ prefix, service, conversation, status, since, until }: TraceFilter): SearchOptions | undefined {
+  const spans = { prefix: `${prefix}traces/`, key: "span" };
+  const own = prefix + (service === "traces" ? "%74races" : segmentOf(service));
+  // A failed span often does not name its conversation, so the status is checked on the summary.
+  if (conversation !== "")
+    return service === ""
+      ? { ...spans, where: { "span.conversation": conversation } }
+      : { context: `${own}/${segmentOf(conversation)}`, key: "trace" };
+  // The spans of an unnamed service have no field `span.service`.
+  if (status === "error" && service !== "unknown_service")
+    return { ...spans, where: { "span.status": "error", ...(service === "" ? {} : { "span.service": service }) } };
+  if (service !== "") return { context: own, key: "trace" };
+  return since + until === "" ? undefined : { prefix, key: "trace" };
+}
+
+function traceOf({ context, entry }: SearchHit): string {
+  return entry.key === "trace" ? (scalarText(recordOf(entry.payload).record["context"]) ?? "") : context;
+}

@@ -1,0 +1,134 @@
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { count } from "../shell/format.ts";
+import { useAction } from "../shell/loading.ts";
+import { Heading, Problem, submitted } from "../shell/parts.tsx";
+import { go, parameter, tracesLink } from "../shell/router.ts";
+import { caller, ledger, may } from "../shell/server.ts";
+import { defaultPrefix } from "./links.ts";
+import { counted } from "./missing.tsx";
+import { emptyListing, extend, hasMore, type TraceFilter } from "./trace-listing.ts";
+import { sortOf, TraceTable } from "./trace-table.tsx";
+
+const filterNames = ["service", "conversation", "status", "since", "until", "prefix"] as const;
+const firstAmount = 50;
+const largeAmount = 500;
+const tracesMax = 5000;
+
+export function TracesPage(): JSX.Element {
+  const [attempt, setAttempt] = useState(0);
+  const query = Object.fromEntries(filterNames.map((name) => [name, parameter(name)])) as TraceFilter;
+  const key = JSON.stringify([query, attempt]);
+  const onSubmit = submitted((field) => {
+    const typed = Object.fromEntries(filterNames.map((name) => [name, field(name).trim()]));
+    go(tracesLink({ ...typed, sort: parameter("sort") }));
+    setAttempt(attempt + 1);
+  });
+  const input = (name: keyof TraceFilter, label: string, hint: string): JSX.Element => (
+    <label class="grow">
+      {label}
+      <input
+        key={query[name]}
+        name={name}
+        defaultValue={query[name]}
+        placeholder={hint}
+        maxLength={1024}
+        autocomplete="off"
+        autocapitalize="off"
+      />
+    </label>
+  );
+  return (
+    <>
+      <Heading title="Traces" />
+      <form class="row trace-filters" role="search" onSubmit={onSubmit}>
+        {input("service", "Service", "All")}
+        {input("conversation", "Conversation", "All")}
+        <label class="grow">
+          Status
+          <select name="status" value={query.status} onChange={({ currentTarget }) => currentTarget.form?.requestSubmit()}>
+            <option value="">All</option>
+            <option value="error">Failed</option>
+            <option value="ok">OK</option>
+          </select>
+        </label>
+        {input("since", "Since", "1d or 2026-12-24")}
+        {input("until", "Until", "Now")}
+        {input("prefix", "Prefix", likelyPrefix())}
+        <button>Show</button>
+      </form>
+      {["", "error", "ok"].includes(query.status) ? (
+        <Traces key={key} query={query} />
+      ) : (
+        <Problem text={`The status is "${query.status.slice(0, 40)}": choose error or ok.`} />
+      )}
+    </>
+  );
+}
+
+/** A tenant's exporters write below its own scope. */
+function likelyPrefix(): string {
+  const own = caller.value?.scopes.map((scope) => /^read:(.+\/)\*$/.exec(scope)?.[1]).find(Boolean);
+  if (own === undefined || may(`read:${defaultPrefix}traces/`)) return defaultPrefix;
+  return own.endsWith(defaultPrefix) ? own : own + defaultPrefix;
+}
+
+function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
+  const filter = { ...query, prefix: query.prefix || likelyPrefix() };
+  const [listing, setListing] = useState(emptyListing);
+  const { run, isBusy, problem } = useAction();
+  const { traces, seen, waiting, gaps } = listing;
+  const load = (amount: number): void =>
+    run(async (signal) => {
+      const room = Math.min(amount, tracesMax - traces.length);
+      for await (const longer of extend(ledger, filter, listing, room, signal)) setListing(longer);
+    });
+  useEffect(() => load(firstAmount), []);
+  const isLoading = isBusy || (listing === emptyListing && problem === undefined);
+  const isFiltered = filterNames.some((name) => name !== "prefix" && query[name] !== "");
+  const failed = traces.filter((trace) => trace.failed > 0).length;
+  const extent = hasMore(listing)
+    ? `The newest ${counted(traces.length, "trace")}`
+    : `${traces.length > 1 ? "All " : ""}${counted(traces.length, "trace")}`;
+  const sort = sortOf(parameter("sort"));
+  return (
+    <>
+      <Problem text={problem} />
+      <Problem text={gaps.length > 0 ? `The list may be incomplete: ${gaps.slice(0, 5).join("; ")}.` : ""} />
+      <p class="muted" role="status">
+        {traces.length > 0 &&
+          `${extent}${isFiltered ? " of this filter" : ""}${failed > 0 ? `, ${count(failed)} failed` : ""}. ${
+            hasMore(listing) ? "Sorting covers only these; older traces are not loaded." : ""
+          }`}{" "}
+        {isLoading && "Loading…"}
+      </p>
+      {traces.length > 0 ? (
+        <TraceTable traces={traces} sort={sort} query={query} />
+      ) : (
+        !isLoading &&
+        problem === undefined && (
+          <p class="card">
+            {hasMore(listing)
+              ? `None of the newest ${count(seen.size - waiting.length)} traces matches.`
+              : isFiltered
+                ? "No trace matches. Names of services and conversations must match as a whole."
+                : `There are no traces below ${filter.prefix} that you may read. Send them to /v1/traces with an OpenTelemetry exporter.`}
+          </p>
+        )
+      )}
+      {hasMore(listing) &&
+        listing !== emptyListing &&
+        (traces.length < tracesMax ? (
+          <p class="row trace-more">
+            {[firstAmount, largeAmount].map((amount) => (
+              <button type="button" aria-disabled={isBusy} onClick={() => load(amount)}>
+                Load {amount} more
+              </button>
+            ))}
+          </p>
+        ) : (
+          <p class="muted">The list holds at most {count(tracesMax)} traces. Set "Until" to see older ones.</p>
+        ))}
+    </>
+  );
+}
