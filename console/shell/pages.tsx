@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { ContextOrTrace } from "../traces/context-or-trace.tsx";
 import { lazy } from "./lazy.tsx";
 import { Heading } from "./parts.tsx";
 import { route } from "./router.ts";
@@ -7,7 +8,7 @@ const HomePage = lazy(async () => (await import("../home/home-page.tsx")).HomePa
 
 const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
 
-const ContextPage = lazy(async () => (await import("../context/context-page.tsx")).ContextPage);
+const TracesPage = lazy(async () => (await import("../traces/traces-page.tsx")).TracesPage);
 
 const EntryPage = lazy(async () => (await import("../entry/entry-page.tsx")).EntryPage);
 
@@ -27,7 +28,9 @@ export function Page(): JSX.Element {
     case "search":
       return <SearchPage />;
     case "context":
-      return <ContextPage contextId={now.contextId} />;
+      return <ContextOrTrace contextId={now.contextId} />;
+    case "traces":
+      return <TracesPage />;
     case "entry":
       return <EntryPage contextId={now.contextId} sequence={now.sequence} />;
     case "why":
