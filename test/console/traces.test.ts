@@ -1,0 +1,138 @@
+import { afterAll, describe, expect, test } from "bun:test";
+import type { Page } from "playwright-core";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { longRun, recordings, send, spanIdOf } from "./recorded-traces.ts";
+
+const open = useChromium();
+const server = await startServerProcess();
+afterAll(() => server[Symbol.asyncDispose]());
+const client = createLedgerClient({ url: server.url });
+
+const recorded = recordings["ai 7.1.5, OpenTelemetry"] ?? [];
+const failedTrace = `otel/traces/${recorded.at(-1)?.["traceId"] as string}`;
+await send(server.url, recorded);
+
+const contextPage = (id: string): string => `${server.url}/console/c/${encodeURIComponent(id)}`;
+const shows = (page: Page, place: string, hasText: string | RegExp): Promise<void> =>
+  page.locator(place, { hasText }).first().waitFor();
+const click = (page: Page, name: string): Promise<void> => page.getByRole("button", { name }).click();
+const selected = ".span-row[aria-selected=true]";
+
+async function isInSight(page: Page): Promise<boolean> {
+  const [row, tree] = [await page.locator(selected).boundingBox(), await page.getByRole("tree").boundingBox()];
+  return row !== null && tree !== null && row.y >= tree.y - 1 && row.y + row.height <= tree.y + tree.height + 1;
+}
+
+describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
+  test("a conversation leads to its traces, to the tool that failed and to the model's messages", async () => {
+    await using tab = await open(contextPage("otel/billing/chat-7"));
+    const { page } = tab;
+    await page.getByRole("link", { name: "Show traces" }).click();
+    await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
+    expect(new URL(page.url()).search).toBe("?service=billing&conversation=chat-7");
+    await shows(page, ".failed-trace", /^invoke_agent small-1billing2026-.*Z1 failed[\d.]+ ms306$/);
+    await expectAccessible(page, "traces");
+
+    await page.locator(".failed-trace th a").click();
+    await shows(page, ".trace-facts", /6 spans30 tokens/);
+    await click(page, "1 failed span");
+    await shows(page, ".span-failure", "Error: mailbox full");
+    await shows(page, "[aria-label=Arguments]", "invoice: 4711");
+    await page.getByText("All attributes").click();
+    await shows(page, ".span-detail", 'gen_ai.tool.call.id: "call_5"');
+    await page.locator(".span-row", { hasText: "chat small-1" }).last().click();
+    await shows(page, "[aria-label=Input]", "Then send a reminder to Zoë");
+    await shows(page, "[aria-label=Output]", "The mailbox refused the reminder.");
+    await shows(page, ".span-facts", "Modelsmall-1Tokens15 (10 in, 5 out)");
+    await shows(page, `${selected} .proof`, "hashed");
+    expect(await page.locator(".trace-gap").count()).toBe(0);
+    await expectAccessible(page, "trace-page");
+
+    await until("the address names the span", () => page.url().endsWith("#4"));
+    await page.getByRole("link", { name: "Entry 4 and evidence" }).click();
+    await page.goBack();
+    await shows(page, "[aria-label=Output]", "The mailbox refused the reminder.");
+    await page.getByRole("link", { name: "Show as table" }).click();
+    await page.getByRole("link", { name: "Show as trace" }).click();
+    await page.getByRole("tree").waitFor();
+    expect(page.url()).toContain(encodeURIComponent(failedTrace));
+  });
+
+  test("a trace of 10,000 spans is whole, and has few rows in the page", async () => {
+    await send(server.url, longRun("1".repeat(32), 10_000, [7, 9876]), "large/otel/");
+    await using tab = await open(`${contextPage(`large/otel/traces/${"1".repeat(32)}`)}#5555`);
+    const { page } = tab;
+    await shows(page, ".trace-facts", "10,000 spans");
+    await shows(page, selected, "call 5555");
+    await until("the span of the address is in sight", () => isInSight(page));
+    expect(await page.locator(".span-row").count()).toBeLessThan(50);
+    expect(await page.locator(".trace-gap").count()).toBe(0);
+
+    await click(page, "Fold all");
+    await click(page, "2 failed spans");
+    await shows(page, ".span-failure", "refused 7");
+    await click(page, "Failure 1 of 2");
+    await shows(page, selected, "call 9876");
+    await until("the failure is in sight", () => isInSight(page));
+    const keys = [
+      ["ArrowLeft", "step 9880"],
+      ["ArrowLeft", "+9, 1 failed"],
+      ["ArrowDown", "step 9890"],
+      ["ArrowRight", /step 9890 [^+]*$/],
+      ["ArrowRight", "call 9881"],
+      ["Home", "long run"],
+      ["End", "call 9999"],
+    ] as const;
+    for (const [key, row] of keys) {
+      await page.getByRole("tree").press(key);
+      await shows(page, selected, row);
+    }
+    await page.getByLabel("Filter spans").fill("call 432");
+    await shows(page, ".span-axis", "19 of 10,000 spans match");
+  });
+
+  test("a trace grows, shows its logs, and says what is missing", async () => {
+    const traceId = "2".repeat(32);
+    const contextId = `live/otel/traces/${traceId}`;
+    const spans = longRun(traceId, 20);
+    await send(server.url, spans.slice(0, 9), "live/otel/");
+    await using tab = await open(contextPage(contextId));
+    const { page } = tab;
+    await shows(page, ".trace-gap", /1 parent span is missing .* 9 spans stand at the top level/);
+    const log = { traceId, spanId: spanIdOf(3), severityNumber: 17, timeUnixNano: "5", body: "<b>disk full</b>" };
+    await send(server.url, [...spans.slice(9), log], "live/otel/");
+    await shows(page, "h1", "long run");
+    await page.locator(".trace-gap").waitFor({ state: "detached" });
+    await page.locator(".trace-line", { hasText: "ERROR <b>disk full</b>" }).getByText("call 3").click();
+    await shows(page, ".span-detail .trace-line", "disk full");
+
+    await client.erase(contextId, { before: 4n });
+    await shows(page, ".trace-gap", "3 entries were erased.");
+    await shows(page, ".span-detail", "Entry 3 was erased.");
+    expect(await page.locator("main").innerText()).not.toContain("call 3");
+  });
+
+  test("the list loads more on demand, sorts what it has, and filters at the server", async () => {
+    const runs = Array.from({ length: 60 }, (_, at) => longRun(`${at + 10}`.repeat(16), at + 1, at === 2 ? [1] : []));
+    for (const some of [runs.slice(0, 10), runs.slice(10)]) await send(server.url, some.flat(), "many/otel/");
+    await using tab = await open(`${server.url}/console/traces?prefix=many/otel/&sort=spans`);
+    const { page } = tab;
+    const first = ".trace-table tbody tr:first-child";
+    await shows(page, "[role=status]", "The newest 50 traces. Sorting covers only these");
+    await shows(page, first, /ok11 ms11$/);
+    await click(page, "Load 50 more");
+    await shows(page, "[role=status]", "All 60 traces, 1 failed.");
+    await page.getByRole("link", { name: "Duration" }).click();
+    await shows(page, first, /ok60 ms60$/);
+    await page.getByLabel("Status").selectOption("error");
+    await shows(page, "[role=status]", "1 trace of this filter, 1 failed.");
+    await page.getByLabel("Until").fill("2020-01-01");
+    await page.getByLabel("Until").press("Enter");
+    await shows(page, ".card", "No trace matches.");
+    await page.getByLabel("Until").fill("soon");
+    await page.getByLabel("Until").press("Enter");
+    await shows(page, ".problem", 'until is "soon"');
+  });
+});
