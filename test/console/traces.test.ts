@@ -27,12 +27,12 @@ async function isInSight(page: Page): Promise<boolean> {
 
 describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
   test("a conversation leads to its traces, to the tool that failed and to the model's messages", async () => {
-    await using tab = await open(contextPage("otel/billing/chat-7"));
+    await using tab = await open(contextPage("otel/ai7/chat-7"));
     const { page } = tab;
     await page.getByRole("link", { name: "Show traces" }).click();
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
-    expect(new URL(page.url()).search).toBe("?service=billing&conversation=chat-7");
-    await shows(page, ".failed-trace", /^invoke_agent small-1billing2026-.*Z1 failed[\d.]+ ms306$/);
+    expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
+    await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306$/);
     await expectAccessible(page, "traces");
 
     await page.locator(".failed-trace th a").click();
@@ -108,7 +108,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await page.locator(".trace-line", { hasText: "ERROR <b>disk full</b>" }).getByText("call 3").click();
     await shows(page, ".span-detail .trace-line", "disk full");
 
-    await client.erase(contextId, { before: 4n });
+    await client.erase(contextId, { from: 1n, to: 3n });
     await shows(page, ".trace-gap", "3 entries were erased.");
     await shows(page, ".span-detail", "Entry 3 was erased.");
     expect(await page.locator("main").innerText()).not.toContain("call 3");
