@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { encodeUtf8, decodeUtf8 } from "../../src/core/utf8.ts";
+import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { jsonOf } from "../conversation/message.ts";
+import { jsonOf, type Message } from "../conversation/message.ts";
 import { Messages } from "../conversation/messages.tsx";
 import { Fold, LongText, Paged } from "../payload/bounded.tsx";
 import { duration } from "../payload/spans.ts";
@@ -10,7 +10,7 @@ import { Tree } from "../payload/tree.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { entryLink } from "../shell/router.ts";
+import { entryLink, whyLink } from "../shell/router.ts";
 import { Logs } from "./entry-lists.tsx";
 import { recordOf, type TraceLog, type TraceSpan } from "./records.ts";
 import { contentsOf, type Side } from "./span-contents.ts";
@@ -23,6 +23,7 @@ interface DetailProps {
 }
 
 const messagesAtOnce = 100;
+const earlierShownMax = 1;
 
 export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element {
   const own = logs.filter(({ spanId }) => spanId === span.id);
@@ -93,7 +94,8 @@ export function EntrySource({
   const proofOf = useProofs(contextId, [entry]);
   return (
     <span class="span-source">
-      <a href={entryLink(contextId, entry.sequence)}>Entry {`${entry.sequence}`} and evidence</a>{" "}
+      <a href={entryLink(contextId, entry.sequence)}>Entry {`${entry.sequence}`} and evidence</a> ·{" "}
+      <a href={whyLink(contextId, entry.sequence)}>Why</a>{" "}
       <ProofBadge state={proofOf(entry)} />
     </span>
   );
@@ -139,15 +141,19 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
   return useMemo(() => {
     const { messages, value } = of;
     if (messages.length === 0 && value === undefined) return null;
+    // Each call repeats the conversation so far, which would push its output out of sight.
+    const turn = messages.findLastIndex(({ role }) => role === "user");
+    const earlier = messages.slice(0, turn > earlierShownMax ? turn : 0);
     return (
       <section aria-label={title}>
         <h3>{title}</h3>
+        {earlier.length > 0 && (
+          <Fold head={`${count(earlier.length)} earlier messages`}>
+            <PagedMessages of={earlier} />
+          </Fold>
+        )}
         {messages.length > 0 ? (
-          <Paged
-            of={messages}
-            step={messagesAtOnce}
-            show={(from, to) => [<Messages of={messages.slice(from, to)} />, messages.length]}
-          />
+          <PagedMessages of={messages.slice(earlier.length)} />
         ) : (
           <div class="span-value">
             <Tree of={jsonOf(value)} />
@@ -156,6 +162,10 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
       </section>
     );
   }, [of]);
+}
+
+function PagedMessages({ of }: { readonly of: readonly Message[] }): JSX.Element {
+  return <Paged of={of} step={messagesAtOnce} show={(from, to) => [<Messages of={of.slice(from, to)} />, of.length]} />;
 }
 
 function Written({ of }: { readonly of: string }): JSX.Element {

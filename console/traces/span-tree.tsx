@@ -155,7 +155,7 @@ function Label({ row: { span, depth, note }, hidden, hasTime }: LabelProps): JSX
   const { kind, name, tool, isError, totalTokens, length } = span;
   return (
     <>
-      {kind !== "other" && <span class={`span-kind ${kind}`}>{kind}</span>}
+      {kind !== "other" && <span class={`span-kind wide ${kind}`}>{kind}</span>}
       <span class="span-title">
         <Text of={name.includes(tool) ? name : `${name} ${tool}`} />{" "}
         {hasTime && depth === 0 && (

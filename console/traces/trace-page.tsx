@@ -144,7 +144,7 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
           <input
             type="search"
             aria-label="Filter spans"
-            placeholder="Name, kind, model or tool"
+            placeholder="Filter by name, kind or model"
             maxLength={200}
             value={filter}
             onInput={({ currentTarget }) => setFilter(currentTarget.value)}
