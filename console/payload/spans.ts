@@ -74,7 +74,10 @@ export function rowsOf<Of extends Span>(spans: readonly Of[]): Row<Of>[] {
 
 function treeOf<Of extends Span>(spans: readonly Of[]): Row<Of>[] {
   const start = spans[0]?.start ?? 0n;
-  const length = spans.reduce((end, span) => Math.max(end, Number(span.start - start) + (span.length ?? 0)), 0);
+  const length = spans.reduce(
+    (end, span) => Math.max(end, Number(span.start - start) + (span.length ?? 0)),
+    0,
+  );
   const axis = { start, length };
   const ids = new Set(spans.map((span) => span.id));
   const children = Map.groupBy(spans, (span) => span.parentId);

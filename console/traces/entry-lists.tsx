@@ -85,7 +85,13 @@ export function OtherEntries({
   return <Paged of={entries} step={linesAtOnce} show={show} />;
 }
 
-function Lines({ contextId, lines }: { readonly contextId: string; readonly lines: readonly Line[] }): JSX.Element {
+function Lines({
+  contextId,
+  lines,
+}: {
+  readonly contextId: string;
+  readonly lines: readonly Line[];
+}): JSX.Element {
   const proofOf = useProofs(
     contextId,
     lines.map(({ entry }) => entry),

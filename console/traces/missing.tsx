@@ -55,8 +55,8 @@ export function Missing({ contextId, state, rows, onMore }: MissingProps): JSX.E
       )}
       {isFull && (
         <p class="trace-gap warn">
-          This trace is incomplete: the page has read the first {count(through)} of {count(latest)} entries, and
-          stopped to save memory. <AllFailures contextId={contextId} />{" "}
+          This trace is incomplete: the page has read the first {count(through)} of {count(latest)} entries,
+          and stopped to save memory. <AllFailures contextId={contextId} />{" "}
           <button type="button" onClick={onMore}>
             Read more
           </button>
@@ -75,6 +75,8 @@ function AllFailures({ contextId }: { readonly contextId: string }): JSX.Element
     [contextId],
   );
   return value?.count ? (
-    <a href={searchLink({ context: contextId, ...where })}>The whole trace has {counted(value.count, "failed span")}.</a>
+    <a href={searchLink({ context: contextId, ...where })}>
+      The whole trace has {counted(value.count, "failed span")}.
+    </a>
   ) : null;
 }

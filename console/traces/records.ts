@@ -93,7 +93,9 @@ export function logIn(entry: Entry): TraceLog | undefined {
     entry,
     spanId: text("spanId"),
     timeNs:
-      nanosecondsOf(text("timeUnixNano")) ?? nanosecondsOf(text("observedTimeUnixNano")) ?? entry.appendedAtNs,
+      nanosecondsOf(text("timeUnixNano")) ??
+      nanosecondsOf(text("observedTimeUnixNano")) ??
+      entry.appendedAtNs,
     severity: shortened(text("severityText")) || (severities[Math.floor((level - 1) / 4)] ?? ""),
     isError: level >= errorSeverity,
     line: shortened(`${event} ${body}`.trim()),

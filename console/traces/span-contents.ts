@@ -58,9 +58,15 @@ const flattenedDepthMax = 12;
 /** `logs` are the log records of the span, in which some instrumentations put its messages. */
 export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord[]): SpanContents {
   const { record, attributes } = span;
-  const events = [...[record["events"]].flat().filter(isJsonObject), ...logs.map((log) => log.record)].map(eventOf);
+  const events = [...[record["events"]].flat().filter(isJsonObject), ...logs.map((log) => log.record)].map(
+    eventOf,
+  );
   const sources = [attributes, ...events.map((event) => event.attributes)];
-  const side = (read: (from: JsonObject) => Message[], eventName: RegExp, names: readonly string[]): Side => ({
+  const side = (
+    read: (from: JsonObject) => Message[],
+    eventName: RegExp,
+    names: readonly string[],
+  ): Side => ({
     messages: sources.map(read).find(({ length }) => length > 0) ?? eventMessages(events, eventName),
     value: decoded(names.map((name) => attributes[name]).find((value) => value !== undefined)),
   });
@@ -93,7 +99,9 @@ function inputMessages(attributes: JsonObject): Message[] {
     "user",
   );
   const isRepeated = messages[0]?.role === "system";
-  return instructions.length === 0 || isRepeated ? messages : [{ role: "system", parts: instructions }, ...messages];
+  return instructions.length === 0 || isRepeated
+    ? messages
+    : [{ role: "system", parts: instructions }, ...messages];
 }
 
 function outputMessages(attributes: JsonObject): Message[] {
@@ -109,7 +117,9 @@ function outputMessages(attributes: JsonObject): Message[] {
     ...(reasoning ? [{ kind: "reasoning", text: reasoning } as const] : []),
     ...[decoded(attributes["ai.response.toolCalls"])].flat().filter(isJsonObject).map(callOf),
     ...partsOf(attributes["ai.response.text"]),
-    ...(object === undefined ? [] : [{ kind: "data", label: "object", value: jsonOf(decoded(object)) } as const]),
+    ...(object === undefined
+      ? []
+      : [{ kind: "data", label: "object", value: jsonOf(decoded(object)) } as const]),
   ];
   return parts.length === 0 ? [] : [{ role: "assistant", parts }];
 }
@@ -148,7 +158,10 @@ function failuresOf(record: JsonObject, events: readonly SpanEvent[]): Failure[]
     .filter(({ name }) => name === "exception")
     .map(({ attributes }) => {
       const text = (name: string): string => scalarText(attributes[`exception.${name}`]) ?? "";
-      return { message: [text("type"), text("message")].filter(Boolean).join(": "), stack: text("stacktrace") };
+      return {
+        message: [text("type"), text("message")].filter(Boolean).join(": "),
+        stack: text("stacktrace"),
+      };
     });
   const message = scalarText(objectAt(record, "status")["message"]) ?? "";
   const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));

@@ -34,7 +34,9 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
   }, [span, own.length]);
   const { input, output, failures } = contents;
   const isTool = span.kind === "tool";
-  const hasContents = [input, output].some(({ messages, value }) => messages.length > 0 || value !== undefined);
+  const hasContents = [input, output].some(
+    ({ messages, value }) => messages.length > 0 || value !== undefined,
+  );
   const attributeCount = Object.keys(attributes).length;
   const tree = useMemo(() => <Tree of={jsonOf(attributes)} />, [attributes]);
   return (
@@ -60,7 +62,9 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
       <Contents title={isTool ? "Arguments" : "Input"} of={input} />
       <Contents title={isTool ? "Result" : "Output"} of={output} />
       {!hasContents && (span.kind === "llm" || isTool) && (
-        <p class="muted">This span has no input or output. Many instrumentations record them only when told to.</p>
+        <p class="muted">
+          This span has no input or output. Many instrumentations record them only when told to.
+        </p>
       )}
       {own.length > 0 && (
         <section>
@@ -95,8 +99,7 @@ export function EntrySource({
   return (
     <span class="span-source">
       <a href={entryLink(contextId, entry.sequence)}>Entry {`${entry.sequence}`} and evidence</a> ·{" "}
-      <a href={whyLink(contextId, entry.sequence)}>Why</a>{" "}
-      <ProofBadge state={proofOf(entry)} />
+      <a href={whyLink(contextId, entry.sequence)}>Why</a> <ProofBadge state={proofOf(entry)} />
     </span>
   );
 }
@@ -165,7 +168,13 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
 }
 
 function PagedMessages({ of }: { readonly of: readonly Message[] }): JSX.Element {
-  return <Paged of={of} step={messagesAtOnce} show={(from, to) => [<Messages of={of.slice(from, to)} />, of.length]} />;
+  return (
+    <Paged
+      of={of}
+      step={messagesAtOnce}
+      show={(from, to) => [<Messages of={of.slice(from, to)} />, of.length]}
+    />
+  );
 }
 
 function Written({ of }: { readonly of: string }): JSX.Element {

@@ -73,7 +73,8 @@ function partOf(outer: JsonObject): Part {
   if (type === "tool_call_response" || type === "tool_result") return resultOf(part);
   if (/^(?:blob|uri|file|image|image_url)$/.test(type)) {
     const image = objectAt(objectAt(part, "image"), "image");
-    const url = text(part, "uri", "url", "file_id") || text(objectAt(part, "image_url"), "url") || text(image, "url");
+    const url =
+      text(part, "uri", "url", "file_id") || text(objectAt(part, "image_url"), "url") || text(image, "url");
     const data = text(part, "content", "data", "image");
     const isAddress = /^(?:https?|data):/.test(data);
     if (url !== "" || data !== "")

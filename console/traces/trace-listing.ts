@@ -12,7 +12,9 @@ import { recordOf } from "./records.ts";
 import { summaryOf, type TraceSummary } from "./trace-summary.ts";
 
 /** Empty means any. */
-export type TraceFilter = Readonly<Record<"prefix" | "service" | "conversation" | "status" | "since" | "until", string>>;
+export type TraceFilter = Readonly<
+  Record<"prefix" | "service" | "conversation" | "status" | "since" | "until", string>
+>;
 
 export interface Listing {
   /** In the order in which they were found. */
@@ -56,10 +58,12 @@ export async function* extend(
 ): AsyncGenerator<Listing, void> {
   let listing = before;
   const lacking = (): number => before.traces.length + amount - listing.traces.length;
-  for (let effort = 0; lacking() > 0 && hasMore(listing) && effort < effortMax * amount; ) {
+  for (let effort = 0; lacking() > 0 && hasMore(listing) && effort < effortMax * amount;) {
     if (listing.waiting.length === 0) {
       const { contextIds, nextPageToken, gaps } = await find(ledger, filter, listing.pageToken ?? "", signal);
-      const fresh = new Set(contextIds.filter((id) => tracePrefixOf(id) === filter.prefix)).difference(listing.seen);
+      const fresh = new Set(contextIds.filter((id) => tracePrefixOf(id) === filter.prefix)).difference(
+        listing.seen,
+      );
       listing = {
         traces: listing.traces,
         seen: fresh.union(listing.seen),
@@ -79,7 +83,11 @@ export async function* extend(
   }
 }
 
-async function summariesOf(ledger: Ledger, ids: readonly string[], signal: AbortSignal): Promise<TraceSummary[]> {
+async function summariesOf(
+  ledger: Ledger,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<TraceSummary[]> {
   const summaries: TraceSummary[] = [];
   const work = ids.entries();
   const lane = async (): Promise<void> => {
@@ -93,14 +101,26 @@ function hasStatus({ spans, failed }: TraceSummary, status: string): boolean {
   return status === "" || (spans > 0 && failed > 0 === (status === "error"));
 }
 
-async function find(ledger: Ledger, filter: TraceFilter, pageToken: string, signal: AbortSignal): Promise<Found> {
+async function find(
+  ledger: Ledger,
+  filter: TraceFilter,
+  pageToken: string,
+  signal: AbortSignal,
+): Promise<Found> {
   const selection = selectionOf(filter);
   if (selection === undefined) {
-    const page = await ledger.listRecent({ prefix: `${filter.prefix}traces/`, limit: pageSize, pageToken, signal });
+    const page = await ledger.listRecent({
+      prefix: `${filter.prefix}traces/`,
+      limit: pageSize,
+      pageToken,
+      signal,
+    });
     return {
       contextIds: page.contexts.map(({ contextId }) => contextId),
       nextPageToken: page.nextPageToken,
-      gaps: page.unanswered.map((node) => `node ${node} did not answer, so traces stored only there are missing`),
+      gaps: page.unanswered.map(
+        (node) => `node ${node} did not answer, so traces stored only there are missing`,
+      ),
     };
   }
   const times = { since: filter.since || undefined, until: filter.until || undefined };
@@ -109,7 +129,14 @@ async function find(ledger: Ledger, filter: TraceFilter, pageToken: string, sign
 }
 
 /** Prefers the small entries that name traces in the contexts of services and conversations. Undefined means all traces. */
-function selectionOf({ prefix, service, conversation, status, since, until }: TraceFilter): SearchOptions | undefined {
+function selectionOf({
+  prefix,
+  service,
+  conversation,
+  status,
+  since,
+  until,
+}: TraceFilter): SearchOptions | undefined {
   const spans = { prefix: `${prefix}traces/`, key: "span" };
   const own = prefix + (service === "traces" ? "%74races" : segmentOf(service));
   // A failed span often does not name its conversation, so the status is checked on the summary.
@@ -119,7 +146,10 @@ function selectionOf({ prefix, service, conversation, status, since, until }: Tr
       : { context: `${own}/${segmentOf(conversation)}`, key: "trace" };
   // The spans of an unnamed service have no field `span.service`.
   if (status === "error" && service !== "unknown_service")
-    return { ...spans, where: { "span.status": "error", ...(service === "" ? {} : { "span.service": service }) } };
+    return {
+      ...spans,
+      where: { "span.status": "error", ...(service === "" ? {} : { "span.service": service }) },
+    };
   if (service !== "") return { context: own, key: "trace" };
   return since + until === "" ? undefined : { prefix, key: "trace" };
 }

@@ -103,7 +103,8 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
   );
   const selected = useMemo(() => {
     const { sequence, id } = choice;
-    const isChosen = (span: TraceSpan): boolean => span.entry.sequence === sequence && (id ?? span.id) === span.id;
+    const isChosen = (span: TraceSpan): boolean =>
+      span.entry.sequence === sequence && (id ?? span.id) === span.id;
     return rows.find(({ span }) => sequence === undefined || isChosen(span))?.span;
   }, [rows, choice]);
 
@@ -213,7 +214,12 @@ function NoSpan({
   return (
     <p>
       <a href={entryLink(contextId, sequence)}>Entry {`${sequence}`}</a>{" "}
-      {sequence > through ? "has not been read yet" : erased.includes(sequence) ? "was erased" : "is not in this tree"}.
+      {sequence > through
+        ? "has not been read yet"
+        : erased.includes(sequence)
+          ? "was erased"
+          : "is not in this tree"}
+      .
     </p>
   );
 }

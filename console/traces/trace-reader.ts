@@ -104,7 +104,9 @@ export class TraceReader {
     if (last === undefined) return true;
     const range = { after: last.sequence - 1n, through: last.sequence };
     const [stored] = await Array.fromAsync(walk(this.#source.get, range, "newer", "", 1));
-    return typeof stored === "bigint" || (stored !== undefined && sameBytes(stored.contentHash, last.contentHash));
+    return (
+      typeof stored === "bigint" || (stored !== undefined && sameBytes(stored.contentHash, last.contentHash))
+    );
   }
 
   #reset(): void {
@@ -167,7 +169,8 @@ export class TraceReader {
       this.#used.bytes += item.payload.length;
       this.#last = { sequence: item.sequence, contentHash: item.contentHash.slice() };
       if (item.metadata[erasesMetadataName]) records.push(item);
-      else if (item.erased || this.#erasures.some((erasure) => covers(erasure, item))) erased.push(item.sequence);
+      else if (item.erased || this.#erasures.some((erasure) => covers(erasure, item)))
+        erased.push(item.sequence);
       else if ((this.#key === "" || item.key === this.#key) && !item.key.startsWith(partsKeyPrefix)) {
         const found = spansIn(item);
         const log = logIn(item);

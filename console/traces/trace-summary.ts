@@ -45,7 +45,9 @@ export async function summaryOf(
     onGap: () => (hasGaps = true),
     signal,
   });
-  const groups = totals.groups.toSorted((one, other) => Number((meanStart(one) ?? 0n) - (meanStart(other) ?? 0n)));
+  const groups = totals.groups.toSorted((one, other) =>
+    Number((meanStart(one) ?? 0n) - (meanStart(other) ?? 0n)),
+  );
   // A span that is stored in parts has no fields.
   const readable = groups.filter(({ group }) => group["span.status"] !== null);
   const root = readable.find(({ group }) => /^0*$/.test(group[parent] ?? ""));

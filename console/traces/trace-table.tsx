@@ -82,7 +82,13 @@ export function TraceTable({ traces, sort, query }: TableProps): JSX.Element {
   );
 }
 
-function TraceRow({ trace, query }: { readonly trace: TraceSummary; readonly query: TraceFilter }): JSX.Element {
+function TraceRow({
+  trace,
+  query,
+}: {
+  readonly trace: TraceSummary;
+  readonly query: TraceFilter;
+}): JSX.Element {
   const { contextId, name, service, startNs, durationMs, tokens, spans, failed, hasRoot, hasGaps } = trace;
   return useMemo(
     () => (

@@ -46,7 +46,11 @@ export function TracesPage(): JSX.Element {
         {input("conversation", "Conversation", "All")}
         <label class="grow">
           Status
-          <select name="status" value={query.status} onChange={({ currentTarget }) => currentTarget.form?.requestSubmit()}>
+          <select
+            name="status"
+            value={query.status}
+            onChange={({ currentTarget }) => currentTarget.form?.requestSubmit()}
+          >
             <option value="">All</option>
             <option value="error">Failed</option>
             <option value="ok">OK</option>
@@ -127,7 +131,9 @@ function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
             ))}
           </p>
         ) : (
-          <p class="muted">The list holds at most {count(tracesMax)} traces. Set "Until" to see older ones.</p>
+          <p class="muted">
+            The list holds at most {count(tracesMax)} traces. Set "Until" to see older ones.
+          </p>
         ))}
     </>
   );

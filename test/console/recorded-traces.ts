@@ -15,7 +15,8 @@ export const recordings: Readonly<Record<string, readonly JsonObject[]>> = { ...
 function typed(value: unknown): object {
   if (Array.isArray(value)) return { arrayValue: { values: value.map(typed) } };
   if (isJsonObject(value)) return { kvlistValue: { values: pairsOf(value) } };
-  if (typeof value === "number") return Number.isInteger(value) ? { intValue: value } : { doubleValue: value };
+  if (typeof value === "number")
+    return Number.isInteger(value) ? { intValue: value } : { doubleValue: value };
   return typeof value === "boolean" ? { boolValue: value } : value === null ? {} : { stringValue: value };
 }
 

@@ -80,10 +80,22 @@ test("attributes of any shape give contents, and messages that were cut off stay
   const attributes = Object.values(recordings).flatMap((records) =>
     records.flatMap((record) => Object.entries(recordOf(jsonOf(record)).attributes)),
   );
-  const odd = [null, 7, "", "[", "[[null,[]],7]", [null], { message: 1 }, { parts: [{ type: 1 }], tool_calls: 3 }];
+  const odd = [
+    null,
+    7,
+    "",
+    "[",
+    "[[null,[]],7]",
+    [null],
+    { message: 1 },
+    { parts: [{ type: 1 }], tool_calls: 3 },
+  ];
   for (const name of new Set(attributes.map(([each]) => each)))
     for (const value of odd) {
-      const { input, output } = contentsOf(recordOf(jsonOf({ attributes: { [name]: value }, events: value })), []);
+      const { input, output } = contentsOf(
+        recordOf(jsonOf({ attributes: { [name]: value }, events: value })),
+        [],
+      );
       expect(lines([...input.messages, ...output.messages]).join("")).not.toContain("undefined");
     }
   const cut = '[{"role":"user","parts":[{"ty';
@@ -96,7 +108,11 @@ describe("the reader of a trace", () => {
 
   function readerOf(stored: () => readonly Entry[], bound?: { entries: number; bytes: number }): TraceReader {
     const get: Get = async function* ({ after = 0n, before = 0n, limit }) {
-      yield* await Promise.resolve(stored().slice(Number(after), Number(before) - 1).slice(0, limit));
+      yield* await Promise.resolve(
+        stored()
+          .slice(Number(after), Number(before) - 1)
+          .slice(0, limit),
+      );
     };
     return new TraceReader({ get, explain: String }, "", bound);
   }
@@ -105,7 +121,10 @@ describe("the reader of a trace", () => {
     await reader.follow(async function* (): AsyncGenerator<WatchItem> {
       yield await Promise.resolve({ kind: "caught-up", latestSequence } as const);
     });
-    await until("it has read", () => reader.state.value.isFull || reader.state.value.through === latestSequence);
+    await until(
+      "it has read",
+      () => reader.state.value.isFull || reader.state.value.through === latestSequence,
+    );
   }
 
   const entries = entriesOf(run);
@@ -118,7 +137,9 @@ describe("the reader of a trace", () => {
     expect(reader.state.value).toMatchObject({ isFull: true, through: 9n, spans: { length: 9 } });
     reader.readMore();
     await until("it has read more", () => reader.state.value.isFull);
-    expect(reader.state.value.spans.map(({ name }) => name)).toEqual(run.slice(0, 18).map((span) => span["name"] as string));
+    expect(reader.state.value.spans.map(({ name }) => name)).toEqual(
+      run.slice(0, 18).map((span) => span["name"] as string),
+    );
   });
 
   test("starts again if the history was replaced while no watch was open", async () => {

@@ -21,15 +21,19 @@ const click = (page: Page, name: string): Promise<void> => page.getByRole("butto
 const selected = ".span-row[aria-selected=true]";
 
 async function isInSight(page: Page): Promise<boolean> {
-  const [row, tree] = [await page.locator(selected).boundingBox(), await page.getByRole("tree").boundingBox()];
-  return row !== null && tree !== null && row.y >= tree.y - 1 && row.y + row.height <= tree.y + tree.height + 1;
+  const [row, tree] = [
+    await page.locator(selected).boundingBox(),
+    await page.getByRole("tree").boundingBox(),
+  ];
+  return (
+    row !== null && tree !== null && row.y >= tree.y - 1 && row.y + row.height <= tree.y + tree.height + 1
+  );
 }
 
 describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
   test("a conversation leads to its traces, to the tool that failed and to the model's messages", async () => {
-    await using tab = await open(contextPage("otel/ai7/chat-7"));
+    await using tab = await open(`${server.url}/console/traces?service=ai7&conversation=chat-7`);
     const { page } = tab;
-    await page.getByRole("link", { name: "Show traces" }).click();
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
     await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306$/);
@@ -101,7 +105,13 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await using tab = await open(contextPage(contextId));
     const { page } = tab;
     await shows(page, ".trace-gap", /1 parent span is missing .* 9 spans stand at the top level/);
-    const log = { traceId, spanId: spanIdOf(3), severityNumber: 17, timeUnixNano: "5", body: "<b>disk full</b>" };
+    const log = {
+      traceId,
+      spanId: spanIdOf(3),
+      severityNumber: 17,
+      timeUnixNano: "5",
+      body: "<b>disk full</b>",
+    };
     await send(server.url, [...spans.slice(9), log], "live/otel/");
     await shows(page, "h1", "long run");
     await page.locator(".trace-gap").waitFor({ state: "detached" });
@@ -115,7 +125,9 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
   });
 
   test("the list loads more on demand, sorts what it has, and filters at the server", async () => {
-    const runs = Array.from({ length: 60 }, (_, at) => longRun(`${at + 10}`.repeat(16), at + 1, at === 2 ? [1] : []));
+    const runs = Array.from({ length: 60 }, (_, at) =>
+      longRun(`${at + 10}`.repeat(16), at + 1, at === 2 ? [1] : []),
+    );
     for (const some of [runs.slice(0, 10), runs.slice(10)]) await send(server.url, some.flat(), "many/otel/");
     await using tab = await open(`${server.url}/console/traces?prefix=many/otel/&sort=spans`);
     const { page } = tab;
