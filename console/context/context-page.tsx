@@ -1,24 +1,19 @@
 import type { JSX } from "preact";
-import { useCallback, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { patternHint } from "../../src/core/context-pattern.ts";
-import { Shaped, shapeOf } from "../payload/shaped.tsx";
-import { ProofBadge, TrustedKey, useProofs } from "../proof/proofs.tsx";
+import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { TrustedKey } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
-import { Badge, Heading, Problem, Table } from "../shell/parts.tsx";
+import { Badge, Heading, Problem } from "../shell/parts.tsx";
 import { address, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
-import { columns, EntryRow, SequenceLink } from "./entry-row.tsx";
-import type { Feed, FeedState } from "./feed.ts";
+import { Omissions, Totals, TracesLink } from "./conversation-facts.tsx";
+import { ConversationView } from "./conversation-view.tsx";
+import { EntryList, type Folds, toggled } from "./entry-list.tsx";
+import type { FeedState } from "./feed.ts";
 import { parseSequence } from "./jump.ts";
-import { useScrolling } from "./scrolling.ts";
 import { Actions, Finder, linkTo } from "./tools.tsx";
 import { useFeed, type Wanted } from "./use-feed.ts";
-
-/** Entries are unfolded if `isAll`, apart from the exceptions, and the other way round. */
-interface Folds {
-  readonly isAll: boolean;
-  readonly exceptions: readonly bigint[];
-}
+import { useShape } from "./use-shape.ts";
+import { useTranscript } from "./use-transcript.ts";
 
 export function ContextPage({ contextId }: { readonly contextId: string }): JSX.Element {
   const at = parseSequence(address.value.hash);
@@ -33,41 +28,46 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
   const isHeld = useRef(false);
   const isScrolled = useRef((): boolean => false);
   const isBusy = (): boolean => isHeld.current || isBeingRead(list.current);
+  const reading = { list, isBusy, isScrolled };
   const [isReading, setReading] = useState(false);
   const [attempt, setAttempt] = useState(0);
+  const showsChat = useRef(false);
   const feed = useFeed(wanted, attempt, () => {
     const isNow = isBusy() || isScrolled.current();
     setReading(isNow);
-    return isNow;
+    // A conversation reads its entries itself.
+    return isNow || showsChat.current;
   });
-  const state = feed.state.value;
-  const { entries, isOpen, latest, fresh, problem } = state;
-  const isPaused = isReading || !state.isAttached;
-  const proofOf = useProofs(contextId, entries);
-
-  // Once it is known the shape stays, so that the page does not change under the reader.
-  const known = useMemo<{ shape?: ReturnType<typeof shapeOf> }>(
-    () => ({ shape: shapeOf(entries) }),
-    [feed, isOpen],
+  const { known, shape: fitting, format } = useShape(wanted, feed, isReading);
+  const transcript = useTranscript(
+    contextId,
+    fitting === "conversation" ? format : undefined,
+    feed,
+    isReading,
   );
-  if (!isPaused) known.shape ??= shapeOf(entries);
-  const isTable = wanted.view === "" ? at !== undefined || wanted.search !== "" : wanted.view === "table";
-  const shape = isTable ? undefined : known.shape;
+  // A graph may keep a state without messages.
+  const isSilent = wanted.view === "" && transcript.state?.conversation.messages.length === 0;
+  const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
+  const isChat = (showsChat.current = shape === "conversation");
+  const state: FeedState = isChat
+    ? {
+        ...feed.state.value,
+        ...(chat && { after: chat.after, through: chat.through, damaged: chat.damaged }),
+        isOpen: chat !== undefined,
+        isAttached: true,
+        fresh: transcript.fresh,
+      }
+    : feed.state.value;
+  const { isOpen, latest, fresh } = state;
+  const problem = state.problem || transcript.problem;
+  const isPaused = isReading || !state.isAttached;
 
-  const [{ isAll, exceptions }, setFolds] = useState<Folds>({ isAll: false, exceptions: [] });
-  const toggle = useCallback((sequence: bigint) => setFolds((folds) => toggled(folds, sequence)), []);
+  const [folds, setFolds] = useState<Folds>({ isAll: false, exceptions: [] });
+  const toggle = useCallback((sequence: bigint) => setFolds((before) => toggled(before, sequence)), []);
   useLayoutEffect(() => {
     isHeld.current = false;
     setFolds({ isAll: false, exceptions: at === undefined ? [] : [at] });
   }, [feed]);
-  const [isChat, isSearch] = [shape === "conversation", wanted.search !== ""];
-  isScrolled.current = useScrolling(feed, { list, isChat, isSearch, isBusy });
-  useLayoutEffect(() => {
-    const place = shape ? `.sequence[href*="/e/${at}/"]` : "[aria-current=true] button";
-    const marked = list.current?.querySelector<HTMLElement>(place);
-    marked?.scrollIntoView({ block: "center" });
-    marked?.focus();
-  }, [feed, isOpen]);
 
   const open = (change: Partial<Wanted>): void => {
     const link = linkTo({ ...wanted, ...change });
@@ -82,12 +82,11 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
   };
   // So that Back returns to the entry that was opened.
   const keepPlace = ({ target }: MouseEvent): void => {
-    const opened = /\/e\/(\d+)\/[^/]+$/.exec((target as Element).closest("a")?.href ?? "")?.[1];
-    if (opened)
-      history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view: shape ?? wanted.view }));
+    const link = (target as Element).closest(".feed a:not([target])")?.getAttribute("href");
+    const opened = /\/(?:e|why)\/(\d+)\/[^/]+$/.exec(link ?? "")?.[1];
+    const view = shape ?? (known ? "table" : wanted.view);
+    if (opened) history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view }));
   };
-  const newer = <Newer feed={feed} />;
-  const older = isOpen && latest > 0n && <Older feed={feed} isSearch={isSearch} />;
   const status = problem || outage.value ? "not live" : !isOpen ? "loading" : isPaused ? "paused" : "live";
   return (
     <>
@@ -100,67 +99,48 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
           <button type="button" onClick={onLive}>
             {problem ? "Try again" : isPaused ? "Go live" : "Pause"}
           </button>
-          {known.shape && (
-            <a class="button" href={linkTo({ ...wanted, view: shape ? "table" : known.shape })}>
-              Show as {shape ? "table" : known.shape}
+          {known && (
+            <a class="button" href={linkTo({ ...wanted, view: shape ? "table" : known })}>
+              Show as {shape ? "table" : known}
             </a>
           )}
           {!shape && (
-            <button type="button" onClick={() => setFolds({ isAll: !isAll, exceptions: [] })}>
-              {isAll ? "Fold all" : "Unfold all"}
+            <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
+              {folds.isAll ? "Fold all" : "Unfold all"}
             </button>
           )}
         </Heading>
-        <Finder wanted={wanted} state={state} open={open} />
+        <Finder wanted={wanted} state={state} open={open} isChat={isChat} />
         <div class="feed-actions">
+          {chat && <Totals of={chat} />}
           {isOpen && (
             <span class="muted">
               {count(latest)} {latest === 1n ? "entry" : "entries"}
             </span>
           )}
+          {known === "conversation" && <TracesLink contextId={contextId} />}
           <Actions wanted={wanted} state={state} open={open} />
           <TrustedKey contextId={contextId} />
         </div>
         <Problem text={problem} />
         <Notices state={state} at={at} />
+        {chat && <Omissions of={chat} />}
       </div>
-      {isChat ? older : newer}
-      <div ref={list} class="feed" onClick={keepPlace}>
-        {entries.length === 0 ? (
-          isOpen && (
-            <p class="card">
-              {latest === 0n
-                ? `This context has no entries yet${patternHint(contextId)}. They appear here as they are appended.`
-                : `No matching entry so far.${wanted.key && " A key must match as a whole."}`}
-            </p>
-          )
-        ) : shape ? (
-          <Shaped
-            shape={shape}
-            entries={entries}
-            aside={(entry) => (
-              <>
-                <SequenceLink contextId={contextId} entry={entry} /> <ProofBadge state={proofOf(entry)} />
-              </>
-            )}
-          />
+      <div class="page" onClick={keepPlace}>
+        {isChat ? (
+          chat && <ConversationView key={feed} wanted={wanted} state={chat} reading={reading} />
         ) : (
-          <Table name="Entries" columns={columns}>
-            {entries.map((entry) => (
-              <EntryRow
-                key={`${entry.sequence}`}
-                contextId={contextId}
-                entry={entry}
-                proof={proofOf(entry)}
-                isMarked={entry.sequence === at}
-                isUnfolded={isAll !== exceptions.includes(entry.sequence)}
-                toggle={toggle}
-              />
-            ))}
-          </Table>
+          <EntryList
+            key={feed}
+            wanted={wanted}
+            feed={feed}
+            reading={reading}
+            isTrace={shape === "trace"}
+            folds={folds}
+            toggle={toggle}
+          />
         )}
       </div>
-      {isChat ? newer : older}
     </>
   );
 }
@@ -170,11 +150,6 @@ function isBeingRead(list: HTMLElement | null): boolean {
   if (list === null) return false;
   if (list.matches(":focus-within") || list.querySelector(".unfolded") !== null) return true;
   return selection?.type === "Range" && list.contains(selection.anchorNode);
-}
-
-function toggled({ isAll, exceptions }: Folds, sequence: bigint): Folds {
-  const others = exceptions.filter((other) => other !== sequence);
-  return { isAll, exceptions: exceptions.includes(sequence) ? others : [...others, sequence] };
 }
 
 function Notices({ state, at }: { readonly state: FeedState; readonly at: bigint | undefined }): JSX.Element {
@@ -193,56 +168,5 @@ function Notices({ state, at }: { readonly state: FeedState; readonly at: bigint
         <Problem text={`There is no entry ${at} yet. The newest entries are shown.`} />
       )}
     </>
-  );
-}
-
-/** Tells if a button was ever needed: it stays then, so that it keeps the focus. */
-function useEver(isNeeded: boolean, feed: Feed): boolean {
-  const needed = useMemo(() => ({ once: false }), [feed]);
-  return (needed.once ||= isNeeded);
-}
-
-function Newer({ feed }: { readonly feed: Feed }): JSX.Element | null {
-  const { isAttached, through, latest } = feed.state.value;
-  return useEver(!isAttached, feed) ? (
-    <p class="feed-end">
-      <button type="button" aria-disabled={through === latest} onClick={() => feed.move("newer")}>
-        Newer entries
-      </button>
-    </p>
-  ) : null;
-}
-
-function Older({ feed, isSearch }: { readonly feed: Feed; readonly isSearch: boolean }): JSX.Element | null {
-  const { after, covered, latest, entries, problem } = feed.state.value;
-  const oldest = entries.at(-1)?.sequence;
-  const [sought, seek] = useState<{ feed: Feed; oldest: bigint | undefined }>();
-  const isSeeking = sought?.feed === feed && sought.oldest === oldest && after > 0n && problem === "";
-  useLayoutEffect(() => {
-    if (isSeeking) feed.move("older");
-  }, [isSeeking, feed.isMoving.value, after]);
-  if (!useEver(isSearch || after > 0n, feed)) return null;
-  return (
-    <p class="feed-end">
-      <span aria-live="polite">
-        {isSearch && `Searched ${count(covered.through - covered.after)} of ${count(latest)} `}
-      </span>
-      <button
-        type="button"
-        aria-disabled={after === 0n || feed.isMoving.value}
-        onClick={() => feed.move("older")}
-      >
-        {after === 0n ? "No older entries" : isSearch ? "Continue" : "Older entries"}
-      </button>{" "}
-      {isSearch && (
-        <button
-          type="button"
-          aria-disabled={after === 0n}
-          onClick={() => seek(isSeeking ? undefined : { feed, oldest })}
-        >
-          {isSeeking ? "Stop" : "Find the next match"}
-        </button>
-      )}
-    </p>
   );
 }

@@ -66,7 +66,7 @@ export function EntryRow({ contextId, entry, proof, isMarked, isUnfolded, toggle
               <Time ns={appendedAtNs} />
               {size(payload.length)}
               <a href={entryLink(contextId, sequence)}>Details and evidence</a>
-              <a href={contextLink(contextId, sequence)}>Link to this place</a>
+              <a href={contextLink(contextId, sequence, { view: "table" })}>Link to this place</a>
             </p>
           </td>
         </tr>

@@ -39,22 +39,25 @@ export type Direction = "older" | "newer";
 export const windowBound: Bound = { entries: 200, bytes: 12 * 2 ** 20 };
 const searchBound: Bound = { entries: 5000, bytes: 64 * 2 ** 20 };
 
-export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
+export function textMatcher(search: string): (text: string) => boolean {
   // The page shows spaces that the stored JSON may not have.
   const pattern = new RegExp(
     spellingsOf(search)
       .map((text) => text.replaceAll(/[^\w]/g, "\\$&").replaceAll(/[:,]\\ /g, "$&?"))
       .join("|"),
   );
+  return (text) => new SearchedText(text).matches(pattern);
+}
+
+export function matcher({ key, search }: Filter): (entry: Entry) => boolean {
+  const hasText = textMatcher(search);
   const decoder = new TextDecoder();
   const textsOf = (entry: Entry): string[] => [
     entry.key,
     ...Object.entries(entry.metadata).flatMap((pair) => (pair[0].startsWith("converge-ledger/") ? [] : pair)),
     decoder.decode(entry.payload),
   ];
-  return (entry) =>
-    (key === "" || entry.key === key) &&
-    (search === "" || textsOf(entry).some((text) => new SearchedText(text).matches(pattern)));
+  return (entry) => (key === "" || entry.key === key) && (search === "" || textsOf(entry).some(hasText));
 }
 
 /** Yields up to `limit` entries of a range, and the sequence in place of a damaged one. */

@@ -11,7 +11,7 @@ import { save } from "../proof/save.ts";
 import { Command } from "../shell/copy.tsx";
 import { useAction } from "../shell/loading.ts";
 import { Problem, submitted } from "../shell/parts.tsx";
-import { contextLink } from "../shell/router.ts";
+import { contextLink, go, searchLink } from "../shell/router.ts";
 import { ledger, may, serverUrl } from "../shell/server.ts";
 import type { FeedState } from "./feed.ts";
 import { findSequence } from "./jump.ts";
@@ -27,7 +27,7 @@ export function linkTo({ contextId, at, key, search, view }: Wanted): string {
   return contextLink(contextId, at, { key, search, view });
 }
 
-export function Finder({ wanted, state, open }: Props): JSX.Element {
+export function Finder({ wanted, state, open, isChat }: Props & { readonly isChat: boolean }): JSX.Element {
   const signal = useLifetime([]);
   const { run, problem } = useAction();
   const onSubmit = submitted((field) =>
@@ -44,16 +44,32 @@ export function Finder({ wanted, state, open }: Props): JSX.Element {
               place,
               state.latest,
             );
-      open({ key, search, at, view: at === undefined ? wanted.view : "" });
+      // A jump leaves a trace, which has no order of entries.
+      const view = at !== undefined && wanted.view === "trace" ? "" : wanted.view;
+      open({ key, search, at, view: isChat && search !== "" ? "conversation" : view });
     }),
   );
+  const form = useRef<HTMLFormElement>(null);
+  const searchOnServer = (): void => {
+    const fields = new FormData(form.current ?? undefined);
+    const [q, key] = [fields.get("search") as string, fields.get("key") as string];
+    go(searchLink({ q, context: wanted.contextId, key }));
+  };
   return (
     <>
-      <form class="row" role="search" onSubmit={onSubmit}>
-        <Field label="Search" name="search" hint="Text in entries" given={wanted.search} />
+      <form ref={form} class="row" role="search" onSubmit={onSubmit}>
+        <Field
+          label="Search"
+          name="search"
+          hint={isChat ? "Text in messages" : "Text in entries"}
+          given={wanted.search}
+        />
         <Field label="Key" name="key" hint="All keys" given={wanted.key} />
         <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30Z" given={`${wanted.at ?? ""}`} />
         <button>Show</button>
+        <button type="button" title="Whole words, in all entries of this context" onClick={searchOnServer}>
+          Search on the server
+        </button>
       </form>
       <Problem text={problem} />
     </>

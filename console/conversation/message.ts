@@ -7,8 +7,6 @@
 import type { Json } from "../payload/json.ts";
 
 export interface Message {
-  /** Unique in its conversation, and the same while the message changes. */
-  readonly id?: string | undefined;
   /** `user`, `assistant`, `system` or `tool`. Any other role is shown as it is written. */
   readonly role: string;
   readonly parts: readonly Part[];

@@ -55,7 +55,7 @@ export function TurnView({ of: turn, aside, isMarked = false }: TurnProps): JSX.
         {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
         {timeNs !== undefined && <Time ns={timeNs} />}
         {model && <Text of={shortened(model)} />}
-        {tokens && <span class="tokens">{tokensText(tokens.input, tokens.output)}</span>}
+        {tokens && <span>{tokensText(tokens.input, tokens.output)}</span>}
         <span class="source">
           {parts.some(
             (part) => (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text),

@@ -31,8 +31,8 @@ export interface Totals {
 export function turnsOf(messages: readonly Message[]): Turn[] {
   const waiting = new Map<string, { call: ToolCall; answers: Map<ToolCall, Answer> }>();
   const turns: Turn[] = [];
-  const keys = new Set<string>();
-  for (const [index, message] of messages.entries()) {
+  const counts = new Map<bigint | undefined, number>();
+  for (const message of messages) {
     const answers = new Map<ToolCall, Answer>();
     const parts = message.parts.filter((part) => {
       if (part.kind === "call" && part.id !== "") waiting.set(part.id, { call: part, answers });
@@ -42,9 +42,9 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
       return !waiting.delete(part.callId);
     });
     if (parts.length === 0 && message.parts.length > 0) continue;
-    const key = message.id === undefined || keys.has(`id ${message.id}`) ? `at ${index}` : `id ${message.id}`;
-    keys.add(key);
-    turns.push({ key, message, parts, answers });
+    const nth = (counts.get(message.sequence) ?? 0) + 1;
+    counts.set(message.sequence, nth);
+    turns.push({ key: `${message.sequence} ${nth}`, message, parts, answers });
   }
   return turns;
 }

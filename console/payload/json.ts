@@ -85,6 +85,12 @@ export function fieldsOf(json: Json | undefined): Readonly<Record<string, Json |
   return fields.size === total ? Object.fromEntries(fields) : {};
 }
 
+/** Tells if an object repeats a name, of which `JSON.parse` would hide one value. */
+export function isAmbiguous(json: Json): boolean {
+  const names = json[0] === objectStart ? membersOf(json, 0, fieldsMax)[0].map(([name]) => lineOf(name)) : [];
+  return new Set(names).size < names.length;
+}
+
 /** Returns what a string says, and any other value as it is written. */
 export function textOf(json: Json): string {
   return isString(json) ? (JSON.parse(decodeUtf8(json)) as string) : decodeUtf8(json);

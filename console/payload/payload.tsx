@@ -8,11 +8,12 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { Messages } from "../conversation/messages.tsx";
+import { messagesIn } from "../conversation/read/plain.ts";
 import { save } from "../proof/save.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Hex, Picture } from "./binary.tsx";
 import { LongText } from "./bounded.tsx";
-import { Conversation } from "./conversation.tsx";
 import { shortened, trimmed } from "./json.ts";
 import { readingOf, type View } from "./reading.ts";
 import { spansOf } from "./spans.ts";
@@ -61,7 +62,7 @@ function Unfolded({ entry, isWhole }: Required<PayloadProps>): JSX.Element {
   if (payload.length === 0) return <p class="muted">The payload is empty.</p>;
   const json = trimmed(payload);
   const shown: Record<View, JSX.Element> = {
-    Conversation: <Conversation of={payload} isWhole={isWhole} />,
+    Conversation: <Conversation of={payload} step={isWhole ? 50 : 10} />,
     Trace: <Trace spans={() => spansOf(json)} step={isWhole ? 200 : 10} />,
     JSON: <Tree of={json} step={isWhole ? 100 : 12} />,
     Text: <LongText of={payload} read={decodeUtf8} />,
@@ -88,4 +89,8 @@ function Unfolded({ entry, isWhole }: Required<PayloadProps>): JSX.Element {
       {!isWhole && views[1] === "JSON" && <Branch name="JSON" of={json} />}
     </div>
   );
+}
+
+function Conversation({ of, step }: { readonly of: Uint8Array; readonly step: number }): JSX.Element {
+  return <Messages of={useMemo(() => messagesIn(of), [of])} step={step} />;
 }

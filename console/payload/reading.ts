@@ -7,10 +7,11 @@
 import { hex } from "../../src/core/hex.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import type { Part } from "../conversation/message.ts";
+import { messagesIn } from "../conversation/read/plain.ts";
 import { count, size } from "../shell/format.ts";
 import { isJson } from "./is-json.ts";
-import { lineOf, shortened, trimmed } from "./json.ts";
-import { conversationOf } from "./messages.ts";
+import { isAmbiguous, lineOf, shortened, trimmed } from "./json.ts";
 import { duration, spansOf } from "./spans.ts";
 
 export type View = "Conversation" | "Trace" | "JSON" | "Text" | "Image" | "Hex";
@@ -60,10 +61,16 @@ export const readingOf = cached((payload): Reading => {
   // Most payloads have neither shape, which a search tells much faster than reading them.
   const last =
     /"(content|parts|refusal|(tool|function)_?call)/i.test(text) &&
-    conversationOf(json).findLast(({ begins }) => begins);
+    !isAmbiguous(json) &&
+    messagesIn(json).at(-1);
   if (last) {
-    const line = `${last.label ?? ""} ${lineOf(last.value)}`.trim();
-    return { views: ["Conversation", ...views], ending: "json", tag: last.role, line };
+    const line = last.parts.slice(0, 3).map(lineOfPart).join(" ").trim();
+    return {
+      views: ["Conversation", ...views],
+      ending: "json",
+      tag: shortened(last.role),
+      line: shortened(line),
+    };
   }
   const spans = /"span_?id"/i.test(text) ? spansOf(json) : [];
   const span = spans.find(({ parentId }) => !parentId) ?? spans[0];
@@ -72,3 +79,11 @@ export const readingOf = cached((payload): Reading => {
   const line = `${span.name}, ${duration(span.length)}${spans.some(({ isError }) => isError) ? ", error" : ""}`;
   return { views: ["Trace", ...views], ending: "json", tag, line };
 });
+
+function lineOfPart(part: Part): string {
+  if (part.kind === "call") return `call ${part.name} ${lineOf(part.arguments)}`;
+  if (part.kind === "result") return `${part.isError ? "failed" : "result"} ${lineOf(part.value)}`;
+  if (part.kind === "data") return `${part.label} ${lineOf(part.value)}`;
+  if (part.kind === "file") return part.name ?? "file";
+  return part.kind === "unread" ? part.reason : part.text;
+}

@@ -1,5 +1,5 @@
 /**
- * Many entries as one conversation, or as traces. Entries of other shapes are shown too, folded.
+ * Many entries as traces. Entries of other shapes are shown too, folded.
  *
  * @module
  */
@@ -8,17 +8,13 @@ import type { ComponentChildren, JSX } from "preact";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { Text } from "../shell/parts.tsx";
 import { Fold } from "./bounded.tsx";
-import { Conversation } from "./conversation.tsx";
 import { shortened, trimmed } from "./json.ts";
 import { Payload, Summary } from "./payload.tsx";
 import { cached, readingOf } from "./reading.ts";
 import { type Span, spansMax, spansOf } from "./spans.ts";
 import { Trace } from "./trace.tsx";
 
-export type Shape = "conversation" | "trace";
-
 interface ShapedProps {
-  readonly shape: Shape;
   /** Newest first. */
   readonly entries: readonly Entry[];
   readonly aside: (entry: Entry) => ComponentChildren;
@@ -28,18 +24,16 @@ const spansIn = cached((payload) => spansOf(trimmed(payload)));
 const hasMessages = (entry: Entry): boolean => readingOf(entry).views[0] === "Conversation";
 const hasSpans = (entry: Entry): boolean => readingOf(entry).views[0] === "Trace";
 
-/** Returns the more frequent shape, if any entry has one. */
-export function shapeOf(entries: readonly Entry[]): Shape | undefined {
-  const messages = entries.filter(hasMessages).length;
-  if (entries.filter(hasSpans).length > messages) return "trace";
-  return messages > 0 ? "conversation" : undefined;
+/** Tells if more entries hold spans than messages. */
+export function isTrace(entries: readonly Entry[]): boolean {
+  return entries.filter(hasSpans).length > entries.filter(hasMessages).length;
 }
 
-export function Shaped({ shape, entries, aside }: ShapedProps): JSX.Element {
+export function Shaped({ entries, aside }: ShapedProps): JSX.Element {
   const sources = new Map<Span, Entry>();
   const listed: Entry[] = [];
   for (const entry of entries) {
-    if (shape === "trace" && hasSpans(entry) && sources.size < spansMax)
+    if (hasSpans(entry) && sources.size < spansMax)
       for (const span of spansIn(entry)) sources.set(span, entry);
     else listed.unshift(entry);
   }
@@ -47,10 +41,10 @@ export function Shaped({ shape, entries, aside }: ShapedProps): JSX.Element {
   return (
     <div class="card payload shaped">
       <Trace spans={() => [...sources.keys()]} step={200} aside={(span) => beside(sources.get(span))} />
-      {shape === "trace" && listed.length > 0 && <h2>Other entries</h2>}
+      {listed.length > 0 && <h2>Other entries</h2>}
       {listed.map((entry) => (
         <div key={entry.sequence} class="sourced">
-          <div>{hasMessages(entry) ? <Conversation of={entry.payload} /> : other(entry)}</div>
+          {other(entry)}
           {beside(entry)}
         </div>
       ))}

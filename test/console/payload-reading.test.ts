@@ -3,7 +3,6 @@ import { create } from "@bufbuild/protobuf";
 import fc from "fast-check";
 import { isJson } from "../../console/payload/is-json.ts";
 import { hasMembers, type Json, lineOf, membersOf, partOf, textOf } from "../../console/payload/json.ts";
-import { conversationOf } from "../../console/payload/messages.ts";
 import { type Reading, readingOf } from "../../console/payload/reading.ts";
 import { rowsOf, spansMax, spansOf } from "../../console/payload/spans.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
@@ -113,7 +112,7 @@ test("known names with values of any kind give a short line", () => {
   );
 });
 
-describe("messages", () => {
+describe("the line of a message", () => {
   const asked = { role: "user", content: "hi" };
   const call = { name: "add", arguments: "[1]" };
   const assistant = (...content: unknown[]): object => ({ role: "assistant", content });
@@ -127,32 +126,35 @@ describe("messages", () => {
     ["OpenAI completion", { choices: [{ message: assistant("yes") }] }, "assistant yes"],
     [
       "OpenAI items",
-      { input: [asked], output: [{ type: "function_call", ...call }] },
-      "user hi|assistant call add [1]",
+      { input: [asked], output: [{ type: "function_call", call_id: "1", ...call }] },
+      "assistant call add [1]",
     ],
     [
       "a request with its answer",
       { messages: [asked], choices: [{ message: assistant("yes") }] },
-      "user hi|assistant yes",
+      "assistant yes",
     ],
-    ["Anthropic request", { system: "be brief", messages: [asked] }, "system be brief|user hi"],
+    ["Anthropic request", { system: "be brief", messages: [asked] }, "user hi"],
     [
       "Anthropic call",
       assistant({ type: "thinking", thinking: "hm" }, { type: "tool_use", name: "add", input: {} }),
-      "assistant thinking hm|assistant call add {}",
+      "assistant hm call add {}",
     ],
     [
       "Anthropic result",
       { role: "user", content: [{ type: "tool_result", content: "no", is_error: true }] },
-      "user result no error",
+      "tool failed no",
     ],
     ["Vercel call", assistant({ type: "tool-call", toolName: "add", input: 1 }), "assistant call add 1"],
     [
       "Vercel parts",
-      { role: "assistant", parts: [{ type: "step-start" }, { type: "tool-add", input: 1, output: 2 }] },
-      "assistant call add 1|assistant result add 2",
+      {
+        role: "assistant",
+        parts: [{ type: "step-start" }, { type: "tool-add", state: "output-available", input: 1, output: 2 }],
+      },
+      "assistant call add 1 result 2",
     ],
-    ["LangChain stored", { type: "human", data: { content: "hi" } }, "human hi"],
+    ["LangChain stored", { type: "human", data: { content: "hi" } }, "user hi"],
     [
       "LangChain serialised",
       {
@@ -160,21 +162,18 @@ describe("messages", () => {
         id: ["messages", "AIMessage"],
         kwargs: { content: "", tool_calls: [{ name: "add", args: 1 }] },
       },
-      "ai call add 1",
+      "assistant call add 1",
     ],
     ["a refusal beside empty content", { role: "assistant", content: "", refusal: "no" }, "assistant no"],
     [
       "content beside empty parts, and a call beside an empty list of calls",
       { role: "assistant", parts: [], content: "yes", tool_calls: [], function_call: call },
-      "assistant yes|assistant call add [1]",
+      "assistant yes call add [1]",
     ],
-    ["unknown things among them", [7, assistant({ type: "audio" })], '7|assistant audio {"type":"audio"}'],
+    ["unknown things among them", [7, assistant({ type: "audio" })], 'assistant audio {"type": "audio"}'],
   ])("%s", (_, value, expected) => {
-    const lines = conversationOf(jsonOf(value)).map(({ role, label, value, isError }) =>
-      [role, label?.trim(), textOf(value), isError && "error"].filter(Boolean).join(" "),
-    );
-    expect(read(jsonOf(value)).views[0]).toBe("Conversation");
-    expect(lines.join("|")).toBe(expected);
+    const { views, tag, line } = read(jsonOf(value));
+    expect(`${views[0]}: ${tag} ${line}`).toBe(`Conversation: ${expected}`);
   });
 });
 

@@ -39,8 +39,8 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await store("support/7731/traces", trace, "spans");
     await using tab = await open(contextPage("support/7731"));
     const { page } = tab;
-    await shows(page, "call track_parcel");
-    const speakers = await page.locator(".said > :first-child").allTextContents();
+    await shows(page, "Calls track_parcel");
+    const speakers = await page.locator(".message > .message-head > b, .no-message b").allTextContents();
     expect(speakers.join(" ")).toBe("user assistant tool decisions assistant user assistant");
     await page.locator(".trust summary").press("Enter");
     await press(page, "Accept this key");
@@ -201,7 +201,7 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
       expect(effects).toEqual([]);
     };
     await page.goto(contextPage(name));
-    await expectOnlyText({ h1: nameShown, ".said > b": shown, ".written": shown, ".other > bdi": nameShown });
+    await expectOnlyText({ h1: nameShown, ".message-head > b": shown, ".no-message b": nameShown });
     await expectAccessible(page, "markup");
     await page.goto(`${contextPage(name)}?view=table`);
     await page.locator(".gist").first().waitFor();

@@ -6,7 +6,7 @@
 
 import { expect, test } from "bun:test";
 import type { AIMessage, BaseMessage, ToolMessage } from "@langchain/core/messages";
-import { conversationOf } from "../../../console/payload/messages.ts";
+import { messagesIn } from "../../../console/conversation/read/plain.ts";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { checkpointKey, keyOf, type Namespace } from "../../../src/adapters/langgraph/layout.ts";
 import { growthOf, joinPieces } from "../../../src/adapters/langgraph/pieces.ts";
@@ -71,14 +71,14 @@ test("search finds each message of both languages once, and the console shows th
     const indexed = entries.map(({ payload, key, metadata }) =>
       entryWith(payload, key, metadata as object as Record<string, string>),
     );
-    const parts = indexed
+    const messages = indexed
       .filter(({ key }) => key.startsWith("write:"))
-      .flatMap(({ payload }) => conversationOf(payload));
-    expect(parts.map(({ role, label = "" }) => `${role} ${label}`.trim())).toEqual([
-      "user",
-      "ai call weather",
+      .flatMap(({ payload }) => messagesIn(payload));
+    expect(messages.map(({ role, parts }) => `${role} ${parts[0]?.kind}`)).toEqual([
+      "user text",
+      "assistant call",
       "tool result",
-      "ai",
+      "assistant text",
     ]);
     expect(hitsOf('"it is sunny"', indexed)).toEqual(["it is sunny in Zürich"]);
     expect(hitsOf("langchain kwargs checkpoint constructor pregel branch human", indexed)).toEqual([]);

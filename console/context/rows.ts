@@ -1,0 +1,80 @@
+/**
+ * The rows of a conversation: its turns, and in their places the entries that are no messages.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import type { Part } from "../conversation/message.ts";
+import { messagesOf, type Turn, turnsOf } from "../conversation/turns.ts";
+import { type Filter, matcher, textMatcher } from "./stretch.ts";
+import type { TranscriptState } from "./transcript.ts";
+
+export interface Row {
+  readonly key: string;
+  /** The entries that the row shows. Without a turn: one of another kind, or all that one erasure has emptied. */
+  readonly entries: readonly Entry[];
+  readonly turn?: Turn;
+}
+
+export function rowsOf({ conversation, entries, through }: TranscriptState): Row[] {
+  const erased = [...entries.values()].filter((entry) => entry.erased && entry.sequence <= through);
+  const others = [
+    ...Map.groupBy(erased, (entry) => entry.erased?.recordSequence).values(),
+    ...conversation.foreign.map((sequence) => [entries.get(sequence) ?? []].flat()),
+  ]
+    .map((group): Row => ({ key: `entry ${group[0]?.sequence}`, entries: group }))
+    .filter((row) => row.entries.length > 0)
+    .sort((one, other) => Number(startOf(other) - startOf(one)));
+  const rows: Row[] = [];
+  for (const turn of turnsOf(conversation.messages)) {
+    const row = {
+      key: turn.key,
+      entries: messagesOf(turn).flatMap(({ sequence = 0n }) => entries.get(sequence) ?? []),
+      turn,
+    };
+    for (let next = others.at(-1); next && startOf(next) < startOf(row); next = others.at(-1))
+      rows.push(...others.splice(-1));
+    rows.push(row);
+  }
+  return rows.concat(others.reverse());
+}
+
+function startOf({ entries }: Row): bigint {
+  return entries[0]?.sequence ?? 0n;
+}
+
+/** A search looks at the messages themselves, because an entry may hold many. */
+export function rowFilter({ key, search }: Filter): (row: Row) => boolean {
+  const [hasText, matches] = [textMatcher(search), matcher({ key, search })];
+  return ({ turn, entries }) =>
+    turn
+      ? (key === "" || entries.some((entry) => entry.key === key)) &&
+        (search === "" || messagesOf(turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
+      : entries.some(matches);
+}
+
+function textsOf(part: Part): string[] {
+  const decoder = new TextDecoder();
+  if (part.kind === "call") return [part.name, decoder.decode(part.arguments)];
+  if (part.kind === "result" || part.kind === "data") return [decoder.decode(part.value)];
+  if (part.kind === "file") return [part.name ?? ""];
+  return [part.kind === "unread" ? part.reason : part.text];
+}
+
+export interface Place {
+  readonly index: number;
+  /** False if the entry is bookkeeping, or repeats messages that an earlier entry has. */
+  readonly isExact: boolean;
+}
+
+/** Finds the first row that shows an entry, or else the row of the nearest entry before it. */
+export function placeOf(rows: readonly Row[], at: bigint): Place {
+  let [index, nearest] = [0, 0n];
+  for (const [each, { entries }] of rows.entries())
+    for (const { sequence } of entries) {
+      if (sequence === at) return { index: each, isExact: true };
+      if (sequence < at && sequence >= nearest) [index, nearest] = [each, sequence];
+    }
+  return { index, isExact: false };
+}

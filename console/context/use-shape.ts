@@ -1,0 +1,64 @@
+import { useMemo } from "preact/hooks";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { type Format, formatOf } from "../conversation/read/recognise.ts";
+import { isTrace } from "../payload/shaped.tsx";
+import { useLoaded } from "../shell/loading.ts";
+import { ledger } from "../shell/server.ts";
+import type { Feed } from "./feed.ts";
+import { readStretch } from "./stretch.ts";
+import type { Wanted } from "./use-feed.ts";
+
+export type Shape = "conversation" | "trace";
+
+export interface Shapes {
+  /** The shape that the entries have. */
+  readonly known: Shape | undefined;
+  /** The shape that is shown; undefined for the table. */
+  readonly shape: Shape | undefined;
+  readonly format: Format | undefined;
+}
+
+const sampleBound = { entries: 50, bytes: 4 * 2 ** 20 };
+
+/** Once it is known the shape stays, so that the page does not change under the reader. */
+export function useShape(
+  { contextId, key, search, at, view }: Wanted,
+  feed: Feed,
+  isReading: boolean,
+): Shapes {
+  const { entries, isOpen, isAttached, latest } = feed.state.value;
+  const context = useMemo<{ format?: Format | undefined }>(() => ({}), [contextId]);
+  const shapeOf = (some: readonly Entry[]): Shape | undefined => {
+    if (isTrace(some)) return "trace";
+    const format = formatOf(some);
+    context.format = format ?? context.format;
+    return format && "conversation";
+  };
+  const found = useMemo(() => ({ shape: shapeOf(entries) }), [feed, isOpen]);
+  if (!isReading && isAttached) found.shape ??= shapeOf(entries);
+
+  // The entries that pass a filter may not show that their context is a conversation.
+  const isAsked = view === "conversation" && isOpen && found.shape === undefined;
+  const needsSample = isAsked && context.format === undefined && key + search !== "";
+  const { value: sample } = useLoaded(
+    async (signal) => {
+      if (!needsSample) return undefined;
+      const get: Parameters<typeof readStretch>[0] = (range) => ledger.get(contextId, { ...range, signal });
+      return await readStretch(
+        get,
+        { key: "", search: "" },
+        { after: 0n, through: latest },
+        "older",
+        sampleBound,
+      );
+    },
+    [contextId, needsSample],
+  );
+  context.format ??= sample && formatOf(sample.entries);
+  // A conversation is not given up for a moment while the next feed opens.
+  const staysChat = context.format !== undefined && (isAsked || !isOpen);
+  const known = found.shape ?? (staysChat ? "conversation" : undefined);
+  const isTable =
+    view === "" ? search !== "" || (at !== undefined && known !== "conversation") : view === "table";
+  return { known, shape: isTable ? undefined : known, format: context.format };
+}

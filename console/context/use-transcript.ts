@@ -1,0 +1,72 @@
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { pause } from "../../src/client/pause.ts";
+import { readLimits } from "../conversation/read/conversation-reader.ts";
+import { openReader } from "../conversation/read/open-reader.ts";
+import type { Format } from "../conversation/read/recognise.ts";
+import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
+import { explain, ledger } from "../shell/server.ts";
+import type { Feed } from "./feed.ts";
+import { Transcript, type TranscriptState } from "./transcript.ts";
+import { useLifetime } from "./use-feed.ts";
+
+export interface LoadedTranscript {
+  readonly state: TranscriptState | undefined;
+  /** How many messages have come since `state`. */
+  readonly fresh: number;
+  readonly problem: string;
+}
+
+const everyMs = 200;
+const bound = { entries: readLimits.entries / 2, bytes: readLimits.bytes / 2 };
+
+/** Reads the conversation while a format is given. The feed says how far the context goes. */
+export function useTranscript(
+  contextId: string,
+  format: Format | undefined,
+  feed: Feed,
+  isPaused: boolean,
+): LoadedTranscript {
+  const [outcome, setOutcome] = useState<{ readonly of: AbortSignal; readonly problem: string }>();
+  const signal = useLifetime([contextId, format]);
+  // The transcript outlasts the feed, which changes with every jump and search.
+  const kept = useMemo(() => {
+    const transcript =
+      format &&
+      new Transcript({
+        get: (range) => ledger.get(contextId, { ...range, signal }),
+        openReader: () => openReader(format),
+        bound,
+      });
+    return { transcript, work: Promise.resolve() };
+  }, [signal]);
+  const { transcript } = kept;
+  const { isOpen } = feed.state.value;
+  const stop = useLifetime([signal, feed, isOpen]);
+  useLayoutEffect(() => {
+    if (!transcript || !isOpen) return;
+    const follow = async (): Promise<void> => {
+      await transcript.update(feed.state.peek().latest, true);
+      // Before the first view, so that the messages do not move under the reader.
+      if (needsParser(transcript.state.peek())) await loadParser().catch(() => {});
+      setOutcome({ of: stop, problem: "" });
+      for (;;) {
+        await pause(everyMs, stop);
+        await transcript.update(feed.state.peek().latest);
+      }
+    };
+    kept.work = kept.work.then(follow).catch((error: unknown) => {
+      if (!stop.aborted) setOutcome({ of: stop, problem: explain(error) });
+    });
+  }, [stop]);
+  const isLoaded = outcome?.of === stop;
+  const newest = isLoaded ? transcript?.state.value : undefined;
+  const shown = useRef(newest);
+  if (!isPaused || newest?.edition !== shown.current?.edition) shown.current = newest;
+  const [now = 0, before = 0] = [newest, shown.current].map((state) => state?.conversation.messages.length);
+  return { state: shown.current, fresh: now - before, problem: isLoaded ? outcome.problem : "" };
+}
+
+function needsParser(state: TranscriptState | undefined): boolean {
+  const messages = state?.conversation.messages ?? [];
+  return messages.some(({ parts }) => parts.some((part) => part.kind === "text" && hasMarkdown(part.text)));
+}
