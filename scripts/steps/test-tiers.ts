@@ -12,6 +12,7 @@ export const timingsFile = "test/timings.json";
 const longFolders = [
   "bench",
   "console",
+  "demo",
   "deploy",
   "docs",
   "e2e",

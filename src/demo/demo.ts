@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { resolveConfig, type ServerConfig } from "../config.ts";
 import type { Clock } from "../core/ports.ts";
+import { ListenError } from "../server/listening.ts";
 import type { Server } from "../server/server.ts";
 import { connectShop, type Shop } from "./agents.ts";
 import { createDemoClock, type DemoClock } from "./clock.ts";
@@ -43,7 +44,9 @@ export async function runDemo({ port, live, print }: DemoOptions, host: DemoHost
   host.atExit(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
   const nowMs = Date.now();
   const clock = createDemoClock(monthStartMs(nowMs));
-  const server = await host.start(demoConfig(directory, port), clock);
+  const server = await host.start(demoConfig(directory, port), clock).catch((error: unknown) => {
+    throw explainedStart(error, port);
+  });
   const url = `http://127.0.0.1:${server.httpPort}`;
   const { stopping } = host;
   const work = async (): Promise<never> => {
@@ -69,6 +72,13 @@ export async function runDemo({ port, live, print }: DemoOptions, host: DemoHost
 function demoConfig(data: string, port: number): ServerConfig {
   const flags = { data, http: `127.0.0.1:${port}`, grpc: "127.0.0.1:0", logLevel: "warn", drainMs: "500" };
   return resolveConfig("server", { flags, env: {} }).config;
+}
+
+/** The server's own message names `--http`, a flag that the demo does not have. */
+function explainedStart(error: unknown, port: number): unknown {
+  if (!(error instanceof ListenError) || port === 0) return error;
+  const message = `cannot listen on --port ${port}: it is in use or not permitted; leave the flag out to get a free port`;
+  return new Error(message, { cause: error });
 }
 
 async function fill(shop: Shop, clock: DemoClock, nowMs: number, stopping: AbortSignal): Promise<void> {

@@ -17,6 +17,8 @@ import { delivery, supportScript } from "./work/support.ts";
 import { policies, wrongFactDay } from "./work/wrong-fact.ts";
 
 const days = 30;
+/** Runs of earlier days are stored in one append each, which makes the fill quicker. */
+const detailedDays = 4;
 /** Each day has its own range of order numbers. */
 const serialsPerDay = 40;
 /** The hours in which conversations begin, each as often as it is likely. */
@@ -77,7 +79,7 @@ function dayWork(nowMs: number, daysAgo: number, isBadDay: boolean): Step[][] {
       agent === "outage"
         ? withOutage({ ...delivery(order, random), agent: "support" })
         : everydayScript(agent, order, random);
-    return scriptSteps(script, startMs, seed);
+    return scriptSteps(script, startMs, seed, daysAgo >= detailedDays);
   });
 }
 

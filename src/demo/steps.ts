@@ -13,7 +13,9 @@ import { traceSteps } from "./layouts/traces.ts";
 import { SeededRandom } from "./random.ts";
 import type { Note, Script } from "./work/script.ts";
 
-const layouts: Readonly<Record<AgentName, (conversation: Conversation, random: SeededRandom) => Step[]>> = {
+const layouts: Readonly<
+  Record<AgentName, (conversation: Conversation, random: SeededRandom, isBatched: boolean) => Step[]>
+> = {
   support: langgraphSteps,
   billing: openaiAgentsSteps,
   research: claudeAgentSteps,
@@ -21,12 +23,12 @@ const layouts: Readonly<Record<AgentName, (conversation: Conversation, random: S
 
 const noteGapMs = 1500;
 
-/** Returns the steps in the order of their times. The seed decides ids and durations. */
-export function scriptSteps(script: Script, startMs: number, seed: string): Step[] {
+/** Returns the steps in the order of their times. The seed decides ids and durations. `isBatched` stores each run in one append. */
+export function scriptSteps(script: Script, startMs: number, seed: string, isBatched = false): Step[] {
   const random = new SeededRandom(`steps of ${seed}`);
   const conversation = playScript(script, startMs, random);
   return inOrder([
-    ...layouts[script.agent](conversation, random),
+    ...layouts[script.agent](conversation, random, isBatched),
     ...traceSteps(conversation, random),
     ...(script.notes ?? []).map((note, index) =>
       noteStep(note, conversation.endMs + (index + 1) * noteGapMs),

@@ -167,6 +167,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "config.ts",
       "adapters",
       "client/index.ts",
+      "server/listening.ts",
       "server/server.ts",
       "system/system-clock.ts",
     ],

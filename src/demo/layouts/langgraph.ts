@@ -33,7 +33,8 @@ const serde: Namespace["serde"] = {
     Promise.resolve(JSON.parse(typeof data === "string" ? data : new TextDecoder().decode(data))),
 };
 
-export function langgraphSteps(conversation: Conversation, random: SeededRandom): Step[] {
+/** With `isBatched`, all checkpoints of a run are appended together at its end. */
+export function langgraphSteps(conversation: Conversation, random: SeededRandom, isBatched: boolean): Step[] {
   const { agent, id, runs } = conversation;
   const graphSteps = runs.flatMap((run): GraphStep[] => {
     const messages = [message("HumanMessage", { content: run.question, id: run.id })];
@@ -58,16 +59,25 @@ export function langgraphSteps(conversation: Conversation, random: SeededRandom)
   let thread: Thread | undefined;
   return graphSteps.map((step) => ({
     atMs: step.atMs,
-    run: (shop) => (thread ??= new Thread(shop[agent].ledger, id, random)).store(step),
+    run: (shop) =>
+      (thread ??= new Thread(shop[agent].ledger, id, random)).store(
+        step,
+        step.node === "__input__" || (isBatched && step.next !== undefined),
+      ),
   }));
 }
 
-/** Sends a step's writes in the call of its checkpoint, so that their order does not depend on a timer. */
+/** Sends waiting entries in the call of a checkpoint, so that their order does not depend on a timer. */
 class StepOutbox extends Outbox {
-  readonly writes: NewValue[] = [];
+  readonly waiting: NewValue[] = [];
+  /** Whether checkpoints wait too. */
+  defers = false;
 
   override send(contextId: string, entries: readonly NewValue[], subject: Subject): Promise<OwnRange> {
-    return super.send(contextId, [...this.writes.splice(0), ...entries], subject);
+    this.waiting.push(...entries);
+    // The writer needs the range only to notice an erasure between two checkpoints.
+    if (this.defers) return Promise.resolve({ from: 0n, to: 0n });
+    return super.send(contextId, this.waiting.splice(0), subject);
   }
 }
 
@@ -91,7 +101,8 @@ class Thread {
     this.#writer = new CheckpointWriter(this.#outbox, new ChannelValues());
   }
 
-  async store({ atMs, node, messages, next }: GraphStep): Promise<void> {
+  async store({ atMs, node, messages, next }: GraphStep, isDeferred: boolean): Promise<void> {
+    this.#outbox.defers = isDeferred;
     const isInput = node === "__input__";
     const branch = next === undefined ? {} : { [`branch:to:${next}`]: null };
     const written: Channels = isInput ? { __start__: { messages } } : { messages, ...branch };
@@ -134,7 +145,7 @@ class Thread {
       call: `${randomName()}/${writes.length}`,
     };
     for (const [index, [channel, value]] of writes.entries())
-      this.#outbox.writes.push(
+      this.#outbox.waiting.push(
         entryOf(key, await serde.dumpsTyped(value), { ...task, idx: String(index), channel }),
       );
   }
