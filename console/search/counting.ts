@@ -63,7 +63,7 @@ export function useCounting(path: string): Counting {
     };
     if (isRunning)
       run().then(
-        () => setRun({ isRunning: false }),
+        () => stop.signal.aborted || setRun({ isRunning: false }),
         (error: unknown) => stop.signal.aborted || setRun({ isRunning: false, problem: explain(error) }),
       );
     return () => stop.abort();

@@ -1,11 +1,13 @@
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
 import { authorMetadataName } from "../../src/core/entry.ts";
 import { parseQueryText } from "../../src/search/text/query-text.ts";
 import { count, roughly } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { contextLink, entryLink, tracesLink, whyLink } from "../shell/router.ts";
+import { ledger } from "../shell/server.ts";
 import { spanFields } from "./fields.ts";
 import { markedPieces } from "./marks.ts";
 
@@ -47,7 +49,7 @@ interface Marking {
 
 function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element {
   const { context, entry, excerpt, before, after } = hit;
-  const span = spanFields(entry);
+  const span = useSpanFields(hit);
   const author = entry.metadata[authorMetadataName];
   const neighbours = (entries: readonly FoundEntry[]): JSX.Element[] =>
     entries
@@ -79,6 +81,21 @@ function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element
       </div>
     </>
   );
+}
+
+/** A large entry comes without its payload, so a large span is read once more. */
+function useSpanFields(hit: SearchHit): ReadonlyMap<string, string> {
+  const { context, entry, shortened } = hit;
+  const { value } = useLoaded(
+    async (signal) => {
+      if (!shortened || entry.key !== "span") return undefined;
+      const options = { after: entry.sequence - 1n, limit: 1, signal };
+      const [whole] = await Array.fromAsync(ledger.get(context, options));
+      return whole && spanFields(whole);
+    },
+    [hit],
+  );
+  return useMemo(() => value ?? spanFields(entry), [value, entry]);
 }
 
 interface SpanProps {

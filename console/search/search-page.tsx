@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { SearchResult } from "../../src/client/search.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem } from "../shell/parts.tsx";
@@ -41,10 +41,20 @@ export function SearchPage(): JSX.Element {
   const counted = useRef("");
   if (result !== undefined && (result.hits.length > 0 || !result.complete)) counted.current = selection;
 
+  // A bar or a link that changes the question leaves the page, and the keyboard would lose its place.
+  const summary = useRef<HTMLParagraphElement>(null);
+  const [firstQuestion] = useState(question);
+  useEffect(() => {
+    if (question !== firstQuestion && document.activeElement === document.body)
+      summary.current?.focus({ preventScroll: true });
+  }, [question]);
+
   const words = valueOf(question, "q");
   return (
     <>
-      <Heading title="Search" />
+      <div class="unseen">
+<Heading title="Search" />
+</div>
       <div class="card page search-question">
         <QuestionForm question={question} onRepeat={() => setRepeats(repeats + 1)} />
         <Filters question={question} suggestions={suggestions} />
@@ -55,7 +65,7 @@ export function SearchPage(): JSX.Element {
         <Totals key={selection} question={question} suggestions={suggestions} />
       )}
       <div class="search-summary">
-        <p role="status">{problem === undefined && summaryOf(question, result)}</p>
+        <p ref={summary} role="status" tabIndex={-1}>{problem === undefined && summaryOf(question, result)}</p>
         {/^[^"“”]+\s[^"“”]+$/.test(words) && (
           <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
         )}

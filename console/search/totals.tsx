@@ -69,21 +69,24 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
   const view = { question, counting, name: sum === "" ? "Entries" : fieldLabel(sum) };
   return (
     <>
-      <Progress counting={counting} />
+      <Progress counting={counting} hasCopies={question.has("q")} />
       <Problem text={counting.problem} />
       <Gaps title="Some entries were not counted" gaps={counting.gaps} />
       {isOverTime ? <OverTime {...view} range={range} /> : <ByValue {...view} field={groupBy} />}
       {counting.skipped > 0 && (
         <p class="totals-note">Values that are not numbers, and were left out: {count(counting.skipped)}.</p>
       )}
-      {question.has("q") && (
-        <p class="totals-note">Totals include every stored copy of a message. The hits show it once.</p>
-      )}
     </>
   );
 }
 
-function Progress({ counting }: { readonly counting: Counting }): JSX.Element {
+interface ProgressProps {
+  readonly counting: Counting;
+  /** Frameworks store a message many times. A search by words shows it once, and a count has every copy. */
+  readonly hasCopies: boolean;
+}
+
+function Progress({ counting, hasCopies }: ProgressProps): JSX.Element {
   const { total, next, isRunning, resume, stop } = counting;
   const soFar = total === 0 ? "" : ` ${count(total)} so far`;
   const unfinished = isRunning ? `Counting…${soFar}` : `Incomplete: the count has paused.${soFar}`;
@@ -92,6 +95,7 @@ function Progress({ counting }: { readonly counting: Counting }): JSX.Element {
       <span role="status" class={next !== undefined && !isRunning ? "badge warn" : undefined}>
         {next === undefined ? `${count(total)} in total` : unfinished}
       </span>
+      {hasCopies && <span class="totals-note">with every stored copy of a message</span>}
       {next !== undefined && (
         <button type="button" onClick={isRunning ? stop : resume}>
           {isRunning ? "Stop" : "Continue counting"}

@@ -28,7 +28,8 @@ async function exportSpans(): Promise<void> {
   const attributesOf = (values: Record<string, string>): object[] =>
     Object.entries(values).map(([key, stringValue]) => ({ key, value: { stringValue } }));
   const calls: [name: string, statusCode: number, attributes: Record<string, string>][] = [
-    ["pay", 2, { "gen_ai.operation.name": "execute_tool" }],
+    // A hit of this size comes without its payload.
+["pay", 2, { "gen_ai.operation.name": "execute_tool", input: "x ".repeat(40_000) }],
     ["look up", 0, { "gen_ai.operation.name": "execute_tool" }],
     ["chat", 2, { "gen_ai.request.model": "large", "gen_ai.usage.input_tokens": "1200" }],
     ["chat", 0, { "gen_ai.request.model": "small", "gen_ai.usage.input_tokens": "34" }],
@@ -91,6 +92,7 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     expect(today).toBe("/console/search?span.kind=tool&span.status=error&since=00%3A00");
     await click(page, "Which tools fail most?");
     await says(page, /^1 in total/);
+    await page.locator(".hit-place", { hasText: "pay" }).waitFor();
     expect(await rows(page)).toEqual(["pay\t\n1"]);
     expect(await page.locator(".hits > li").innerText()).toMatch(
       /^pay\s+error\s+1.25 s[^]*Conversation chat-7/,
@@ -129,6 +131,7 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await page.keyboard.press("Enter");
     await says(page, "69 in total");
     await says(page, /^3 hits/);
+    await page.locator("[role=status]:focus").waitFor();
     const range = { since: "2024-03-03", until: "2024-03-04" };
     expect(queryOf(page)).toEqual({ context: "orders", time: "meta.time", sum: "json.price", ...range });
     await page.getByRole("button", { name: "2024-03-03 10:00Z: 69" }).waitFor();
