@@ -25,7 +25,7 @@ const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignif
 const day = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", timeZone: "UTC" });
 const month = new Intl.DateTimeFormat("en", { month: "short", year: "numeric", timeZone: "UTC" });
 const dayMs = 86_400_000;
-const ticksMax = 6;
+const ticksMax = 5;
 
 export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
   const [focusedMs, setFocusedMs] = useState<number>();

@@ -51,33 +51,39 @@ function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element
   const { context, entry, excerpt, before, after } = hit;
   const span = useSpanFields(hit);
   const author = entry.metadata[authorMetadataName];
-  const neighbours = (entries: readonly FoundEntry[]): JSX.Element[] =>
-    entries
-      .filter((neighbour) => neighbour.excerpt !== "")
-      .map((neighbour) => (
-        <a class="hit-neighbour" href={contextLink(context, neighbour.entry.sequence)}>
-          <Marked text={neighbour.excerpt} terms={terms} />
-        </a>
-      ));
+  const name = span.get("span.name") ?? "";
+  const text = excerpt.startsWith(`${name} · `) ? excerpt.slice(`${name} · `.length) : excerpt;
+  // A framework's bookkeeping has no text, and its copies repeat the hit. Spans are stored in order of arrival.
+  const neighbour = (nearestFirst: readonly FoundEntry[]): JSX.Element | undefined => {
+    const found = nearestFirst.find((other) => other.excerpt !== "" && other.excerpt !== excerpt);
+    if (found === undefined || span.size > 0) return undefined;
+    return (
+      <a class="hit-neighbour" href={contextLink(context, found.entry.sequence)}>
+        <Marked text={found.excerpt} terms={terms} />
+      </a>
+    );
+  };
   return (
     <>
       <div class="hit-head">
         <a class="hit-place" href={contextLink(context, entry.sequence)}>
-          <Text of={span.get("span.name") || context} />
+          {name === "" ? <Text of={context} /> : <Marked text={name} terms={terms} />}
         </a>
         {span.size > 0 && <SpanFacts span={span} />}
         <Time ns={entry.appendedAtNs} />
       </div>
-      {neighbours(before)}
+      {neighbour(before.toReversed())}
       <p class="hit-text">
-        {excerpt === "" ? <span class="muted">No text</span> : <Marked text={excerpt} terms={terms} />}
+        {text === "" ? <span class="muted">No text</span> : <Marked text={text} terms={terms} />}
       </p>
-      {neighbours(after)}
+      {neighbour(after)}
       <div class="hit-foot">
         {span.size > 0 ? <SpanOrigin span={span} /> : entry.key !== "" && <Text of={entry.key} />}
         {author !== undefined && <Text of={`by ${author}`} />}
-        <a href={entryLink(context, entry.sequence)}>Entry {String(entry.sequence)}</a>
-        <a href={whyLink(context, entry.sequence)}>Why</a>
+        <span class="hit-links">
+          <a href={entryLink(context, entry.sequence)}>Entry {String(entry.sequence)}</a>
+          <a href={whyLink(context, entry.sequence)}>Why</a>
+        </span>
       </div>
     </>
   );
@@ -123,7 +129,7 @@ function SpanOrigin({ span }: SpanProps): JSX.Element {
     <>
       <Text of={service === undefined ? "span" : `span of ${service}`} />
       {conversation !== undefined && (
-        <a href={tracesLink({ service, conversation })}>
+        <a class="hit-conversation" href={tracesLink({ service, conversation })}>
           Conversation <Text of={conversation} />
         </a>
       )}

@@ -12,7 +12,7 @@ export type Question = ReadonlyMap<string, readonly string[]>;
 export type Changes = Readonly<Record<string, string | readonly string[]>>;
 
 const scopeNames: readonly string[] = ["q", "context", "prefix", "since", "until", "time"];
-const viewNames: readonly string[] = ["around", "page", "group_by", "sum"];
+const viewNames: readonly string[] = ["page", "group_by", "sum"];
 
 export function isField(name: string): boolean {
   return /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name);

@@ -1,9 +1,10 @@
 import type { JSX } from "preact";
-import { searchLink } from "../shell/router.ts";
+import { address, searchLink } from "../shell/router.ts";
 import type { Changes } from "./question.ts";
 
 /** Questions that need no field names. */
 export function ReadyQuestions(): JSX.Element {
+  const { pathname, search } = address.value;
   // A whole day first, so that the first bar can be compared with the others.
   const since = new Date(Date.now() - 30 * 86_400_000).toISOString().slice(0, 10);
   const failedTools = { "span.kind": "tool", "span.status": "error" };
@@ -18,7 +19,11 @@ export function ReadyQuestions(): JSX.Element {
   return (
     <nav class="chips" aria-label="Ready questions">
       {Object.entries(questions).map(([text, parameters]) => (
-        <a class="chip" href={searchLink(parameters)}>
+        <a
+          class="chip"
+          href={searchLink(parameters)}
+          aria-current={searchLink(parameters) === pathname + search}
+        >
           {text}
         </a>
       ))}

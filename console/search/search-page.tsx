@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { SearchResult } from "../../src/client/search.ts";
+import { parseQueryText } from "../../src/search/text/query-text.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem } from "../shell/parts.tsx";
 import { address, searchLink } from "../shell/router.ts";
@@ -24,13 +25,17 @@ import { ReadyQuestions } from "./ready-questions.tsx";
 import { Totals } from "./totals.tsx";
 
 const hitsPerPage = 20;
+/** On each side of a hit. The nearest one with another text is shown. */
+const neighboursRead = 3;
 
 export function SearchPage(): JSX.Element {
   const { search, searchParams } = address.value;
   const question = useMemo(() => questionOf(searchParams), [search]);
   const [repeats, setRepeats] = useState(0);
   const selection = `${repeats} ${selectionParameters(question).toString()}`;
-  const [pageToken, around] = [valueOf(question, "page"), aroundOf(question)];
+  const pageToken = valueOf(question, "page");
+  // Without words, the neighbours of a hit are mostly hits too.
+  const around = question.has("q") ? neighboursRead : 0;
   const { value: result, problem } = useLoaded(
     (signal) => ledger.search({ ...selectionOf(question), limit: hitsPerPage, around, pageToken, signal }),
     [selection, pageToken, around],
@@ -53,8 +58,8 @@ export function SearchPage(): JSX.Element {
   return (
     <>
       <div class="unseen">
-<Heading title="Search" />
-</div>
+        <Heading title="Search" />
+      </div>
       <div class="card page search-question">
         <QuestionForm question={question} onRepeat={() => setRepeats(repeats + 1)} />
         <Filters question={question} suggestions={suggestions} />
@@ -65,9 +70,14 @@ export function SearchPage(): JSX.Element {
         <Totals key={selection} question={question} suggestions={suggestions} />
       )}
       <div class="search-summary">
-        <p ref={summary} role="status" tabIndex={-1}>{problem === undefined && summaryOf(question, result)}</p>
-        {/^[^"“”]+\s[^"“”]+$/.test(words) && (
-          <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
+        <p ref={summary} role="status" tabIndex={-1}>
+          {problem === undefined && summaryOf(question, result)}
+        </p>
+        {result !== undefined && !/["“”]/.test(words) && parseQueryText(words).words.length > 1 && (
+          <p class="muted">
+            Any word may match.{" "}
+            <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
+          </p>
         )}
         {counted.current === selection && <Downloads question={question} />}
       </div>
@@ -76,12 +86,6 @@ export function SearchPage(): JSX.Element {
       <Pages question={question} next={result?.nextPageToken ?? ""} />
     </>
   );
-}
-
-/** Without words the neighbours are mostly hits too, and the neighbours of a span are unrelated to it. */
-function aroundOf(question: Question): number {
-  const given = valueOf(question, "around");
-  return /^\d$/.test(given) ? Number(given) : Number(question.has("q") && !isAboutSpans(question));
 }
 
 function summaryOf(question: Question, result: SearchResult | undefined): string {

@@ -1,6 +1,8 @@
 import { afterAll, describe, expect, test } from "bun:test";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Page, Route } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { SearchResponseSchema } from "../../src/gen/converge/ledger/v1/search_pb.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { span } from "./agent-run.ts";
 import { expectAccessible, lacksChromium, type Tab, until, useChromium } from "./browser.ts";
@@ -29,7 +31,7 @@ async function exportSpans(): Promise<void> {
     Object.entries(values).map(([key, stringValue]) => ({ key, value: { stringValue } }));
   const calls: [name: string, statusCode: number, attributes: Record<string, string>][] = [
     // A hit of this size comes without its payload.
-["pay", 2, { "gen_ai.operation.name": "execute_tool", input: "x ".repeat(40_000) }],
+    ["pay", 2, { "gen_ai.operation.name": "execute_tool", input: "x ".repeat(40_000) }],
     ["look up", 0, { "gen_ai.operation.name": "execute_tool" }],
     ["chat", 2, { "gen_ai.request.model": "large", "gen_ai.usage.input_tokens": "1200" }],
     ["chat", 0, { "gen_ai.request.model": "small", "gen_ai.usage.input_tokens": "34" }],
@@ -50,8 +52,8 @@ async function exportSpans(): Promise<void> {
 
 describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
   test("marks all forms of a word, as text, between neighbours, and returns to the hit", async () => {
-    const texts = ["Good morning", "I bought <img src=x>\u202e with INV-4711", "Thank you"];
-    for (const content of texts) await client.append("chats/a&b", "message", { role: "user", content });
+    const texts = ["Good morning", "", "I bought <img src=x>\u202e with INV-4711", "Thank you"];
+    for (const content of texts) await client.append("chats/a&b", "message", content);
     await using tab = await openSearch("prefix=chats/*");
     const { page } = tab;
     await page.getByLabel("Words").fill("buy the 4711");
@@ -61,13 +63,13 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     expect(await hit.locator("mark").allTextContents()).toEqual(["bought", "4711"]);
     expect(await hit.innerText()).toMatch(/Good morning[^]*<img src=x>\\u202e with[^]*Thank you/);
     expect(await hit.getByRole("link", { name: "Why" }).getAttribute("href")).toBe(
-      "/console/why/2/chats%2Fa%26b",
+      "/console/why/3/chats%2Fa%26b",
     );
-    expect(await hit.locator(".hit-place").getAttribute("href")).toBe("/console/c/chats%2Fa%26b#2");
+    expect(await hit.locator(".hit-place").getAttribute("href")).toBe("/console/c/chats%2Fa%26b#3");
     await page.getByRole("button", { name: "Add a filter" }).click();
     await expectAccessible(page, "search");
 
-    await hit.getByRole("link", { name: "Entry 2" }).click();
+    await hit.getByRole("link", { name: "Entry 3" }).click();
     await page.getByRole("button", { name: "Evidence", exact: true }).waitFor();
     await page.goBack();
     await hit.locator(".hit-place:focus").waitFor();
@@ -148,8 +150,14 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await says(page, "No entry matches");
     const held: Route[] = [];
     await page.route("**/v1/count?*", (route) => void held.push(route));
+    await page.route("**/Search", async (route) => {
+      const answer = fromBinary(SearchResponseSchema, await (await route.fetch()).body());
+      const body = Buffer.from(toBinary(SearchResponseSchema, { ...answer, gaps: ["the index lags"] }));
+      await route.fulfill({ body, contentType: "application/proto" });
+    });
     await page.goto(`${server.url}/console/search?context=wide`);
     await says(page, "The first 20 hits");
+    await says(page, /not searched.*the index lags/);
     await until("the count has begun", () => held.length === 1);
     const cancelled = page.waitForEvent("requestfailed", (request) => request === held[0]?.request());
     await page.getByLabel("Group", { exact: true }).selectOption("json.id");
