@@ -97,6 +97,6 @@ function eventParts({
     ),
   ];
   const error = firstText(error_message, error_code);
-  if (error !== undefined) return [...said, dataPart("error", error)];
+  if (error !== undefined) return [...said, { kind: "notice", text: error, isError: true }];
   return said.length > 0 || output === undefined || output === null ? said : [dataPart("output", output)];
 }

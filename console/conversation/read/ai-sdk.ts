@@ -74,7 +74,7 @@ export class AiSdkReader implements FormatReader {
       if (part.kind === "call" && fresh !== undefined) this.#calls.set(part.id, fresh);
       const name = part.kind === "result" ? `result ${part.callId}` : String(at);
       const step = fresh ?? (part.kind === "result" ? this.#calls.get(part.callId) : undefined);
-      if (step !== undefined && !step.parts.has(name)) change(step, value).parts.set(name, [part]);
+      if (step !== undefined && !step.parts.get(name)?.length) change(step, value).parts.set(name, [part]);
     }
   }
 
@@ -104,6 +104,8 @@ export class AiSdkReader implements FormatReader {
     } else if (type === "tool-input-available" || type === "tool-input-error") {
       this.#calls.set(callId, step);
       put(step, `call ${callId}`, [callOf(event)]);
+      // Keeps the place after the call for its result.
+      putResult([]);
       if (type === "tool-input-error") putResult(resultParts(callId, undefined, event["errorText"], true));
     } else if (type === "tool-output-available")
       putResult(resultParts(callId, undefined, event["output"], false));
@@ -111,14 +113,13 @@ export class AiSdkReader implements FormatReader {
       putResult(resultParts(callId, undefined, event["errorText"], true));
     else if (type === "tool-output-denied") putResult(deniedParts(callId));
     else if (/^(?:start|start-step|finish|message-metadata)$/.test(type)) this.#addFacts(step, event, value);
-    else if (event["transient"] !== true) {
+    else if (type === "error" || type === "abort") {
+      const text = firstText(event["errorText"]) ?? "The answer was stopped.";
+      put(step, type, [{ kind: "notice", text, isError: type === "error" }]);
+    } else if (event["transient"] !== true) {
       // A data part replaces the earlier one with its id.
       const name = `${type} ${firstText(event["id"]) ?? step.parts.size}`;
-      put(
-        step,
-        name,
-        type === "file" ? partsOf(event) : [dataPart(type, event["data"] ?? event["errorText"] ?? event)],
-      );
+      put(step, name, type === "file" ? partsOf(event) : [dataPart(type, event["data"] ?? event)]);
     }
   }
 

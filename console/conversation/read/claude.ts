@@ -7,10 +7,10 @@
 import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
 import type { Message } from "../message.ts";
 import {
-  dataPart,
   type Dropped,
   type FormatReader,
   type History,
+  noticeOf,
   type Outcome,
   type StoredMessage,
   storedMessage,
@@ -34,19 +34,22 @@ export class ClaudeReader implements FormatReader {
   /** The line that has the tokens of a response. Each block of a response is a line, and each repeats the usage. */
   readonly #counted = new Map<string, Line>();
   #lastPrompt: Line | undefined;
+  /** From the first line of a subagent's transcript. */
+  #agentType: string | undefined;
 
   add(value: StoredValue): Outcome {
     if (/^summary(?::python)?$/.test(value.key)) return "read";
     if (!value.key.startsWith("line:")) return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
+    if (json["type"] === "agent_metadata") this.#agentType = firstText(json["agentType"]);
     const uuid = firstText(json["uuid"]) ?? String(value.sequence);
     if (this.#lines.has(uuid)) return "read";
     const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]) ?? "");
     const message = lineMessage(json);
     const agent =
       json["isSidechain"] === true
-        ? firstText(json["attributionAgent"], json["agentId"], "subagent")
+        ? firstText(this.#agentType, json["attributionAgent"], json["agentId"], "subagent")
         : undefined;
     const line: Line = {
       parent,
@@ -83,14 +86,15 @@ export class ClaudeReader implements FormatReader {
 }
 
 function lineMessage(line: JsonObject): Message | undefined {
-  const { type, subtype, isMeta, isCompactSummary, compactMetadata } = line;
+  const { type, subtype, isMeta, isCompactSummary } = line;
   const attachment = asObject(line["attachment"]);
   // A prompt that was typed while the agent worked.
   if (attachment["type"] === "queued_command" && attachment["commandMode"] !== "task-notification")
     return messageOf({ role: "user", content: attachment["prompt"] });
-  if (subtype === "compact_boundary")
-    return { role: "system", parts: [dataPart("compaction", compactMetadata)] };
+  if (subtype === "compact_boundary") return noticeOf("The history was compacted.");
   if ((type !== "user" && type !== "assistant") || isMeta === true) return undefined;
   const message = messageOf(line["message"]);
+  const [part] = message?.parts ?? [];
+  if (line["isApiErrorMessage"] === true && part?.kind === "text") return noticeOf(part.text, true);
   return message && isCompactSummary === true ? { ...message, role: "system" } : message;
 }

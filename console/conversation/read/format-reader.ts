@@ -8,11 +8,9 @@ import { jsonOf, type Message, type Part } from "../message.ts";
 
 export interface StoredMessage extends Message {
   readonly sequence: bigint;
-  /** Set if the framework's history no longer has the message: it was popped, trimmed or compacted, or is on an abandoned branch. */
-  readonly dropped?: Dropped | undefined;
 }
 
-export type Dropped = "removed" | "branch";
+export type Dropped = NonNullable<Message["dropped"]>;
 
 /** An entry that is not erased, with the whole payload of a split value. */
 export interface StoredValue {
@@ -22,6 +20,8 @@ export interface StoredValue {
   readonly sequence: bigint;
   readonly timeNs: bigint;
 }
+
+export type Source = Pick<StoredValue, "sequence" | "timeNs">;
 
 /** `foreign`: the entry is not the framework's. `unreadable`: it has the framework's key, but its payload cannot be decoded. */
 export type Outcome = "read" | "foreign" | "unreadable";
@@ -38,11 +38,12 @@ export interface FormatReader {
 }
 
 /** A message's own time is preferred to that of its entry. */
-export function storedMessage(
-  message: Message,
-  { sequence, timeNs }: Pick<StoredValue, "sequence" | "timeNs">,
-): StoredMessage {
+export function storedMessage(message: Message, { sequence, timeNs }: Source): StoredMessage {
   return { ...message, sequence, timeNs: message.timeNs ?? timeNs };
+}
+
+export function noticeOf(text: string, isError = false): Message {
+  return { role: "system", parts: [{ kind: "notice", text, isError }] };
 }
 
 export function dataPart(label: string, value: unknown): Part {

@@ -8,7 +8,7 @@ import { unpacked } from "../../../src/search/documents/formats/langgraph-msgpac
 import { recordValue } from "../../../src/search/documents/formats/langgraph.ts";
 import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
 import type { Message } from "../message.ts";
-import type { StoredValue } from "./format-reader.ts";
+import { noticeOf, type StoredValue } from "./format-reader.ts";
 import { fieldsOf, messageOf } from "./message-of.ts";
 import { asList, asObject, firstText, parseJson } from "./values.ts";
 
@@ -38,6 +38,16 @@ export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
     return [{ id: removeAllId, message: undefined }, ...asList(overwritten).flatMap(itemOf)];
   if (Array.isArray(value)) return (channel === mainChannel ? value.map(expanded) : value).flatMap(itemOf);
   return channel === mainChannel ? itemOf(expanded(value)) : "lc" in asObject(value) ? itemOf(value) : [];
+}
+
+/** Returns the notice for the write of an error or an interrupt. */
+export function noticeIn(channel: string, value: unknown): Message | undefined {
+  const textOf = (detail: unknown): string => firstText(detail) ?? JSON.stringify(detail);
+  if (channel === "__error__")
+    return noticeOf(`The run failed: ${textOf(asObject(value)["message"] ?? value)}`, true);
+  if (channel !== "__interrupt__") return undefined;
+  const questions = [value].flat().map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
+  return noticeOf(`The run waits for input: ${questions.join(", ")}`);
 }
 
 /** The reducer of messages also takes a text, or a pair of a role and a text. */

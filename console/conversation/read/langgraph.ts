@@ -7,48 +7,30 @@
 
 import { idOf } from "../../../src/adapters/names.ts";
 import { isJsonObject } from "../../../src/search/documents/payload.ts";
-import type { Message } from "../message.ts";
 import {
-  dataPart,
   type Dropped,
   type FormatReader,
   type History,
   type Outcome,
+  type Source,
   type StoredMessage,
   storedMessage,
   type StoredValue,
 } from "./format-reader.ts";
 import { contentKeyOf, interleaved, marked } from "./history-order.ts";
-import { type ChannelItem, decoded, itemsIn, mainChannel, removeAllId } from "./langgraph-values.ts";
-import { asList, asObject, firstText } from "./values.ts";
-
-/** One message with all its edits. */
-interface Slot {
-  /** By content. */
-  readonly versions: Map<string, Version>;
-  latest?: Version;
-  /** The channels of the root graph that have had it. */
-  readonly channels: Set<string>;
-}
-
-interface Version {
-  readonly slot: Slot;
-  message: StoredMessage;
-  /** The name that the message gives its author. */
-  readonly name: string | undefined;
-}
-
-/** A checkpoint, or the writes that follow it. */
-interface Place {
-  readonly namespace: string;
-  readonly checkpointId: string;
-  readonly isWrite: boolean;
-  /** Counts the messages as they are read. */
-  readonly count: number;
-}
+import { type Place, type Slot, Slots, type Version, versionOf } from "./langgraph-slots.ts";
+import {
+  type ChannelItem,
+  decoded,
+  itemsIn,
+  mainChannel,
+  noticeIn,
+  removeAllId,
+} from "./langgraph-values.ts";
+import { asList, asObject, firstText, timeNsOf } from "./values.ts";
 
 interface Piece {
-  readonly source: Pick<StoredValue, "sequence" | "timeNs">;
+  readonly source: Source;
   /** Until a checkpoint names the piece. */
   items: readonly ChannelItem[];
   versions?: readonly Version[];
@@ -60,6 +42,8 @@ interface Checkpoint {
   readonly parent: string | undefined;
   /** The channels that it has a value of. An undefined piece is missing. */
   readonly values: Map<string, readonly (Piece | undefined)[]>;
+  /** True once a later value has taken over its writes. */
+  isTakenOver?: boolean;
 }
 
 interface Write {
@@ -68,14 +52,10 @@ interface Write {
   readonly changes: readonly (Version | string)[];
 }
 
-const notices: ReadonlyMap<string, string> = new Map([
-  ["__error__", "the run failed"],
-  ["__interrupt__", "the run waits for input"],
-]);
 const piecesMax = 8;
 
 export class LangGraphReader implements FormatReader {
-  readonly #slots = new Map<string, Slot>();
+  readonly #slots = new Slots();
   readonly #pieces = new Map<string, Piece>();
   /** The root graph's, by id. */
   readonly #checkpoints = new Map<string, Checkpoint>();
@@ -83,13 +63,9 @@ export class LangGraphReader implements FormatReader {
   readonly #writes = new Map<string, Map<string, Write>>();
   /** The root graph's errors and interrupts, by checkpoint, and then by task. */
   readonly #notices = new Map<string, Map<string, StoredMessage>>();
-  /** For a checkpoint of a subgraph, the checkpoints of the enclosing graphs as a text that sorts by time. */
-  readonly #ancestors = new Map<string, string>();
-  /** The first sighting of each message in each namespace. */
-  readonly #places = new Map<Slot, Map<string, Place>>();
   #newestId = "";
+  /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
-  #count = 0;
 
   add(value: StoredValue): Outcome {
     const [kind = "", name = "", subject = ""] = value.key.split(":");
@@ -114,15 +90,13 @@ export class LangGraphReader implements FormatReader {
     const ancestry = this.#ancestry();
     const { current, lacksBeginning } = this.#state(ancestry);
     const [ancestors, oldest = ""] = [new Set(ancestry), ancestry.at(-1)];
-    const firsts = new Map([...this.#places].map(([slot, places]) => [slot, this.#first(places)]));
-    const byAge = [...firsts].sort(([, a], [, b]) => compare(a, b)).map(([slot]) => slot);
-    const messages = interleaved(byAge, new Set(current.keys())).flatMap((slot) => {
-      const [version, first] = [current.get(slot) ?? slot.latest, firsts.get(slot)];
+    const origins = this.#slots.origins();
+    const messages = interleaved(origins.keys(), new Set(current.keys())).flatMap((slot) => {
+      const version = current.get(slot) ?? slot.latest;
       if (version === undefined) return [];
-      if (first === undefined) return [version.message];
-      const agent = version.name ?? subgraphOf(first.namespace);
+      const { rootCheckpointId: rootId = "", subgraph } = origins.get(slot) ?? {};
+      const agent = version.name ?? subgraph;
       if (version.message.agent !== agent) version.message = { ...version.message, agent };
-      const [rootId = ""] = first.order.split(" ", 1);
       const isOnBranch = rootId > oldest && rootId < this.#newestId && !ancestors.has(rootId);
       const wasInState = !lacksBeginning && slot.channels.has(this.#channel ?? "");
       const dropped: Dropped | undefined = isOnBranch ? "branch" : wasInState ? "removed" : undefined;
@@ -150,26 +124,54 @@ export class LangGraphReader implements FormatReader {
           .slice(0, piecesMax)
           .map((key) => this.#pieces.get(firstText(key) ?? "")),
       );
-    for (const [channel, pieces] of channels)
-      this.#readPieces(pieces, channel, { namespace, checkpointId: id, isWrite: false });
+    const place = { namespace, checkpointId: id, isWrite: false };
+    for (const [channel, pieces] of channels) {
+      if (namespace === "") this.#takeOverWrites(parent, channel, pieces);
+      this.#readPieces(pieces, channel, place, timeNsOf(checkpoint["ts"]));
+    }
     if (namespace === "") {
       this.#checkpoints.set(id, { parent, values: channels });
       if (id > this.#newestId) this.#newestId = id;
-    } else {
-      const parents = Object.entries(asObject(asObject(metadata)["parents"])).sort(
-        ([a], [b]) => a.length - b.length,
-      );
-      const names = [...parents.slice(1).map(([name]) => name), namespace];
-      this.#ancestors.set(
-        id,
-        parents.map(([, parentId], at) => `${firstText(parentId) ?? ""} ${names[at]} `).join(""),
-      );
-    }
+    } else this.#slots.addSubgraphCheckpoint(place, asObject(metadata)["parents"]);
     return "read";
   }
 
-  /** A piece always follows the same pieces, so it is read once. */
-  #readPieces(pieces: readonly (Piece | undefined)[], channel: string, place: Omit<Place, "count">): void {
+  /** A `DeltaChannel` stores a value only now and then. Its messages that were written without an id keep their places. */
+  #takeOverWrites(parent: string | undefined, channel: string, pieces: readonly (Piece | undefined)[]): void {
+    const items = pieces.flatMap((piece) => piece?.items ?? []);
+    if (items.length === 0 || this.#checkpoints.get(parent ?? "")?.values.has(channel)) return;
+    const written: { content: string; slot: Slot; checkpointId: string }[] = [];
+    for (
+      let id = parent ?? "", older;
+      (older = this.#checkpoints.get(id)) && !older.isTakenOver;
+      id = older.parent ?? ""
+    ) {
+      older.isTakenOver = true;
+      const changes = [...(this.#writes.get(id)?.values() ?? [])].flatMap((write) =>
+        write.channel === channel ? write.changes : [],
+      );
+      for (const change of changes.toReversed())
+        if (typeof change !== "string" && change.slot.sightings.size === 0)
+          written.push({ content: contentKeyOf(change.message), slot: change.slot, checkpointId: id });
+      if (older.values.has(channel)) break;
+    }
+    const byContent = Map.groupBy(written, ({ content }) => content);
+    for (const { id, message } of items) {
+      const equal = message && byContent.get(contentKeyOf(message));
+      const oldest = equal?.at(-1);
+      if (id === undefined || oldest === undefined || !this.#slots.adopt(id, oldest.slot)) continue;
+      equal?.pop();
+      this.#see(oldest.slot, channel, { namespace: "", checkpointId: oldest.checkpointId, isWrite: true });
+    }
+  }
+
+  /** A piece always follows the same pieces, so it is read once. It may be stored long after the time of its checkpoint. */
+  #readPieces(
+    pieces: readonly (Piece | undefined)[],
+    channel: string,
+    place: Place,
+    timeNs: bigint | undefined,
+  ): void {
     for (const piece of pieces) {
       if (piece === undefined || piece.versions !== undefined) continue;
       piece.versions = piece.items.flatMap(({ id, message }) => {
@@ -178,12 +180,10 @@ export class LangGraphReader implements FormatReader {
         // Without ids, the second "yes" of a list is the second "yes" of every other list.
         const repeats = pieces.reduce((sum, each) => sum + (each?.repeats.get(content) ?? 0), 0);
         if (id === undefined) piece.repeats.set(content, (piece.repeats.get(content) ?? 0) + 1);
-        const version = this.#versionOf(
-          this.#slotOf(id ?? `${repeats} ${content}`),
-          content,
-          message,
-          piece.source,
-        );
+        const version = versionOf(this.#slots.slotOf(id ?? `${repeats} ${content}`), content, message, {
+          ...piece.source,
+          timeNs: timeNs ?? piece.source.timeNs,
+        });
         this.#see(version.slot, channel, place);
         return [version];
       });
@@ -193,61 +193,28 @@ export class LangGraphReader implements FormatReader {
 
   #addWrite(namespace: string, checkpointId: string, content: unknown, value: StoredValue): void {
     const { channel = "", task = "", idx = "" } = value.metadata;
-    const label = notices.get(channel);
-    if (label !== undefined && namespace === "")
-      mapIn(this.#notices, checkpointId).set(
-        task,
-        storedMessage({ role: "system", parts: [dataPart(label, content)] }, value),
-      );
+    const notice = namespace === "" ? noticeIn(channel, content) : undefined;
+    if (notice !== undefined) mapIn(this.#notices, checkpointId).set(task, storedMessage(notice, value));
     const changes = itemsIn(channel, content).map(({ id, message }) => {
       if (message === undefined) return id ?? "";
-      // The reducer gives such a message an id, so it counts only until a checkpoint has the result.
-      if (id === undefined) return this.#versionOf(newSlot(), "", message, value);
-      const version = this.#versionOf(this.#slotOf(id), contentKeyOf(message), message, value);
-      this.#see(version.slot, channel, { namespace, checkpointId, isWrite: true });
+      const version = versionOf(this.#slots.slotOf(id), contentKeyOf(message), message, value);
+      // The reducer gives a message its id, so one without counts only until a checkpoint has the result.
+      if (id !== undefined) this.#see(version.slot, channel, { namespace, checkpointId, isWrite: true });
       return version;
     });
     if (namespace !== "" || changes.length === 0) return;
     const writes = mapIn(this.#writes, checkpointId);
     if (!writes.has(`${task} ${idx}`)) writes.set(`${task} ${idx}`, { channel, changes });
+    this.#noteChannel(channel);
+  }
+
+  #see(slot: Slot, channel: string, place: Place): void {
+    this.#slots.see(slot, channel, place);
+    if (place.namespace === "") this.#noteChannel(channel);
+  }
+
+  #noteChannel(channel: string): void {
     if (this.#channel === undefined || channel === mainChannel) this.#channel = channel;
-  }
-
-  #slotOf(id: string): Slot {
-    const slot = this.#slots.get(id) ?? newSlot();
-    this.#slots.set(id, slot);
-    return slot;
-  }
-
-  #versionOf(slot: Slot, content: string, message: Message, source: Piece["source"]): Version {
-    slot.latest = slot.versions.get(content) ?? {
-      slot,
-      message: storedMessage(message, source),
-      name: message.agent,
-    };
-    slot.versions.set(content, slot.latest);
-    return slot.latest;
-  }
-
-  #see(slot: Slot, channel: string, place: Omit<Place, "count">): void {
-    const places = mapIn(this.#places, slot);
-    const known = places.get(place.namespace);
-    this.#count += 1;
-    if (known === undefined || place.checkpointId < known.checkpointId)
-      places.set(place.namespace, { ...place, count: this.#count });
-    if (place.namespace !== "") return;
-    slot.channels.add(channel);
-    if (this.#channel === undefined || channel === mainChannel) this.#channel = channel;
-  }
-
-  /** Entries of a subgraph may be stored before the checkpoint that began it, so ids decide what was first. */
-  #first(places: ReadonlyMap<string, Place>): Ordered {
-    return [...places.values()]
-      .map((place): Ordered => {
-        const ancestors = this.#ancestors.get(place.checkpointId) ?? "";
-        return { ...place, order: `${ancestors}${place.checkpointId}${place.isWrite ? " ~" : ""}` };
-      })
-      .reduce((first, place) => (compare(place, first) < 0 ? place : first));
   }
 
   /** Returns the ids from the root graph's newest checkpoint back to the oldest ancestor that was added. */
@@ -277,25 +244,13 @@ export class LangGraphReader implements FormatReader {
       for (const write of this.#writes.get(id)?.values() ?? [])
         for (const change of write.channel === channel ? write.changes : []) {
           if (change === removeAllId) current.clear();
-          else if (typeof change === "string") current.delete(this.#slotOf(change));
+          else if (typeof change === "string") current.delete(this.#slots.slotOf(change));
           else current.set(change.slot, change);
         }
     const lacksValue =
       stored === -1 && this.#channel !== undefined && (base === undefined || base.parent !== undefined);
     return { current, lacksBeginning: lacksValue || pieces.includes(undefined) };
   }
-}
-
-interface Ordered extends Place {
-  readonly order: string;
-}
-
-function compare(a: Ordered, b: Ordered): number {
-  return Number(a.order > b.order) - Number(a.order < b.order) || a.count - b.count;
-}
-
-function newSlot(): Slot {
-  return { versions: new Map(), channels: new Set() };
 }
 
 function pieceOf(items: readonly ChannelItem[], { sequence, timeNs }: StoredValue): Piece {
@@ -306,10 +261,4 @@ function mapIn<Key, Value>(maps: Map<Key, Map<string, Value>>, key: Key): Map<st
   const map = maps.get(key) ?? new Map<string, Value>();
   maps.set(key, map);
   return map;
-}
-
-/** A namespace is `node:task|node:task`, with a number for a node's second call of a subgraph. */
-function subgraphOf(namespace: string): string | undefined {
-  const nodes = namespace.split("|").map((step) => step.split(":", 1)[0] ?? "");
-  return firstText(nodes.filter((node) => !/^\d*$/.test(node)).join(" › "));
 }

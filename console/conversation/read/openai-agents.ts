@@ -10,6 +10,7 @@ import {
   dataPart,
   type FormatReader,
   type History,
+  noticeOf,
   type Outcome,
   type StoredMessage,
   storedMessage,
@@ -123,6 +124,7 @@ export class OpenAiAgentsReader implements FormatReader {
 
 function itemMessage(item: JsonObject): Message | undefined {
   const type = firstText(item["type"]) ?? "message";
+  if (type === "compaction") return noticeOf("The history was compacted.");
   const message = messageOf(item);
   if (message === undefined)
     return type === "message" || type === "reasoning"

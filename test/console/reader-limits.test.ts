@@ -1,0 +1,156 @@
+import { create } from "@bufbuild/protobuf";
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { ConversationReader } from "../../console/conversation/read/conversation-reader.ts";
+import { openReader } from "../../console/conversation/read/open-reader.ts";
+import { messagesIn, PlainReader } from "../../console/conversation/read/plain.ts";
+import { formatOf } from "../../console/conversation/read/recognise.ts";
+import { parseJson } from "../../console/conversation/read/values.ts";
+import { splitValue } from "../../src/client/split-value.ts";
+import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { conversationOf, linesOf } from "./message-lines.ts";
+import { allRecordings, readRecording } from "./recording.ts";
+
+type Draft = Partial<Pick<Entry, "key" | "metadata" | "payload">>;
+
+const bytesOf = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
+const numbered = (drafts: readonly Draft[]): Entry[] =>
+  drafts.map((draft, at) => ({ ...create(EntrySchema), ...draft, sequence: BigInt(at + 1) }));
+const user = (content: string): object => ({ role: "user", content });
+const said = (content: string): Draft => ({ payload: bytesOf(user(content)) });
+const erasure = (from: number, to: number): Draft => ({
+  key: "converge-ledger/erasure",
+  metadata: { "converge-ledger/erases": `${from}-${to}` },
+  payload: bytesOf({ from, to }),
+});
+
+/** Replaces the value that a path of numbers leads to. */
+function withValue(json: unknown, [step, ...path]: readonly number[], value: unknown): unknown {
+  if (step === undefined || typeof json !== "object" || json === null) return value;
+  const members = Object.entries(json).map(([name, member], at, all): [string, unknown] => [
+    name,
+    at === step % all.length ? withValue(member, path, value) : member,
+  ]);
+  return Array.isArray(json) ? members.map(([, member]) => member) : Object.fromEntries(members);
+}
+
+test("no reader throws when entries are changed, lost, reordered or of another framework", async () => {
+  const recordings = allRecordings();
+  const everyEntry = recordings.flatMap(({ entries }) => entries);
+  const change = fc.record({
+    kind: fc.constantFrom("value", "value", "value", "cut", "lose", "repeat", "foreign", "metadata"),
+    at: fc.nat(),
+    other: fc.nat(),
+    path: fc.array(fc.nat(20), { maxLength: 6 }),
+    value: fc.oneof(
+      fc.jsonValue({ maxDepth: 2 }),
+      fc.constantFrom({ toString: 1 }, [null], -1, 1e300, "__proto__"),
+    ),
+  });
+  const property = fc.asyncProperty(
+    fc.constantFrom(...recordings),
+    fc.array(change, { minLength: 5, maxLength: 30 }),
+    async ({ entries }, changes) => {
+      const drafts: Draft[] = [...entries];
+      for (const { kind, at, other, path, value } of changes) {
+        const place = at % drafts.length;
+        const { payload = new Uint8Array(), metadata = {}, key = "" } = drafts[place] ?? {};
+        drafts[place] = {
+          value: () => ({ key, metadata, payload: bytesOf(withValue(parseJson(payload), path, value)) }),
+          cut: () => ({ key, metadata, payload: payload.subarray(0, other % (payload.length + 1)) }),
+          lose: () => ({}),
+          repeat: () => entries[other % entries.length] ?? {},
+          foreign: () => everyEntry[other % everyEntry.length] ?? {},
+          metadata: () => ({
+            key,
+            payload,
+            metadata: { ...metadata, parent: metadata["id"] ?? "", large: String(other % 9) },
+          }),
+        }[kind]();
+      }
+      for (const format of [formatOf(entries), "plain"] as const)
+        for (const { role, parts, sequence } of (await conversationOf(numbered(drafts), format)).messages)
+          expect(role !== "" && parts.length > 0 && sequence >= 1n && sequence <= drafts.length).toBe(true);
+    },
+  );
+  await fc.assert(property, { numRuns: 150 });
+});
+
+test("JSON that is too deep is no message, and long numbers keep their digits", () => {
+  const message = (args: string): Uint8Array =>
+    new TextEncoder().encode(`{"role":"ai","tool_calls":[{"name":"pay","args":${args}}]}`);
+  expect(messagesIn(message("[".repeat(600) + "]".repeat(600)))).toEqual([]);
+  expect(messagesIn(message("[12345678901234567891]"))[0]?.parts).toMatchObject([
+    { arguments: new TextEncoder().encode("[12345678901234567891]") },
+  ]);
+});
+
+test("a split value is joined, and is unreadable without one of its parts", async () => {
+  const text = "fern ".repeat(900_000);
+  const entries = numbered(
+    await Array.fromAsync(splitValue({ key: "user", payload: JSON.stringify(user(text)) })),
+  );
+  const last = BigInt(entries.length);
+  expect(formatOf(entries)).toBeUndefined();
+  const { messages } = await conversationOf(entries, "plain");
+  expect(
+    messages.map(({ sequence, parts }) => [sequence, Bun.deepEquals(parts, [{ kind: "text", text }])]),
+  ).toEqual([[last, true]]);
+  expect(await conversationOf(entries.slice(1), "plain")).toMatchObject({ messages: [], unreadable: [last] });
+});
+
+test("an erasure of added entries hides all messages until they are read again without those entries", async () => {
+  const entries = numbered([said("first"), said("secret"), said("third"), erasure(2, 2)]);
+  const reader = await openReader("plain");
+  for (const entry of entries) reader.add(entry);
+  expect(reader.conversation()).toMatchObject({ isStale: true, messages: [] });
+  const again = reader.restarted();
+  for (const entry of entries) again.add(entry);
+  expect(again.conversation()).toMatchObject({ isStale: false, erased: 1 });
+  expect(again.conversation().messages.flatMap(linesOf)).toEqual(["user: first", "user: third"]);
+});
+
+test("only the ledger's own record is an erasure", async () => {
+  const entries = numbered([said("first"), { ...erasure(1, 1), metadata: {} }]);
+  expect(await conversationOf(entries)).toMatchObject({ isStale: false, foreign: [2n] });
+});
+
+test.each([
+  { entries: 2, bytes: 1000 },
+  { entries: 1000, bytes: 70 },
+])("a reader takes no more than %j, but still sees erasures", (limits) => {
+  const reader = new ConversationReader(() => new PlainReader(), limits);
+  const entries = numbered([said("one"), said("two"), said("three"), erasure(1, 1)]);
+  for (const entry of entries.slice(0, 3)) reader.add(entry);
+  expect(reader.conversation()).toMatchObject({
+    isFull: true,
+    messages: [{ sequence: 1n }, { sequence: 2n }],
+  });
+  for (const entry of entries.slice(3)) reader.add(entry);
+  expect(reader.conversation().isStale).toBe(true);
+});
+
+test("the values of another serializer are reported", async () => {
+  const entries = readRecording("langgraph-python-msgpack").entries.map((entry) => ({
+    ...entry,
+    metadata: { ...entry.metadata, type: "msgpack+aes" },
+  }));
+  const { messages, unreadable } = await conversationOf(entries);
+  expect(messages).toEqual([]);
+  expect(unreadable).toEqual(
+    entries.filter(({ key }) => !key.startsWith("id:")).map(({ sequence }) => sequence),
+  );
+});
+
+test("a log of requests has each message once, and a repeated prompt stays", async () => {
+  const answer = { role: "assistant", content: "Done" };
+  const payloads = [
+    { messages: [user("Again")] },
+    { choices: [{ message: answer }] },
+    { messages: [user("Again"), answer, user("Again")] },
+  ];
+  const { messages } = await conversationOf(
+    numbered(payloads.map((payload) => ({ payload: bytesOf(payload) }))),
+  );
+  expect(messages.flatMap(linesOf)).toEqual(["user: Again", "assistant: Done", "user: Again"]);
+});
