@@ -112,7 +112,7 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
         </Heading>
         <Finder wanted={wanted} state={state} open={open} isChat={isChat} />
         <div class="feed-actions">
-          {chat && <Totals of={chat} />}
+          {chat && <Totals of={chat} wanted={wanted} />}
           {isOpen && (
             <span class="muted">
               {count(latest)} {latest === 1n ? "entry" : "entries"}

@@ -10,15 +10,21 @@ import { tokensText } from "../conversation/turn.tsx";
 import { totalsOf } from "../conversation/turns.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
-import { Badge } from "../shell/parts.tsx";
-import { tracesLink } from "../shell/router.ts";
+import { contextLink, tracesLink } from "../shell/router.ts";
 import { findTraces } from "./find-traces.ts";
 import type { TranscriptState } from "./transcript.ts";
+import type { Wanted } from "./use-feed.ts";
 
 const counted = (value: number, one: string, many = `${one}s`): string =>
   `${count(value)} ${value === 1 ? one : many}`;
 
-export function Totals({ of: { conversation } }: { readonly of: TranscriptState }): JSX.Element {
+export function Totals({
+  of: { conversation },
+  wanted,
+}: {
+  readonly of: TranscriptState;
+  readonly wanted: Wanted;
+}): JSX.Element {
   const { messages, calls, failures, input, output } = useMemo(
     () => totalsOf(conversation.messages),
     [conversation],
@@ -28,9 +34,15 @@ export function Totals({ of: { conversation } }: { readonly of: TranscriptState 
     calls > 0 && counted(calls, "tool call"),
     input + output > 0 && tokensText(input, output),
   ];
+  const next = failures.find((sequence) => sequence > (wanted.at ?? 0n)) ?? failures[0];
   return (
     <span>
-      {facts.filter(Boolean).join(" · ")} {failures > 0 && <Badge tone="bad">{count(failures)} failed</Badge>}
+      {facts.filter(Boolean).join(" · ")}{" "}
+      {next !== undefined && (
+        <a class="badge bad" href={contextLink(wanted.contextId, next)} title="Go to the next failure">
+          {count(failures.length)} failed
+        </a>
+      )}
     </span>
   );
 }

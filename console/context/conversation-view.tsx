@@ -15,9 +15,10 @@ import { Payload, Summary } from "../payload/payload.tsx";
 import { ProofBadge, type ProofState, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
-import { whyLink } from "../shell/router.ts";
+import { parameter, whyLink } from "../shell/router.ts";
 import { SequenceLink } from "./entry-row.tsx";
-import { placeOf, type Row, rowFilter, rowsOf } from "./rows.ts";
+import { placeOf } from "./place.ts";
+import { type Row, rowFilter, rowsOf } from "./rows.ts";
 import { type Reading, useScrolling } from "./scrolling.ts";
 import type { Direction } from "./stretch.ts";
 import { linkTo } from "./tools.tsx";
@@ -50,13 +51,15 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
   const { contextId, key, search, at } = wanted;
   const all = useMemo(() => rowsOf(state), [state]);
   const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted))), [all]);
-  const place = useMemo(
-    () => (at === undefined || at > state.through ? undefined : placeOf(rows, at)),
-    [rows],
+  const [place] = useState(() =>
+    at === undefined || at > state.through
+      ? undefined
+      : placeOf(rows, at, state.entries.get(at), parameter("words")),
   );
-  const [window, setWindow] = useState<Window>(() =>
-    place ? { from: place.index - step / 2, to: place.index + step } : { from: rows.length - step },
-  );
+  const [window, setWindow] = useState<Window>(() => {
+    const index = place && rows.indexOf(place.row);
+    return index === undefined ? { from: rows.length - step } : { from: index - step / 2, to: index + step };
+  });
   if (window.to !== undefined && window.to >= rows.length) setWindow({ from: window.from });
   const to = Math.min(window.to ?? rows.length, rows.length);
   const from = Math.max(0, Math.min(window.from, to - step), to - shownMax);
@@ -104,14 +107,14 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
       .find(Boolean);
   const drawn = (row: Row, index: number): JSX.Element => {
     const { turn, entries } = row;
-    const isMarked = from + index === place?.index;
+    const isMarked = row.key === place?.row.key;
     return (
       <OfAgent key={row.key} name={turn?.message.agent} previous={shown[index - 1]?.turn?.message.agent}>
         {isMarked && !place.isExact && (
           <p class="remark">
             {at !== undefined && at <= state.after
               ? `Entry ${at} is before the part that is shown.`
-              : `Entry ${at} adds no message here. This is the nearest one.`}{" "}
+              : `Entry ${at} holds no message. This is the nearest one.`}{" "}
             <a href={linkTo({ ...wanted, view: "table" })}>Show the entry in the table</a>
           </p>
         )}

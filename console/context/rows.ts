@@ -54,27 +54,10 @@ export function rowFilter({ key, search }: Filter): (row: Row) => boolean {
       : entries.some(matches);
 }
 
-function textsOf(part: Part): string[] {
+export function textsOf(part: Part): string[] {
   const decoder = new TextDecoder();
   if (part.kind === "call") return [part.name, decoder.decode(part.arguments)];
   if (part.kind === "result" || part.kind === "data") return [decoder.decode(part.value)];
   if (part.kind === "file") return [part.name ?? ""];
   return [part.kind === "unread" ? part.reason : part.text];
-}
-
-export interface Place {
-  readonly index: number;
-  /** False if the entry is bookkeeping, or repeats messages that an earlier entry has. */
-  readonly isExact: boolean;
-}
-
-/** Finds the first row that shows an entry, or else the row of the nearest entry before it. */
-export function placeOf(rows: readonly Row[], at: bigint): Place {
-  let [index, nearest] = [0, 0n];
-  for (const [each, { entries }] of rows.entries())
-    for (const { sequence } of entries) {
-      if (sequence === at) return { index: each, isExact: true };
-      if (sequence < at && sequence >= nearest) [index, nearest] = [each, sequence];
-    }
-  return { index, isExact: false };
 }

@@ -23,7 +23,8 @@ export interface Turn {
 export interface Totals {
   readonly messages: number;
   readonly calls: number;
-  readonly failures: number;
+  /** The sequence of each failed call or run. */
+  readonly failures: readonly bigint[];
   readonly input: number;
   readonly output: number;
 }
@@ -54,16 +55,16 @@ export function messagesOf({ message, answers }: Turn): Message[] {
   return [message, ...[...answers.values()].map((answer) => answer.message)];
 }
 
-export function isFailure(part: Part): boolean {
+function isFailure(part: Part): boolean {
   return (part.kind === "result" || part.kind === "notice") && part.isError === true;
 }
 
 /** Dropped messages count too: their tokens were spent. */
 export function totalsOf(messages: readonly Message[]): Totals {
-  const totals = { messages: messages.length, calls: 0, failures: 0, input: 0, output: 0 };
-  for (const { parts, tokens } of messages) {
+  const totals = { messages: messages.length, calls: 0, failures: [] as bigint[], input: 0, output: 0 };
+  for (const { parts, tokens, sequence = 0n } of messages) {
     totals.calls += parts.filter(({ kind }) => kind === "call").length;
-    totals.failures += parts.filter(isFailure).length;
+    for (const part of parts) if (isFailure(part)) totals.failures.push(sequence);
     totals.input += tokens?.input ?? 0;
     totals.output += tokens?.output ?? 0;
   }

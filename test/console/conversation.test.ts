@@ -80,8 +80,16 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.waitForURL(`**/search?q=INVOICE&context=${encodeURIComponent(id)}`);
     await page.goto(`${contextPage(id)}#${entry}`);
     await page.locator(".message:focus", { hasText: "The invoice is paid." }).waitFor();
-    await enter(page, "Jump to", `${Number(entry) + 1}`);
-    await shows(page, "adds no message here");
+    await page.getByRole("link", { name: "1 failed" }).press("Enter");
+    await page.locator(".message:focus .has-failed").waitFor();
+    const entries = await Array.fromAsync(client.get(id));
+    const copy = entries.findLast(({ payload }) =>
+      /invoice is paid.*damaged/.test(new TextDecoder().decode(payload)),
+    );
+    await page.goto(`${contextPage(id)}?words=invoice#${copy?.sequence}`);
+    await page.locator(".message:focus", { hasText: "The invoice is paid." }).waitFor();
+    await enter(page, "Jump to", `${entries.findLast(({ key }) => key.startsWith("id:"))?.sequence}`);
+    await shows(page, "holds no message");
     await press(page, "Show the entry in the table");
     await page.locator("tr[aria-current=true]").waitFor();
 
