@@ -5,6 +5,7 @@ import { count } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
 import { address, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
+import { TraceListLink } from "../traces/trace-list-link.tsx";
 import { Omissions, Totals, TracesLink } from "./conversation-facts.tsx";
 import { ConversationView } from "./conversation-view.tsx";
 import { EntryList, type Folds, toggled } from "./entry-list.tsx";
@@ -15,7 +16,13 @@ import { useFeed, type Wanted } from "./use-feed.ts";
 import { useShape } from "./use-shape.ts";
 import { useTranscript } from "./use-transcript.ts";
 
-export function ContextPage({ contextId }: { readonly contextId: string }): JSX.Element {
+interface Props {
+  readonly contextId: string;
+  /** Called when the entries turn out to be spans, which have a page of their own. */
+  readonly onSpans: () => void;
+}
+
+export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const at = parseSequence(address.value.hash);
   const wanted = {
     contextId,
@@ -48,6 +55,7 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
   // A graph may keep a state without messages.
   const isSilent = wanted.view === "" && transcript.state?.conversation.messages.length === 0;
   const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
+  useLayoutEffect(() => (known === "trace" ? onSpans() : undefined), [known, feed]);
   const isChat = (showsChat.current = shape === "conversation");
   const state: FeedState = isChat
     ? {
@@ -100,10 +108,18 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
             {problem ? "Try again" : isPaused ? "Go live" : "Pause"}
           </button>
           {known && (
-            <a class="button" href={linkTo({ ...wanted, view: shape ? "table" : known })}>
+            <a
+              class="button"
+              href={linkTo({
+                ...wanted,
+                view: shape ? "table" : known,
+                ...(known === "trace" && { search: "" }),
+              })}
+            >
               Show as {shape ? "table" : known}
             </a>
           )}
+          <TraceListLink contextId={contextId} entries={state.entries} />
           {!shape && (
             <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
               {folds.isAll ? "Fold all" : "Unfold all"}
@@ -130,15 +146,7 @@ export function ContextPage({ contextId }: { readonly contextId: string }): JSX.
         {isChat ? (
           chat && <ConversationView key={feed} wanted={wanted} state={chat} reading={reading} />
         ) : (
-          <EntryList
-            key={feed}
-            wanted={wanted}
-            feed={feed}
-            reading={reading}
-            isTrace={shape === "trace"}
-            folds={folds}
-            toggle={toggle}
-          />
+          <EntryList key={feed} wanted={wanted} feed={feed} reading={reading} folds={folds} toggle={toggle} />
         )}
       </div>
     </>

@@ -1,5 +1,5 @@
 /**
- * The entries of a context as they are stored, newest first: as a table, or as a trace.
+ * The entries of a context as they are stored, newest first, as a table.
  *
  * @module
  */
@@ -7,11 +7,10 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { patternHint } from "../../src/core/context-pattern.ts";
-import { Shaped } from "../payload/shaped.tsx";
-import { ProofBadge, useProofs } from "../proof/proofs.tsx";
+import { useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Table } from "../shell/parts.tsx";
-import { columns, EntryRow, SequenceLink } from "./entry-row.tsx";
+import { columns, EntryRow } from "./entry-row.tsx";
 import type { Feed } from "./feed.ts";
 import { type Reading, useScrolling } from "./scrolling.ts";
 import type { Wanted } from "./use-feed.ts";
@@ -26,12 +25,11 @@ interface Props {
   readonly wanted: Wanted;
   readonly feed: Feed;
   readonly reading: Reading;
-  readonly isTrace: boolean;
   readonly folds: Folds;
   readonly toggle: (sequence: bigint) => void;
 }
 
-export function EntryList({ wanted, feed, reading, isTrace, folds, toggle }: Props): JSX.Element {
+export function EntryList({ wanted, feed, reading, folds, toggle }: Props): JSX.Element {
   const { contextId, at } = wanted;
   const { entries, isOpen, isAttached, after, latest } = feed.state.value;
   const proofOf = useProofs(contextId, entries);
@@ -41,8 +39,7 @@ export function EntryList({ wanted, feed, reading, isTrace, folds, toggle }: Pro
     { ...reading, isChat: false, isSearch },
   );
   useLayoutEffect(() => {
-    const place = isTrace ? `.sequence[href*="/e/${at}/"]` : "[aria-current=true] button";
-    const marked = reading.list.current?.querySelector<HTMLElement>(place);
+    const marked = reading.list.current?.querySelector<HTMLElement>("[aria-current=true] button");
     marked?.scrollIntoView({ block: "center" });
     marked?.focus();
   }, [isOpen]);
@@ -58,15 +55,6 @@ export function EntryList({ wanted, feed, reading, isTrace, folds, toggle }: Pro
                 : `No matching entry so far.${wanted.key && " A key must match as a whole."}`}
             </p>
           )
-        ) : isTrace ? (
-          <Shaped
-            entries={entries}
-            aside={(entry) => (
-              <>
-                <SequenceLink contextId={contextId} entry={entry} /> <ProofBadge state={proofOf(entry)} />
-              </>
-            )}
-          />
         ) : (
           <Table name="Entries" columns={columns}>
             {entries.map((entry) => (

@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Format, formatOf } from "../conversation/read/recognise.ts";
-import { isTrace } from "../payload/shaped.tsx";
+import { isTrace } from "../payload/reading.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";
@@ -13,7 +13,7 @@ export type Shape = "conversation" | "trace";
 export interface Shapes {
   /** The shape that the entries have. */
   readonly known: Shape | undefined;
-  /** The shape that is shown; undefined for the table. */
+  /** The shape that is shown; undefined for the table. Traces have a page of their own. */
   readonly shape: Shape | undefined;
   readonly format: Format | undefined;
 }
@@ -60,5 +60,5 @@ export function useShape(
   const known = found.shape ?? (staysChat ? "conversation" : undefined);
   const isTable =
     view === "" ? search !== "" || (at !== undefined && known !== "conversation") : view === "table";
-  return { known, shape: isTable ? undefined : known, format: context.format };
+  return { known, shape: isTable || known === "trace" ? undefined : known, format: context.format };
 }

@@ -34,7 +34,7 @@ export function imageFormatOf(bytes: Uint8Array): string | undefined {
 }
 
 /** Returns `read` with its results kept while their entries exist. */
-export function cached<T>(read: (payload: Uint8Array) => T): (entry: Entry) => T {
+function cached<T>(read: (payload: Uint8Array) => T): (entry: Entry) => T {
   const results = new WeakMap<Entry, T>();
   return (entry) => {
     const result = results.get(entry) ?? read(entry.payload);
@@ -86,4 +86,10 @@ function lineOfPart(part: Part): string {
   if (part.kind === "data") return `${part.label} ${lineOf(part.value)}`;
   if (part.kind === "file") return part.name ?? "file";
   return part.kind === "unread" ? part.reason : part.text;
+}
+
+/** Tells if more entries hold spans than messages. */
+export function isTrace(entries: readonly Entry[]): boolean {
+  const having = (view: View): number => entries.filter((entry) => readingOf(entry).views[0] === view).length;
+  return having("Trace") > having("Conversation");
 }

@@ -1,4 +1,4 @@
-import type { ComponentChildren, JSX } from "preact";
+import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Fold, Paged } from "./bounded.tsx";
@@ -13,10 +13,9 @@ interface TraceProps {
   /** Called for each part, so that only the spans of that part stay in memory. */
   readonly spans: () => readonly Span[];
   readonly step: number;
-  readonly aside?: (span: Span) => ComponentChildren;
 }
 
-export function Trace({ spans, step, aside }: TraceProps): JSX.Element {
+export function Trace({ spans, step }: TraceProps): JSX.Element {
   return (
     <Paged
       of={spans}
@@ -26,11 +25,10 @@ export function Trace({ spans, step, aside }: TraceProps): JSX.Element {
         const shown = rows.slice(from, to).map((row, index, part) => (
           <div key={row.span}>
             {row.axis !== part[index - 1]?.axis && axisOf(row)}
-            <div class="sourced span">
+            <div class="span">
               <Fold head={barOf(row)}>
                 <Attributes of={row.span} />
               </Fold>
-              {aside?.(row.span)}
             </div>
           </div>
         ));
@@ -42,7 +40,7 @@ export function Trace({ spans, step, aside }: TraceProps): JSX.Element {
 
 function axisOf({ span, axis }: Row): JSX.Element {
   return (
-    <div class="sourced axis">
+    <div class="axis">
       <div>
         <span>
           <b>Trace</b> <Time ns={axis.start} />

@@ -65,8 +65,7 @@ export function unfoldedRows(rows: readonly SpanRow[], folded: ReadonlySet<Trace
 export function matchingRows(rows: readonly SpanRow[], text: string): SpanRow[] {
   const words = text.toLowerCase().split(/\s+/);
   return rows.filter(({ span: { name, kind, tool, model, service, id, isError } }) => {
-    const label =
-      `${name} ${kind} ${tool} ${model} ${service} ${isError ? "failed" : ""}`.toLowerCase();
+    const label = `${name} ${kind} ${tool} ${model} ${service} ${isError ? "failed" : ""}`.toLowerCase();
     return words.every((word) => label.includes(word) || word === id);
   });
 }

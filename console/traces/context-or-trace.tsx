@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { lazy } from "../shell/lazy.tsx";
 import { parameter } from "../shell/router.ts";
 import { defaultPrefix, tracePrefixOf } from "./links.ts";
@@ -10,7 +11,13 @@ const TracePage = lazy(async () => (await import("./trace-page.tsx")).TracePage)
 /** A context is a trace if its id says so, or once the page of its entries has found spans in them. */
 export function ContextOrTrace({ contextId }: { readonly contextId: string }): JSX.Element {
   const key = parameter("key");
-  const hasSpans = key === "" && tracePrefixOf(contextId)?.endsWith(defaultPrefix) === true;
-  const isWanted = ["", "trace"].includes(parameter("view")) && parameter("search") === "";
-  return hasSpans && isWanted ? <TracePage contextId={contextId} /> : <ContextPage contextId={contextId} />;
+  const [keyOfSpans, setKeyOfSpans] = useState<string>();
+  const hasSpans =
+    key === keyOfSpans || (key === "" && tracePrefixOf(contextId)?.endsWith(defaultPrefix) === true);
+  const isWanted = parameter("view") !== "table" && parameter("search") === "";
+  return hasSpans && isWanted ? (
+    <TracePage contextId={contextId} />
+  ) : (
+    <ContextPage contextId={contextId} onSpans={() => setKeyOfSpans(key)} />
+  );
 }

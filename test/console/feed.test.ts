@@ -87,7 +87,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
       endTimeUnixNano: "1798000001000000000",
     });
     await enter(page, "Key", "traces");
-    await page.locator(".shaped .span", { hasText: span.name }).waitFor();
+    await page.locator(".span-row", { hasText: span.name }).waitFor();
   });
 
   test("jumps, scrolls both ways, searches and filters", async () => {

@@ -50,11 +50,10 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await expectAccessible(page, "conversation");
 
     await page.goto(contextPage("support/7731/traces"));
-    await unfold(page, "error");
+    await press(page, "1 failed span");
     await shows(page, "http.response.status_code: 503");
-    expect((await page.locator(".span-name .unseen").allTextContents()).join("").replaceAll(/\D/g, "")).toBe(
-      "1222332",
-    );
+    const rows = await page.getByRole("treeitem").all();
+    expect((await Promise.all(rows.map((row) => row.getAttribute("aria-level")))).join("")).toBe("1222332");
     expect(await page.locator(".failed span").getAttribute("style")).toMatch(/left: 30%; width: 17\.8/);
     await page.locator(":focus").blur();
     await expectAccessible(page, "trace");
@@ -223,6 +222,6 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     }
     await store(name, [span(2, 1, "child", 0, 1)]);
     await page.goto(contextPage(name));
-    await expectOnlyText({ h2: "Other entries", ".span-name": shown, ".axis": shown });
+    await expectOnlyText({ h2: "Other entries", ".span-title": shown, ".trace-line": nameShown });
   });
 });

@@ -32,8 +32,9 @@ async function isInSight(page: Page): Promise<boolean> {
 
 describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
   test("a conversation leads to its traces, to the tool that failed and to the model's messages", async () => {
-    await using tab = await open(`${server.url}/console/traces?service=ai7&conversation=chat-7`);
+    await using tab = await open(contextPage("otel/ai7/chat-7"));
     const { page } = tab;
+    await page.getByRole("link", { name: "Show traces" }).click();
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
     await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306$/);

@@ -9,7 +9,7 @@ interface LinkProps {
 }
 
 /** In the context of a service or conversation, leads to the list of its traces. Its entries tell the prefix. */
-export function TracesLink({ contextId, entries }: LinkProps): JSX.Element | null {
+export function TraceListLink({ contextId, entries }: LinkProps): JSX.Element | null {
   const listing = entries.find(({ key }) => key === "trace")?.payload.subarray(0, 4096);
   const prefix = tracePrefixOf(/^\{"context":"([^"]+)"/.exec(new TextDecoder().decode(listing))?.[1] ?? "");
   if (prefix === undefined || !contextId.startsWith(prefix)) return null;
