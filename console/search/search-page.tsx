@@ -45,6 +45,9 @@ export function SearchPage(): JSX.Element {
   // A count begins after the hits have come, and only if it can find something. It lasts from page to page.
   const counted = useRef("");
   if (result !== undefined && (result.hits.length > 0 || !result.complete)) counted.current = selection;
+  const hasMatches = counted.current === selection;
+  // Merely opening the page does not make the server read the whole ledger.
+  const isAsked = question.size > 0;
 
   // A bar or a link that changes the question leaves the page, and the keyboard would lose its place.
   const summary = useRef<HTMLParagraphElement>(null);
@@ -66,9 +69,7 @@ export function SearchPage(): JSX.Element {
       </div>
       {words === "" && <ReadyQuestions />}
       <Problem text={problem} />
-      {counted.current === selection && (
-        <Totals key={selection} question={question} suggestions={suggestions} />
-      )}
+      {hasMatches && isAsked && <Totals key={selection} question={question} suggestions={suggestions} />}
       <div class="search-summary">
         <p ref={summary} role="status" tabIndex={-1}>
           {problem === undefined && summaryOf(question, result)}
@@ -79,7 +80,8 @@ export function SearchPage(): JSX.Element {
             <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
           </p>
         )}
-        {counted.current === selection && <Downloads question={question} />}
+        {hasMatches && !isAsked && <a href={searchLink({ group_by: "day" })}>Count all entries</a>}
+        {hasMatches && <Downloads question={question} />}
       </div>
       <Gaps title="Some entries were not searched" gaps={result?.gaps ?? []} />
       {result !== undefined && result.hits.length > 0 && <Hits hits={result.hits} words={words} />}

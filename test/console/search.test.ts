@@ -90,6 +90,8 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await exportSpans();
     await using tab = await openSearch("");
     const { page } = tab;
+    await page.getByRole("link", { name: "Count all entries" }).waitFor();
+    expect(await page.getByRole("region", { name: "Totals" }).count()).toBe(0);
     const today = await page.getByRole("link", { name: "failed today" }).getAttribute("href");
     expect(today).toBe("/console/search?span.kind=tool&span.status=error&since=00%3A00");
     await click(page, "Which tools fail most?");
