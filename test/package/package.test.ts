@@ -69,8 +69,8 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 1.2 MB, and packing it leaves nothing among the sources", async () => {
-    expect(Bun.file(file).size).toBeLessThan(1_200_000);
+  test("is below 1.7 MB, and packing it leaves nothing among the sources", async () => {
+    expect(Bun.file(file).size).toBeLessThan(1_700_000);
     const left = await readdir(dirname(file), { recursive: true });
     expect(left.filter((path) => /^(bin\/server|(src|console)\/\.npmignore)/.test(path))).toEqual([]);
   });

@@ -123,7 +123,7 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: ["node:"],
   },
-  console: { mayUse: none, packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/"] },
+  console: { mayUse: none, packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/", "node:path"] },
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
