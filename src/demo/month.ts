@@ -68,7 +68,7 @@ export function liveSteps(index: number, startMs: number): Step[] {
 function dayWork(nowMs: number, daysAgo: number, isBadDay: boolean): Step[][] {
   const dayStartMs = midnightMs(nowMs, daysAgo);
   const staff = staffOf(new SeededRandom(`day ${daysAgo}`), isWeekend(dayStartMs));
-  const outages = isBadDay ? 9 : 0;
+  const outages = isBadDay ? 6 : 0;
   return [...staff, ...Array<"outage">(outages).fill("outage")].map((agent, index) => {
     const seed = `day ${daysAgo}, conversation ${index}`;
     const random = new SeededRandom(seed);
@@ -86,7 +86,7 @@ function dayWork(nowMs: number, daysAgo: number, isBadDay: boolean): Step[][] {
 /** Returns the agent of each conversation of a day. */
 function staffOf(random: SeededRandom, isQuiet: boolean): AgentName[] {
   if (isQuiet) return ["support"];
-  const support = Array<AgentName>(random.integer(2, 4)).fill("support");
+  const support = Array<AgentName>(random.integer(2, 3)).fill("support");
   return [...support, ...Array<AgentName>(random.integer(1, 3)).fill("billing"), "research"];
 }
 

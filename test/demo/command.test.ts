@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync, writeFileSync } from "node:fs";
 import { LedgerSaver } from "../../src/adapters/langgraph/index.ts";
-import { createLedgerClient } from "../../src/client/index.ts";
+import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { type DemoProcess, startDemoProcess } from "../support/demo-process.ts";
 import { runExecutable, spawnExecutable } from "../support/server-process.ts";
@@ -23,6 +23,7 @@ describe("a demo among the settings of a real ledger", () => {
     },
   });
   let demo: DemoProcess;
+  let ledger: LedgerClient;
 
   beforeAll(async () => {
     const address = `127.0.0.1:${bystander.port}`;
@@ -38,6 +39,7 @@ describe("a demo among the settings of a real ledger", () => {
       http_proxy: `http://${address}`,
     };
     demo = await startDemoProcess({ flags: [], env, cwd: home.path });
+    ledger = createLedgerClient({ url: demo.url });
   }, 180_000);
 
   afterAll(async () => {
@@ -77,7 +79,7 @@ describe("a demo among the settings of a real ledger", () => {
     });
     const messages = saved?.checkpoint.channel_values["messages"] as { type: string }[];
     expect(messages.map(({ type }) => type).join(" ")).toBe("human ai tool ai tool tool ai human ai tool ai");
-    expect(await lines("get", `otel/support-agent/${threads[0]}`)).toHaveLength(2);
+    expect(await ledger.last(`otel/support-agent/${threads[0]}`)).toHaveLength(2);
   });
 
   test("each of 30 days has its tokens, and tool calls have failed on the last", async () => {
@@ -109,7 +111,7 @@ describe("a demo among the settings of a real ledger", () => {
 
   test("a consumer lags, an entry is erased, and hashes and proofs hold", async () => {
     expect((await lines("consumers"))[0]).toMatch(/^bookkeeping-export\tbilling\/\*\t-\t[1-9]/);
-    const [, erased] = await createLedgerClient({ url: demo.url }).last("customers/C-1007");
+    const [, erased] = await ledger.last("customers/C-1007");
     expect(erased?.erased?.reason).toBe("the customer asked for it");
     await lines("verify", "customers/C-1007");
     await lines("verify", "--node");
@@ -120,7 +122,6 @@ describe("a demo among the settings of a real ledger", () => {
   });
 
   test("new work arrives", async () => {
-    const ledger = createLedgerClient({ url: demo.url });
     const newest = async (): Promise<string | undefined> =>
       (await ledger.listRecent({ limit: 1 })).contexts[0]?.contextId;
     const before = await newest();

@@ -23,7 +23,8 @@ export async function startDemoProcess(options: DemoProcessOptions = {}): Promis
   const directory = temporaryDirectory();
   const child = await spawnExecutable(["demo", ...flags], {
     ...place,
-    env: { ...env, TMPDIR: directory.path },
+    // The optimizing compiler costs more CPU than it saves in so short a run.
+    env: { ...env, TMPDIR: directory.path, BUN_JSC_useDFGJIT: "0" },
   });
   const dispose = async (): Promise<void> => {
     child.process.kill("SIGKILL");
