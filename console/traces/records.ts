@@ -4,12 +4,11 @@
  * @module
  */
 
-import { parseExactJson } from "../../src/core/exact-json.ts";
-import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
 import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
 import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
+import { asObject, parseJson } from "../conversation/read/values.ts";
 import { shortened, trimmed } from "../payload/json.ts";
 import { readingOf } from "../payload/reading.ts";
 import { type Span, spansOf } from "../payload/spans.ts";
@@ -107,23 +106,14 @@ function storedRecordOf({ payload }: Entry): TelemetryRecord | undefined {
   return isJsonObject(found.record["resource"]) && isJsonObject(found.record["scope"]) ? found : undefined;
 }
 
-/** The record is empty if the bytes are no JSON object. */
+/** The record is empty if the bytes are no JSON object, or are nested too deeply. */
 export function recordOf(json: Uint8Array): TelemetryRecord {
-  const parsed = parsedJson(json);
-  const record = isJsonObject(parsed) ? parsed : {};
+  const record = asObject(parseJson(json));
   return {
     record,
     attributes: attributesOf(record),
     resourceAttributes: attributesOf(objectAt(record, "resource")),
   };
-}
-
-function parsedJson(json: Uint8Array): unknown {
-  try {
-    return parseExactJson(decodeUtf8(json));
-  } catch {
-    return undefined;
-  }
 }
 
 /** OTLP JSON has a list of keys and typed values where the ledger stores a plain object. */

@@ -1,27 +1,20 @@
 /**
- * Turns a message of OpenTelemetry's GenAI conventions, OpenInference, OpenLLMetry, the AI SDK or OpenAI's API into a `Message`.
+ * Reads the messages of OpenTelemetry's GenAI conventions, OpenInference and OpenLLMetry. Content blocks in the form of a provider or
+ * of the AI SDK are read as in conversations.
  *
  * @module
  */
 
-import { parseExactJson } from "../../src/core/exact-json.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
+import { encodeUtf8 } from "../../src/core/utf8.ts";
+import { isJsonObject, type JsonObject, scalarText } from "../../src/search/documents/payload.ts";
 import { jsonOf, type Message, type Part } from "../conversation/message.ts";
-
-const roles: ReadonlyMap<string, string> = new Map([
-  ["human", "user"],
-  ["ai", "assistant"],
-  ["model", "assistant"],
-]);
+import * as provider from "../conversation/read/parts.ts";
+import { asObject, firstText, parseJson } from "../conversation/read/values.ts";
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {
   if (typeof value !== "string" || !/^\s*["[{]/.test(value)) return value;
-  try {
-    return parseExactJson(value);
-  } catch {
-    return value;
-  }
+  return parseJson(encodeUtf8(value.toWellFormed())) ?? value;
 }
 
 /** `role` is for messages that name none. A value that is no list of messages, such as JSON that was cut off, is one message. */
@@ -32,86 +25,44 @@ export function messagesOf(value: unknown, role: string): Message[] {
 
 export function messageOf(value: unknown, defaultRole: string): Message {
   if (!isJsonObject(value)) return { role: defaultRole, parts: partsOf(value) };
-  const message = isJsonObject(value["message"]) ? value["message"] : value;
-  const named = text(message, "role") || defaultRole;
-  const role = roles.get(named) ?? named;
+  const message = asObject(value["message"] ?? value);
+  const role = firstText(message["role"]) ?? defaultRole;
   const content = message["parts"] ?? message["contents"] ?? message["content"];
-  const callId = text(message, "tool_call_id") || (role === "tool" ? text(message, "id") : "");
-  if (callId !== "" && message["parts"] === undefined) {
-    const name = text(message, "name") || undefined;
-    return { role, parts: [{ kind: "result", callId, name, value: jsonOf(content), isError: false }] };
-  }
+  const callId = firstText(message["tool_call_id"], role === "tool" && message["id"]);
+  if (callId !== undefined && message["parts"] === undefined)
+    return { role, parts: provider.resultParts(callId, firstText(message["name"]), decoded(content), false) };
   const calls = [decoded(message["tool_calls"]) ?? message["function_call"] ?? []].flat();
   if (content === undefined && calls.length === 0 && message["role"] === undefined)
-    return { role, parts: [partOf(message)] };
+    return { role, parts: partsOf(value) };
   return { role, parts: [...partsOf(blocksIn(content)), ...calls.filter(isJsonObject).map(callOf)] };
 }
 
 /** OpenLLMetry writes a list of content blocks as a string of JSON. */
 function blocksIn(content: unknown): unknown {
   const list = decoded(content);
-  const isBlock = (item: unknown): boolean => isJsonObject(item) && typeof item["type"] === "string";
+  const isBlock = (item: unknown): boolean => typeof asObject(item)["type"] === "string";
   return Array.isArray(list) && list.length > 0 && list.every(isBlock) ? list : content;
 }
 
 export function partsOf(content: unknown): Part[] {
   return [content ?? []].flat().flatMap((item: unknown): Part[] => {
-    if (isJsonObject(item)) return [partOf(item)];
-    const prose = scalarText(item);
-    if (prose === undefined) return [{ kind: "data", label: "content", value: jsonOf(item) }];
-    return prose === "" ? [] : [{ kind: "text", text: prose }];
+    if (!isJsonObject(item)) return provider.partsOf([scalarText(item) ?? item]);
+    const block = asObject(item["message_content"] ?? item);
+    const { type, content: inner, id, name, response, result, uri, image } = block;
+    if (typeof inner === "string" && (type === "text" || type === "reasoning" || type === "thinking"))
+      return provider.prose(type === "text" ? type : "reasoning", inner);
+    if (type === "tool_call") return [callOf(block)];
+    if (type === "tool_call_response")
+      return provider.resultParts(firstText(id) ?? "", firstText(name), decoded(response ?? result), false);
+    if (type === "blob" || type === "uri") return [provider.fileOf({ ...block, data: inner, url: uri })];
+    // OpenInference nests the address of an image twice.
+    return provider.partsOf({ ...block, image: asObject(image)["image"] ?? image });
   });
 }
 
-function partOf(outer: JsonObject): Part {
-  const part = isJsonObject(outer["message_content"]) ? outer["message_content"] : outer;
-  const type = text(part, "type").replaceAll("-", "_");
-  const prose = part["text"] ?? part["content"] ?? part["thinking"];
-  if (typeof prose === "string" && /^(?:(?:input_|output_)?text|reasoning|thinking)$/.test(type))
-    return { kind: type.endsWith("text") ? "text" : "reasoning", text: prose };
-  if (type === "tool_call" || type === "tool_use") return callOf(part);
-  if (type === "tool_call_response" || type === "tool_result") return resultOf(part);
-  if (/^(?:blob|uri|file|image|image_url)$/.test(type)) {
-    const image = objectAt(objectAt(part, "image"), "image");
-    const url =
-      text(part, "uri", "url", "file_id") || text(objectAt(part, "image_url"), "url") || text(image, "url");
-    const data = text(part, "content", "data", "image");
-    const isAddress = /^(?:https?|data):/.test(data);
-    if (url !== "" || data !== "")
-      return {
-        kind: "file",
-        name: text(part, "filename") || undefined,
-        mediaType: text(part, "mime_type", "mediaType") || undefined,
-        ...(url !== "" || isAddress ? { url: url || data } : { base64: data }),
-      };
-  }
-  return { kind: "data", label: type || "content", value: jsonOf(part) };
-}
-
 export function callOf(outer: JsonObject): Part {
-  const call = isJsonObject(outer["tool_call"]) ? outer["tool_call"] : outer;
-  const called = isJsonObject(call["function"]) ? call["function"] : call;
-  return {
-    kind: "call",
-    id: text(call, "id", "toolCallId"),
-    name: text(called, "name", "toolName"),
-    arguments: jsonOf(decoded(called["arguments"] ?? called["input"] ?? called["args"] ?? {})),
-  };
-}
-
-function resultOf(part: JsonObject): Part {
-  // The AI SDK wraps a result in its type.
-  const output = objectAt(part, "output");
-  const value = part["response"] ?? part["result"] ?? output["value"] ?? part["output"] ?? part["content"];
-  return {
-    kind: "result",
-    callId: text(part, "id", "toolCallId", "tool_use_id"),
-    name: text(part, "name", "toolName") || undefined,
-    value: jsonOf(value),
-    isError: text(output, "type").startsWith("error") || (part["isError"] ?? part["is_error"]) === true,
-  };
-}
-
-function text(owner: JsonObject, ...names: readonly string[]): string {
-  return names.map((name) => scalarText(owner[name] ?? undefined)).find(Boolean) ?? "";
+  const call = asObject(outer["tool_call"] ?? outer);
+  const called = asObject(call["function"] ?? call);
+  const given = called["arguments"] ?? called["input"] ?? called["args"] ?? {};
+  return { ...provider.callOf(call), arguments: jsonOf(decoded(given)) };
 }

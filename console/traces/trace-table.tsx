@@ -41,7 +41,7 @@ function sorted(traces: readonly TraceSummary[], { column, isDescending }: Sort)
   return traces.toSorted((one, other) => {
     const [a, b] = [column.valueOf(one), column.valueOf(other)];
     if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-    const order = typeof a === "string" ? a.localeCompare(`${b}`) : Number(a > b) - Number(a < b);
+    const order = typeof a === "string" ? a.localeCompare(`${b}`) : Number(a) - Number(b);
     return isDescending ? -order : order;
   });
 }

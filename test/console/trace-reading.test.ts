@@ -86,6 +86,7 @@ test("attributes of any shape give contents, and messages that were cut off stay
     "",
     "[",
     "[[null,[]],7]",
+    "[".repeat(20_000) + "]".repeat(20_000),
     [null],
     { message: 1 },
     { parts: [{ type: 1 }], tool_calls: 3 },
@@ -151,4 +152,11 @@ describe("the reader of a trace", () => {
     const { spans, wasReset } = reader.state.value;
     expect([wasReset, spans.length, spans[0]?.name]).toEqual([true, 7, "call 11"]);
   });
+});
+
+test("a span that is nested too deeply for its attributes keeps its place in the tree", () => {
+  const [entry = create(EntrySchema)] = entriesOf([{ ...longRun("a".repeat(32), 1)[0], attributes: "deep" }]);
+  const text = new TextDecoder().decode(entry.payload).replace('"deep"', "[".repeat(9999) + "]".repeat(9999));
+  const [span] = spansIn({ ...entry, payload: new TextEncoder().encode(text) });
+  expect([span?.name, span && recordOf(span.json).record]).toEqual(["long run", {}]);
 });
