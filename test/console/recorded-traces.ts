@@ -28,13 +28,13 @@ function withPairs(owner: JsonObject): object {
   return { ...owner, attributes: pairsOf(objectAt(owner, "attributes")) };
 }
 
-/** Takes records in the form in which they are stored. All get the resource of the first. */
+/** Takes records as they are stored. All get the resource of the first; OTLP ignores their own `resource` and `scope`. */
 export async function send(url: string, records: readonly JsonObject[], prefix = "otel/"): Promise<void> {
   const resource = withPairs(objectAt(records[0] ?? {}, "resource"));
   const { spans = [], logRecords = [] } = Object.groupBy(records, (record) =>
     "name" in record ? "spans" : "logRecords",
   );
-  const otlpOf = ({ resource: _, scope: __, events = [], body, ...rest }: JsonObject): object => ({
+  const otlpOf = ({ events = [], body, ...rest }: JsonObject): object => ({
     ...withPairs(rest),
     events: (events as JsonObject[]).map(withPairs),
     body: body === undefined ? undefined : typed(body),
