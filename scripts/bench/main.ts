@@ -106,7 +106,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --failovers N      rows cluster-failover (for each timing), postgres-failover and -pause: how many faults; default 5
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
-  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search and why 10 N entries; default 100000
+  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; default 10
   --turns N          rows python-langgraph and python-langgraph-chat: turns of the thread; default 1000
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones

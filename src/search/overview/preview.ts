@@ -5,9 +5,10 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
+import { isOwnContext } from "../../core/own-contexts.ts";
 import { excerptOfPassages } from "../documents/excerpt.ts";
 import { fieldValues } from "../documents/fields.ts";
-import { gistPassages } from "../documents/gist.ts";
+import { beginningOf, gistPassages } from "../documents/gist.ts";
 import { entryTextOf } from "../documents/passages.ts";
 import { isSearchable } from "../documents/read-document.ts";
 import { isPart } from "../documents/split-values.ts";
@@ -27,6 +28,8 @@ export async function previewOf(reader: Pick<HitReader, "beside">, contextId: st
       before = entry.sequence;
       if (!isSearchable(entry) || isPart(entry)) continue;
       key ||= entry.key;
+      // The server's own records have hashes and keys of tokens, and nothing to read.
+      if (isOwnContext(contextId)) return key;
       if (entry.payload.length > room) continue;
       room -= entry.payload.length;
       const { text, isState } = lineOf(entry);
@@ -41,6 +44,8 @@ export async function previewOf(reader: Pick<HitReader, "beside">, contextId: st
 /** `isState` is true for a graph's channels other than messages, which show only if no message is near. */
 function lineOf(entry: Entry): { readonly text: string; readonly isState: boolean } {
   if (fieldValues(entry, "json.partsKey").length > 0) return { text: "", isState: false };
+  const ofTrace = spanLine(entry) ?? traceListLine(entry);
+  if (ofTrace !== undefined) return { text: beginningOf(ofTrace, lengthMax), isState: false };
   const entryText = entryTextOf(entry);
   const passages = gistPassages(entryText);
   return {
@@ -48,4 +53,26 @@ function lineOf(entry: Entry): { readonly text: string; readonly isState: boolea
     isState:
       entryText.source?.framework === "langgraph" && passages.every(({ message }) => message.id === ""),
   };
+}
+
+/** The root of a trace ends last, so it is usually the newest span. */
+function spanLine(entry: Entry): string | undefined {
+  const field = (name: string): string => fieldValues(entry, `span.${name}`)[0] ?? "";
+  if (field("name") === "") return undefined;
+  const durationMs = field("duration_ms") === "" ? undefined : Math.round(Number(field("duration_ms")));
+  const duration =
+    durationMs === undefined
+      ? ""
+      : durationMs < 1000
+        ? `${durationMs} ms`
+        : `${(durationMs / 1000).toFixed(1)} s`;
+  const parts = [field("name"), field("status") === "error" ? "failed" : "", duration, field("service")];
+  return parts.filter((part) => part !== "").join(" · ");
+}
+
+/** `otel/layout.ts` lists traces in the contexts of their services and conversations. */
+function traceListLine(entry: Entry): string | undefined {
+  const [traceId] = entry.key === "trace" ? fieldValues(entry, "json.traceId") : [];
+  const isListed = traceId !== undefined && fieldValues(entry, "json.context")[0]?.endsWith(traceId) === true;
+  return isListed ? `List of traces, the newest is ${traceId.slice(0, 8)}` : undefined;
 }

@@ -33,6 +33,23 @@ test("a graph's preview is its newest message, and another channel only without 
   expect(await previewOf("graph")).toBe("It arrives on Friday.");
 });
 
+test("traces, their lists and the server's records have previews without their bookkeeping", async () => {
+  const traceId = "5b8efff798038103d269b633813fc60c";
+  const span = { traceId, spanId: "eee19b7ec3c1b174", name: "refund", status: { code: 2 } };
+  const spans = [{ ...span, startTimeUnixNano: "1000000000", endTimeUnixNano: "3460000000" }];
+  const resource = { attributes: [{ key: "service.name", value: { stringValue: "shop" } }] };
+  await fetch(`${server.url}/v1/traces`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ spans }] }] }),
+  });
+  expect(await previewOf(`otel/traces/${traceId}`)).toBe("refund · failed · 2.5 s · shop");
+  expect(await previewOf("otel/shop")).toBe("List of traces, the newest is 5b8efff7");
+  await client.access.issue("reader", ["read:*"]);
+  const [record] = await client.last("converge-ledger/access", { limit: 1 });
+  expect(await previewOf("converge-ledger/access")).toBe(record?.key ?? "a key");
+});
+
 test("a preview is short, decodes no large payload, and reads 16 entries at most", async () => {
   await client.append("long", "note", "word ".repeat(1000));
   expect(await previewOf("long")).toMatch(/^(?:word ?){39,40}…$/);
