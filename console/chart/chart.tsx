@@ -40,7 +40,7 @@ export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
     <div class="chart">
       <p class="chart-caption" aria-hidden="true">
         <span>{name}</span>
-        {shown && <strong>{barName(shown)}</strong>}
+        {shown ? <strong>{barName(shown)}</strong> : <span>{daysOf(bars)}</span>}
       </p>
       <div class="chart-scale" aria-hidden="true">
         <span>{high > 0 && compact.format(high)}</span>
@@ -94,6 +94,13 @@ export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
 
 function barName(bar: Bar): string {
   return `${periodName(bar)}: ${count(bar.value)}`;
+}
+
+/** Ticks of hours and minutes do not tell the day. */
+function daysOf(bars: readonly Bar[]): string {
+  const [first, last] = [bars[0], bars.at(-1)];
+  if (first === undefined || last === undefined || first.toMs - first.fromMs >= dayMs) return "";
+  return `${day.formatRange(first.fromMs, last.fromMs)}, UTC`;
 }
 
 function tickName({ fromMs, toMs }: Period): string {

@@ -139,6 +139,8 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     const range = { since: "2024-03-03", until: "2024-03-04" };
     expect(queryOf(page)).toEqual({ context: "orders", time: "meta.time", sum: "json.price", ...range });
     await page.getByRole("button", { name: "2024-03-03 10:00Z: 69" }).waitFor();
+    await page.mouse.move(0, 0);
+    await page.getByText("Mar 3, UTC").waitFor();
     await page.goBack();
     await says(page, "5 more hits");
   });
