@@ -89,8 +89,9 @@ export class AiSdkReader implements FormatReader {
       open === undefined || (type === "start-step" && open.parts.size > 0) ? this.#newStep(value) : open;
     this.#open.set(producer, step);
     const callId = firstText(event["toolCallId"]) ?? "";
-    const put = (target: Step, name: string, parts: readonly Part[]): void =>
-      void change(target, value).parts.set(name, parts);
+    const put = (target: Step, name: string, parts: readonly Part[]): void => {
+      change(target, value).parts.set(name, parts);
+    };
     const putResult = (parts: readonly Part[]): void =>
       put(this.#calls.get(callId) ?? step, `result ${callId}`, parts);
 

@@ -67,7 +67,9 @@ async function answer(messages: ai.UIMessage[]): Promise<ai.UIMessage> {
     stream: forPage,
     ...(last?.role === "assistant" && { message: structuredClone(last) }),
   });
-  return (await Array.fromAsync(versions)).at(-1) as ai.UIMessage;
+  const whole = (await Array.fromAsync(versions)).at(-1);
+  if (whole === undefined) throw new Error("the stream has no message");
+  return whole;
 }
 
 function linesOf({ role, parts }: ai.UIMessage): string[] {

@@ -5,6 +5,7 @@ import {
   HumanMessage,
   RemoveMessage,
   ToolMessage,
+  type UsageMetadata,
 } from "@langchain/core/messages";
 import { tool } from "@langchain/core/tools";
 import { Annotation, END, interrupt, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
@@ -31,7 +32,9 @@ function model({ messages }: State): State {
     prompt === "Water the plants"
       ? plants.map((plant) => ({ id: plant, name: "water", args: { plant } }))
       : [];
-  return { messages: [new AIMessage({ content: `Answer ${messages.length}`, tool_calls, ...facts })] };
+  return {
+    messages: [new AIMessage({ content: `Answer ${messages.length}`, tool_calls, ...facts } as never)],
+  };
 }
 
 const botanist = new StateGraph(MessagesAnnotation)
@@ -64,11 +67,14 @@ function linesOf(message: BaseMessage): string[] {
   if (ToolMessage.isInstance(message))
     return [`${message.status === "error" ? "error" : "result"} ${message.tool_call_id} ${message.text}`];
   if (!AIMessage.isInstance(message)) return [`user: ${message.text}`];
-  const { text, tool_calls = [], usage_metadata: usage, response_metadata } = message;
+  const { text, tool_calls = [], response_metadata } = message;
+  const usage = message.usage_metadata as UsageMetadata | undefined;
   return [
     `assistant: ${text}`,
     ...tool_calls.map(({ id, name, args }) => `call ${id} ${name} ${JSON.stringify(args)}`),
-    ...(usage ? [`tokens ${usage.input_tokens} ${usage.output_tokens} ${response_metadata.model_name}`] : []),
+    ...(usage
+      ? [`tokens ${usage.input_tokens} ${usage.output_tokens} ${String(response_metadata["model_name"])}`]
+      : []),
   ];
 }
 
