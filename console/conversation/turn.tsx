@@ -134,7 +134,7 @@ function Tool({ call, result, source }: ToolProps): JSX.Element {
         </span>
         {result?.isError && <Badge tone="bad">failed</Badge>}
         {!result && <span>no result here</span>}
-        <span class="source">{source}</span>
+        {source && <span class="source">result: {source}</span>}
       </div>
       <div class="tool-sides">
         {call && (

@@ -45,7 +45,7 @@ export function Branch({ name, of, isRepeated }: BranchProps): JSX.Element {
   );
   return (
     <div class="branch">
-      {hasMembers(of) || line.length > lineLengthMax ? (
+      {hasMembers(of) || line.length > lineLengthMax || line.includes("\n") ? (
         <Fold head={head}>
           <Tree of={of} />
         </Fold>
