@@ -2,11 +2,14 @@ import { AIMessage, ToolMessage } from "@langchain/core/messages";
 import { END, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import type { BaseCheckpointSaver } from "@langchain/langgraph-checkpoint";
 
+// With `exactOptionalPropertyTypes`, LangChain's types do not know this field.
+const usage: object = { usage_metadata: { input_tokens: 400, output_tokens: 25, total_tokens: 425 } };
+
 function modelSays(content: string, calls: AIMessage["tool_calls"] = []): AIMessage {
   return new AIMessage({
     content,
     tool_calls: calls,
-    usage_metadata: { input_tokens: 400, output_tokens: 25, total_tokens: 425 },
+    ...usage,
     response_metadata: { model_name: "small-1" },
   });
 }
