@@ -32,7 +32,7 @@ export function Hits({ hits, words }: HitsProps): JSX.Element {
     <ol class="hits card flush" aria-label="Hits" ref={list}>
       {hits.map((hit) => (
         <li key={nameOf(hit)} onClick={(event) => remember(hit, event)}>
-          <Hit hit={hit} terms={terms} />
+          <Hit hit={hit} terms={terms} words={words} />
         </li>
       ))}
     </ol>
@@ -47,7 +47,11 @@ interface Marking {
   readonly terms: ReadonlySet<string>;
 }
 
-function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element {
+function Hit({
+  hit,
+  terms,
+  words,
+}: Marking & Pick<HitsProps, "words"> & { readonly hit: SearchHit }): JSX.Element {
   const { context, entry, excerpt, before, after } = hit;
   const span = useSpanFields(hit);
   const author = entry.metadata[authorMetadataName];
@@ -66,7 +70,7 @@ function Hit({ hit, terms }: Marking & { readonly hit: SearchHit }): JSX.Element
   return (
     <>
       <div class="hit-head">
-        <a class="hit-place" href={contextLink(context, entry.sequence)}>
+        <a class="hit-place" href={contextLink(context, entry.sequence, span.size > 0 ? {} : { words })}>
           {name === "" ? <Text of={context} /> : <Marked text={name} terms={terms} />}
         </a>
         {span.size > 0 && <SpanFacts span={span} />}
