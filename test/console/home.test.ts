@@ -18,6 +18,10 @@ describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
     await page.getByText("<img src=x> was \\u202epaid").waitFor();
     await page.getByText("3 entries in the last 24 hours").waitFor();
     await page.getByText("2 contexts · 2 entries").waitFor();
+    const sizes = await page.evaluate<number[]>(`performance.getEntries()
+      .filter(({ name }) => name.includes("/console/")).map(({ encodedBodySize }) => encodedBodySize)`);
+    expect(sizes.filter((bytes) => bytes > 0).length).toBeGreaterThan(2);
+    expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThanOrEqual(120_000);
     await expectAccessible(page, "home");
 
     await client.append("support/41", "note", "My card is 5500.");

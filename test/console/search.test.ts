@@ -65,7 +65,9 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     expect(await hit.getByRole("link", { name: "Why" }).getAttribute("href")).toBe(
       "/console/why/3/chats%2Fa%26b",
     );
-    expect(await hit.locator(".hit-place").getAttribute("href")).toBe("/console/c/chats%2Fa%26b#3");
+    expect(await hit.locator(".hit-place").getAttribute("href")).toMatch(
+      /^\/console\/c\/chats%2Fa%26b\?words=.+#3$/,
+    );
     await page.getByRole("button", { name: "Add a filter" }).click();
     await expectAccessible(page, "search");
 
