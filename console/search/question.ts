@@ -48,12 +48,17 @@ export function isAboutSpans(question: Question): boolean {
   return valueOf(question, "key") === "span" || question.keys().some((name) => name.startsWith("span."));
 }
 
+/** `agents/*` means `agents/`. */
+function prefixOf(question: Question): string | undefined {
+  return valueOf(question, "prefix").replace(/\*$/, "") || undefined;
+}
+
 export function selectionOf(question: Question): SelectionOptions {
   const given = (name: string): string | undefined => question.get(name)?.[0];
   return {
     text: given("q"),
     context: given("context"),
-    prefix: given("prefix")?.replace(/\*$/, ""),
+    prefix: prefixOf(question),
     since: given("since"),
     until: given("until"),
     timeField: given("time"),
@@ -67,6 +72,9 @@ export function selectionParameters(question: Question): URLSearchParams {
     .filter(([name]) => !viewNames.includes(name))
     .flatMap(([name, values]) => values.map((value): [string, string] => [name, value]));
   const parameters = new URLSearchParams(pairs);
+  const prefix = prefixOf(question);
+  if (prefix === undefined) parameters.delete("prefix");
+  else parameters.set("prefix", prefix);
   // Only entries with this key have span fields, and the server then reads no others.
   if (isAboutSpans(question) && !question.has("key")) parameters.set("key", "span");
   return parameters;

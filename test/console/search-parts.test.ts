@@ -2,7 +2,12 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { timeUnits } from "../../console/chart/periods.ts";
 import { markedPieces } from "../../console/search/marks.ts";
-import { type Question, questionOf, selectionParameters } from "../../console/search/question.ts";
+import {
+  type Question,
+  questionOf,
+  selectionOf,
+  selectionParameters,
+} from "../../console/search/question.ts";
 import { barsMax, countedUnit, narrowed, rangeOf, timeBars } from "../../console/search/time-bars.ts";
 import { TimeZone } from "../../src/search/scan/time-buckets.ts";
 import { parseQueryText } from "../../src/search/text/query-text.ts";
@@ -31,6 +36,14 @@ test("a selection keeps repeated filters, and leaves out the view and unknown pa
   const question = ask("q=a&q=b&by=x&by=y&by=x&prefix=&page=r20&sum=json.n&format=csv&span.kind=llm");
   expect(selectionParameters(question).toString()).toBe("q=b&by=x&by=y&span.kind=llm&key=span");
 });
+
+test.each(["agents/", "agents/*", "a**", "*"])(
+  "hits, counts and downloads agree on the prefix %s",
+  (prefix) => {
+    const question = ask({ prefix });
+    expect(selectionParameters(question).get("prefix") ?? "").toBe(selectionOf(question).prefix ?? "");
+  },
+);
 
 describe("bars over time", () => {
   test("follow each other, and each has the server's groups of its period", () => {
