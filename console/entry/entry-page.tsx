@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
-import { causesMetadataName, sortMetadata, withoutSalt } from "../../src/core/entry.ts";
+import { sortMetadata } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -9,6 +9,7 @@ import type { ContextStatus } from "../../src/gen/converge/ledger/v1/cluster_pb.
 import { Payload } from "../payload/payload.tsx";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { ProofBadge, type ProofState, TrustedKey, useProofs } from "../proof/proofs.tsx";
+import { shownMetadata } from "../proof/shown-metadata.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem, Text } from "../shell/parts.tsx";
@@ -93,12 +94,7 @@ export function EntryPage({
               <dl class="facts">
                 <Causes metadata={entry.metadata} />
                 <EntryFacts
-                  of={{
-                    ...entry,
-                    metadata: withoutSalt(sortMetadata(Object.entries(entry.metadata))).filter(
-                      ([name]) => name !== causesMetadataName,
-                    ),
-                  }}
+                  of={{ ...entry, metadata: shownMetadata(sortMetadata(Object.entries(entry.metadata))) }}
                 />
                 <Fact name="Hash" text={hex(entry.contentHash)} />
                 <Fact name="Copies">

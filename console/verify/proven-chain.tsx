@@ -2,13 +2,13 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { ProvenChain } from "../../src/client/chain.ts";
 import { type EntryReference, referenceText } from "../../src/core/causes.ts";
-import { causesMetadataName, withoutSalt } from "../../src/core/entry.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import { chainInWords, claimInWords } from "../../src/proofs/tlog/chain-in-words.ts";
 import type { ChainEntry } from "../../src/proofs/tlog/open-chain.ts";
 import { chainCounts } from "../proof/chain-counts.ts";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { save } from "../proof/save.ts";
+import { shownMetadata } from "../proof/shown-metadata.ts";
 import { count, size } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Conclusions, findingsOf, SignatureFacts } from "./findings.tsx";
@@ -112,7 +112,7 @@ function Members<Item>({
 
 function ProvenEntry({ entry }: { readonly entry: ChainEntry }): JSX.Element {
   const { payload, causes, key, appendedAtNs } = entry;
-  const metadata = withoutSalt(entry.metadata).filter(([name]) => name !== causesMetadataName);
+  const metadata = shownMetadata(entry.metadata);
   return (
     <>
       <p class="heading">
