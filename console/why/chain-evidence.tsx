@@ -1,5 +1,4 @@
 import type { JSX } from "preact";
-import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import { proveChain } from "../../src/client/make-chain.ts";
 import type { LinkedEntry } from "../../src/client/why.ts";
 import { referenceText } from "../../src/core/causes.ts";
@@ -53,8 +52,7 @@ async function checkedChain(entry: LinkedEntry, attempt: Attempt): Promise<Made>
     throw new Error(
       `Not saved, because the file cannot be checked: ${noWebCrypto}, or use the command below.`,
     );
-  // proveChain calls only why, get and integrity, which the smaller client of the console has.
-  const { text, chain } = await proveChain(ledger as LedgerClient, entry, {
+  const { text, chain } = await proveChain(ledger, entry, {
     ...attempt,
     hasher: await pageHasher(),
   });

@@ -15,7 +15,7 @@ export interface ReadEntry extends Entry {
 }
 export declare class ChainReader {
     #private;
-    constructor(client: LedgerClient, signal: AbortSignal);
+    constructor(client: Pick<LedgerClient, "get">, signal: AbortSignal);
     /** Returns an entry that was read. */
     at(reference: EntryReference): ReadEntry | undefined;
     read(references: readonly EntryReference[]): Promise<void>;

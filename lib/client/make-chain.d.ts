@@ -27,5 +27,7 @@ export interface MadeChain {
     /** Verified with the keys that the server names. Look at `complete`. */
     readonly chain: ProvenChain;
 }
+type ChainClient = Pick<LedgerClient, "why" | "get" | "integrity">;
 /** Returns evidence of a chain, which `verifyChain` checks offline. A cause that cannot be proven is listed in `chain.unproven`. */
-export declare function proveChain(client: LedgerClient, entry: EntryReference, options: ProveChainOptions): Promise<MadeChain>;
+export declare function proveChain(client: ChainClient, entry: EntryReference, options: ProveChainOptions): Promise<MadeChain>;
+export {};

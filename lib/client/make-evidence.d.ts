@@ -8,8 +8,8 @@ import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity
 import { type ProvenEvidence } from "./evidence.js";
 import type { LogChoice } from "./integrity-calls.js";
 import type { LedgerClient } from "./ledger-client.js";
-interface Source {
-    readonly client: LedgerClient;
+interface Source<Part extends keyof LedgerClient = "integrity"> {
+    readonly client: Pick<LedgerClient, Part>;
     readonly signal: AbortSignal;
 }
 export interface MadeEvidence {
@@ -23,7 +23,7 @@ export interface EntryName {
     readonly sequence: bigint;
 }
 /** Returns the name of an entry; of the newest unless one is asked for. */
-export declare function entryName({ client, signal }: Source, contextId: string, asked: bigint | undefined): Promise<EntryName>;
+export declare function entryName({ client, signal }: Source<"describe">, contextId: string, asked: bigint | undefined): Promise<EntryName>;
 /** Returns evidence in two steps, or with `cosignContext` in one, verified with the policy that the server names. */
 export declare function cosignedEvidence({ client, signal }: Source, hasher: Hasher, { contextId, ...proof }: EntryName & {
     readonly unwitnessed?: boolean;

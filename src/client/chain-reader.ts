@@ -25,12 +25,12 @@ const gapMax = 8;
 const callsMax = 8;
 
 export class ChainReader {
-  readonly #client: LedgerClient;
+  readonly #client: Pick<LedgerClient, "get">;
   readonly #signal: AbortSignal;
   readonly #entries = new Map<string, ReadEntry>();
   #payloadBytes = 0;
 
-  constructor(client: LedgerClient, signal: AbortSignal) {
+  constructor(client: Pick<LedgerClient, "get">, signal: AbortSignal) {
     this.#client = client;
     this.#signal = signal;
   }

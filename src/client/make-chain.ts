@@ -46,8 +46,10 @@ export interface MadeChain {
   readonly chain: ProvenChain;
 }
 
+type ChainClient = Pick<LedgerClient, "why" | "get" | "integrity">;
+
 interface Source {
-  readonly client: LedgerClient;
+  readonly client: ChainClient;
   readonly signal: AbortSignal;
 }
 
@@ -64,7 +66,7 @@ const witnessPollMs = 500;
 
 /** Returns evidence of a chain, which `verifyChain` checks offline. A cause that cannot be proven is listed in `chain.unproven`. */
 export async function proveChain(
-  client: LedgerClient,
+  client: ChainClient,
   entry: EntryReference,
   options: ProveChainOptions,
 ): Promise<MadeChain> {

@@ -15,8 +15,8 @@ import { readFailure } from "./failure.ts";
 import type { LogChoice } from "./integrity-calls.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 
-interface Source {
-  readonly client: LedgerClient;
+interface Source<Part extends keyof LedgerClient = "integrity"> {
+  readonly client: Pick<LedgerClient, Part>;
   readonly signal: AbortSignal;
 }
 
@@ -34,7 +34,7 @@ export interface EntryName {
 
 /** Returns the name of an entry; of the newest unless one is asked for. */
 export async function entryName(
-  { client, signal }: Source,
+  { client, signal }: Source<"describe">,
   contextId: string,
   asked: bigint | undefined,
 ): Promise<EntryName> {
