@@ -4,8 +4,8 @@ import { type Loaded, useLoaded } from "../shell/loading.ts";
 import { Problem } from "../shell/parts.tsx";
 import { go, pageLink, parameter } from "../shell/router.ts";
 import { ContextTree } from "./context-tree.tsx";
-import { type Shown, withGrowth } from "./growth.ts";
-import { readListing, type Wanted } from "./listing.ts";
+import { withGrowth } from "./growth.ts";
+import { readListing, type Shown, type Wanted } from "./listing.ts";
 import { RecentContexts } from "./recent-contexts.tsx";
 
 /** Reads the address. In addresses of earlier versions, `after` or `filter` without `order` means the order by id. */

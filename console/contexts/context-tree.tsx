@@ -3,8 +3,8 @@ import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts"
 import { count, size } from "../shell/format.ts";
 import { Badge, Table, Text, Time } from "../shell/parts.tsx";
 import { contextLink, pageLink } from "../shell/router.ts";
-import { hasJustGrown, type Shown } from "./growth.ts";
-import { foldersOf } from "./listing.ts";
+import { hasJustGrown } from "./growth.ts";
+import { foldersOf, type Shown } from "./listing.ts";
 
 /** Contexts in the order of their ids, below their folders. */
 export function ContextTree({ shown }: { readonly shown: Shown }): JSX.Element {

@@ -7,6 +7,7 @@
 import { folded } from "../../src/core/text-search.ts";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { ledger } from "../shell/server.ts";
+import type { Growth } from "./growth.ts";
 
 const shownMax = 200;
 /** Each of these has a preview, which is a call. */
@@ -25,6 +26,8 @@ export interface Listing {
   /** Where the next page begins; undefined if there is none. */
   next: string | undefined;
 }
+
+export type Shown = Listing & Growth;
 
 export interface Wanted {
   readonly prefix: string;

@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { readOverview } from "../home/overview.ts";
+import { type Answers, readOverview } from "../home/overview.ts";
 import { count, dateOf, utcTime } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
-import { hasJustGrown, type Shown } from "./growth.ts";
-import { recentShownMax } from "./listing.ts";
+import { hasJustGrown } from "./growth.ts";
+import { recentShownMax, type Shown } from "./listing.ts";
 
 /** Contexts by their last change. A filter may match more than a page; only the first have previews then. */
 export function RecentContexts({ shown }: { readonly shown: Shown }): JSX.Element {
@@ -32,16 +32,18 @@ export function RecentContexts({ shown }: { readonly shown: Shown }): JSX.Elemen
   );
 }
 
-/** Is read again when the context grows, and when an erasure has made it smaller. */
+/** Is read again when the context grows, when an erasure has made it smaller, and after a failure or a gap. */
 function Preview({ context }: { readonly context: ContextInfo }): JSX.Element {
   const { contextId, latestSequence, bytes } = context;
-  const { value, problem } = useLoaded(
-    (signal) => readOverview("preview", { context: contextId }, signal),
+  const { value, problem } = useLoaded<Answers["preview"]>(
+    async (signal, before) =>
+      before?.gaps.length === 0 ? before : await readOverview("preview", { context: contextId }, signal),
     [latestSequence, bytes],
+    5000,
   );
   const line = useRef("");
-  if (value !== undefined) line.current = value.text || (value.gaps[0] ?? "");
-  else if (problem !== undefined) line.current = `No preview: ${problem}`;
+  if (problem !== undefined) line.current = `No preview: ${problem}`;
+  else if (value !== undefined) line.current = value.text || (value.gaps[0] ?? "");
   return (
     <p class="recent-preview">
       <Text of={line.current} />

@@ -6,7 +6,7 @@
 
 import { identify, textOf } from "../shell/server.ts";
 
-interface Answers {
+export interface Answers {
   readonly activity: { readonly counts: readonly number[]; readonly gaps: readonly string[] };
   readonly folders: {
     readonly folders: readonly Folder[];

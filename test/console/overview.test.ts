@@ -67,6 +67,18 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByRole("status").getByText("not live").waitFor();
   });
 
+  test("reads a preview again after a gap, although its context does not change", async () => {
+    await using server = await startServerProcess();
+    await using tab = await open(server.url);
+    const { page } = tab;
+    const json = { text: "", gaps: ["no leader"] };
+    await page.route(/overview\/preview/, (route) => route.fulfill({ json }));
+    await createLedgerClient({ url: server.url }).append("quiet", "facts", "good morning");
+    await page.getByText("no leader").waitFor();
+    await page.unrouteAll();
+    await page.getByText("good morning").waitFor();
+  });
+
   test("asks for a token once, hides it from scripts, and shows only what it may read", async () => {
     await using server = await startServerProcess({ flags: ["--auth", "always"] });
     const admin = createLedgerClient({

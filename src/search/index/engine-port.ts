@@ -46,6 +46,6 @@ export interface IndexEngine extends SegmentEngine<SourceEntry> {
   statistics(set: SegmentSet, scope: IndexScope, words: readonly string[]): Promise<WordStatistics>;
   /** The result does not depend on how entries are divided into segments. */
   find(set: SegmentSet, query: IndexQuery): Promise<readonly Candidate[]>;
-  /** Begins no further segment once it has read `pagesMax` pages of entries. */
+  /** Begins no further segment once it has counted `pagesMax` pages of entries. */
   histogram(set: SegmentSet, query: HistogramQuery, pagesMax: number): Promise<SegmentHistogram>;
 }

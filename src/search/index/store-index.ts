@@ -40,7 +40,7 @@ const gapTexts = {
 
 const histogramGapTexts = {
   uncovered: "contexts that the server's --index leaves out are not counted",
-  cut: "the index is catching up, and some older entries are not counted yet",
+  cut: "some older entries are not counted yet",
 } as const;
 
 export class StoreIndex implements EntryIndex {

@@ -45,7 +45,8 @@ export async function previewOf(reader: Pick<HitReader, "beside">, contextId: st
 function lineOf(entry: Entry): { readonly text: string; readonly isState: boolean } {
   if (fieldValues(entry, "json.partsKey").length > 0) return { text: "", isState: false };
   const ofTrace = spanLine(entry) ?? traceListLine(entry);
-  if (ofTrace !== undefined) return { text: beginningOf(ofTrace, lengthMax), isState: false };
+  if (ofTrace !== undefined)
+    return { text: beginningOf(ofTrace.replaceAll(/[\s\p{Cc}]+/gu, " "), lengthMax), isState: false };
   const entryText = entryTextOf(entry);
   const passages = gistPassages(entryText);
   return {

@@ -35,7 +35,7 @@ test("a graph's preview is its newest message, and another channel only without 
 
 test("traces, their lists and the server's records have previews without their bookkeeping", async () => {
   const traceId = "5b8efff798038103d269b633813fc60c";
-  const span = { traceId, spanId: "eee19b7ec3c1b174", name: "refund", status: { code: 2 } };
+  const span = { traceId, spanId: "eee19b7ec3c1b174", name: "refund\n  order", status: { code: 2 } };
   const spans = [{ ...span, startTimeUnixNano: "1000000000", endTimeUnixNano: "3460000000" }];
   const resource = { attributes: [{ key: "service.name", value: { stringValue: "shop" } }] };
   await fetch(`${server.url}/v1/traces`, {
@@ -43,7 +43,7 @@ test("traces, their lists and the server's records have previews without their b
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ spans }] }] }),
   });
-  expect(await previewOf(`otel/traces/${traceId}`)).toBe("refund · failed · 2.5 s · shop");
+  expect(await previewOf(`otel/traces/${traceId}`)).toBe("refund order · failed · 2.5 s · shop");
   expect(await previewOf("otel/shop")).toBe("List of traces, the newest is 5b8efff7");
   await client.access.issue("reader", ["read:*"]);
   const [record] = await client.last("converge-ledger/access", { limit: 1 });
@@ -80,7 +80,8 @@ test.each([
   ["activity?from_ms=0&step_ms=1", "steps"],
   ["activity?from_ms=0&step_ms=0&steps=1", "step_ms"],
   ["activity?from_ms=0&step_ms=1&steps=401", "steps"],
-  ["preview", "context_id"],
+  ["preview", "context"],
+  ["preview?context=", "context"],
 ])("%s is refused for %s", async (path, field) => {
   expect(await overview(server.url, path)).toMatchObject({ status: 400, field });
 });

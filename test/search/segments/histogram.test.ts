@@ -54,3 +54,36 @@ test("a call stops after its pages, with the newest segments counted, and the ne
   expect(await ask()).toEqual({ counts: [0, 0, 750, 750, 750, 750], isCut: true });
   expect(await ask()).toEqual({ counts: [750, 750, 750, 750, 750, 750], isCut: false });
 });
+
+const all = { contexts: [{ id: "", isPrefix: true }], fromMs: 0, stepMs: 10_000, steps: 1 };
+
+test("pages count towards the limit also if they need no read", async () => {
+  expect(await engine.histogram(setOf(segments), all, 2)).toEqual({ counts: [1500], isCut: true });
+  const share = { version: "none", select: async (ids: readonly string[]) => ids.map(() => false) };
+  expect(await engine.histogram(setOf(segments), { ...all, share }, 2)).toEqual({ counts: [0], isCut: true });
+});
+
+test("older entries outside the scope cause no cut", async () => {
+  const own = stored.store(
+    await engine.build(
+      seed,
+      [0, 1].map((at) => sourceEntry("own", at + 1, 9000 + at, "x")),
+    ),
+  );
+  const query = { contexts: [{ id: "own", isPrefix: false }], fromMs: 1, stepMs: 9000, steps: 2 };
+  expect(await engine.histogram(setOf([...segments, ...own]), query, 1)).toEqual({
+    counts: [1, 1],
+    isCut: false,
+  });
+});
+
+test("calls get further also if the pages of one call are larger than the cache", async () => {
+  const small = createEngine(stored.readRows, { cacheBytes: 30_000, windowPostings: 1024 });
+  // A smaller segment has its pages in its header.
+  const entries = Array.from({ length: 6000 }, (_, at) => sourceEntry(`c/${at}`, 1, at, `word${at}`));
+  const built = await small.build(seed, entries);
+  const large = [built, built, built].flatMap((each) => stored.store(each));
+  const ask = (): Promise<unknown> => small.histogram(setOf(large), { ...all, stepMs: 100, steps: 60 }, 12);
+  expect(await ask()).toMatchObject({ isCut: true });
+  expect(await ask()).toMatchObject({ isCut: false });
+});

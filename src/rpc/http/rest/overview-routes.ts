@@ -94,6 +94,7 @@ async function answerFolders({ query, ledger, scans, holder, request }: Asked): 
 
 async function answerPreview({ query, ledger, answers, request }: Asked): Promise<Response> {
   const contextId = query.text("context") ?? "";
+  if (contextId === "") throw wrongParameter("context", "", "is missing", "give the id of a context");
   checkContextId(contextId);
   using account = answers.open();
   const reader = new HitReader(ledger, (bytes) => account.add(bytes), request.signal);

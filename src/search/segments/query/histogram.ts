@@ -6,13 +6,18 @@
 
 import type { HistogramQuery, Periods } from "../../index-port.ts";
 import type { SegmentHistogram } from "../../index/engine-port.ts";
+import { sections } from "../format.ts";
+import { EntryPage } from "../format/entry-pages.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches } from "../read/batches.ts";
 import type { Segment } from "../read/segment.ts";
 import type { EntrySet } from "./entry-set.ts";
 import { entriesInScope } from "./scope.ts";
 
-/** Counts the newest segments first, and begins no further one after `pagesMax` pages. Cached segments cost no page. */
+/**
+ * Counts the newest segments first, and begins no further one after `pagesMax` pages. Every page with an entry of the scope counts,
+ * also outside the share, because selecting the share is work too. Cached segments cost no page.
+ */
 export async function countPeriods(
   segments: readonly Segment[],
   query: HistogramQuery,
@@ -24,11 +29,14 @@ export async function countPeriods(
   const counts = Array.from({ length: steps }, () => 0);
   let pagesLeft = pagesMax;
   for (const segment of segments.toSorted((a, b) => b.info.lastMs - a.info.lastMs)) {
-    if (pagesLeft <= 0) return { counts, isCut: true };
+    const inContexts = async (): Promise<EntrySet | undefined> =>
+      (await entriesInScope([segment], { contexts }, pace))[0];
+    if (pagesLeft <= 0 && (await inContexts()) !== undefined) return { counts, isCut: true };
     const ofSegment = await segment.cached(key, async () => {
       const made = new Uint32Array(steps);
+      pagesLeft -= (await inContexts())?.pages().length ?? 0;
       for (const set of await entriesInScope([segment], query, pace))
-        pagesLeft -= await addEntries(made, set, query, pace);
+        await addEntries(made, set, query, pace);
       return [made, made.byteLength + 2 * key.length];
     });
     for (const [step, count] of ofSegment.entries()) counts[step] = (counts[step] ?? 0) + count;
@@ -36,16 +44,15 @@ export async function countPeriods(
   return { counts, isCut: false };
 }
 
-/** Returns the number of pages that were read. A page whose times are all in one period is counted without a read. */
+/** A page whose times are all in one period is counted without a read. */
 async function addEntries(
   counts: Uint32Array,
   set: EntrySet,
   { fromMs, stepMs, steps }: Periods,
   pace: Pace,
-): Promise<number> {
+): Promise<void> {
   const { firstMs, lastMs } = set.segment.header.entryDirectory;
   const stepOf = (timeMs: number): number => Math.floor((timeMs - fromMs) / stepMs);
-  let pagesRead = 0;
   await inBatches(
     set.pages(),
     pace,
@@ -53,8 +60,9 @@ async function addEntries(
     async (number) => {
       const [first, last] = [stepOf(firstMs[number] ?? 0), stepOf(lastMs[number] ?? 0)];
       if (last < 0 || first >= steps) return;
-      const page = first === last ? undefined : await set.segment.entryPage(number);
-      if (page !== undefined) pagesRead += 1;
+      // In the cache, the pages of one call would push out its counts, and the pages of searches.
+      const page =
+        first === last ? undefined : new EntryPage(await set.segment.readPage(sections.entries, number));
       const { from, to } = set.rangeOnPage(number);
       for (let ordinal = from; ordinal < to; ordinal += 1) {
         if (!set.has(ordinal)) continue;
@@ -63,5 +71,4 @@ async function addEntries(
       }
     },
   );
-  return pagesRead;
 }
