@@ -12,13 +12,14 @@ import { TurnView } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
 import { shortened } from "../payload/json.ts";
 import { Payload, Summary } from "../payload/payload.tsx";
-import { ProofBadge, type ProofState, useProofs } from "../proof/proofs.tsx";
+import { ProofBadge, useProofs } from "../proof/proofs.tsx";
+import { weaker } from "../proof/state.ts";
 import { count } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
 import { parameter, whyLink } from "../shell/router.ts";
 import { SequenceLink } from "./entry-row.tsx";
 import { placeOf } from "./place.ts";
-import { type Row, rowFilter, rowsOf } from "./rows.ts";
+import { entriesOf, type Row, rowFilter, rowsOf } from "./rows.ts";
 import { type Reading, useScrolling } from "./scrolling.ts";
 import type { Direction } from "./stretch.ts";
 import { linkTo } from "./tools.tsx";
@@ -39,13 +40,6 @@ interface Window {
 
 const step = 30;
 const shownMax = 120;
-/** The least trustworthy state first. */
-const proofOrder: readonly ProofState["kind"][] = [
-  "does not match",
-  "unchecked",
-  "erased, unchecked",
-  "erased",
-];
 
 export function ConversationView({ wanted, state, reading }: Props): JSX.Element {
   const { contextId, key, search, at } = wanted;
@@ -82,9 +76,8 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
     contextId,
     useMemo(() => [...new Set(shown.flatMap(({ entries }) => entries))], [shown]),
   );
-  const source = (entry: Entry | undefined, proof = entry && proofOf(entry)): JSX.Element | undefined =>
-    entry &&
-    proof && (
+  const source = ([entry, ...others]: readonly Entry[]): JSX.Element | undefined =>
+    entry && (
       <>
         <span>
           entry <SequenceLink contextId={contextId} entry={entry} />
@@ -92,19 +85,9 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
         <a href={whyLink(contextId, entry.sequence)} aria-label={`Why entry ${entry.sequence}`}>
           why
         </a>
-        <ProofBadge state={proof} />
+        <ProofBadge state={others.map(proofOf).reduce(weaker, proofOf(entry))} />
       </>
     );
-  const weakest = (entries: readonly Entry[]): ProofState | undefined =>
-    proofOrder
-      .values()
-      .map((kind) =>
-        entries
-          .values()
-          .map(proofOf)
-          .find((proof) => proof.kind === kind),
-      )
-      .find(Boolean);
   const drawn = (row: Row, index: number): JSX.Element => {
     const { turn, entries } = row;
     const isMarked = row.key === place?.row.key;
@@ -122,12 +105,12 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
           <TurnView
             of={turn}
             isMarked={isMarked}
-            aside={({ sequence = 0n }) => source(state.entries.get(sequence))}
+            aside={(message) => source(entriesOf(message, state.entries))}
           />
         ) : (
           <div class="no-message" aria-current={isMarked} tabIndex={isMarked ? -1 : undefined}>
             <Other entries={entries} />
-            <div class="message-head">{source(entries[0], weakest(entries))}</div>
+            <div class="message-head">{source(entries)}</div>
           </div>
         )}
       </OfAgent>

@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Part } from "../conversation/message.ts";
+import type { Message, Part } from "../conversation/message.ts";
 import { messagesOf, type Turn, turnsOf } from "../conversation/turns.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
@@ -30,7 +30,7 @@ export function rowsOf({ conversation, entries, through }: TranscriptState): Row
   for (const turn of turnsOf(conversation.messages)) {
     const row = {
       key: turn.key,
-      entries: messagesOf(turn).flatMap(({ sequence = 0n }) => entries.get(sequence) ?? []),
+      entries: messagesOf(turn).flatMap((message) => entriesOf(message, entries)),
       turn,
     };
     for (let next = others.at(-1); next && startOf(next) < startOf(row); next = others.at(-1))
@@ -38,6 +38,14 @@ export function rowsOf({ conversation, entries, through }: TranscriptState): Row
     rows.push(row);
   }
   return rows.concat(others.reverse());
+}
+
+/** Returns the entries that hold a message, its own first. */
+export function entriesOf(
+  { sequence = 0n, alsoIn = [] }: Message,
+  entries: TranscriptState["entries"],
+): Entry[] {
+  return [sequence, ...alsoIn].flatMap((each) => entries.get(each) ?? []);
 }
 
 function startOf({ entries }: Row): bigint {
@@ -59,5 +67,5 @@ export function textsOf(part: Part): string[] {
   if (part.kind === "call") return [part.name, decoder.decode(part.arguments)];
   if (part.kind === "result" || part.kind === "data") return [decoder.decode(part.value)];
   if (part.kind === "file") return [part.name ?? ""];
-  return [part.kind === "unread" ? part.reason : part.text];
+  return [part.text];
 }

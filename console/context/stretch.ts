@@ -100,6 +100,11 @@ export function copyOf(entry: Entry): Entry {
   return copy;
 }
 
+/** Metadata can outweigh the payload. */
+export function sizeOf({ payload, key, metadata }: Entry): number {
+  return payload.length + key.length + Object.entries(metadata).join().length;
+}
+
 function sequenceOf(item: Entry | bigint): bigint {
   return typeof item === "bigint" ? item : item.sequence;
 }
@@ -122,9 +127,10 @@ export async function readStretch(
     toRead.entries -= 1;
     if (typeof item === "bigint") damaged.push(item);
     else {
-      toRead.bytes -= item.payload.length;
+      const size = sizeOf(item);
+      toRead.bytes -= size;
       if (matches(item)) {
-        bytes += item.payload.length;
+        bytes += size;
         entries.push(isSearch ? copyOf(item) : item);
       }
     }
@@ -144,7 +150,7 @@ export function extended(window: Stretch, added: Stretch, to: Direction): Stretc
   const entries = [...upper.entries, ...lower.entries];
   let bytes = 0;
   const dropped = (to === "older" ? entries.toReversed() : entries).find(
-    ({ payload }, index) => (bytes += payload.length) > windowBound.bytes || index === windowBound.entries,
+    (entry, index) => (bytes += sizeOf(entry)) > windowBound.bytes || index === windowBound.entries,
   );
   const after = dropped && to === "newer" ? dropped.sequence : lower.after;
   const through = dropped && to === "older" ? dropped.sequence - 1n : upper.through;

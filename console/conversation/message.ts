@@ -12,6 +12,8 @@ export interface Message {
   readonly parts: readonly Part[];
   /** The entry that first stored the message in this form. Missing outside a context, as in a span. */
   readonly sequence?: bigint | undefined;
+  /** The other entries that hold a part of it: earlier chunks of a stream, or the parts of a large value. */
+  readonly alsoIn?: readonly bigint[] | undefined;
   readonly timeNs?: bigint | undefined;
   readonly tokens?: Tokens | undefined;
   readonly model?: string | undefined;
@@ -26,7 +28,7 @@ export interface Tokens {
   readonly output: number;
 }
 
-export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice | Unread;
+export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;
 
 /** Shown as Markdown. */
 export interface Prose {
@@ -74,12 +76,6 @@ export interface Notice {
   readonly kind: "notice";
   readonly text: string;
   readonly isError?: boolean | undefined;
-}
-
-/** Content that cannot be shown. `reason` is a whole sentence. */
-export interface Unread {
-  readonly kind: "unread";
-  readonly reason: string;
 }
 
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */

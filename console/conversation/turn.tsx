@@ -93,14 +93,12 @@ interface ContentProps {
 function Content({ of: part, role, isSource }: ContentProps): JSX.Element {
   if (part.kind === "file") return <Attached of={part} />;
   if (part.kind === "data") return <Branch name={shortened(part.label)} of={part.value} />;
-  if (part.kind === "unread" || part.kind === "notice") {
-    const tone = part.kind === "unread" ? "warn" : part.isError ? "bad" : "plain";
+  if (part.kind === "notice")
     return (
-      <div class={`notice ${tone}`}>
-        <PlainText of={part.kind === "unread" ? part.reason : part.text} />
+      <div class={part.isError ? "notice bad" : "notice plain"}>
+        <PlainText of={part.text} />
       </div>
     );
-  }
   const { kind, text } = part;
   const prose = <div class="prose">{isSource ? <PlainText of={text} /> : <Markdown of={text} />}</div>;
   if (kind === "text" && (role !== "system" || text.length <= openSystemLengthMax)) return prose;

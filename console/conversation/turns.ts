@@ -35,12 +35,14 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
   const counts = new Map<bigint | undefined, number>();
   for (const message of messages) {
     const answers = new Map<ToolCall, Answer>();
+    // A result that is dropped must keep its label, and must not pass for the answer to a current call.
+    const keyOf = (id: string): string => `${message.dropped} ${id}`;
     const parts = message.parts.filter((part) => {
-      if (part.kind === "call" && part.id !== "") waiting.set(part.id, { call: part, answers });
+      if (part.kind === "call" && part.id !== "") waiting.set(keyOf(part.id), { call: part, answers });
       if (part.kind !== "result") return true;
-      const caller = waiting.get(part.callId);
+      const caller = waiting.get(keyOf(part.callId));
       caller?.answers.set(caller.call, { result: part, message });
-      return !waiting.delete(part.callId);
+      return !waiting.delete(keyOf(part.callId));
     });
     if (parts.length === 0 && message.parts.length > 0) continue;
     const nth = (counts.get(message.sequence) ?? 0) + 1;

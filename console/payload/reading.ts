@@ -85,7 +85,7 @@ function lineOfPart(part: Part): string {
   if (part.kind === "result") return `${part.isError ? "failed" : "result"} ${lineOf(part.value)}`;
   if (part.kind === "data") return `${part.label} ${lineOf(part.value)}`;
   if (part.kind === "file") return part.name ?? "file";
-  return part.kind === "unread" ? part.reason : part.text;
+  return part.text;
 }
 
 /** Tells if more entries hold spans than messages. */

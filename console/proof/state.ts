@@ -4,5 +4,20 @@ export interface ProofState {
   readonly reason: string;
 }
 
+/** The least trustworthy first. */
+const order: readonly ProofState["kind"][] = [
+  "does not match",
+  "unchecked",
+  "erased, unchecked",
+  "hashed",
+  "erased",
+  "signed",
+];
+
+/** Returns the state of something that is made of two entries. */
+export function weaker(one: ProofState, other: ProofState): ProofState {
+  return order.indexOf(other.kind) < order.indexOf(one.kind) ? other : one;
+}
+
 /** The server has sent something that cannot be true. */
 export class Mismatch extends Error {}

@@ -2,9 +2,9 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { jsonOf, type Message } from "../conversation/message.ts";
+import { jsonOf } from "../conversation/message.ts";
 import { Messages } from "../conversation/messages.tsx";
-import { Fold, LongText, Paged } from "../payload/bounded.tsx";
+import { Fold, LongText } from "../payload/bounded.tsx";
 import { duration } from "../payload/spans.ts";
 import { Tree } from "../payload/tree.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
@@ -22,7 +22,6 @@ interface DetailProps {
   readonly logs: readonly TraceLog[];
 }
 
-const messagesAtOnce = 100;
 const earlierShownMax = 1;
 
 export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element {
@@ -152,11 +151,11 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
         <h3>{title}</h3>
         {earlier.length > 0 && (
           <Fold head={`${count(earlier.length)} earlier messages`}>
-            <PagedMessages of={earlier} />
+            <Messages of={earlier} />
           </Fold>
         )}
         {messages.length > 0 ? (
-          <PagedMessages of={messages.slice(earlier.length)} />
+          <Messages of={messages.slice(earlier.length)} />
         ) : (
           <div class="span-value">
             <Tree of={jsonOf(value)} />
@@ -165,16 +164,6 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
       </section>
     );
   }, [of]);
-}
-
-function PagedMessages({ of }: { readonly of: readonly Message[] }): JSX.Element {
-  return (
-    <Paged
-      of={of}
-      step={messagesAtOnce}
-      show={(from, to) => [<Messages of={of.slice(from, to)} />, of.length]}
-    />
-  );
 }
 
 function Written({ of }: { readonly of: string }): JSX.Element {

@@ -7,7 +7,7 @@
 import { signal } from "@preact/signals";
 import { partListType, partsKeyPrefix } from "../../src/client/split-value.ts";
 import type { WatchItem } from "../../src/client/watch.ts";
-import { erasesMetadataName, type Erasure, recordedErasure } from "../../src/core/erasure.ts";
+import { erasesMetadataName, type Erasure, erasureKey, recordedErasure } from "../../src/core/erasure.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Bound, type Get, walk } from "../context/stretch.ts";
@@ -73,6 +73,7 @@ export class TraceReader {
     for await (const item of watch()) {
       if (item.kind === "caught-up") {
         if (!(await this.#isSameHistory())) this.#reset();
+        await this.#eraseMissed(item.latestSequence);
         this.#reach(item.latestSequence);
       } else if (item.kind === "entry") {
         this.#erase(item.entry);
@@ -107,6 +108,20 @@ export class TraceReader {
     return (
       typeof stored === "bigint" || (stored !== undefined && sameBytes(stored.contentHash, last.contentHash))
     );
+  }
+
+  /** Reading may stop at its bound before it reaches the erasures that were recorded while no watch was open. */
+  async #eraseMissed(through: bigint): Promise<void> {
+    const { isOpen, latest: after } = this.state.peek();
+    if (!isOpen) return;
+    for await (const item of walk(
+      this.#source.get,
+      { after, through },
+      "newer",
+      erasureKey,
+      Number(through - after),
+    ))
+      if (typeof item !== "bigint") this.#erase(item);
   }
 
   #reset(): void {

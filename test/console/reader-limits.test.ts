@@ -1,11 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
+import { entriesOf } from "../../console/context/rows.ts";
 import { ConversationReader } from "../../console/conversation/read/conversation-reader.ts";
 import { openReader } from "../../console/conversation/read/open-reader.ts";
 import { messagesIn, PlainReader } from "../../console/conversation/read/plain.ts";
 import { formatOf } from "../../console/conversation/read/recognise.ts";
 import { parseJson } from "../../console/conversation/read/values.ts";
+import { turnsOf } from "../../console/conversation/turns.ts";
+import { weaker } from "../../console/proof/state.ts";
 import { splitValue } from "../../src/client/split-value.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "./message-lines.ts";
@@ -96,6 +99,7 @@ test("a split value is joined, and is unreadable without one of its parts", asyn
   expect(
     messages.map(({ sequence, parts }) => [sequence, Bun.deepEquals(parts, [{ kind: "text", text }])]),
   ).toEqual([[last, true]]);
+  expect(messages[0]?.alsoIn).toEqual(entries.slice(0, -1).map(({ sequence }) => sequence));
   expect(await conversationOf(entries.slice(1), "plain")).toMatchObject({ messages: [], unreadable: [last] });
 });
 
@@ -153,4 +157,49 @@ test("a log of requests has each message once, and a repeated prompt stays", asy
     numbered(payloads.map((payload) => ({ payload: bytesOf(payload) }))),
   );
   expect(messages.flatMap(linesOf)).toEqual(["user: Again", "assistant: Done", "user: Again"]);
+});
+
+const streamed = (...batches: readonly unknown[][]): Entry[] =>
+  numbered(
+    batches.map((batch) => ({
+      key: "chunks",
+      metadata: { producer: "p", batch: "1" },
+      payload: bytesOf(batch),
+    })),
+  );
+
+test("a stream of plain text keeps the chunks that begin with a colon", async () => {
+  const { messages } = await conversationOf(streamed(["Total", ":", " 5 for", ":\n\n", "ferns"]));
+  expect(messages.flatMap(linesOf)).toEqual(["assistant: Total: 5 for:\n\nferns"]);
+});
+
+test("a streamed answer is no better proven than the weakest of its entries", async () => {
+  const entries = streamed(["Do not"], [" cut"], [" it"]);
+  const { messages } = await conversationOf(entries);
+  const bySequence = new Map(entries.map((entry) => [entry.sequence, entry]));
+  expect(
+    messages.flatMap((message) => entriesOf(message, bySequence)).map(({ sequence }) => sequence),
+  ).toEqual([3n, 1n, 2n]);
+  for (const kind of ["does not match", "unchecked", "hashed"] as const)
+    expect(weaker({ kind: "signed", reason: "" }, { kind, reason: "" }).kind).toBe(kind);
+});
+
+test("an ADK event names the entry that holds its large payload", async () => {
+  const entries = numbered([
+    { key: "large", payload: bytesOf({ content: { parts: [{ text: "long" }] } }) },
+    { key: "event", metadata: { follows: "0", large: "1" } },
+  ]);
+  expect((await conversationOf(entries)).messages).toMatchObject([{ sequence: 2n, alsoIn: [1n] }]);
+});
+
+test("a result on an abandoned branch does not pass for the answer to a current call", () => {
+  const call = { kind: "call", id: "c", name: "weigh", arguments: bytesOf({}) } as const;
+  const result = (value: number) =>
+    ({ kind: "result", callId: "c", value: bytesOf(value), isError: false }) as const;
+  const [first, second] = turnsOf([
+    { role: "assistant", parts: [call] },
+    { role: "tool", parts: [result(1)], dropped: "branch" },
+    { role: "tool", parts: [result(2)] },
+  ]);
+  expect([first?.answers.get(call)?.result, second?.message.dropped]).toEqual([result(2), "branch"]);
 });

@@ -7,6 +7,7 @@ import { recordOf, spansIn } from "../../console/traces/records.ts";
 import { contentsOf, type SpanContents } from "../../console/traces/span-contents.ts";
 import { TraceReader } from "../../console/traces/trace-reader.ts";
 import type { WatchItem } from "../../src/client/watch.ts";
+import { erasureRecord } from "../../src/core/erasure.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { JsonObject } from "../../src/search/documents/payload.ts";
 import { until } from "../support/until.ts";
@@ -141,6 +142,26 @@ describe("the reader of a trace", () => {
     expect(reader.state.value.spans.map(({ name }) => name)).toEqual(
       run.slice(0, 18).map((span) => span["name"] as string),
     );
+  });
+
+  test("drops a span that was erased while no watch was open, also at its bound", async () => {
+    const stored = entriesOf(run.slice(0, 5));
+    const reader = readerOf(() => stored, { entries: 3, bytes: 1e9 });
+    await catchUp(reader, 5n);
+    const record = erasureRecord({
+      from: 2,
+      to: 2,
+      lastAtNs: 0n,
+      isWhole: false,
+      erasedAtNs: 1n,
+      by: "",
+      reason: "",
+    });
+    stored.push(
+      create(EntrySchema, { ...record, metadata: Object.fromEntries(record.metadata), sequence: 6n }),
+    );
+    await catchUp(reader, 6n);
+    expect(reader.state.value).toMatchObject({ erased: [2n], spans: { length: 2 } });
   });
 
   test("starts again if the history was replaced while no watch was open", async () => {

@@ -26,7 +26,7 @@ function follow(stored: Entry[]): { transcript: Transcript; read: (isInDoubt?: b
     get,
     openReader: () =>
       Promise.resolve(new ConversationReader(() => new PlainReader(), { entries: 6, bytes: 1e6 })),
-    bound: { entries: 3, bytes: 1e6 },
+    bound: { entries: 3, bytes: 5e5 },
   });
   const read = async (isInDoubt?: boolean): Promise<string> => {
     await transcript.update(BigInt(stored.length), isInDoubt);
@@ -46,6 +46,12 @@ test("a conversation that outgrows the reader begins again at its newest entries
   }
   expect(shown.join(" ")).toBe("ab abc abcd abcde abcdef efg efgh");
   expect(transcript.state.value?.after).toBe(4n);
+});
+
+test("large metadata does not cost the newest message", async () => {
+  const metadata = { note: "a".repeat(400_000) };
+  const { read } = follow(history("abc").map((entry) => ({ ...entry, metadata })));
+  expect(await read()).toBe("bc");
 });
 
 test("another history replaces the conversation, whatever its length", async () => {

@@ -27,23 +27,25 @@ export class AdkReader implements FormatReader {
   /** The place of each invocation's first message. */
   readonly #invocations = new Map<string, number>();
   /** Payloads of more than 4 MiB, by sequence, until an entry points to them. */
-  readonly #large = new Map<string, Uint8Array>();
+  readonly #large = new Map<string, StoredValue>();
   /** The first agent that has spoken. */
   #mainAgent: string | undefined;
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
-    if (key === "large") this.#large.set(String(value.sequence), value.payload.slice());
+    if (key === "large")
+      this.#large.set(String(value.sequence), { ...value, payload: value.payload.slice() });
     const large = metadata["large"];
-    const payload = large === undefined ? value.payload : this.#large.get(large);
+    const holder = large === undefined ? value : this.#large.get(large);
     this.#large.delete(large ?? "");
     if (key === "large" || (key === "snapshot" && "through" in metadata)) return "read";
     if (!/^(?:events?|created)$/.test(key) || !("follows" in metadata)) return "foreign";
     if (key === "created") return "read";
-    const json = payload && parseJson(payload);
+    const json = holder && parseJson(holder.payload);
     const events: unknown[] = Array.isArray(json) ? json : [json];
     if (!events.every(isJsonObject)) return "unreadable";
-    for (const event of events) this.#addEvent(event, value);
+    const alsoIn = holder && holder !== value ? [...(holder.alsoIn ?? []), holder.sequence] : value.alsoIn;
+    for (const event of events) this.#addEvent(event, { ...value, alsoIn });
     return "read";
   }
 

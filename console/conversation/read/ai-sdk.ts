@@ -24,6 +24,7 @@ interface Step {
   readonly parts: Map<string, readonly Part[]>;
   readonly timeNs: bigint;
   sequence: bigint;
+  readonly alsoIn: Set<bigint>;
   facts: Pick<Message, "tokens" | "model">;
   /** Undefined after a change. */
   message: StoredMessage | undefined;
@@ -54,8 +55,15 @@ export class AiSdkReader implements FormatReader {
 
   history(): History {
     const messages = this.#steps.map((step) => {
-      const { parts, sequence, timeNs, facts } = step;
-      step.message ??= { role: "assistant", parts: [...parts.values()].flat(), sequence, timeNs, ...facts };
+      const { parts, sequence, alsoIn, timeNs, facts } = step;
+      step.message ??= {
+        role: "assistant",
+        parts: [...parts.values()].flat(),
+        sequence,
+        alsoIn: [...alsoIn],
+        timeNs,
+        ...facts,
+      };
       return step.message;
     });
     return { messages: messages.filter(({ parts }) => parts.length > 0) };
@@ -79,12 +87,13 @@ export class AiSdkReader implements FormatReader {
   }
 
   #addChunk(producer: string, chunk: unknown, value: StoredValue): void {
-    // A stream of plain text has strings. Those of server-sent events are their end, and comments.
-    const isText = typeof chunk === "string" && !/^(?:data)?:/.test(chunk);
+    const open = this.#open.get(producer);
+    // A stream of plain text has strings, and its text has no id. The strings of server-sent events are their end, and comments.
+    const isText =
+      typeof chunk === "string" && (open?.parts.has("text ") || !/^(?:data)?:.*\n+$/.test(chunk));
     const event = isText ? { type: "text-delta", delta: chunk } : asObject(chunk);
     const type = firstText(event["type"]);
     if (type === undefined || framing.test(type)) return;
-    const open = this.#open.get(producer);
     const step =
       open === undefined || (type === "start-step" && open.parts.size > 0) ? this.#newStep(value) : open;
     this.#open.set(producer, step);
@@ -136,13 +145,22 @@ export class AiSdkReader implements FormatReader {
   }
 
   #newStep({ sequence, timeNs }: StoredValue): Step {
-    const step: Step = { parts: new Map(), sequence, timeNs, facts: {}, message: undefined };
+    const step: Step = {
+      parts: new Map(),
+      sequence,
+      alsoIn: new Set(),
+      timeNs,
+      facts: {},
+      message: undefined,
+    };
     this.#steps.push(step);
     return step;
   }
 }
 
-function change(step: Step, { sequence }: StoredValue): Step {
+function change(step: Step, { sequence, alsoIn = [] }: StoredValue): Step {
+  if (sequence !== step.sequence) step.alsoIn.add(step.sequence);
+  for (const part of alsoIn) step.alsoIn.add(part);
   step.sequence = sequence;
   step.message = undefined;
   return step;

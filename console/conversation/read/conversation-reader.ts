@@ -8,7 +8,8 @@ import { erasureKey } from "../../../src/adapters/erase.ts";
 import { joinBytes, partListType, partsKeyPrefix } from "../../../src/client/split-value.ts";
 import { typeName } from "../../../src/core/readable-payload.ts";
 import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
-import type { FormatReader, Outcome, StoredMessage } from "./format-reader.ts";
+import { sizeOf } from "../../context/stretch.ts";
+import type { FormatReader, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
 import { asObject, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {
@@ -42,7 +43,7 @@ export class ConversationReader {
   readonly #limits: ReadLimits;
   readonly #format: FormatReader;
   /** The parts of split values whose last entry has not come, by their key. */
-  readonly #parts = new Map<string, Uint8Array[]>();
+  readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
   /** Ascending, of the entries that were added with their contents. */
   readonly #sequences: bigint[] = [];
@@ -67,7 +68,7 @@ export class ConversationReader {
     this.#latest = entry.sequence;
     this.#conversation = undefined;
     this.#entries += 1;
-    this.#bytes += entry.payload.length + entry.key.length + Object.entries(entry.metadata).join().length;
+    this.#bytes += sizeOf(entry);
     if (entry.key === erasureKey && entry.metadata["converge-ledger/erases"] !== undefined)
       this.#erase(entry);
     else if (this.#isFull()) return;
@@ -109,23 +110,26 @@ export class ConversationReader {
     if (key.startsWith(partsKeyPrefix) && metadata["part"] !== undefined) {
       const parts = this.#parts.get(key) ?? [];
       // A payload is a view of the whole answer that it came in.
-      parts.push(payload.slice());
+      parts.push({ sequence, payload: payload.slice() });
       this.#parts.set(key, parts);
       return "read";
     }
-    const whole = metadata[typeName] === partListType ? this.#joined(payload) : payload;
+    const whole = metadata[typeName] === partListType ? this.#joined(payload) : { payload };
     return whole === undefined
       ? "unreadable"
-      : this.#format.add({ key, metadata, payload: whole, sequence, timeNs });
+      : this.#format.add({ key, metadata, ...whole, sequence, timeNs });
   }
 
   /** Returns undefined if a part is missing. */
-  #joined(partList: Uint8Array): Uint8Array | undefined {
+  #joined(partList: Uint8Array): Pick<StoredValue, "payload" | "alsoIn"> | undefined {
     const list = asObject(parseJson(partList));
     const key = firstText(list["partsKey"]) ?? "";
-    const whole = joinBytes(this.#parts.get(key) ?? []);
+    const parts = this.#parts.get(key) ?? [];
+    const payload = joinBytes(parts.map((part) => part.payload));
     this.#parts.delete(key);
-    return whole.length === list["bytes"] ? whole : undefined;
+    return payload.length === list["bytes"]
+      ? { payload, alsoIn: parts.map(({ sequence }) => sequence) }
+      : undefined;
   }
 
   #erase(record: Entry): void {

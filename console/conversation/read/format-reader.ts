@@ -18,10 +18,12 @@ export interface StoredValue {
   readonly metadata: Readonly<Record<string, string>>;
   readonly payload: Uint8Array;
   readonly sequence: bigint;
+  /** The entries of its parts. */
+  readonly alsoIn?: readonly bigint[] | undefined;
   readonly timeNs: bigint;
 }
 
-export type Source = Pick<StoredValue, "sequence" | "timeNs">;
+export type Source = Pick<StoredValue, "sequence" | "alsoIn" | "timeNs">;
 
 /** `foreign`: the entry is not the framework's. `unreadable`: it has the framework's key, but its payload cannot be decoded. */
 export type Outcome = "read" | "foreign" | "unreadable";
@@ -38,8 +40,8 @@ export interface FormatReader {
 }
 
 /** A message's own time is preferred to that of its entry. */
-export function storedMessage(message: Message, { sequence, timeNs }: Source): StoredMessage {
-  return { ...message, sequence, timeNs: message.timeNs ?? timeNs };
+export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: Source): StoredMessage {
+  return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
 }
 
 export function noticeOf(text: string, isError = false): Message {

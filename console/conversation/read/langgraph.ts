@@ -5,6 +5,7 @@
  * @module
  */
 
+import { piecesMax } from "../../../src/adapters/langgraph/pieces.ts";
 import { idOf } from "../../../src/adapters/names.ts";
 import { isJsonObject } from "../../../src/search/documents/payload.ts";
 import {
@@ -51,8 +52,6 @@ interface Write {
   /** A string is the id of a message to remove. */
   readonly changes: readonly (Version | string)[];
 }
-
-const piecesMax = 8;
 
 export class LangGraphReader implements FormatReader {
   readonly #slots = new Slots();
@@ -253,8 +252,8 @@ export class LangGraphReader implements FormatReader {
   }
 }
 
-function pieceOf(items: readonly ChannelItem[], { sequence, timeNs }: StoredValue): Piece {
-  return { source: { sequence, timeNs }, items, repeats: new Map() };
+function pieceOf(items: readonly ChannelItem[], { sequence, alsoIn, timeNs }: StoredValue): Piece {
+  return { source: { sequence, alsoIn, timeNs }, items, repeats: new Map() };
 }
 
 function mapIn<Key, Value>(maps: Map<Key, Map<string, Value>>, key: Key): Map<string, Value> {
