@@ -5,7 +5,7 @@ import { basePathOf } from "./shell/base-path.ts";
 /** The file name of `main.tsx` as it was built. */
 declare const FIRST_MODULE: string;
 
-import(`${basePathOf(location.pathname)}/console/modules/${FIRST_MODULE}`).catch(() => {
+import(`${location.origin}${basePathOf(location.pathname)}/console/modules/${FIRST_MODULE}`).catch(() => {
   document.body.textContent =
     "The console did not load. Reload the page; a proxy must pass /console/modules/.";
 });

@@ -126,6 +126,8 @@ export const limits = {
     contextsCachedMax: 131_072,
     searchFreshEntriesMax: 5000,
     searchFreshBytesMax: 8 * MiB,
+    histogramStepsMax: 400,
+    histogramPagesMax: 2048,
     searchesRunningMax: 4,
     searchesWaitingMax: 256,
     tilesCachedMax: 256,

@@ -4,13 +4,14 @@ import asyncio
 from collections.abc import AsyncGenerator, Iterator
 from typing import Any
 
-from converge_ledger.adk import LedgerSessionService
 from google.adk.agents import LlmAgent
 from google.adk.events import Event
 from google.adk.models import BaseLlm, LlmRequest, LlmResponse
 from google.adk.runners import Runner
 from google.genai import types
 from report import compact, report
+
+from converge_ledger.adk import LedgerSessionService
 
 IDS: dict[str, Any] = {"user_id": "user", "session_id": "garden"}
 

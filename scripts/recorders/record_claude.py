@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import claude_agent_sdk as sdk
-from converge_ledger.claude_agent import LedgerSessionStore
 from report import compact, report
+
+from converge_ledger.claude_agent import LedgerSessionStore
 
 
 def lines_of(messages: list[sdk.SessionMessage]) -> Iterator[str]:

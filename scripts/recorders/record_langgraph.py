@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from datetime import date
 from typing import Annotated, Any, TypedDict
 
-from converge_ledger.langgraph import LedgerSaver
 from langchain_core.messages import (
     AIMessage,
     AnyMessage,
@@ -23,6 +22,8 @@ from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 from langgraph.graph import START, MessagesState, StateGraph, add_messages
 from langgraph.prebuilt import ToolNode
 from report import compact, report
+
+from converge_ledger.langgraph import LedgerSaver
 
 
 @tool

@@ -7,8 +7,9 @@ from typing import Any
 
 from agents import Agent, OpenAIResponsesCompactionSession, Runner, function_tool, set_tracing_disabled
 from agents.testing import ScriptedModel, assistant_message, function_call
-from converge_ledger.openai_agents import LedgerSession
 from report import report
+
+from converge_ledger.openai_agents import LedgerSession
 
 
 @function_tool

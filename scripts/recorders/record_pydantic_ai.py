@@ -3,11 +3,12 @@
 import asyncio
 from collections.abc import Iterator
 
-from converge_ledger.pydantic_ai import LedgerConversationStore, LedgerStepStore
 from pydantic_ai import Agent, BinaryContent, Conversation, ModelRetry, RequestUsage, messages
 from pydantic_ai.models.function import AgentInfo, FunctionModel
 from pydantic_ai_harness.step_persistence import StepPersistence, continue_run
 from report import compact, report
+
+from converge_ledger.pydantic_ai import LedgerConversationStore, LedgerStepStore
 
 
 def water(plant: str) -> str:
