@@ -1,16 +1,15 @@
-import { afterAll, describe, expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
 
-describe.skipIf(lacksChromium)("the console of a lone server (needs Chromium)", async () => {
+describe.skipIf(lacksChromium)("the console of a lone server (needs Chromium)", () => {
   const open = useChromium();
-  const server = await startServerProcess();
-  afterAll(() => server[Symbol.asyncDispose]());
-  const client = createLedgerClient({ url: server.url });
 
   test("shows the lag of consumers and of the index, and no lack of replicas", async () => {
+    await using server = await startServerProcess();
+    const client = createLedgerClient({ url: server.url });
     await client.append("orders/1", "facts", "first");
     await client.consumers.save("billing", { prefix: "orders/", cursor: "" });
     await client.append("orders/2", "facts", "second");
@@ -27,6 +26,8 @@ describe.skipIf(lacksChromium)("the console of a lone server (needs Chromium)", 
   });
 
   test("keeps seven windows live", async () => {
+    await using server = await startServerProcess();
+    const client = createLedgerClient({ url: server.url });
     const ids = Array.from({ length: 7 }, (_, at) => `window-${at}`);
     await using tab = await open(`${server.url}/console/health`);
     const windows: Page[] = [];
