@@ -1,7 +1,8 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
-import { authorMetadataName } from "../../src/core/entry.ts";
+import { parseCauses } from "../../src/core/causes.ts";
+import { authorMetadataName, causesMetadataName } from "../../src/core/entry.ts";
 import { parseQueryText } from "../../src/search/text/query-text.ts";
 import { count, roughly } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
@@ -55,6 +56,7 @@ function Hit({
   const { context, entry, excerpt, before, after } = hit;
   const span = useSpanFields(hit);
   const author = entry.metadata[authorMetadataName];
+  const causeCount = parseCauses(entry.metadata[causesMetadataName]).length;
   const name = span.get("span.name") ?? "";
   const text = excerpt.startsWith(`${name} · `) ? excerpt.slice(`${name} · `.length) : excerpt;
   // A framework's bookkeeping has no text, and its copies repeat the hit. Spans are stored in order of arrival.
@@ -86,7 +88,9 @@ function Hit({
         {author !== undefined && <Text of={`by ${author}`} />}
         <span class="hit-links">
           <a href={entryLink(context, entry.sequence)}>Entry {String(entry.sequence)}</a>
-          <a href={whyLink(context, entry.sequence)}>Why</a>
+          <a class={causeCount > 0 ? "hit-causes" : undefined} href={whyLink(context, entry.sequence)}>
+            {causeCount === 0 ? "Why" : `Why: ${causeCount} direct ${causeCount === 1 ? "cause" : "causes"}`}
+          </a>
         </span>
       </div>
     </>

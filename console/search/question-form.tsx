@@ -39,7 +39,7 @@ export function QuestionForm({ question, onRepeat }: FormProps): JSX.Element {
     const link = searchLink(
       changed(question, { ...typed, ...(typed["prefix"] && { context: "" }), ...range }),
     );
-    if (link === location.pathname + location.search) onRepeat();
+    if (link === searchLink(Object.fromEntries(question))) onRepeat();
     else go(link);
   };
   const choose = (preset: string): void => {

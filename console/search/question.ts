@@ -18,12 +18,21 @@ export function isField(name: string): boolean {
   return /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name);
 }
 
-/** Unknown parameters are left out, and only a filter has several values. */
+const idSeparators = /[-_.:/@#]+/;
+
+/** Returns the parts of an id such as INV-20417; none for other text. */
+export function idParts(text: string): string[] {
+  const parts = text.split(idSeparators);
+  return parts.length > 1 && parts.every((part) => /^[\p{L}\p{M}\p{N}]+$/u.test(part)) ? parts : [];
+}
+
+/** Unknown parameters are left out, and only a filter has several values. An id becomes a phrase, or each of its parts would match alone. */
 export function questionOf(parameters: URLSearchParams): Question {
   const question = new Map<string, readonly string[]>();
   for (const [name, value] of parameters) {
     if (value === "") continue;
     if (isField(name)) question.set(name, [...new Set([...(question.get(name) ?? []), value])]);
+    else if (name === "q" && idParts(value).length > 0) question.set(name, [`"${value}"`]);
     else if (scopeNames.includes(name) || viewNames.includes(name)) question.set(name, [value]);
   }
   return question;

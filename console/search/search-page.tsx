@@ -14,6 +14,7 @@ import { Hits } from "./hits.tsx";
 import { QuestionForm } from "./question-form.tsx";
 import {
   changed,
+  idParts,
   isAboutSpans,
   type Question,
   questionOf,
@@ -58,6 +59,7 @@ export function SearchPage(): JSX.Element {
   }, [question]);
 
   const words = valueOf(question, "q");
+  const parts = idParts(/^"(.*)"$/.exec(words)?.[1] ?? "");
   return (
     <>
       <div class="unseen">
@@ -78,6 +80,12 @@ export function SearchPage(): JSX.Element {
           <p class="muted">
             Any word may match.{" "}
             <a href={searchLink(changed(question, { q: `"${words}"` }))}>Only the exact phrase</a>
+          </p>
+        )}
+        {result !== undefined && parts.length > 0 && (
+          <p class="muted">
+            Searched as a phrase.{" "}
+            <a href={searchLink(changed(question, { q: parts.join(" ") }))}>Match any part</a>
           </p>
         )}
         {hasMatches && !isAsked && <a href={searchLink({ group_by: "day" })}>Count all entries</a>}

@@ -95,7 +95,7 @@ function Progress({ counting, hasCopies }: ProgressProps): JSX.Element {
       <span role="status" class={next !== undefined && !isRunning ? "badge warn" : undefined}>
         {next === undefined ? `${count(total)} in total` : unfinished}
       </span>
-      {hasCopies && <span class="totals-note">with every stored copy of a message</span>}
+      {hasCopies && <span class="totals-note">Totals count every stored copy; hits leave out repeats.</span>}
       {next !== undefined && (
         <button type="button" onClick={isRunning ? stop : resume}>
           {isRunning ? "Stop" : "Continue counting"}
@@ -118,6 +118,8 @@ function OverTime({ question, counting, name, range }: ViewProps & { range: Time
   const linkTo = (fromMs: number, toMs: number): string =>
     searchLink(changed(question, narrowed(range, fromMs, toMs)));
   const rows = bars.filter(({ value }) => value !== 0).toReversed();
+  if (counting.next !== undefined && counting.groups.size === 0)
+    return <p class="totals-placeholder">The chart appears when entries have been counted.</p>;
   return (
     <>
       <Chart name={title} bars={bars} onPick={(fromMs, toMs) => go(linkTo(fromMs, toMs))} />

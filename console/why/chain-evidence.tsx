@@ -22,6 +22,8 @@ import { ledger, serverUrl } from "../shell/server.ts";
 import { nameOf } from "./entry-card.tsx";
 
 const unprovenShownMax = 10;
+const keySourceWords =
+  "To verify it, you need the “key for verifiers”. The server prints that key when it starts, and so does the last command below.";
 
 export function ChainEvidence({ entry }: { readonly entry: LinkedEntry }): JSX.Element {
   const name = fileName(`${entry.context}-${entry.sequence}.chain`);
@@ -72,5 +74,6 @@ async function checkedChain(entry: LinkedEntry, attempt: Attempt): Promise<Made>
     .map((cause) => `${referenceText(cause)} (${claimInWords(cause.claim)})`);
   if (unproven.length > gaps.length) gaps.push(`and ${count(unproven.length - gaps.length)} more`);
   const incomplete = ` The chain is incomplete, and verifies only if that is accepted. Unproven: ${gaps.join(", ")}.`;
-  return { text, outcome: `${saved} It has ${chainCounts(chain)}.${chain.complete ? "" : incomplete}` };
+  const contents = `It has ${chainCounts(chain)}.${chain.complete ? "" : incomplete}`;
+  return { text, outcome: `${saved} ${contents} ${keySourceWords}` };
 }

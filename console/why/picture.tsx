@@ -34,9 +34,7 @@ export function Picture({ walks }: { readonly walks: Walks }): JSX.Element {
       chosen.offsetTop - (box.current.clientHeight - chosen.offsetHeight) / 2,
     );
     // After a step from another page of the console, the keyboard continues in the picture.
-    if (document.activeElement?.tagName !== "MAIN") return;
-    chosen.querySelector("a")?.focus({ preventScroll: true });
-    chosen.scrollIntoView({ block: "nearest" });
+    if (document.activeElement?.tagName === "MAIN") chosen.querySelector("a")?.focus({ preventScroll: true });
   }, [layout]);
   return (
     <div

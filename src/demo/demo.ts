@@ -52,7 +52,8 @@ export async function runDemo({ port, live, print }: DemoOptions, host: DemoHost
   const work = async (): Promise<never> => {
     const shop = await connectShop(url);
     await fill(shop, clock, nowMs, stopping);
-    await print(welcomeText({ url, directory, live, refund: labelledEntry(shop, storyRefund) }));
+    const refund = labelledEntry(shop, storyRefund);
+    await print(welcomeText({ url, directory, live, refund, verifierKey: await server.logKey() }));
     await print(`ready in ${Math.round(performance.now())} ms\n`);
     for (let index = 0; ; index += 1) {
       await sleep(livePauseMs, undefined, { signal: stopping });

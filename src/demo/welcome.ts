@@ -12,9 +12,12 @@ export interface Welcome {
   readonly live: boolean;
   /** The entry of the refund, as CONTEXT@SEQUENCE. */
   readonly refund: string;
+  readonly verifierKey: string;
 }
 
-export function welcomeText({ url, directory, live, refund }: Welcome): string {
+export function welcomeText({ url, directory, live, refund, verifierKey }: Welcome): string {
+  const at = refund.lastIndexOf("@");
+  const whyPage = `${url}/console/why/${refund.slice(at + 1)}/${encodeURIComponent(refund.slice(0, at))}`;
   const questions = [
     [`Which conversation mentioned invoice ${storyInvoice}?`, `search '"${storyInvoice}"'`],
     [
@@ -31,6 +34,11 @@ Open the console: ${url}/console/
 Questions to try there, or in another terminal:
 
 ${questions.map(([question, command]) => `  ${question}\n    converge-ledger ${command} --url ${url}\n`).join("\n")}
+The refund's causes in the console: ${whyPage}
+
+Evidence that you save there can be checked on the Verify page, with this key for verifiers:
+${verifierKey}
+
 ${live ? "New work keeps arriving. " : ""}Ctrl-C stops the demo and removes its ledger, with anything that you add:
 ${directory}
 `;

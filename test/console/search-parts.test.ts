@@ -84,3 +84,11 @@ describe("bars over time", () => {
     });
   });
 });
+
+test("an id is searched as a phrase, and other text as it is typed", () => {
+  const searched = (q: string): string | undefined =>
+    selectionOf(questionOf(new URLSearchParams({ q }))).text;
+  for (const id of ["INV-20417", "track_parcel", "a@example.com"]) expect(searched(id)).toBe(`"${id}"`);
+  for (const text of ["refund", "refund.", "INV 20417", '"INV-20417"', "invoice INV-20417", "don't"])
+    expect(searched(text)).toBe(text);
+});

@@ -144,7 +144,10 @@ describe.skipIf(lacksChromium)("why in the console (needs Chromium)", () => {
     await using tab = await open(`${url}/console/why/1/payments`);
     const { page } = tab;
     const text = await savedBy(page, button(page, "Evidence of the chain"));
-    await says(page, /^Saved, cosigned by outsider.* It has 5 entries in 5 contexts, 1 erased\.$/);
+    await says(
+      page,
+      /^Saved, cosigned by outsider.* It has 5 entries in 5 contexts, 1 erased\. To verify it, you need the “key/,
+    );
     const [file, copy] = [`${ledger.folder}/refund.chain`, `${ledger.folder}/verify.html`];
     await Bun.write(file, text);
     const { stdout, code } = await ledger.run("verify", file, "--policy", "policy");

@@ -109,6 +109,15 @@ describe("a demo among the settings of a real ledger", () => {
       expect(effects).toContain(effect);
   });
 
+  test("the printed address is the refund's, and the printed key verifies its chain", async () => {
+    const [, refund = ""] = printed("Why was refund");
+    expect(demo.child.stdout()).toContain(`/console/why/${refund.split("@")[1]}/billing%2Frefunds\n`);
+    using folder = temporaryDirectory();
+    await lines("prove", "--with-causes", refund, "-o", `${folder.path}/chain`);
+    const key = /key for verifiers:\n(.*)/.exec(demo.child.stdout())?.[1] ?? "";
+    expect((await runExecutable(["verify", `${folder.path}/chain`, "--key", key])).code).toBe(0);
+  });
+
   test("a consumer lags, an entry is erased, and hashes and proofs hold", async () => {
     expect((await lines("consumers"))[0]).toMatch(/^bookkeeping-export\tbilling\/\*\t-\t[1-9]/);
     const [, erased] = await ledger.last("customers/C-1007");
