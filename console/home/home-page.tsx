@@ -7,11 +7,13 @@
 import type { JSX } from "preact";
 import { listedPrefix } from "../../src/client/context-pattern.ts";
 import { ContextList, useContexts, wantedContexts } from "../contexts/context-list.tsx";
+import type { Shown, Wanted } from "../contexts/listing.ts";
 import { Command } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
 import { pageLink, parameter } from "../shell/router.ts";
 import { caller, ledger, outage, serverUrl } from "../shell/server.ts";
+import { defaultPrefix, tracePrefixOf } from "../traces/links.ts";
 import { Activity } from "./activity.tsx";
 import { Folders } from "./folders.tsx";
 import { SearchBox } from "./search-box.tsx";
@@ -51,12 +53,21 @@ function Overview({ prefix }: { readonly prefix: string }): JSX.Element {
           <Activity prefix={prefix} />
           <div class="overview">
             <Folders prefix={prefix} />
-            <ContextList shown={value} wanted={wanted} />
+            <ContextList shown={value && withoutTraceLists(value, wanted)} wanted={wanted} />
           </div>
         </>
       )}
     </>
   );
+}
+
+/** Each run also changes the lists of traces of its service and its conversation, which would crowd the latest changes. */
+function withoutTraceLists(shown: Shown, { prefix, filter, order }: Wanted): Shown {
+  if (order !== "recent" || prefix + filter !== "") return shown;
+  const contexts = shown.contexts.filter(
+    ({ contextId }) => !contextId.startsWith(defaultPrefix) || tracePrefixOf(contextId) !== undefined,
+  );
+  return contexts.length === 0 ? shown : { ...shown, contexts };
 }
 
 function Beginning(): JSX.Element {

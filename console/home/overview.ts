@@ -5,6 +5,7 @@
  */
 
 import { identify, textOf } from "../shell/server.ts";
+import { plainLine } from "./plain-line.ts";
 
 export interface Answers {
   readonly activity: { readonly counts: readonly number[]; readonly gaps: readonly string[] };
@@ -38,5 +39,7 @@ export async function readOverview<Part extends keyof Answers>(
     await identify(signal);
     return await read();
   });
-  return JSON.parse(text) as Answers[Part];
+  const plain = (name: string, value: unknown): unknown =>
+    name === "text" && typeof value === "string" ? plainLine(value) : value;
+  return JSON.parse(text, plain) as Answers[Part];
 }

@@ -36,6 +36,9 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
   const hasContents = [input, output].some(
     ({ messages, value }) => messages.length > 0 || value !== undefined,
   );
+  // A model's input is long, and would push its output out of sight.
+  const isOutputFirst = span.kind === "llm";
+  const inputSection = <Contents title={isTool ? "Arguments" : "Input"} of={input} />;
   const attributeCount = Object.keys(attributes).length;
   const tree = useMemo(() => <Tree of={jsonOf(attributes)} />, [attributes]);
   return (
@@ -58,8 +61,9 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
           )}
         </div>
       ))}
-      <Contents title={isTool ? "Arguments" : "Input"} of={input} />
+      {!isOutputFirst && inputSection}
       <Contents title={isTool ? "Result" : "Output"} of={output} />
+      {isOutputFirst && inputSection}
       {!hasContents && (span.kind === "llm" || isTool) && (
         <p class="muted">
           This span has no input or output. Many instrumentations record them only when told to.
@@ -143,7 +147,7 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
   return useMemo(() => {
     const { messages, value } = of;
     if (messages.length === 0 && value === undefined) return null;
-    // Each call repeats the conversation so far, which would push its output out of sight.
+    // Each call repeats the conversation so far.
     const turn = messages.findLastIndex(({ role }) => role === "user");
     const earlier = messages.slice(0, turn > earlierShownMax ? turn : 0);
     return (

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { parseSequence } from "../context/jump.ts";
 import { Payload } from "../payload/payload.tsx";
 import { duration, rowsOf } from "../payload/spans.ts";
@@ -26,6 +26,8 @@ interface Choice {
 
 /** Browsers limit how often the address may change, and a held arrow key would exceed that. */
 const addressDelayMs = 200;
+/** As in traces.css: the selected span is below the tree. */
+const stackedPanes = "(width<60rem)";
 
 export function TracePage({ contextId }: { readonly contextId: string }): JSX.Element {
   const key = parameter("key");
@@ -94,6 +96,7 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
   const [choice, choose] = useState<Choice>({ sequence: parseSequence(place.hash) });
   const [folded, setFolded] = useState<ReadonlySet<TraceSpan>>(new Set());
   const [filter, setFilter] = useState("");
+  const panes = useRef<HTMLDivElement>(null);
   const branches = useMemo(() => new Branches(rows), [rows]);
   const failed = useMemo(() => rows.flatMap(({ span }) => (span.isError ? span : [])), [rows]);
   const isFlat = filter.trim() !== "";
@@ -110,6 +113,9 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
 
   useLayoutEffect(() => choose({ sequence: parseSequence(place.hash) }), [place]);
   useLayoutEffect(() => selected && setFolded(branches.revealing(selected, folded)), [choice]);
+  useEffect(() => {
+    if (choice.sequence !== undefined && matchMedia(stackedPanes).matches) panes.current?.scrollIntoView();
+  }, [choice]);
   useEffect(() => {
     if (choice.id === undefined) return undefined;
     const link = contextLink(contextId, choice.sequence, { key: parameter("key"), view: "trace" });
@@ -132,7 +138,7 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
     rows.flatMap(({ span, depth }) => (hasOneAxis && depth === 0 && span.parentId === "" ? [] : span));
   const length = rows[0]?.axis.length ?? 0;
   return (
-    <div class="trace-panes">
+    <div ref={panes} class="trace-panes">
       <div class="card flush">
         <div class="span-tools">
           {failed.length > 0 && (

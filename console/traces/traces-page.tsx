@@ -5,6 +5,7 @@ import { useAction } from "../shell/loading.ts";
 import { Heading, Problem, submitted } from "../shell/parts.tsx";
 import { go, parameter, tracesLink } from "../shell/router.ts";
 import { caller, ledger, may } from "../shell/server.ts";
+import { ConversationLinks } from "./conversation-links.tsx";
 import { defaultPrefix } from "./links.ts";
 import { counted } from "./missing.tsx";
 import { emptyListing, extend, hasMore, type TraceFilter } from "./trace-listing.ts";
@@ -61,6 +62,9 @@ export function TracesPage(): JSX.Element {
         {input("prefix", "Prefix", likelyPrefix())}
         <button>Show</button>
       </form>
+      {query.conversation !== "" && (
+        <ConversationLinks conversation={query.conversation} prefix={query.prefix || likelyPrefix()} />
+      )}
       {["", "error", "ok"].includes(query.status) ? (
         <Traces key={key} query={query} />
       ) : (

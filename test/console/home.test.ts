@@ -1,9 +1,18 @@
 import { describe, expect, test } from "bun:test";
+import { plainLine } from "../../console/home/plain-line.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
 
 const open = useChromium();
+
+test("a preview loses Markdown's marks, and keeps other stars and underscores", () => {
+  expect(plainLine("## Sum **249 EUR** for `A-1`, *see* [this](https://a.example/b)")).toBe(
+    "Sum 249 EUR for A-1, see this",
+  );
+  const plain = "2 ** 8, a*b*c, __init__, *.ts and *.js, order # 7";
+  expect(plainLine(plain)).toBe(plain);
+});
 
 describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
   test("says what is going on, narrows to a folder, and leads to searches, contexts and entries", async () => {
@@ -24,7 +33,7 @@ describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
     expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThanOrEqual(120_000);
     await expectAccessible(page, "home");
 
-    await client.append("support/41", "note", "My card is 5500.");
+    await client.append("support/41", "note", "My card is **5500**.");
     await newest.getByText("My card is 5500.").waitFor();
     await client.erase("support/41", 2, { reason: "a card number" });
     await newest.getByText("Where is my parcel?").waitFor();
@@ -62,5 +71,13 @@ describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
     }
     await box.fill("42");
     await page.getByRole("link", { name: "Context support/42" }).waitFor();
+
+    const trace = `otel/traces/${"a".repeat(32)}`;
+    await client.append(trace, "span", "{}");
+    await client.append("otel/shop", "trace", "{}");
+    await page.goto(`${server.url}/console/`);
+    await newest.getByRole("link", { name: trace }).waitFor();
+    await page.getByRole("link", { name: "otel/", exact: true }).click();
+    await newest.getByRole("link", { name: "otel/shop" }).waitFor();
   });
 });

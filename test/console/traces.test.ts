@@ -38,6 +38,10 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
     await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306$/);
+    await shows(page, ".conversation-links", "Search for its id");
+    for (const id of ["openai/chat-7", "langgraph/chat-70"]) await client.append(id, "note", "Hello");
+    await page.reload();
+    await shows(page, ".conversation-links", /conversation:openai\/chat-7$/);
     await expectAccessible(page, "traces");
 
     await page.locator(".failed-trace th a").click();
@@ -50,6 +54,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await page.locator(".span-row", { hasText: "chat small-1" }).last().click();
     await shows(page, "[aria-label=Input]", "Then send a reminder to Zoë");
     await shows(page, "[aria-label=Output]", "The mailbox refused the reminder.");
+    await shows(page, "[aria-label=Output] + [aria-label=Input]", "Zoë");
     await shows(page, ".span-facts", "Modelsmall-1Tokens15 (10 in, 5 out)");
     await shows(page, `${selected} .proof`, "hashed");
     expect(await page.locator(".trace-gap").count()).toBe(0);
@@ -96,6 +101,13 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     }
     await page.getByLabel("Filter spans").fill("call 432");
     await shows(page, ".span-axis", "19 of 10,000 spans match");
+
+    await page.setViewportSize({ width: 375, height: 667 });
+    await click(page, "2 failed spans");
+    await until("the detail is in sight on a phone", async () => {
+      const box = await page.locator(".span-detail").boundingBox();
+      return box !== null && box.y < 500;
+    });
   });
 
   test("a trace grows, shows its logs, and says what is missing", async () => {
