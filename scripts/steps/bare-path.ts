@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 
 /** The programs that tests may use without a check: Node, git, a shell and its basic commands. */
 const basicPrograms =
-  `node npm npx git sh bash env awk basename cat chmod cmp cp cut date dd diff dirname du find grep gzip head id kill ln ls
+  `node npm npx git sh bash env awk base64 basename cat chmod cmp cp cut date dd diff dirname du find grep gzip head id kill ln ls
   mkdir mkfifo mktemp mv printf ps readlink rm sed seq sleep sort stat tail tar tee test touch tr true uname uniq wc xargs`.split(
     /\s+/,
   );

@@ -32,11 +32,13 @@ const python = await pythonWith("json, urllib.request");
 const grpcPython = await pythonWith("grpc, google.protobuf");
 
 /** Returns a program that a block needs and this machine does not have. */
-export function lacks({ language, text }: CodeBlock): string | undefined {
+export function lacks({ language, text, first }: CodeBlock): string | undefined {
   const needed = [
     ...(language === "js" || /^npx /m.test(text) ? ["node"] : []),
     ...(/^sh \S*check\.sh /m.test(text) ? ["go", "sha256sum"] : []),
-    ...["curl", "jq", "protoc"].filter((name) => new RegExp(`(?:^|\\| |\\$\\()${name} `, "m").test(text)),
+    ...["curl", "jq", "protoc"].filter((name) =>
+      new RegExp(`(?:^|\\| |\\$\\()${name} `, "m").test(first + text),
+    ),
   ];
   if (language === "python" && python === undefined) return "python3";
   if (/^import grpc$/m.test(text) && (grpcPython === undefined || Bun.which("protoc") === null))

@@ -71,6 +71,7 @@ test("only these examples are not run", () => {
     "docs/api.md: installs packages from PyPI",
     "docs/benchmarks.md: takes hours",
     "docs/benchmarks.md: takes many minutes",
+    "docs/cli.md: test/demo runs it",
     "docs/client.md: test/package installs the package",
     "docs/operations.md: needs files of a release, and root",
     "docs/operations.md: needs Docker",
