@@ -124,7 +124,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
 
   test("serves the console", async () => {
     await using _ = await serve(installed);
-    expect(await (await fetch(`${url}/console/`)).text()).toContain("Verify evidence");
+    expect(await (await fetch(`${url}/console/verify`)).text()).toContain("Verify evidence");
   });
 
   test("two agents follow each other", async () => {
@@ -222,7 +222,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     await chmod(`${place}/bin/converge-ledger.js`, 0o755);
     expect(await Bun.file(`${place}/src/main.ts`).exists()).toBeTrue();
     await using _ = await serve(installed);
-    expect(await (await fetch(`${url}/console/`)).text()).toContain("Verify evidence");
+    expect(await (await fetch(`${url}/console/verify`)).text()).toContain("Verify evidence");
     await using agent = start(installed, ["node", "agent.mjs"], { LEDGER_URL: url });
     await agent.next(/^step \d+:/);
   });
