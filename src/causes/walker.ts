@@ -13,6 +13,7 @@ import { refused } from "../core/reasons.ts";
 import { SharedPool } from "../core/shared-pool.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { EntryIndex } from "../search/index-port.ts";
+import { withShare } from "../search/with-share.ts";
 import { WalkGraph } from "./walk-graph.ts";
 import type { WalkRequest, WalkResult } from "./walk-port.ts";
 import { WalkReader } from "./walk-reader.ts";
@@ -39,24 +40,21 @@ export class Walker {
     checkRange("sequence", request.sequence, limits.sequenceMax);
     const depth = checkRange("depth", request.depth || limits.walkDepthDefault, limits.walkDepthMax);
     const limit = checkRange("limit", request.limit || limits.walkEntriesDefault, limits.walkEntriesMax);
-    const share = this.#running.take(pass.caller, 1);
-    if (share === undefined) throw overloaded();
-    const displaced = new AbortController();
-    share.onCut(() => displaced.abort(overloaded()));
-    try {
-      const { index, clock } = this.#parts;
-      const graph = new WalkGraph(depth, limit, request.hold);
-      const either = AbortSignal.any([signal, displaced.signal]);
-      const reader = new WalkReader({ pass, clock, graph, hold: request.hold, signal: either });
-      const first = await reader.first(request);
-      if (request.effects) {
-        const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };
-        await walkToEffects({ graph, reader, index, scope, signal: either }, first);
-      } else await walkToCauses(graph, reader, first);
-      return graph.result();
-    } finally {
-      share.close();
-    }
+    return await withShare(
+      { pool: this.#running, holder: pass.caller, overloaded },
+      signal,
+      async (ended) => {
+        const { index, clock } = this.#parts;
+        const graph = new WalkGraph(depth, limit, request.hold);
+        const reader = new WalkReader({ pass, clock, graph, hold: request.hold, signal: ended });
+        const first = await reader.first(request);
+        if (request.effects) {
+          const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };
+          await walkToEffects({ graph, reader, index, scope, signal: ended }, first);
+        } else await walkToCauses(graph, reader, first);
+        return graph.result();
+      },
+    );
   }
 }
 

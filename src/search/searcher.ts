@@ -16,6 +16,7 @@ import { checkSelection } from "./documents/matcher.ts";
 import type { EntryIndex, Histogram, Periods } from "./index-port.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
+import { withShare } from "./with-share.ts";
 
 export interface SearcherParts {
   readonly index: EntryIndex;
@@ -51,20 +52,12 @@ export class Searcher {
     return await this.#run(pass, signal, (ended) => this.#parts.index.histogram(query, ended));
   }
 
-  async #run<Result>(
+  #run<Result>(
     pass: Pass,
     signal: AbortSignal,
     work: (signal: AbortSignal) => Promise<Result>,
   ): Promise<Result> {
-    const share = this.#running.take(pass.caller, 1);
-    if (share === undefined) throw overloaded();
-    const displaced = new AbortController();
-    share.onCut(() => displaced.abort(overloaded()));
-    try {
-      return await work(AbortSignal.any([signal, displaced.signal]));
-    } finally {
-      share.close();
-    }
+    return withShare({ pool: this.#running, holder: pass.caller, overloaded }, signal, work);
   }
 }
 
