@@ -8,15 +8,12 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
 import { totalsOf } from "../conversation/turns.ts";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { contextLink, tracesLink } from "../shell/router.ts";
 import { findTraces } from "./find-traces.ts";
 import type { TranscriptState } from "./transcript.ts";
 import type { Wanted } from "./use-feed.ts";
-
-const counted = (value: number, one: string, many = `${one}s`): string =>
-  `${count(value)} ${value === 1 ? one : many}`;
 
 export function Totals({
   of: { conversation },

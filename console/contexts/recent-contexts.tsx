@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { type Answers, readOverview } from "../home/overview.ts";
-import { count, dateOf, utcTime } from "../shell/format.ts";
+import { counted, dateOf, utcTime } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
@@ -23,9 +23,7 @@ export function RecentContexts({ shown }: { readonly shown: Shown }): JSX.Elemen
           </span>
           <Age of={dateOf(context.lastAppendedAtNs)} />
           {index < recentShownMax && <Preview context={context} />}
-          <span class="note recent-count">
-            {count(context.latestSequence)} {context.latestSequence === 1n ? "entry" : "entries"}
-          </span>
+          <span class="note recent-count">{counted(context.latestSequence, "entry", "entries")}</span>
         </li>
       ))}
     </ul>

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { pageLink, parameter } from "../shell/router.ts";
@@ -37,7 +37,7 @@ export function Folders({ prefix }: { readonly prefix: string }): JSX.Element | 
 }
 
 function countsOf({ contexts, entries, more }: Folder): string {
-  const counted = (value: number, one: string, many: string): string =>
-    more ? `${count(value)}+ ${many}` : `${count(value)} ${value === 1 ? one : many}`;
-  return `${counted(contexts, "context", "contexts")} · ${counted(entries, "entry", "entries")}`;
+  const of = (value: number, one: string, many: string): string =>
+    more ? `${count(value)}+ ${many}` : counted(value, one, many);
+  return `${of(contexts, "context", "contexts")} · ${of(entries, "entry", "entries")}`;
 }

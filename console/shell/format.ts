@@ -5,6 +5,11 @@ export function count(value: number | bigint): string {
   return whole.format(value);
 }
 
+/** Returns `1 entry` or `1,200 entries`. */
+export function counted(amount: number | bigint, one: string, many = `${one}s`): string {
+  return `${count(amount)} ${Number(amount) === 1 ? one : many}`;
+}
+
 export function roughly(value: number): string {
   return rough.format(value);
 }

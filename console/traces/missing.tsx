@@ -5,7 +5,7 @@
  */
 
 import type { JSX } from "preact";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem } from "../shell/parts.tsx";
 import { searchLink } from "../shell/router.ts";
@@ -18,10 +18,6 @@ interface MissingProps {
   readonly state: TraceState;
   readonly rows: readonly SpanRow[];
   readonly onMore: () => void;
-}
-
-export function counted(amount: number | bigint, one: string, many = `${one}s`): string {
-  return `${count(amount)} ${Number(amount) === 1 ? one : many}`;
 }
 
 export function Missing({ contextId, state, rows, onMore }: MissingProps): JSX.Element {

@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { duration } from "../payload/spans.ts";
+import { counted } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
 import { tracesLink } from "../shell/router.ts";
 import type { SpanRow } from "./branches.ts";
 import { listQuery, tracePrefixOf } from "./links.ts";
-import { counted } from "./missing.tsx";
 
 interface FactsProps {
   readonly contextId: string;

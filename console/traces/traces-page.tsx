@@ -1,13 +1,12 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { useAction } from "../shell/loading.ts";
 import { Heading, Problem, submitted } from "../shell/parts.tsx";
 import { go, parameter, tracesLink } from "../shell/router.ts";
 import { caller, ledger, may } from "../shell/server.ts";
 import { ConversationLinks } from "./conversation-links.tsx";
 import { defaultPrefix } from "./links.ts";
-import { counted } from "./missing.tsx";
 import { emptyListing, extend, hasMore, type TraceFilter } from "./trace-listing.ts";
 import { sortOf, TraceTable } from "./trace-table.tsx";
 
