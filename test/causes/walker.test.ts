@@ -196,3 +196,25 @@ test("a walk lets other calls in also while it only compares links", async () =>
   await new Walker({ index: indexOf([]), clock }).walk(pass, request, new AbortController().signal);
   expect(turnsSinceRead).toBeGreaterThanOrEqual(3);
 });
+
+test("a walk ends when the causes that it has still to follow fill its memory", async () => {
+  const world = ledgerWorld();
+  const contentHash = new Uint8Array(32);
+  const causes = Array.from({ length: 64 }, (_, n) => ({
+    contextId: "x".repeat(400),
+    sequence: n + 1,
+    contentHash,
+  }));
+  await world.ledger.appendBatch(
+    "heavy",
+    Array.from({ length: 640 }, () => input({ causes })),
+    { minCopies: 0 },
+  );
+  const range = (contextId: string, after: number, length: number): ReturnType<typeof named> =>
+    Array.from({ length }, (_, n) => ({ contextId, sequence: after + n + 1 }));
+  for (let n = 0; n < 10; n += 1) await appendWith(passOf(world), "plans", range("heavy", 64 * n, 64));
+  await appendWith(passOf(world), "acts", range("plans", 0, 10));
+  const { entries, gaps } = await walk(world, "acts@1", { limit: 10_000 });
+  expect(gaps).toEqual([expect.stringContaining("bytes in memory")]);
+  expect(entries.length).toBeLessThan(640);
+});
