@@ -205,11 +205,7 @@ test("a walk ends when the causes that it has still to follow fill its memory", 
     sequence: n + 1,
     contentHash,
   }));
-  await world.ledger.appendBatch(
-    "heavy",
-    Array.from({ length: 640 }, () => input({ causes })),
-    { minCopies: 0 },
-  );
+  for (let n = 0; n < 640; n += 1) await append(world.ledger, "heavy", { causes });
   const range = (contextId: string, after: number, length: number): ReturnType<typeof named> =>
     Array.from({ length }, (_, n) => ({ contextId, sequence: after + n + 1 }));
   for (let n = 0; n < 10; n += 1) await appendWith(passOf(world), "plans", range("heavy", 64 * n, 64));
