@@ -31,6 +31,7 @@ export const pythonChecks: readonly Check[] = [
 export function pythonFiles(): string[] {
   return ["python/src", "python/tests", "examples", "scripts", "test"]
     .flatMap((folder) => [...new Bun.Glob(`${folder}/**/*.py`).scanSync(projectRoot)])
+    .concat("python/hatch_build.py")
     .map((path) => path.replaceAll("\\", "/"))
     .filter((path) => !path.includes("/node_modules/") && !uncheckedFiles.has(path));
 }
@@ -52,7 +53,7 @@ async function unmetRequirements(): Promise<string> {
     const install = [await uv(), "pip", "install", "--python", await pythonEnvironment(set)];
     const requirements = ["--requirements=pyproject.toml", ...requirementOptions(set)];
     const found = await complaintsOf(
-      [...install, "--dry-run", "--no-index", "--no-config", ...requirements],
+      [...install, "--dry-run", "--no-index", "--no-build-isolation", "--no-config", ...requirements],
       {
         cwd: pythonFolder,
       },

@@ -5,6 +5,7 @@
  */
 
 import { readFileSync } from "node:fs";
+import { manifest } from "./manifest.ts";
 import { projectRoot } from "./project.ts";
 
 export const pythonFolder = `${projectRoot}/python`;
@@ -13,23 +14,18 @@ export const pythonFolder = `${projectRoot}/python`;
 export const packageSets = ["quick", "full"] as const;
 export type PackageSet = (typeof packageSets)[number];
 
-interface Project {
-  readonly version: string;
-  readonly "requires-python": string;
-  readonly "optional-dependencies": Readonly<Record<string, readonly string[]>>;
+interface Pyproject {
+  readonly project: { readonly "requires-python": string };
+  readonly tool: { hatch: { metadata: { hooks: { custom: { extras: Record<string, string[]> } } } } };
 }
 
-export const { project: pythonProject } = Bun.TOML.parse(
-  readFileSync(`${pythonFolder}/pyproject.toml`, "utf8"),
-) as { readonly project: Project };
+const { project, tool } = Bun.TOML.parse(readFileSync(`${pythonFolder}/pyproject.toml`, "utf8")) as Pyproject;
 
 /** Such as 3.10. */
-export const oldestPython: string = pythonProject["requires-python"].replace(">=", "");
+export const oldestPython: string = project["requires-python"].replace(">=", "");
 
 /** The extras whose packages are on PyPI. */
-export const registryExtras: readonly string[] = Object.keys(pythonProject["optional-dependencies"]).filter(
-  (extra) => extra !== "server",
-);
+export const registryExtras: readonly string[] = Object.keys(tool.hatch.metadata.hooks.custom.extras);
 
 /** Returns the path of the file that pins every package of a set. */
 export function lockFile(set: PackageSet): string {
@@ -42,7 +38,7 @@ export function requirementOptions(set: PackageSet): string[] {
   return [`--group=${set}`, ...extras.map((extra) => `--extra=${extra}`)];
 }
 
-export const clientWheelName = `converge_ledger-${pythonProject.version}-py3-none-any.whl`;
+export const clientWheelName = `converge_ledger-${manifest.version}-py3-none-any.whl`;
 
 /** Returns the names of the folders of python/tests that have tests. */
 export function pytestFolders(): string[] {

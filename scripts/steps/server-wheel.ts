@@ -1,4 +1,5 @@
 import type { Target } from "../build.ts";
+import { manifest } from "./manifest.ts";
 import { projectRoot } from "./project.ts";
 import { zipArchive, type ZipMember } from "./zip.ts";
 
@@ -14,9 +15,12 @@ const platformTags: Readonly<Record<Target, string>> = {
   "windows-arm64": "win_arm64",
 };
 
-/** PyPI refuses versions with a "+", so the client's extra `server` can never select a stranger's package of this name. */
+/**
+ * PyPI refuses versions with a "+", so while the name is unclaimed, the client's extra `server` cannot select a stranger's
+ * package. python/hatch_build.py follows the same rule.
+ */
 export function serverWheelVersion(version: string): string {
-  return `${version}+local`;
+  return manifest.config.registryNamesClaimed ? version : `${version}+local`;
 }
 
 export interface ServerWheel {

@@ -1,5 +1,5 @@
+import { manifest } from "./manifest.ts";
 import { capture } from "./run.ts";
-import { projectRoot } from "./project.ts";
 
 /** What a build is called. */
 export interface Stamp {
@@ -10,8 +10,7 @@ export interface Stamp {
 
 /** Returns the version of package.json and the commit of the working tree. */
 export async function readStamp(): Promise<Stamp> {
-  const { version } = (await Bun.file(`${projectRoot}/package.json`).json()) as { version: string };
-  return { version, commit: await readCommit() };
+  return { version: manifest.version, commit: await readCommit() };
 }
 
 async function readCommit(): Promise<string> {

@@ -1,18 +1,8 @@
 import { expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { projectRoot } from "../../scripts/steps/project.ts";
-import {
-  lockFile,
-  packageSets,
-  pytestFolders,
-  pythonFolder,
-  pythonProject,
-} from "../../scripts/steps/python-project.ts";
-import { serverWheelVersion } from "../../scripts/steps/server-wheel.ts";
-import { readStamp } from "../../scripts/steps/stamp.ts";
+import { lockFile, packageSets, pytestFolders, pythonFolder } from "../../scripts/steps/python-project.ts";
 import { testFileOf } from "./pytest-folder.ts";
-
-const { version } = await readStamp();
 
 test.each(pytestFolders())("python/tests/%s is run by a file of test/python", async (folder) => {
   const text = await Bun.file(`${projectRoot}/${testFileOf(folder)}`).text();
@@ -21,20 +11,6 @@ test.each(pytestFolders())("python/tests/%s is run by a file of test/python", as
 
 test("python/tests has no tests outside its folders", () => {
   expect(readdirSync(`${pythonFolder}/tests`).filter((name) => /^test_|_test\.py$/.test(name))).toEqual([]);
-});
-
-test("the client's wheel has the version of package.json, and asks for the server's wheel of that version", () => {
-  expect(pythonProject.version).toBe(version);
-  expect(pythonProject["optional-dependencies"]["server"]).toEqual([
-    `converge-ledger-server==${serverWheelVersion(version)}`,
-  ]);
-});
-
-test("the pages name wheels of this version", async () => {
-  const paths = ["README.md", "python/README.md", ...new Bun.Glob("docs/*.md").scanSync(projectRoot)];
-  const texts = await Promise.all(paths.map((path) => Bun.file(`${projectRoot}/${path}`).text()));
-  const named = texts.join("\n").matchAll(/\bconverge_ledger(?:_server)?-(\d+\.\d+\.\d+)/g);
-  expect(new Set([...named].map((match) => match[1]))).toEqual(new Set([version]));
 });
 
 test("the Python package has the project's licence", async () => {

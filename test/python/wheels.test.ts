@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { basename } from "node:path";
+import { manifest } from "../../scripts/steps/manifest.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
 import {
   findPython,
@@ -10,7 +11,7 @@ import {
   pythonEnvironment,
   uv,
 } from "../../scripts/steps/python-environment.ts";
-import { lockFile, pythonFolder, pythonProject } from "../../scripts/steps/python-project.ts";
+import { lockFile, pythonFolder } from "../../scripts/steps/python-project.ts";
 import { writesBytecode } from "../../scripts/steps/pytest.ts";
 import { capture, outputOf } from "../../scripts/steps/run.ts";
 import { writeServerWheel } from "../../scripts/steps/server-wheel.ts";
@@ -22,7 +23,7 @@ setDefaultTimeout(300_000);
 // pip is started several times.
 Object.assign(process.env, writesBytecode);
 
-const { version } = pythonProject;
+const { version } = manifest;
 const hasPython = (await findPython()) !== undefined;
 const directory = temporaryDirectory();
 afterAll(() => directory[Symbol.dispose]());
@@ -156,7 +157,15 @@ describe.skipIf(!hasPython)(`the client installs from a git URL (${needsPython})
   const clone = `${directory.path}/clone`;
 
   beforeAll(async () => {
-    const listed = await outputOf(["git", "ls-files", "-co", "--exclude-standard", "python", ".gitignore"]);
+    const listed = await outputOf([
+      "git",
+      "ls-files",
+      "-co",
+      "--exclude-standard",
+      "python",
+      "package.json",
+      ".gitignore",
+    ]);
     const paths = listed
       .trim()
       .split("\n")
