@@ -9,12 +9,9 @@ import { formatChain } from "../proofs/tlog/chain-file.js";
 import { linkOf } from "../proofs/tlog/open-chain.js";
 import { ChainReader, inBatches } from "./chain-reader.js";
 import { provenChain, treeOf } from "./chain.js";
-import { readFailure } from "./failure.js";
 import { cosignedEvidence, lacksWitnesses } from "./make-evidence.js";
-import { pause } from "./pause.js";
 import { runPaths } from "./run-paths.js";
-const witnessWaitMs = 130_000;
-const witnessPollMs = 500;
+import { whenCosigned } from "./when-cosigned.js";
 export async function proveChain(client, entry, options) {
     const { hasher, depth = limits.walkDepthMax, limit = limits.walkEntriesMax } = options;
     const source = { client, signal: options.signal ?? new AbortController().signal };
@@ -90,21 +87,13 @@ async function membersOf(subject, walked, reader) {
         }
     return { entries: [...new Set([...entries, ...records])], erased, unproven };
 }
-async function contextEvidence(source, [contextId, sequence], { hasher, unwitnessed = false, cosignContext = false, onWait }) {
+async function contextEvidence(source, [contextId, sequence], options) {
     const entry = { contextId, sequence: BigInt(sequence) };
-    for (let waitedMs = 0;; waitedMs += witnessPollMs) {
-        try {
-            return await cosignedEvidence(source, hasher, { ...entry, unwitnessed, cosignContext });
-        }
-        catch (error) {
-            if (lacksWitnesses(error) && !cosignContext)
-                return await cosignedEvidence(source, hasher, { ...entry, unwitnessed: true });
-            if (readFailure(error).reason !== "NOT_COSIGNED_YET" || waitedMs >= witnessWaitMs)
-                throw error;
-        }
-        onWait?.();
-        await pause(witnessPollMs, source.signal);
-    }
+    return await whenCosigned(source, entry, options).catch((error) => {
+        if (!lacksWitnesses(error) || options.cosignContext === true)
+            throw error;
+        return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
+    });
 }
 async function pathsOf({ client, signal }, entries, sizes, hasher) {
     const runs = new Map(entries.map(({ run, contextId }) => [run, contextId]));

@@ -1,5 +1,5 @@
 /**
- * Makes evidence files, for the command `prove` and the MCP tool of that name.
+ * Makes evidence files, for `proveEntry`, the command `prove` and the MCP tool of that name.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity
 import { type ProvenEvidence } from "./evidence.js";
 import type { LogChoice } from "./integrity-calls.js";
 import type { LedgerClient } from "./ledger-client.js";
-interface Source<Part extends keyof LedgerClient = "integrity"> {
+export interface Source<Part extends keyof LedgerClient = "integrity"> {
     readonly client: Pick<LedgerClient, Part>;
     readonly signal: AbortSignal;
 }
@@ -37,4 +37,3 @@ export declare function lacksWitnesses(error: unknown): boolean;
 export declare function entryEvidence(source: Source, hasher: Hasher, entry: EntryName): Promise<MadeEvidence>;
 /** Makes an evidence file of an answer and verifies it with the keys that the server names. */
 export declare function evidenceOf({ client, signal }: Source, hasher: Hasher, log: LogChoice, { proof, record, checkpoint }: Pick<ProveInclusionResponse, "proof" | "record" | "checkpoint">): Promise<MadeEvidence>;
-export {};

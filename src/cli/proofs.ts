@@ -5,18 +5,9 @@
  */
 
 import type { ProvenEvidence } from "../client/evidence.ts";
-import { readFailure } from "../client/failure.ts";
 import { readCheckpoint } from "../client/growth.ts";
-import {
-  cosignedEvidence,
-  entryEvidence,
-  type EntryName,
-  entryName,
-  evidenceOf,
-  lacksWitnesses,
-  type MadeEvidence,
-} from "../client/make-evidence.ts";
-import { pause } from "../client/pause.ts";
+import { entryName, evidenceOf } from "../client/make-evidence.ts";
+import { chosenEvidence } from "../client/prove-entry.ts";
 import { defined } from "../core/defined.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
@@ -27,10 +18,7 @@ import type { ProofChoice } from "./commands/prove.ts";
 import type { WrittenText } from "./output.ts";
 import { logChoice, type Session } from "./session.ts";
 import { escapeText } from "./text.ts";
-
-/** Two rounds of the witnesses, at their usual interval. */
-const witnessWaitMs = 130_000;
-const witnessPollMs = 500;
+import { tellingOfWaits } from "./witness-wait.ts";
 
 /** Asks the server for a signed checkpoint of a context, or of the log of logs. */
 export async function signedCheckpoint(
@@ -77,7 +65,9 @@ async function proveEntry(
   witnesses: WitnessChoice,
 ): Promise<WrittenText> {
   const entry = await entryName(session, contextId, asked);
-  const { text, proven } = await chosenEvidence(session, hasher, entry, witnesses);
+  const { text, proven } = await tellingOfWaits(session, (onWait) =>
+    chosenEvidence(session, entry, { ...witnesses, hasher, onWait }),
+  );
   const { size, root } = proven.head ?? proven.checkpoint;
   const sequence = proven.index + 1;
   const names = proven.cosigners?.map(({ name }) => escapeText(name)).join(", ");
@@ -85,40 +75,6 @@ async function proveEntry(
   const summary = `entry ${sequence} of ${size}, root ${size}:${hex(root)}${cosigned}`;
   const facts = { contextId, sequence: String(sequence), ...signedFacts(proven) };
   return { text, summary, facts, field: "evidence" };
-}
-
-/** Returns evidence of an entry. Without a choice it has the cosignatures of the log of logs, if the server has witnesses. */
-async function chosenEvidence(
-  session: Session,
-  hasher: Hasher,
-  entry: EntryName,
-  { unwitnessed = false, cosignContext = false }: WitnessChoice,
-): Promise<MadeEvidence> {
-  if (cosignContext) return await cosignedEvidence(session, hasher, { ...entry, cosignContext });
-  if (unwitnessed) return await entryEvidence(session, hasher, entry);
-  return await whenCosigned(session, hasher, entry).catch((error: unknown) =>
-    lacksWitnesses(error) ? entryEvidence(session, hasher, entry) : Promise.reject(error),
-  );
-}
-
-/** Waits until the witnesses have seen an entry, and returns its evidence in two steps. */
-export async function whenCosigned(
-  session: Session,
-  hasher: Hasher,
-  entry: EntryName,
-): ReturnType<typeof cosignedEvidence> {
-  for (let waitedMs = 0; ; waitedMs += witnessPollMs) {
-    try {
-      return await cosignedEvidence(session, hasher, entry);
-    } catch (error) {
-      if (readFailure(error).reason !== "NOT_COSIGNED_YET" || waitedMs >= witnessWaitMs) throw error;
-    }
-    if (waitedMs === 0 && !session.json)
-      await session.io.stderr.write(
-        "waiting for the next round of the witnesses; --unwitnessed does without them\n",
-      );
-    await pause(witnessPollMs, session.signal);
-  }
 }
 
 async function proveContext(session: Session, hasher: Hasher, contextId: string): Promise<WrittenText> {

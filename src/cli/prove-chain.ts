@@ -8,6 +8,7 @@ import type { OutputOptions } from "./options.ts";
 import { writeOutput } from "./output.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
+import { tellingOfWaits } from "./witness-wait.ts";
 
 /** `prove --with-causes`: writes the file, and names each unproven cause on standard error. */
 export async function writeChain(
@@ -18,20 +19,9 @@ export async function writeChain(
 ): Promise<void> {
   const { client, io, json, signal } = session;
   const { contextId, sequence } = await entryName(session, asked.contextId, asked.sequence);
-  let notice: Promise<void> | undefined;
-  const onWait = (): void => {
-    if (!json)
-      notice ??= io.stderr.write(
-        "waiting for the next round of the witnesses; --unwitnessed does without them\n",
-      );
-  };
-  const { text, chain } = await proveChain(client, `${contextId}@${sequence}`, {
-    ...options,
-    hasher,
-    signal,
-    onWait,
-  });
-  await notice;
+  const { text, chain } = await tellingOfWaits(session, (onWait) =>
+    proveChain(client, `${contextId}@${sequence}`, { ...options, hasher, signal, onWait }),
+  );
   const { complete, entries, erased, unproven, contexts } = chain;
   const isCosigned = contexts.every(({ cosigners }) => cosigners !== undefined);
   const summary = `${complete ? "chain" : "incomplete chain"} of ${chainCounts(chain)}${isCosigned ? ", cosigned" : ""}`;

@@ -17,26 +17,17 @@ import { linkOf } from "../proofs/tlog/open-chain.ts";
 import type { EntryReference } from "./causes.ts";
 import { ChainReader, inBatches, type ReadEntry } from "./chain-reader.ts";
 import { provenChain, type ProvenChain, treeOf } from "./chain.ts";
-import { readFailure } from "./failure.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import { cosignedEvidence, lacksWitnesses, type MadeEvidence } from "./make-evidence.ts";
-import { pause } from "./pause.ts";
 import { type Run, runPaths } from "./run-paths.ts";
+import { type ProveOptions, whenCosigned } from "./when-cosigned.ts";
 import type { LinkedEntry } from "./why.ts";
 
-export interface ProveChainOptions {
-  readonly hasher: Hasher;
+export interface ProveChainOptions extends ProveOptions {
   /** 1 to 10,000 links from the entry: 10,000 unless given. */
   readonly depth?: number | undefined;
   /** 1 to 10,000 entries, with the first: 10,000 unless given. */
   readonly limit?: number | undefined;
-  /** Does not wait for witnesses: the operator alone signs. */
-  readonly unwitnessed?: boolean | undefined;
-  /** Has the witnesses cosign each context itself, now, which rules out a second history. */
-  readonly cosignContext?: boolean | undefined;
-  /** Called before each wait for the next round of the witnesses. */
-  readonly onWait?: (() => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface MadeChain {
@@ -59,10 +50,6 @@ interface Members {
   readonly erased: readonly (ReadEntry & { readonly recordSequence: number })[];
   readonly unproven: readonly UnprovenCause[];
 }
-
-/** Two rounds of the witnesses, at their usual interval. */
-const witnessWaitMs = 130_000;
-const witnessPollMs = 500;
 
 /** Returns evidence of a chain, which `verifyChain` checks offline. A cause that cannot be proven is listed in `chain.unproven`. */
 export async function proveChain(
@@ -159,20 +146,13 @@ async function membersOf(
 async function contextEvidence(
   source: Source,
   [contextId, sequence]: readonly [string, number],
-  { hasher, unwitnessed = false, cosignContext = false, onWait }: ProveChainOptions,
+  options: ProveOptions,
 ): Promise<MadeEvidence> {
   const entry = { contextId, sequence: BigInt(sequence) };
-  for (let waitedMs = 0; ; waitedMs += witnessPollMs) {
-    try {
-      return await cosignedEvidence(source, hasher, { ...entry, unwitnessed, cosignContext });
-    } catch (error) {
-      if (lacksWitnesses(error) && !cosignContext)
-        return await cosignedEvidence(source, hasher, { ...entry, unwitnessed: true });
-      if (readFailure(error).reason !== "NOT_COSIGNED_YET" || waitedMs >= witnessWaitMs) throw error;
-    }
-    onWait?.();
-    await pause(witnessPollMs, source.signal);
-  }
+  return await whenCosigned(source, entry, options).catch((error: unknown) => {
+    if (!lacksWitnesses(error) || options.cosignContext === true) throw error;
+    return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
+  });
 }
 
 async function pathsOf(

@@ -1,5 +1,5 @@
 /**
- * Makes evidence files, for the command `prove` and the MCP tool of that name.
+ * Makes evidence files, for `proveEntry`, the command `prove` and the MCP tool of that name.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { readFailure } from "./failure.ts";
 import type { LogChoice } from "./integrity-calls.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 
-interface Source<Part extends keyof LedgerClient = "integrity"> {
+export interface Source<Part extends keyof LedgerClient = "integrity"> {
   readonly client: Pick<LedgerClient, Part>;
   readonly signal: AbortSignal;
 }

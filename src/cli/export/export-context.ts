@@ -5,13 +5,14 @@
  */
 
 import { cosignedEvidence, entryName, lacksWitnesses } from "../../client/make-evidence.ts";
+import { whenCosigned } from "../../client/when-cosigned.ts";
 import { defined } from "../../core/defined.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { parseEvidence } from "../../proofs/tlog/evidence.ts";
 import { beganAgain } from "../../proofs/tlog/hashed-origin.ts";
 import { notify } from "../notices.ts";
-import { whenCosigned } from "../proofs.ts";
+import { tellingOfWaits } from "../witness-wait.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 import { carriedFiles } from "./carried-files.ts";
@@ -118,7 +119,7 @@ async function proveNewest(
   const alone = (): ReturnType<typeof cosignedEvidence> =>
     cosignedEvidence(session, hasher, { ...entry, unwitnessed: true });
   if (unwitnessed) return await alone();
-  return await whenCosigned(session, hasher, entry).catch((error: unknown) =>
-    lacksWitnesses(error) ? alone() : Promise.reject(error),
+  return await tellingOfWaits(session, (onWait) => whenCosigned(session, entry, { hasher, onWait })).catch(
+    (error: unknown) => (lacksWitnesses(error) ? alone() : Promise.reject(error)),
   );
 }
