@@ -62,10 +62,8 @@ test("only these examples are not run", () => {
     blocks.flatMap((block) => (block.notRun === undefined ? [] : [`${path}: ${block.notRun}`])),
   );
   expect(notRun).toEqual([
-    "README.md: installs and builds the project",
-    "README.md: test/package installs the package",
-    "README.md: test/python/wheels.test.ts installs the package",
-    "README.md: these are the project's own builds, tests and benchmarks",
+    "README.md: installs, builds and tests the project",
+    "README.md: test/release installs the files of a release",
     "docs/adk.md: needs ADK",
     "docs/ai-sdk.md: needs React; test/adapters/ai-sdk/browser.test.ts runs this block in a browser",
     "docs/api.md: installs packages from PyPI",

@@ -16,6 +16,7 @@ from support.server import EXECUTABLE, Server
     ("page", "printed"),
     [
         ("README.md", ["Tuesdays"]),
+        ("docs/start.md", ["proven: orders/7 1"]),
         ("python/README.md", ["1 {'any': 'json'}"]),
         (
             "docs/python.md",
