@@ -11,12 +11,12 @@ RUN bun scripts/build.ts && mkdir /data
 # glibc and nothing else: no shell, no package manager.
 FROM gcr.io/distroless/base-nossl-debian12:nonroot
 COPY --from=build /src/dist/converge-ledger /usr/local/bin/converge-ledger
-# A new volume takes the owner of this folder. If you mount a folder of the host instead, let it belong to user 65532.
+# A new volume inherits the owner of this directory. A host directory mounted here must belong to user 65532.
 COPY --from=build --chown=65532:65532 /data /data
 VOLUME /data
 
 # The container has its own network, so the server listens on all of its addresses. Calls need no token: publish the
-# ports on 127.0.0.1, as above, or add -e CONVERGE_LEDGER_AUTH=always and take the first token from "docker logs".
+# ports on 127.0.0.1, as above, or add -e CONVERGE_LEDGER_AUTH=always and read the admin token from "docker logs".
 ENV CONVERGE_LEDGER_DATA=/data \
     CONVERGE_LEDGER_GRPC=0.0.0.0:50051 \
     CONVERGE_LEDGER_HTTP=0.0.0.0:8080 \

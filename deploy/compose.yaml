@@ -9,7 +9,7 @@ services:
       dockerfile: deploy/Dockerfile
     restart: unless-stopped
     ports:
-      # Calls need no token. Before you publish on other addresses, give the ledger CONVERGE_LEDGER_AUTH=always.
+      # Calls need no token. Set CONVERGE_LEDGER_AUTH=always on the ledger before you publish on other addresses.
       - 127.0.0.1:8080:8080
       - 127.0.0.1:50051:50051
     volumes:

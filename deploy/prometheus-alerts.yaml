@@ -6,7 +6,7 @@
 #       static_configs:
 #         - targets: ["127.0.0.1:8080"]
 #
-# "page" needs somebody now, "ticket" within days. docs/operations.md says what to do, by the names of checks.
+# Act on "page" at once, and on "ticket" within days. docs/operations.md ("Health") has the remedy for each check.
 groups:
   - name: converge-ledger
     rules:
@@ -54,7 +54,7 @@ groups:
 
       - alert: LedgerDamaged
         expr: converge_ledger_scrub_damaged > 0
-        # A cluster repairs itself.
+        # Gives a cluster time to repair the damage.
         for: 10m
         labels: { severity: page }
         annotations:

@@ -1,4 +1,4 @@
-# PostgreSQL and two servers behind a proxy. The database has no standby here; see docs/scaling.md.
+# PostgreSQL and two servers behind a proxy. The database has no standby; see docs/postgres.md.
 #
 #   POSTGRES_PASSWORD=choose-one docker compose -f deploy/postgres/compose.yaml up -d
 name: converge-ledger-postgres
@@ -13,7 +13,7 @@ x-ledger: &ledger
     CONVERGE_LEDGER_KEY_FILE: /data/ledger.key
     PGPASSWORD: ${POSTGRES_PASSWORD:?choose a password for the database}
   volumes:
-    # Holds nothing but the signing key, which the first server makes. Keep a copy of it.
+    # Holds only the signing key, which the first server creates. Keep a copy of it.
     - key:/data
   read_only: true
   cap_drop: [ALL]
@@ -46,12 +46,12 @@ services:
   proxy:
     image: nginx:1.28
     restart: unless-stopped
-    # nginx looks up the servers' addresses when it starts.
+    # nginx resolves the servers' addresses only at startup.
     depends_on:
       ledger-1: { condition: service_healthy, restart: true }
       ledger-2: { condition: service_healthy, restart: true }
     ports:
-      # Calls need no token. Before you publish on other addresses, give the ledger CONVERGE_LEDGER_AUTH=always.
+      # Calls need no token. Set CONVERGE_LEDGER_AUTH=always on the ledger before you publish on other addresses.
       - 127.0.0.1:8080:8080
       - 127.0.0.1:50051:50051
     volumes:

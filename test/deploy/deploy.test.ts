@@ -17,7 +17,7 @@ setDefaultTimeout(60_000);
 
 const promtool = Bun.which("promtool");
 const systemdAnalyze = Bun.which("systemd-analyze");
-const [alerts, dashboard, unit, dockerfile, ignored, operations] = (await Promise.all(
+const [alerts, dashboard, unit, dockerfile, ignored, operations, monitoring] = (await Promise.all(
   [
     "deploy/prometheus-alerts.yaml",
     "deploy/grafana-dashboard.json",
@@ -25,8 +25,9 @@ const [alerts, dashboard, unit, dockerfile, ignored, operations] = (await Promis
     "deploy/Dockerfile",
     "deploy/Dockerfile.dockerignore",
     "docs/operations.md",
+    "docs/monitoring.md",
   ].map((path) => Bun.file(`${projectRoot}/${path}`).text()),
-)) as [string, string, string, string, string, string];
+)) as [string, string, string, string, string, string, string];
 
 interface Dashboard {
   readonly panels: readonly {
@@ -39,7 +40,7 @@ const { panels } = JSON.parse(dashboard) as Dashboard;
 
 describe("metrics", () => {
   // Another test keeps this table equal to what the server answers.
-  const rows = operations.matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
+  const rows = monitoring.matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
   const known = new Set(
     [...rows].flatMap(([, name = "", type]) =>
       type === "histogram" ? ["bucket", "sum", "count"].map((part) => `${name}_${part}`) : [name],

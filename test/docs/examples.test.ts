@@ -71,12 +71,12 @@ test("only these examples are not run", () => {
     "docs/benchmarks.md: takes many minutes",
     "docs/cli.md: test/demo runs it",
     "docs/client.md: test/package installs the package",
-    "docs/operations.md: needs files of a release, and root",
+    "docs/cluster-operations.md: needs three machines",
+    "docs/operations.md: needs systemd and root",
     "docs/operations.md: needs Docker",
-    "docs/operations.md: needs three machines",
+    "docs/postgres.md: needs a database; test/postgres starts servers so",
+    "docs/postgres.md: needs Docker",
     "docs/python.md: test/python/wheels.test.ts installs the package",
-    "docs/scaling.md: needs a database; test/postgres starts servers so",
-    "docs/scaling.md: needs Docker",
     "docs/scaling.md: needs a database; test/postgres copies so",
   ]);
 });

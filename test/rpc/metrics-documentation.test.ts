@@ -9,7 +9,7 @@ import { contextRoundLines, cosigningLines, stampLines, witnessLines } from "../
 import { fakeCluster } from "../cluster/support/fake-cluster.ts";
 import { replicationReading } from "../cluster/support/replication-reading.ts";
 
-test("docs/operations.md has exactly the metrics of PrometheusMetrics, with their types", async () => {
+test("docs/monitoring.md has exactly the metrics of PrometheusMetrics, with their types", async () => {
   const metrics = new PrometheusMetrics({
     clock: { after: () => () => {} },
     build: { version: "x", runtime: "x" },
@@ -46,7 +46,7 @@ test("docs/operations.md has exactly the metrics of PrometheusMetrics, with thei
   metrics.watcher("sse", 1);
   metrics.childRestarted("Ledger");
   const rendered = (await metrics.render()).matchAll(/^# TYPE (\S+) (\S+)$/gm);
-  const page = await Bun.file(new URL("../../docs/operations.md", import.meta.url)).text();
+  const page = await Bun.file(new URL("../../docs/monitoring.md", import.meta.url)).text();
   const documented = page.matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
   const sorted = (matches: Iterable<RegExpExecArray>) =>
     [...matches].map(([, name, type]) => `${name} ${type}`).sort();
