@@ -72,6 +72,7 @@ test("only these examples are not run", () => {
     "docs/cli.md: test/demo runs it",
     "docs/client.md: test/package installs the package",
     "docs/cluster-operations.md: needs three machines",
+    "docs/contributing.md: these are the project's own builds, tests and benchmarks",
     "docs/operations.md: needs systemd and root",
     "docs/operations.md: needs Docker",
     "docs/postgres.md: needs a database; test/postgres starts servers so",
