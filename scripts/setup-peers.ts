@@ -5,7 +5,7 @@
  * @module
  */
 
-import { condaPrefix, rclone } from "./steps/conda-peers.ts";
+import { installCondaPeers } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
 import { warmGoCache } from "./steps/go-cache.ts";
 import { pythonTypes } from "./steps/python-checks.ts";
@@ -20,6 +20,7 @@ interface Peer {
 }
 
 const peers: readonly Peer[] = [
+  { debianPackage: "busybox", probe: ["busybox", "true"] },
   { debianPackage: "chromium", probe: ["chromium", "--version"] },
   { debianPackage: "chromium-headless-shell", probe: ["chromium-headless-shell", "--version"] },
   { debianPackage: "curl", probe: ["curl", "--version"] },
@@ -49,6 +50,7 @@ const peers: readonly Peer[] = [
   { debianPackage: "serf", probe: ["serf", "version"] },
   { debianPackage: "strace", probe: ["strace", "--version"] },
   { debianPackage: "util-linux", probe: ["unshare", "--version"] },
+  { debianPackage: "wget", probe: ["wget", "--version"] },
   { debianPackage: "wrk", probe: ["sh", "-c", "command -v wrk"] },
 ];
 
@@ -60,19 +62,7 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
   await install(missing);
   missing = await missingPackages();
 }
-if (!(await succeeds([rclone, "version"])) && Bun.which("micromamba") !== null)
-  await run([
-    "micromamba",
-    "create",
-    "--yes",
-    "--quiet",
-    "--prefix",
-    condaPrefix,
-    "--channel",
-    "conda-forge",
-    "rclone>=1.68",
-  ]);
-if (!(await succeeds([rclone, "version"]))) missing.push("rclone (from conda-forge, by micromamba)");
+for (const name of await installCondaPeers()) missing.push(`${name} (from conda-forge, by micromamba)`);
 if (!hasEmbeddingPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
 // mypy leaves a core idle too.

@@ -20,8 +20,6 @@ param([string] $Version, [string] $To, [string] $From, [string] $Target)
 # One block, so that a download that is cut off does nothing, and `iex` leaves no functions or preferences in the session.
 # Written for Windows PowerShell 5.1 as well as PowerShell 7.
 & {
-  param([string] $Version, [string] $To, [string] $From, [string] $Target, [string] $ScriptFile)
-
   $ErrorActionPreference = 'Stop'
   # The progress bar slows downloads in Windows PowerShell.
   $ProgressPreference = 'SilentlyContinue'
@@ -164,8 +162,8 @@ param([string] $Version, [string] $To, [string] $From, [string] $Target)
     if ($releases) {
       if (-not $Version) { $Version = $defaultVersion }
       $From = "$releases/v$Version"
-    } elseif ($ScriptFile -and [IO.File]::Exists([IO.Path]::Combine([IO.Path]::GetDirectoryName($ScriptFile), 'SHA256SUMS'))) {
-      $From = [IO.Path]::GetDirectoryName($ScriptFile)
+    } elseif ($PSScriptRoot -and [IO.File]::Exists([IO.Path]::Combine($PSScriptRoot, 'SHA256SUMS'))) {
+      $From = $PSScriptRoot
     } else {
       throw 'this copy of the script knows no download address; pass -From with the URL or folder of a release, such as dist\release'
     }
@@ -191,4 +189,4 @@ param([string] $Version, [string] $To, [string] $From, [string] $Target)
 
   Write-Host "Installed $installed as $destination`n"
   Write-NextStep $destination
-} $Version $To $From $Target $PSCommandPath
+}

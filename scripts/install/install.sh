@@ -169,8 +169,11 @@ download() {
     # A redirect must not lead from https to http.
     curl --fail --silent --show-error --location --globoff --proto-redir "=https,${1%%:*}" \
       --connect-timeout 30 --speed-limit 1 --speed-time 60 --output "$2" "$1"
+  elif wget --version >/dev/null 2>&1; then
+    wget --timeout=60 --tries=1 -O "$2" "$1"
   elif has wget; then
-    wget -T 60 -t 1 -O "$2" "$1"
+    # BusyBox: some builds crash on its option for a timeout.
+    wget -O "$2" "$1"
   else
     echo "neither curl nor wget is installed" >&2
     return 1

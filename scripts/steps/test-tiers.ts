@@ -17,6 +17,7 @@ const longFolders = [
   "docs",
   "e2e",
   "examples",
+  "install",
   "interop",
   "package",
   "postgres",
