@@ -74,7 +74,7 @@ export async function* readPages(
       continue;
     }
     for (const entry of page.entries) {
-      // Servers of commit 093cc6e know no bound.
+      // Servers of version 0.1.0 know no bound.
       if (before > 0n && entry.sequence >= before) return;
       yield ledgerEntry(entry, contextId);
     }

@@ -1,5 +1,5 @@
 /**
- * Versions up to commit 5327396 take a context off the lists when a loaded record says `whole`, although entries are left.
+ * Versions up to 0.2.0 take a context off the lists when a loaded record says `whole`, although entries are left.
  *
  * @module
  */

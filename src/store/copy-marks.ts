@@ -41,7 +41,7 @@ export function movedTo({ directory, moved }: DataPaths): string | undefined {
 export function markMoved({ moved, unfinishedCopy }: DataPaths, place: string): void {
   // `replaceFile` writes one byte for each character.
   replaceFile(moved, Buffer.from(`${place}\n`).toString("latin1"));
-  // Servers of commit 5327396 know only this file.
+  // Servers of version 0.2.0 know only this file.
   replaceFile(unfinishedCopy, "");
 }
 

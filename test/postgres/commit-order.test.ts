@@ -115,7 +115,7 @@ describePostgres("the order over all contexts in PostgreSQL", (server) => {
     expect(all.filter((entry) => /^old(?:1|999)@/.test(entry)).toSorted()).toEqual(
       ["old1", "old999"].flatMap((id) => [`${id}@1`, `${id}@2`, `${id}@3`]),
     );
-    // The check of commit 5327396.
+    // The check of version 0.2.0.
     const known = "SELECT step FROM ledger.migration UNION SELECT step FROM ledger.optional_migration";
     expect(await server().sql(known, url)).toHaveLength(6);
     await migrate(sqlAt(url), true, steps.slice(0, 6));

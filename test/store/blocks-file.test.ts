@@ -32,7 +32,7 @@ import {
 } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-/** Written by the server of commit 093cc6e: context "c" with `entry(1)` to `entry(40)`. */
+/** Written by the server of version 0.1.0: context "c" with `entry(1)` to `entry(40)`. */
 const released = Bun.gunzipSync(readFileSync(`${import.meta.dir}/ledger-093cc6e.db.gz`));
 const entry = (n: number) => ({
   key: n % 2 ? "odd" : "even",

@@ -174,7 +174,7 @@ def test_why_with_rights_erasure_and_bounds(start_server: Callable[..., Server])
 
 
 def older_server(request: Request) -> Response:
-    """Answers as the server of commit 5327396 does."""
+    """Answers as the server of version 0.2.0 does."""
     if request.method not in ("Append", "AppendBatch"):
         return refusal(404, "unimplemented", "PATH_UNKNOWN", remedy="check the spelling")
     message = request.json()

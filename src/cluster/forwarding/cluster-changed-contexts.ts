@@ -6,7 +6,7 @@ import type { ChangedRange, ChangeReport } from "../../ledger/ledger-api.ts";
 import { type ForwardedCall, messageCall } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
-/** Asks a node which of its own contexts have changed. Nodes of commit 5327396 do not know the method. */
+/** Asks a node which of its own contexts have changed. Nodes of version 0.2.0 do not know the method. */
 export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = messageCall(
   "changed-contexts",
   { question: ChangedContextsRequestSchema, answer: ChangedContextsAnswerSchema },

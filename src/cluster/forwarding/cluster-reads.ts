@@ -231,7 +231,7 @@ const oldest = { beforeSequence: 0n, newestFirst: false, resumeToken: new Uint8A
 type Get = (request: GetRequest) => Promise<GetResult>;
 
 /**
- * Returns the answer that was asked for; `answer` is what a node said, and `get` asks again. Nodes of commit 093cc6e ignore
+ * Returns the answer that was asked for; `answer` is what a node said, and `get` asks again. Nodes of version 0.1.0 ignore
  * `newest_first` and `before_sequence`: what was asked for is read from them as they can, oldest first.
  */
 export async function completed(request: GetRequest, answer: GetResult, get: Get): Promise<GetResult> {

@@ -11,7 +11,7 @@ import { notExchanged } from "../replication/refusals.ts";
 import { contextInfo, type ForwardedCall, messageCall } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
-/** Asks a node for the contexts that it keeps itself. Nodes of commit 5327396 do not know the method. */
+/** Asks a node for the contexts that it keeps itself. Nodes of version 0.2.0 do not know the method. */
 export const forwardedRecentList: ForwardedCall<LastChangedRange, RecentPage> = messageCall(
   "list-recent",
   { question: ListRecentContextsRequestSchema, answer: ListRecentContextsResponseSchema },

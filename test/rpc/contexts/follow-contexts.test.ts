@@ -9,7 +9,7 @@ import { until } from "../../support/until.ts";
 
 const urlOf = ({ httpPort }: Listening): string => `http://127.0.0.1:${httpPort}`;
 
-/** A client to which the server answers like one of commit 5327396. */
+/** A client to which the server answers like one of version 0.2.0. */
 function olderClient(server: Listening): LedgerClient {
   const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
     (input instanceof Request ? input.url : String(input)).endsWith("/FollowContexts")

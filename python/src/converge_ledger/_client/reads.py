@@ -126,7 +126,7 @@ class Reader:
 
 
 def _is_ignored(wanted: Range, page: Message, last: Entry) -> bool:
-    """Servers of commit 093cc6e know neither option."""
+    """Servers of version 0.1.0 know neither option."""
     if wanted.newest_first:
         return not page.get("newestFirst")
     return wanted.before is not None and last.sequence >= wanted.before
