@@ -90,7 +90,7 @@ groups:
         expr: increase(converge_ledger_child_restarts_total[30m]) > 2
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.child }} of {{ $labels.instance }} crashes again and again"
+          summary: "{{ $labels.child }} of {{ $labels.instance }} crashes repeatedly"
 
       - alert: LedgerWalGrows
         expr: converge_ledger_wal_bytes > 256 * 1024 * 1024

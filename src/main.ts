@@ -186,7 +186,7 @@ function endOnMistakes(log: Log): Within {
   const uncaught = new UncaughtErrors();
   const end = (reason: unknown): void => {
     const error = asError(reason);
-    log.error("the program has made a mistake, and ends", { error, stack: error.stack });
+    log.error("internal error; the program ends", { error, stack: error.stack });
     process.exit(1);
   };
   process.on("uncaughtException", (reason) => {

@@ -88,7 +88,7 @@ function SignIn({ why }: { readonly why: string }): JSX.Element {
         <button class="primary">Sign in</button>
       </div>
       <Problem text={problem ?? why} />
-      <p class="muted">Whoever runs the server can make one:</p>
+      <p class="muted">The server's operator can create one:</p>
       <Command
         name="the command"
         words={["converge-ledger", "token", "new", "console", "--allow", "read:*"]}

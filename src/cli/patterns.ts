@@ -15,7 +15,7 @@ export interface ExactOptions {
 }
 
 export function exactOption(): Option {
-  return new Option("--exact", "CTX is the id of one context, also if it ends with a *");
+  return new Option("--exact", "CTX is the id of one context, even if it ends with a *");
 }
 
 /** Throws NOT_FOUND for a pattern that stands for other contexts. */

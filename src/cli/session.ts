@@ -131,7 +131,7 @@ export async function withSession<Result>(
 
 function tooLate(timeoutMs: number, cause: Error): LedgerError {
   const facts = { field: "--timeout-ms", limit: timeoutMs, remedy: "allow more time with --timeout-ms" };
-  const message = `no answer came within ${timeoutMs} ms, and what was asked for may happen all the same`;
+  const message = `no answer came within ${timeoutMs} ms, but the request may still take effect`;
   return refused("DEADLINE_EXCEEDED", message, { ...facts }, { cause });
 }
 

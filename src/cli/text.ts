@@ -141,6 +141,14 @@ export function row(cells: readonly (string | number | bigint)[]): string {
   return `${cells.join("\t")}\n`;
 }
 
+/** Returns lines of padded columns, for a terminal. The first row is the heading. */
+export function table(rows: readonly (readonly string[])[]): string {
+  const widthOf = (column: number): number => Math.max(...rows.map((cells) => cells[column]?.length ?? 0));
+  const widths = (rows[0] ?? []).map((_, column) => widthOf(column));
+  const padded = rows.map((cells) => cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)));
+  return padded.map((cells) => `${cells.join("  ").trimEnd()}\n`).join("");
+}
+
 /** Returns `-` for nothing, else text that does nothing to a terminal. */
 export function textOrDash(text: string): string {
   if (text === "-") return codeEscape(text);

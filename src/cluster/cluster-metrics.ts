@@ -16,14 +16,14 @@ export function membershipLines(cluster: ClusterReading): string {
   return metricLines({
     members: ["Members of the cluster, this node included.", by("state", membersByState(cluster.members()))],
     gossip_health_score: [
-      "0 if this node answers in time; up to 7 if it has reason to doubt itself.",
+      "0 if this node answers in time; up to 7 if it is often late.",
       status?.healthScore,
     ],
     gossip_packets_total: ["Gossip packets.", inOut(counts.packetsIn, counts.packetsOut)],
     gossip_bytes_total: ["Bytes of gossip packets.", inOut(counts.bytesIn, counts.bytesOut)],
     gossip_streams_total: ["Gossip streams.", inOut(counts.streamsIn, counts.streamsOut)],
     gossip_refused_total: [
-      "Gossip that was not taken.",
+      "Gossip that this node refused.",
       by("reason", [
         ...Object.entries(counts.refused),
         ["versions", counts.versionsRefused],
@@ -32,7 +32,7 @@ export function membershipLines(cluster: ClusterReading): string {
       ]),
     ],
     gossip_errors_total: [
-      "Gossip that the network did not carry.",
+      "Gossip that failed because of a network error.",
       by("transport", Object.entries({ packet: counts.sendErrors, stream: counts.streamErrors })),
     ],
     gossip_probes_total: [
@@ -43,14 +43,14 @@ export function membershipLines(cluster: ClusterReading): string {
         ["failed", counts.probesFailed],
       ]),
     ],
-    gossip_suspicions_total: ["Times that a member was taken for suspect.", counts.suspicions],
-    gossip_deaths_total: ["Times that a member was taken for dead.", counts.deaths],
+    gossip_suspicions_total: ["Times that a member was marked suspect.", counts.suspicions],
+    gossip_deaths_total: ["Times that a member was declared dead.", counts.deaths],
     gossip_refutations_total: [
-      "Times that this node contradicted what was said about it.",
+      "Times that this node refuted a false report about itself.",
       counts.refutations,
     ],
     gossip_name_conflicts_total: ["Times that two nodes were seen under one name.", counts.nameConflicts],
-    gossip_stalls_total: ["Times that this node stood still.", counts.stalls],
+    gossip_stalls_total: ["Times that this node stalled.", counts.stalls],
   });
 }
 
@@ -123,52 +123,52 @@ export function replicationLines(reading: ReplicationReading | undefined): strin
     ],
     peer_dial_failures_total: ["Attempts to reach another node that failed.", peers.dialFailures],
     peer_handshakes_refused_total: [
-      "Handshakes with other nodes that came to nothing.",
+      "Handshakes with other nodes that were refused.",
       by("reason", Object.entries(peers.refusals)),
     ],
     peer_connections_cut_total: [
       "Connections with other nodes that this one cut.",
       by("reason", Object.entries({ silence: peers.silences, violation: peers.violations })),
     ],
-    peer_bytes_total: ["Bytes between nodes, gossip left out.", inOut(peers.bytesIn, peers.bytesOut)],
+    peer_bytes_total: ["Bytes between nodes, excluding gossip.", inOut(peers.bytesIn, peers.bytesOut)],
     peer_calls_total: [
       "Calls and streams between nodes that have ended.",
       [...callSamples("in", peers.answered), ...callSamples("out", peers.asked)],
     ],
-    led_contexts: ["Contexts that this node leads, as far as they are in memory.", led.contexts],
-    led_contexts_behind: ["Led contexts of which a replica is not known to have everything.", led.behind],
-    led_contexts_short: ["Led contexts of which fewer replicas are alive than an entry needs.", led.short],
+    led_contexts: ["Contexts in memory that this node leads.", led.contexts],
+    led_contexts_behind: ["Led contexts with a replica that may be behind.", led.behind],
+    led_contexts_short: ["Led contexts with fewer live replicas than an append needs.", led.short],
     entries_awaiting_copies: [
       "Entries of led contexts that are stored here and not yet on enough others.",
       led.entriesWaiting,
     ],
     takeovers_total: ["Times that this node became the leader of a context.", reading.takeovers],
     anti_entropy_comparisons_total: [
-      "Comparisons with another node that came to their end.",
+      "Completed comparisons with another node.",
       comparisons.rounds,
     ],
     anti_entropy_differing_total: ["Contexts that comparisons found to differ.", comparisons.differing],
     repairs_total: [
-      "What was damaged here and was put right.",
+      "Repairs of damaged data on this node.",
       by(
         "what",
         Object.entries({ entry: repairs.entries, "tree-node": repairs.nodes, copy: repairs.copies }),
       ),
     ],
     repair_failures_total: [
-      "Times that something damaged could not be put right, and is tried again.",
+      "Repairs that failed and will be retried.",
       repairs.failures,
     ],
     forks_total: ["Times that acknowledged entries were superseded here.", reading.forks],
     archives_pending: [
-      "Archives of which not everything is known to be in the history again.",
+      "Forks whose superseded entries may not all be re-appended yet.",
       reading.archivesPending,
     ],
     members_placed: [
-      "Nodes that are known to have every context on the nodes that are to store it.",
+      "Nodes known to be balanced: each of their contexts is on its assigned replicas.",
       reading.nodesPlaced,
     ],
-    holder_changes_total: ["Copies that moved.", by("change", Object.entries(reading.holderChanges))],
+    holder_changes_total: ["Changes of the replicas of contexts.", by("change", Object.entries(reading.holderChanges))],
   });
 }
 
@@ -191,7 +191,7 @@ export function replicationTrouble(reading: ReplicationReading): Pick<Check, "de
   if (led.short > 0)
     found.push(`${counted(led.short, "context")} with fewer replicas alive than an entry needs`);
   if (archivesPending > 0)
-    found.push(`${counted(archivesPending, "archive")} of a fork not yet in the history again`);
+    found.push(`${counted(archivesPending, "fork")} with superseded entries that are not re-appended yet`);
   return found.length === 0 ? {} : { degraded: true, detail: found.join("; ") };
 }
 

@@ -121,7 +121,7 @@ const server = {
   auth: setting(
     oneOf("remote", "always", "off"),
     "remote",
-    "where calls need a token: remote is on addresses other than loopback; behind a proxy give always",
+    "when calls need a token: remote means on addresses other than loopback; behind a proxy use always",
   ),
   insecure: setting(
     bool,
@@ -169,7 +169,7 @@ const server = {
   storePasswordFile: setting(
     path("FILE"),
     undefined,
-    "the password of the database; without it that of the address, of PGPASSWORD or of ~/.pgpass",
+    "the password of the database; by default it is taken from the address, PGPASSWORD or ~/.pgpass",
   ),
   keyFile: setting(
     path("FILE"),
@@ -180,7 +180,7 @@ const server = {
   gossip: setting(
     hostPort,
     undefined,
-    "address for gossip with other nodes, UDP and TCP; without it and --join the server is alone",
+    "address for gossip with other nodes, UDP and TCP; without it or --join the server is in no cluster",
   ),
   /** Undefined if others are told where it listens. */
   gossipAdvertise: setting(
@@ -211,12 +211,12 @@ const server = {
   replicas: setting(
     wholeNumber("nodes", 1, limits.replicasMax),
     3,
-    "number of nodes that store each context; the same on every node of a cluster",
+    "number of replicas of each context; the same on every node of a cluster",
   ),
   writeCopies: setting(
     oneOf(...writeCopiesValues),
     "majority",
-    "how many of them must have stored an entry before it is acknowledged; the same on every node of a cluster",
+    "how many replicas must have stored an entry before it is acknowledged; the same on every node of a cluster",
   ),
   /** Origins as browsers send them; `*` stands for all. */
   corsOrigin: setting(origins, [], "let web pages of this origin call the API; * for all"),

@@ -7,7 +7,7 @@ import { DatabaseError, StoreError } from "./store-port.ts";
 export function fromStoreError(cause: unknown): LedgerError {
   if (cause instanceof LedgerError) return cause;
   if (!(cause instanceof StoreError)) {
-    return refused("INTERNAL", "the server made a mistake", {}, { cause });
+    return refused("INTERNAL", "internal server error", {}, { cause });
   }
   const said = (usually: string): string => (cause instanceof DatabaseError ? cause.message : usually);
   const unwritten = (usually: string): string => `${said(usually)}; nothing was written`;

@@ -273,7 +273,7 @@ function issuingFault(
   if (!issuer.ca || constraints?.optional(tags.boolean) === undefined) return "is not a CA";
   const pathLength = constraints.optional(tags.integer);
   if (pathLength !== undefined && smallInteger(pathLength) < between)
-    return "may not have so many CAs below it";
+    return "has more CAs below it than its limit allows";
   if (!signatureAlgorithms.has(fieldsOf(subject).signatureAlgorithm))
     return "has signed with an algorithm other than RSA or ECDSA with SHA-256, SHA-384 or SHA-512";
   return undefined;

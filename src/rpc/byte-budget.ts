@@ -87,13 +87,13 @@ export class ByteBudget {
 }
 
 function notTaken(): ConnectError {
-  const text = `the client took nothing for ${limits.answerStalledMs} ms, and others need the room`;
+  const text = `the client took nothing for ${limits.answerStalledMs} ms, and other clients need the capacity`;
   return toConnectError(refused("ANSWER_NOT_TAKEN", text, { limit: limits.answerStalledMs }));
 }
 
 /** Not OVERLOADED, which would say of an append that nothing was written. */
 function displaced(limit: number): ConnectError {
-  const text = "this caller has the most bytes of answers on their way, and another needs the room";
+  const text = "this caller has the most bytes of answers on their way, and another caller needs the capacity";
   return toConnectError(refused("ANSWER_NOT_TAKEN", text, { limit }));
 }
 

@@ -70,7 +70,7 @@ export function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise
 export function toConnectError(error: unknown): ConnectError {
   if (error instanceof ConnectError) return error;
   if (!(error instanceof LedgerError)) {
-    return toConnectError(refused("INTERNAL", "the server made a mistake", {}, { cause: error }));
+    return toConnectError(refused("INTERNAL", "internal server error", {}, { cause: error }));
   }
   const { reason, field, retryAfterMs, ...rest } = error.facts;
   const metadata: Record<string, string> = field === undefined ? {} : { field };

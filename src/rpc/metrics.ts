@@ -142,7 +142,7 @@ export class PrometheusMetrics implements Metrics {
           by("operation", this.#largeGrpcAnswers),
         ],
         connections_cut_total: [
-          "Connections of clients that the server has given up.",
+          "Client connections that the server has cut.",
           by("reason", this.#cuts),
         ],
         watchers: ["Open watches.", by("protocol", this.#watchers)],

@@ -25,7 +25,7 @@ const closedMsMin = 1000;
 const calmMs = 30_000;
 
 const remedy =
-  "allow more (LimitNOFILE= of systemd, --ulimit nofile= of Docker, ulimit -n), or find the client that opens so many connections";
+  "allow more (LimitNOFILE= of systemd, --ulimit nofile= of Docker, ulimit -n), or find the client that opens too many connections";
 
 /**
  * Keeps a server from running out of file descriptors: without one left no connection can be accepted, and the runtime tries again
@@ -64,7 +64,7 @@ export class DescriptorGuard {
     else if (open < max - 1.5 * reserve) this.#reopen(nowMs);
     if (isScarce || this.#closedMs !== undefined) {
       this.#troubleMs = nowMs;
-      const detail = `more than ${tellShare * 100} % of the ${max} file descriptors are in use; new connections are refused while there is no room; ${remedy}`;
+      const detail = `more than ${tellShare * 100} % of the ${max} file descriptors are in use; new connections are refused while too few are free; ${remedy}`;
       notices.raise("file-descriptors", { ok: true, detail });
     } else if (nowMs - this.#troubleMs >= calmMs) notices.clear("file-descriptors");
   }

@@ -71,7 +71,7 @@ async function restored(config: KeyConfig, keys: NodeKeys): Promise<"restored"> 
   const signed = await store?.signedHead(nodeLogId);
   const hasMoved = movedTo(paths) !== undefined;
   if (signed === undefined && !hasMoved)
-    throw new Error(`${data} has no ledger that anything was signed of, so go on without`);
+    throw new Error(`${data} has no ledger with signed checkpoints, so --restored is not needed`);
   await new WitnessFiles(data).remove(witnessKeyFile);
   askForGeneration(paths.directory, signed?.generation ?? firstGeneration, createSystemClock().nowNs());
   if (hasMoved) removeMarks(paths);

@@ -30,7 +30,7 @@ export function damageReports(log: Log, changed: () => void): DamageObserver {
       changed();
     },
     healed(report) {
-      log.warn("what was damaged in the storage is as it was", { ...report });
+      log.warn("damage in the storage was repaired", { ...report });
       changed();
     },
     scrubFailed: (error) => log.warn("the scrub could not continue where it was", { error }),

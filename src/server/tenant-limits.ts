@@ -47,7 +47,7 @@ function metricsOf({ accounts, refusals }: Quotas): string {
       ),
     ],
     limit_used: [
-      "What prefixes with a total hold.",
+      "Usage of prefixes that have a total limit.",
       counted.flatMap(([target, { total }]) =>
         units.map((limit) => ({ labels: { target, limit }, value: total.used[limit] })),
       ),

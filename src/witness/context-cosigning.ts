@@ -183,7 +183,7 @@ const faults: Record<Exclude<Outcome["kind"], "cosigned">, string> = {
   ahead: "has cosigned more entries of the context than this node has signed",
   forked: "has cosigned another history of the context",
   refused:
-    "refuses; its --witness-logs needs a line `contexts KEY` with this node's key, and room within that line's bound",
+    "refuses; its --witness-logs needs a line `contexts KEY` with this node's key, whose limit of contexts is not reached",
   away: "does not answer",
   busy: "is busy",
 };

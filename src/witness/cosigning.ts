@@ -175,7 +175,7 @@ export class Cosigning {
       outcome.kind === "ahead"
         ? `has cosigned ${outcome.size} leaves, and the log has only ${size}`
         : outcome.why;
-    const remedy = "find out whether this ledger was put back, or the witness is faulty";
+    const remedy = "find out whether this ledger was restored from an older copy, or the witness is faulty";
     return {
       kind: "refused",
       why: `it says that it ${claim}, but serves no such checkpoint of this log; ${remedy}`,

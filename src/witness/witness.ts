@@ -125,7 +125,7 @@ export class Witness {
 
   async #answer(body: string): Promise<WitnessAnswer> {
     if (this.#parts.isRolledBack())
-      return { status: 503, text: "the data of this witness was put back to an older state" };
+      return { status: 503, text: "the data of this witness was restored to an older state" };
     const request = parseAddCheckpoint(body);
     if (typeof request === "string") return { status: 400, text: request };
     const text = request.note.slice(0, request.note.lastIndexOf("\n\n") + 1);

@@ -220,7 +220,7 @@ describe("a store that cannot be read", () => {
     const failure = await failureOf(get(ledger, "c"));
     expect([failure.code, failure.message, failure.facts]).toEqual([
       "INTERNAL",
-      "the server made a mistake",
+      "internal server error",
       { reason: "INTERNAL" },
     ]);
     expect((failure.cause as Error).message).toBe("secret");

@@ -74,7 +74,7 @@ describe("toConnectError()", () => {
 
   test("says nothing of an unexpected error's cause", () => {
     const told = toConnectError(new TypeError("secret"));
-    expect([told.code, told.rawMessage]).toEqual([Code.Internal, "the server made a mistake"]);
+    expect([told.code, told.rawMessage]).toEqual([Code.Internal, "internal server error"]);
     expect(told.findDetails(ErrorInfoSchema)).toMatchObject([{ reason: "INTERNAL", metadata: {} }]);
   });
 

@@ -53,7 +53,7 @@ test("one that no part has begun is logged with its stack and ends the process",
     code: 1,
     last: {
       level: "error",
-      message: "the program has made a mistake, and ends",
+      message: "internal error; the program ends",
       error: { message: "made for the test" },
       stack: expect.stringContaining("late-mistake.ts"),
     },

@@ -54,7 +54,7 @@ export function appendCommand(io: CliIo): Command {
     .option("--cause <CTX@SEQ>", "an entry that led to this one; may be repeated", collect)
     .option(
       "--received-lamport <N>",
-      "the Lamport time of what caused this entry",
+      "the Lamport time of the event that caused this entry",
       wholeNumber(limits.lamportMax),
     )
     .option("--min-copies <N>", "fail unless at least N nodes have stored it", count)

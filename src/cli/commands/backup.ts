@@ -27,7 +27,7 @@ A backup has everything that was acknowledged before it began. Run the command a
 was erased. The signing key is included if the place is a directory and this user can read the server's key file.
 
 "backup verify" restores into a temporary directory below TMPDIR, hashes everything and checks the signatures. It needs no
-server; one of the same ledger at --url is told, for /readyz and its metrics.
+server; a server of the same ledger at --url gets the result, for /readyz and its metrics.
 
 S3 is set by AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for other providers, AWS_ENDPOINT_URL.
 To copy one context, use "converge-ledger snapshot".`;
@@ -50,7 +50,7 @@ export function backupCommand(io: CliIo, tools: Tools): Command {
     )
     .option("--key-file <FILE>", "put this private signing key of the server in the backup")
     .option("--without-key", "keep the private signing key out of the backup");
-  addTrustOption(command).option("--offline", "verify: tell no server");
+  addTrustOption(command).option("--offline", "verify: do not report the result to a server");
   addServerOptions(command).addHelpText("after", examples);
   return command.action(async (words: readonly string[], options: BackupOptions) => {
     const verifies = words[0] === "verify";

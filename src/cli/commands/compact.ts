@@ -8,7 +8,7 @@ const examples = `
 Examples:
   converge-ledger compact
 
-The space of erased entries is used again without this. The server writes its storage again, which needs free space on its disk,
+Erased space is reused even without this command. The server rewrites its storage, which needs free space on its disk,
 and appends wait meanwhile. In a cluster, run it for each node.
 
 On PostgreSQL this is also what removes erased bytes from the files of the table. Run it at one server; reads and appends of all

@@ -14,7 +14,7 @@ A flag wins over the environment, the environment over the settings file, the fi
 /** `config`: prints every setting and where its value came from. */
 export function configCommand(io: CliIo): Command {
   const command = new Command("config")
-    .description("print every setting, its value and where that came from; takes the flags of serve")
+    .description("print every setting, its value and its source; takes the flags of serve")
     .option("--json", "print JSON")
     .addHelpText("after", examples);
   return addScope(command, "server", "client").action(async (flags: Flags) => {

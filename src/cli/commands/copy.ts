@@ -15,7 +15,7 @@ Examples:
 
 Stop the servers of both sides first. The target must be empty, or an earlier copy of the same ledger.
 Everything is read back, and the root of each context is compared. If the command is interrupted, run it
-again: it goes on where it was, and until then no server starts on the target.
+again: it continues, and until then no server starts on the target.
 
 Servers of the copy need the key file of the source, and its --log-name and --node-name if it had them. Then proofs and
 checkpoints that were made before stay valid.
@@ -30,7 +30,7 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
     .description("copy a whole ledger from a data directory to PostgreSQL, or back, and verify the copy")
     .requiredOption("--from <DIR|URL>", "the data directory or postgres:// address to read")
     .requiredOption("--to <DIR|URL>", "the data directory or postgres:// address to write")
-    .option("--keep-source", "go on serving the source; no server starts on the target");
+    .option("--keep-source", "keep serving the source; no server starts on the target");
   addConfigOption(addSettings(command, "key-file", "store-password-file"))
     .option("--json", "print JSON, errors included")
     .addHelpText("after", examples);

@@ -26,7 +26,7 @@ Examples:
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
 On PostgreSQL the bytes stay in the database's files until "converge-ledger compact", and in its logs; the answer lists these places.
-The exit code is 1 if a node has not finished: it does so by itself.`;
+The exit code is 1 if a node has not finished; it will finish by itself.`;
 
 /** `erase CTX[@SEQ]`: destroys the contents of entries. */
 export function eraseCommand(io: CliIo): Command {
@@ -36,7 +36,7 @@ export function eraseCommand(io: CliIo): Command {
     .argument("<CTX[@SEQ]>", "one entry with its parts, or a whole context, which is then taken off lists")
     .option("--from <N>", "only entries from this sequence on", sequence)
     .option("--to <N>", "only entries up to this sequence", sequence)
-    .option("--whole", "the whole argument is the context, also an @ and digits at its end")
+    .option("--whole", "treat the whole argument as the context, even if it ends with @ and digits")
     .option("--reason <TEXT>", "why; every reader sees it, and it cannot be erased")
     .option("-y, --yes", "do not ask on a terminal");
   return serverCommand(io, command, examples, async (session, name: string, options: EraseOptions) => {

@@ -17,16 +17,16 @@ Examples:
   converge-ledger forks
   converge-ledger forks demo --json --hashes
 
-A fork is two different histories of one context, as after a partition with --write-copies 1. One of them stands, and the entries
+A fork is two different histories of one context, as after a partition with --write-copies 1. One of them wins, and the entries
 of the other are appended to it with the same ids. A context without forks prints nothing.
 
-Text columns, separated by tabs: context, last sequence in both, superseded entries, epoch of the history that stands, epoch of the
-other, when it was found, and "pending" while this node has entries that may not be in the history yet.`;
+Text columns, separated by tabs: context, last sequence in both, superseded entries, epoch of the winning history, epoch of the
+other, when it was found, and "pending" while this node has superseded entries that may not be re-appended yet.`;
 
 /** `forks [CTX]`: lists histories that differed. */
 export function forksCommand(io: CliIo): Command {
   const command = new Command("forks")
-    .description("list histories of contexts that differed, and what became of them")
+    .description("list forks: conflicting histories of a context, and how each was resolved")
     .argument("[CTX]", "only those of this context")
     .option("--hashes", "with --json: the content hashes of the superseded entries");
   return serverCommand(io, command, examples, listForks);

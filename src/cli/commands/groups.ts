@@ -48,11 +48,14 @@ Examples:
   converge-ledger groups members demo
 
 Processes that work on a context join its group, and get the messages that are sent to it. Messages are not stored: a process that
-is not there misses them. "join" continues until Ctrl-C, across restarts of the server. Two processes with one --member-id are one member.
+is not connected misses them. "join" continues until Ctrl-C, across restarts of the server. Two processes with one --member-id are one member.
 
-Text columns, separated by tabs. join: what it is (member, message, joined, updated, left), member id, name, and the payload of a
-message. members: member, member id, name, node id, since when, metadata; then server, node id, name, gRPC address, state, "home"
-for the leader; then watchers, node id, name, how many. send: the id of the message, how many members were there.`;
+Text columns, separated by tabs:
+  join     the event (member, message, joined, updated, left), member id, name, and the payload of a message
+  members  "member", member id, name, node id, time of joining, metadata
+           "server", node id, name, gRPC address, state, and for the leader "leader" on a terminal, "home" in a pipe
+           "watchers", node id, name, number of watchers
+  send     the id of the message, the number of members present`;
 
 /** `groups members|join|send CTX`: the processes that belong to a context. */
 export function groupsCommand(io: CliIo): Command {
@@ -61,14 +64,14 @@ export function groupsCommand(io: CliIo): Command {
     .addArgument(new Argument("<ACTION>", "what to do").choices(actions))
     .argument("<CTX>", "the context whose group it is; it need not exist")
     .argument("[TEXT]", "send: the message as text, or - to read it from standard input")
-    .option("--name <NAME>", "join: a name for this member, for people")
+    .option("--name <NAME>", "join: a display name for this member")
     .option(
       "--member-id <ID>",
       "join, send: the id of this member; without it join makes one, and send has no sender",
     )
     .option(
       "--meta <NAME=VALUE>",
-      "join: what others can read about this member; may be repeated",
+      "join: metadata that other members can read; may be repeated",
       metadataPair,
       {},
     );
@@ -90,12 +93,15 @@ export function groupsCommand(io: CliIo): Command {
 /** Prints who is in a group, who serves its context and who watches it. */
 async function showGroup(session: Session, contextId: string): Promise<void> {
   const view = await session.client.groups.members(contextId, { signal: session.signal });
-  await printAnswer(session, view, groupLines);
+  // Scripts match the word "home".
+  const leaderMark = session.io.stdout.isTerminal ? "leader" : "home";
+  await printAnswer(session, view, (answer, schemas) => groupLines(answer, schemas, leaderMark));
 }
 
 function groupLines(
   { members, servers, watchers }: DiscoveryServiceMembersResponse,
   { MemberState }: Schemas,
+  leaderMark: string,
 ): string {
   const lines = [
     ...members.map((member) => {
@@ -107,7 +113,7 @@ function groupLines(
       "server",
       ...[nodeId, name, rpcAddress].map(textOrDash),
       valueName(MemberState[state]),
-      isHome ? "home" : "",
+      isHome ? leaderMark : "",
     ]),
     ...watchers.map(({ nodeId, name, watchers: count, error }) => [
       "watchers",

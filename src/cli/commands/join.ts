@@ -17,7 +17,7 @@ started with --join does this by itself, and retries.`;
 /** `join ADDR...`: lets a server join others. */
 export function joinCommand(io: CliIo): Command {
   const command = new Command("join")
-    .description("let the server join the cluster of the nodes at these addresses")
+    .description("make the server join the cluster of the nodes at these addresses")
     .argument("<ADDR...>", "gossip address of a node: HOST or HOST:PORT, with port 7946 by default");
   return serverCommand(io, command, examples, joinCluster);
 }

@@ -21,7 +21,7 @@ Examples:
   converge-ledger keygen --gossip -o gossip.key
 
 A server makes its key when it starts for the first time. After --rotate it signs with the new key and the
-old ones. Once everybody who verifies has the new one, --retire erases the private halves of the old ones. A running
+old ones. Once all verifiers have the new one, --retire erases the private halves of the old ones. A running
 server follows both without a restart.
 
 After a data directory was restored from a copy, run --restored before its server starts. What was signed after the copy was
@@ -43,7 +43,7 @@ export function keygenCommand(io: CliIo, tools: Tools): Command {
     .option("--retire", "erase the private half of every key but the newest")
     .option(
       "--restored",
-      "the directory was restored from a copy: sign in a new generation from the next start of the server on",
+      "the directory was restored from a copy: sign in a new generation when the server next starts",
     )
     .option("--gossip", "make a key for the gossip of a cluster instead: 32 bytes in base64")
     .option(

@@ -11,7 +11,7 @@ import {
   type SessionOptions,
   withSession,
 } from "../session.ts";
-import { escapeText, row, textOrDash, timeText, valueName } from "../text.ts";
+import { escapeText, row, table, textOrDash, timeText, valueName } from "../text.ts";
 
 interface MembersOptions extends SessionOptions {
   readonly watch?: boolean;
@@ -27,7 +27,7 @@ Examples:
 Text columns, separated by tabs: name, state, gossip address, gRPC address, version, since when it is in that state,
 "self" for the node that answers, REPLICAS/WRITE-COPIES as in 3/majority, and "read-only" for a node that takes no appends now, or
 "leaving" for one whose contexts others take over. On a terminal they are padded and have a heading. With --watch a line for each
-change follows until Ctrl-C, with what has happened in front.`;
+change follows until Ctrl-C, beginning with the kind of change.`;
 
 /** `members [forget NAME]`: lists the members of the cluster, or takes one off. */
 export function membersCommand(io: CliIo): Command {
@@ -104,10 +104,7 @@ function memberLines(members: readonly Member[], schemas: Schemas): string {
 
 /** Returns the same for people: a heading, and columns that are padded. */
 function memberTable(members: readonly Member[], schemas: Schemas): string {
-  const rows = [heading, ...members.map((member) => cells(member, schemas))];
-  const widths = heading.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const padded = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)));
-  return padded.map((row) => `${row.join("  ").trimEnd()}\n`).join("");
+  return table([heading, ...members.map((member) => cells(member, schemas))]);
 }
 
 function cells(member: Member, schemas: Schemas): string[] {

@@ -41,7 +41,7 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
   const command = new Command("prove")
     .description("make evidence that an entry is in a context, in one file that anyone can verify offline")
     .argument("[CTX@SEQ]", "the entry; without @SEQ the newest of the context")
-    .option("--newest", "the whole argument is the context, also an @ and digits at its end")
+    .option("--newest", "treat the whole argument as the context, even if it ends with @ and digits")
     .option(
       "--node",
       "prove the newest size and root of the context in the node's log of logs instead of an entry",

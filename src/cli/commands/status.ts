@@ -13,7 +13,7 @@ import {
   type Target,
   withSession,
 } from "../session.ts";
-import { epochText, escapeText, row, textOrDash, valueName } from "../text.ts";
+import { epochText, escapeText, row, table, textOrDash, valueName } from "../text.ts";
 
 interface StatusOptions extends SessionOptions {
   readonly quiet?: boolean;
@@ -24,18 +24,20 @@ Examples:
   converge-ledger status
   converge-ledger status --quiet || echo "not ready"
   converge-ledger status demo
-  converge-ledger status demo --quiet || echo "not all copies are there and equal"
+  converge-ledger status demo --quiet || echo "a replica is missing, behind or different"
 
-Without CTX: a line for each part of the server, and one about its cluster. With CTX: a line for each replica of the context, and one
-about all of them together. Text columns of those, separated by tabs: "holder", node id, name, state, "home" for the leader or "-",
-newest sequence, committed sequence, lag in entries, and SIZE:ROOT or why it is not known. Last line: context, equal, incomplete or
-different, newest sequence, committed sequence, epoch, copies that an append needs, superseded histories to be settled, forks.`;
+Without CTX: a line for each part of the server, and one about its cluster.
+With CTX: a line for the leader and for each other replica of the context, then a summary. On a terminal this is a table with a heading.
+
+In a pipe, columns are separated by tabs. Replicas: the word "holder", node id, name, state, "home" for the leader or "-", newest
+sequence, committed sequence, lag in entries, and SIZE:ROOT or an error. Summary: context, equal, incomplete or different, newest
+sequence, committed sequence, epoch, replicas that an append needs, forks with entries still to re-append, all forks.`;
 
 /** `status [CTX]`: tells whether a server is ready, or where a context is and how far its copies are; by its exit code too. */
 export function statusCommand(io: CliIo): Command {
   const command = new Command("status")
     .description("show whether the server is ready, or where a context is stored: exit code 0 if all is well")
-    .argument("[CTX]", "show the replicas of this context, and how far each is")
+    .argument("[CTX]", "show the replicas of this context, and their lag")
     .option("-q, --quiet", "print nothing, for health checks");
   addServerOptions(command).addHelpText("after", examples);
   return command.action(async (context: string | undefined, options: StatusOptions) => {
@@ -169,12 +171,33 @@ async function showContextStatus(session: Session, contextId: string, quiet: boo
     if (quiet) throw new Ended(1);
     throw error;
   });
-  if (!quiet) await printAnswer(session, status, statusLines);
+  if (!quiet) await printAnswer(session, status, session.io.stdout.isTerminal ? statusTable : statusLines);
   const { agreement } = status;
   const isWell = quiet ? agreement === CopiesAgreement.EQUAL : agreement !== CopiesAgreement.DIFFERENT;
   if (!isWell) throw new Ended(1);
 }
 
+const heading = ["ROLE", "NAME", "STATE", "NEWEST", "COMMITTED", "LAG", "SIZE:ROOT"];
+
+function statusTable(status: ContextStatus, schemas: Schemas): string {
+  const { contextId, agreement, epoch, copiesRequired, pendingArchives, forks } = status;
+  const replicas = status.holders.map((replica) => [
+    replica.isHome ? "leader" : "replica",
+    textOrDash(replica.name || replica.nodeId),
+    stateText(replica, schemas),
+    ...copyCells(replica),
+  ]);
+  const summary = [
+    `replicas are ${valueName(schemas.CopiesAgreement[agreement])}`,
+    `an append needs ${copiesRequired} of ${replicas.length}`,
+    ...(epoch === undefined ? [] : [`epoch ${epoch.counter}`]),
+    ...(forks === 0 ? [] : [`forks: ${forks}`]),
+    ...(pendingArchives === 0 ? [] : [`forks with entries still to re-append: ${pendingArchives}`]),
+  ];
+  return `${table([heading, ...replicas])}${escapeText(contextId)}: ${summary.join(", ")}\n`;
+}
+
+/** Returns the text for pipes. Scripts match its words "holder" and "home". */
 function statusLines(status: ContextStatus, schemas: Schemas): string {
   const { contextId, agreement, latestSequence, committedSequence, epoch, copiesRequired } = status;
   const summary = [
@@ -190,18 +213,18 @@ function statusLines(status: ContextStatus, schemas: Schemas): string {
   return [...status.holders.map((holder) => holderCells(holder, schemas)), summary].map(row).join("");
 }
 
-function holderCells(
-  { nodeId, name, state, isHome, outcome }: Holder,
-  { MemberState }: Schemas,
-): (string | bigint)[] {
-  const who = [
-    "holder",
-    nodeId === "" ? "-" : nodeId,
-    textOrDash(name),
-    state === MemberState.UNSPECIFIED ? "-" : valueName(MemberState[state]),
-    isHome ? "home" : "-",
-  ];
-  if (outcome.case !== "copy") return [...who, "-", "-", "-", escapeText(outcome.value ?? "no answer")];
+function holderCells(replica: Holder, schemas: Schemas): string[] {
+  const { nodeId, name, isHome } = replica;
+  const node = [nodeId === "" ? "-" : nodeId, textOrDash(name), stateText(replica, schemas)];
+  return ["holder", ...node, isHome ? "home" : "-", ...copyCells(replica)];
+}
+
+function stateText({ state }: Holder, { MemberState }: Schemas): string {
+  return state === MemberState.UNSPECIFIED ? "-" : valueName(MemberState[state]);
+}
+
+function copyCells({ outcome }: Holder): string[] {
+  if (outcome.case !== "copy") return ["-", "-", "-", escapeText(outcome.value ?? "no answer")];
   const { latestSequence, committedSequence, lag, root } = outcome.value;
-  return [...who, latestSequence, committedSequence, lag, `${latestSequence}:${hex(root)}`];
+  return [latestSequence, committedSequence, lag, `${latestSequence}:${hex(root)}`].map(String);
 }

@@ -36,7 +36,7 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     )
     .argument(
       "[FILE|CTX]",
-      "evidence, - for standard input; or a context. What exists and looks like evidence is a file",
+      "evidence, - for standard input; or a context. An existing path that looks like evidence is read as a file",
     )
     .option("--file", "the argument is a file")
     .option("--context", "the argument is a context")
@@ -74,10 +74,10 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
     )
     .option("--store <URL>", "verify everything in this PostgreSQL database; its servers may run")
     .option("--old <FILE>", "with --new: verify that a log only grew from this saved checkpoint")
-    .option("--new <FILE>", "with --old: to this one")
+    .option("--new <FILE>", "with --old: the later checkpoint")
     .option(
       "--proof <FILE>",
-      "with --old and --new: what prove --from saved; without it the server is asked",
+      "with --old and --new: the file that prove --from wrote; without it the server is asked",
     );
   addServerOptions(addSettings(command, "store-password-file")).addHelpText("after", examples);
   return command.action(async (target: string | undefined, options: VerifyOptions) => {

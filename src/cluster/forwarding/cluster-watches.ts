@@ -229,7 +229,7 @@ function mayGoOn(error: unknown): boolean {
 
 function displaced(): LedgerError {
   const text =
-    "this caller has the most watches that read from another node, and another caller needs the room";
+    "this caller has the most watches that read from another node, and another caller needs the capacity";
   return refused("TOO_MANY_WATCHERS", text, {
     remedy: "watch fewer contexts, or retry when others have ended",
   });
@@ -403,5 +403,5 @@ export class WatchProxy implements Watching {
 
 export function asLedgerError(error: unknown): LedgerError {
   if (error instanceof LedgerError) return error;
-  return refused("INTERNAL", "the server made a mistake", {}, { cause: error });
+  return refused("INTERNAL", "internal server error", {}, { cause: error });
 }

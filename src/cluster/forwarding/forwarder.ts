@@ -88,9 +88,9 @@ export class Forwarder {
     const { contextId, terms } = asked;
     const names = holders.map((nodeId) => view.nameOf(nodeId)).join(", ");
     if (terms.hops >= forwardsMax)
-      throw disputed(contextId, `${view.nameOf(view.selfId)} takes ${names} for its holders`);
+      throw disputed(contextId, `${view.nameOf(view.selfId)} takes ${names} for its replicas`);
     let failure: unknown = refused("HOME_UNREACHABLE", `none of ${names} is alive`, {
-      remedy: "bring one of them back",
+      remedy: "start one of them",
       retryAfterMs: 1000,
     });
     for (const nodeId of othersAlive(view, holders)) {
@@ -109,7 +109,7 @@ export class Forwarder {
     const { contextId, terms } = asked;
     const route = await routing.route(contextId);
     if (route.kind === "here") return await asked.here();
-    const own = `${view.nameOf(view.selfId)} takes ${view.nameOf(route.nodeId)} for its home`;
+    const own = `${view.nameOf(view.selfId)} takes ${view.nameOf(route.nodeId)} for its leader`;
     if (terms.hops >= forwardsMax) throw disputed(contextId, own);
     const mayGoAround = terms.hops + 2 <= forwardsMax;
     try {

@@ -130,14 +130,14 @@ function homeUnreachable(node: string, cause: LedgerError): LedgerError {
 }
 
 function answerLost(node: string, cause: LedgerError): LedgerError {
-  const text = `the connection to node ${node} was lost before it answered; the entry may or may not stand`;
+  const text = `the connection to node ${node} was lost before it answered; the entry may or may not have been written`;
   return unavailable(text, { reason: "OUTCOME_UNKNOWN", value: node, remedy: withSameKey }, cause);
 }
 
 /** Every node that a call came to takes another one for the home. `views` says who takes whom. */
 export function disputed(contextId: string, views: string): LedgerError {
   const facts = { reason: "HOME_DISPUTED", field: "context_id", value: views.slice(0, 512) };
-  const text = `the nodes do not agree who leads context ${quote(contextId)}: ${views}`;
+  const text = `the nodes disagree about the leader of context ${quote(contextId)}: ${views}`;
   return unavailable(text, { ...facts, remedy: "try again" });
 }
 

@@ -115,7 +115,7 @@ export class Admission {
   async begin(ways: AdmissionWays): Promise<void> {
     const damage = await this.#parts.runs.begin();
     if (damage !== undefined)
-      this.#parts.log.warn("this node has forgotten which processes it knew", { damage });
+      this.#parts.log.warn("this node has lost its record of the other nodes' processes", { damage });
     this.#ways = ways;
     // It is on disk by the time there is somebody to ask.
     this.#save().catch(reportError);
@@ -360,7 +360,7 @@ export class Admission {
     } catch (error) {
       const { message } = asError(error);
       if (message !== this.#trouble)
-        this.#parts.log.warn("this node cannot write which processes it knows", { error });
+        this.#parts.log.warn("this node cannot save its record of the other nodes' processes", { error });
       this.#trouble = message;
       return false;
     }

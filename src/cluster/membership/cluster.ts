@@ -7,7 +7,7 @@ export interface GossipStatus {
   readonly profile: string;
   readonly isEncrypted: boolean;
   readonly label: string;
-  /** 0 if this node answers in time; up to 7 if it has reason to doubt itself. */
+  /** 0 if this node answers in time; up to 7 if it is often late. */
   readonly healthScore: number;
 }
 

@@ -298,7 +298,7 @@ function noticeLog(log: Log, now: () => number): (notice: Notice) => void {
 
 const messages: Readonly<Record<Notice["kind"], string>> = {
   "name-conflict": "two nodes use one name",
-  refuted: "contradicted what was said about this node",
+  refuted: "refuted a false report about this node",
   "versions-refused": "refused a member because of its versions",
   "member-refused": "refused a node as a member",
   "udp-unanswered": "a member answers over TCP but not over UDP: is UDP blocked?",

@@ -48,7 +48,7 @@ export interface Member {
   /** HOST:PORT of its gossip, UDP and TCP. */
   readonly gossipAddress: string;
   readonly state: MemberState;
-  /** Grows when the member contradicts what is said about it. */
+  /** Grows when the member refutes a report about itself. */
   readonly incarnation: number;
   /** Since when this node has seen it in this state, in milliseconds of the Unix epoch. */
   readonly stateSinceMs: number;

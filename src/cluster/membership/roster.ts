@@ -287,7 +287,7 @@ function saysTheSame(a: RosterMember, b: RosterMember): boolean {
 }
 
 function rosterFull(name: string): LedgerError {
-  const text = `cannot take ${quote(name)} into the roster: it has room for ${limits.membersMax} nodes`;
+  const text = `cannot take ${quote(name)} into the roster: it holds at most ${limits.membersMax} nodes`;
   return refused("ROSTER_FULL", text, { value: name.slice(0, 64), limit: limits.membersMax });
 }
 

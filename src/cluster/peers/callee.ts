@@ -227,7 +227,7 @@ export class Callee {
     const reason = task.controller.signal.aborted ? reasonOf(task) : undefined;
     if (reason !== undefined) return reason;
     this.#shared.log.error("a call of another node has failed", { kind: task.kind, error });
-    const text = "the other node made a mistake";
+    const text = "internal error on the other node";
     return refused("INTERNAL", text, {}, { cause: error });
   }
 

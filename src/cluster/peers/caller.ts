@@ -120,7 +120,7 @@ export class Caller {
   }
 
   #continue(id: number, entry: Entry, body: Uint8Array): string | undefined {
-    if (entry.assembly === undefined) return "a message goes on that has not begun";
+    if (entry.assembly === undefined) return "a message continues that has not begun";
     if (!entry.assembly.fits(body)) return "a message is longer than it says";
     entry.assembly.add(body);
     this.#complete(id, entry);

@@ -289,7 +289,7 @@ export class DigestKeeper {
       this.#scannedThrough = undefined;
     } catch (error) {
       this.#scanning = undefined;
-      logFailure(log, "digests were not added up", error);
+      logFailure(log, "the digests for comparing replicas could not be computed", error);
       throw error;
     }
   }

@@ -167,7 +167,7 @@ export class ClusterReplication implements ReplicationView {
   }
 }
 
-const noCopy = { error: "it has nothing of the context" } as const;
+const noCopy = { error: "it has no copy of the context" } as const;
 
 /** Returns the view of a node that keeps all of its contexts alone: one holder, which is home, and no forks. */
 export function aloneReplication(

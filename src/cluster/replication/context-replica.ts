@@ -196,6 +196,6 @@ export async function learnFrom(replica: ContextReplica, nodeId: string): Promis
     const { holders } = holding;
     if (homeOf(holders, view) === view.selfId) await replica.ensureLead({ holders, isNew: false });
   } catch (error) {
-    logFailure(log, "what a node has of who keeps a context was not taken", error);
+    logFailure(log, "another node's list of a context's replicas was not applied", error);
   }
 }

@@ -56,7 +56,7 @@ export class ForkExchange {
               if (nodeId !== this.#parts.view.selfId) this.wake(contextId, nodeId);
       }
     } catch (error) {
-      logFailure(log, "not every fork that is known was told", error);
+      logFailure(log, "some forks were not reported to other nodes", error);
     }
   }
 

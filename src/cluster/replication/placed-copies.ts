@@ -15,7 +15,7 @@ import { isAbandoned } from "./rebalancer.ts";
 import { hasBegun, isHeld, sameHolders } from "../rules/terms.ts";
 import { othersAlive, rosterMark, stayingNodes } from "../rules/view.ts";
 
-const notLookedThrough = "copies were not looked through";
+const notLookedThrough = "the placement of replicas could not be checked";
 /** Of 256: more than these differ where nothing is at rest yet. */
 const fewBuckets = 8;
 /** So often everything is to be equal first. */

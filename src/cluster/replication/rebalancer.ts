@@ -122,7 +122,7 @@ export class Rebalancer {
       else if (view.hasExchanged) await this.#seeAll([...this.#due]);
     } catch (error) {
       this.#isStale = true;
-      logFailure(this.#parts.log, "copies were not moved", error);
+      logFailure(this.#parts.log, "replicas could not be moved", error);
     } finally {
       this.#isRunning = false;
       const isWaiting = this.#deadSinceMs.size > 0 || this.#isAnyLeaving;
@@ -198,7 +198,7 @@ export class Rebalancer {
       }
     } catch (error) {
       this.#hasFailed = true;
-      logFailure(log, "a context keeps its holders for now", error, { context: contextId });
+      logFailure(log, "the replicas of a context could not be changed yet", error, { context: contextId });
       if (replica.isHolder) await this.#hearFromAny(replica);
       return false;
     }
@@ -211,7 +211,7 @@ export class Rebalancer {
       const { newest } = await this.#parts.locations.find(contextId);
       if (newest !== undefined) await replica.learn(newest);
     } catch (error) {
-      logFailure(this.#parts.log, "nobody says who keeps a context", error, { context: contextId });
+      logFailure(this.#parts.log, "the replicas of a context could not be looked up", error, { context: contextId });
     }
   }
 

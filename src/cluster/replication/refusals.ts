@@ -28,7 +28,7 @@ export function deposed(contextId: string): LedgerError {
 
 /** Another node became the writer while entries waited: nobody knows if they stand. */
 export function isBelow(contextId: string): LedgerError {
-  const text = `another node has taken over context ${quote(contextId)}; the entry may or may not stand`;
+  const text = `another node has taken over context ${quote(contextId)}; the entry may or may not have been written`;
   return refused("OUTCOME_UNKNOWN", text, { remedy: withSameKey, retryAfterMs });
 }
 
@@ -55,7 +55,7 @@ export function copiesMissing(contextId: string, lead: Lead, waitedMs: number): 
   const copies = lead.copiesOf(lead.committed + 1);
   const text =
     `the entry is on ${copies} of the ${lead.required} replicas of context ${quote(contextId)} that it needs ` +
-    `after ${waitedMs} ms; it may or may not stand`;
+    `after ${waitedMs} ms; it may or may not have been written`;
   return refused("OUTCOME_UNKNOWN", text, {
     value: copies,
     limit: lead.required,
@@ -95,7 +95,7 @@ export function nobodyHome(contextId: string, holders: readonly string[], view: 
   const text = `no replica of context ${quote(contextId)} is alive and can write: ${nodeNames(holders, view)}`;
   const remedy = holders.some((nodeId) => view.isAlive(nodeId))
     ? "see in /readyz of those that are alive why they cannot write"
-    : "bring one of them back";
+    : "start one of them";
   return refused("NO_HOME", text, { ...ofContext(contextId), remedy });
 }
 

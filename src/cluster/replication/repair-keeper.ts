@@ -47,7 +47,7 @@ export class RepairKeeper {
   constructor(parts: RepairKeeperParts, timing = repairTiming) {
     this.#parts = parts;
     this.#timing = timing;
-    this.#repairing = new RetriedWork(parts, timing, "damage was not looked at", () => this.#repairAll());
+    this.#repairing = new RetriedWork(parts, timing, "a round of repairs failed", () => this.#repairAll());
     this.#rewriter = new Rewriter({ ...parts, signal: this.#repairing.signal });
     this.#forget = parts.replicas.repairs.onFound(() => {
       this.#hopeless.clear();
@@ -184,7 +184,7 @@ async function tryRows(
       if (isSettled(outcome)) return { outcome, from: nodeId };
       if (outcome.kind === "unproven") offers.push({ nodeId, row });
     } catch (error) {
-      logFailure(log, "another holder did not give an entry", error, { node: view.nameOf(nodeId) });
+      logFailure(log, "another replica did not send an entry", error, { node: view.nameOf(nodeId) });
     }
   }
   for (const { nodeId, row } of offers) {

@@ -293,7 +293,7 @@ export class Replication {
       comparisons: this.#antiEntropy.counts,
       holderChanges: this.#rebalancer.counts,
       led: this.#contexts.led,
-      /** Archives of which not everything is known to be in the history again. */
+      /** Forks whose superseded entries may not all be re-appended yet. */
       archivesPending: this.#archives.pending,
       /**
        * Nodes that are known to have everything they keep where it belongs among the nodes of today, so that others know of it; this one

@@ -280,7 +280,7 @@ export function visibleHead(local: Head | undefined, committed: number): Head | 
 
 /** The entry is on this node's disk, and this node is not the one any more that knows what becomes of it. */
 function outcomeUnknown(contextId: string): LedgerError {
-  const text = `this node has stopped to take entries of context ${quote(contextId)}; the entry may or may not stand`;
+  const text = `this node has stopped taking entries of context ${quote(contextId)}; the entry may or may not have been written`;
   return refused("OUTCOME_UNKNOWN", text, {
     ...ofContext(contextId),
     remedy: withSameKey,

@@ -44,7 +44,7 @@ export class GroupHome {
   /** Begins to listen to a node, and forgets what it has announced before. */
   open(nodeId: string, id: number): GroupSession {
     const former = this.#sessions.get(nodeId);
-    if (former !== undefined) this.#end(former, sessionOver("the node has begun anew"));
+    if (former !== undefined) this.#end(former, sessionOver("the node has restarted"));
     const session: GroupSession = { nodeId, id, outbox: new GroupOutbox() };
     this.#sessions.set(nodeId, session);
     return session;
@@ -171,7 +171,7 @@ export function groupHomeless(contextId: string): LedgerError {
   const text = `no replica of context ${quote(contextId)}, which would lead its group, is alive`;
   return refused("NO_HOME", text, {
     ...ofContext(contextId),
-    remedy: "bring one of them back",
+    remedy: "start one of them",
   });
 }
 
@@ -194,7 +194,7 @@ export function messageOutcomeUnknown(contextId: string, node: string, cause: un
   return refused(
     "OUTCOME_UNKNOWN",
     text,
-    { value: node, retryAfterMs: 200, remedy: "send it again if it may be heard twice" },
+    { value: node, retryAfterMs: 200, remedy: "send it again if a duplicate is harmless" },
     { cause },
   );
 }

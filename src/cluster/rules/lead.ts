@@ -70,7 +70,7 @@ export class Lead {
 
   constructor(options: LeadOptions) {
     const { epoch, holders, required, selfId, start, committed } = options;
-    assert(holders.includes(selfId), "the leader is a holder");
+    assert(holders.includes(selfId), "the leader is a replica");
     this.epoch = epoch;
     this.holders = holders;
     this.required = required;

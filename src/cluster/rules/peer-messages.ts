@@ -46,7 +46,7 @@ export type ReplicateResult =
   | { readonly kind: "gap"; readonly latest: number }
   /** The receiver's history is another, or of an older epoch: it must adopt the writer's. */
   | { readonly kind: "behind"; readonly latest: number }
-  /** The receiver keeps the context with other holders, or is none. */
+  /** The receiver knows other replicas for the context, or is not one of them. */
   | { readonly kind: "not-holder"; readonly holders: readonly string[] }
   | { readonly kind: "busy" };
 
@@ -180,7 +180,7 @@ export interface AnnounceRequest {
 }
 
 export type AnnounceRefusal =
-  /** The receiver does not keep the group, and took nothing of it. */
+  /** The receiver does not lead the group, and ignored the request. */
   | { readonly kind: "not-home"; readonly contextId: string }
   /** The group, or the number of groups, is at its limit. */
   | { readonly kind: "full" | "too-many"; readonly contextId: string; readonly memberId: string };
@@ -236,7 +236,7 @@ export interface PeerCalls {
   readonly offer: Call<OfferRequest, { readonly settled: boolean }>;
   /** New holders of a context, under the epoch of its home. */
   readonly holders: Call<Lead & { readonly position: Position }, ReplicateResult>;
-  /** The receiver is the home of a context whose copies differ, and is to make them equal. */
+  /** The receiver is the leader of a context whose copies differ, and is to make them equal. */
   readonly nudge: Call<OfContext, { readonly [nothing: string]: never }>;
   /**
    * What both know of forks of a context, afterwards, if it is asked until nothing comes and nothing is left to tell. Of records

@@ -122,7 +122,7 @@ function load(path: string): Loaded {
     if (!(error instanceof KeyTextError)) throw error;
     const remedy =
       "restore it from a backup, or delete its first line if it was edited by hand; " +
-      "if there is none, move the file away and give the new key to all who verify";
+      "without a backup, move the file away and give the new key to all verifiers";
     throw keyError(`${path} is damaged: ${error.message}`, { reason: "NODE_KEY_DAMAGED", remedy }, error);
   }
 }

@@ -153,5 +153,5 @@ export function mayPass({ code, facts }: LedgerError): boolean {
 
 export function asLedgerError(error: unknown): LedgerError {
   if (error instanceof LedgerError) return error;
-  return refused("INTERNAL", "the server made a mistake", {}, { cause: error });
+  return refused("INTERNAL", "internal server error", {}, { cause: error });
 }

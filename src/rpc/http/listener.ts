@@ -124,7 +124,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       fetch,
       error(error): Response {
         log.error("an HTTP request failed", { error });
-        return new Response("the server made a mistake\n", { status: 500 });
+        return new Response("internal server error\n", { status: 500 });
       },
     });
 

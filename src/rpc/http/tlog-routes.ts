@@ -144,7 +144,7 @@ function segmentInvalid(segment: string): LedgerError {
 
 /** What was signed in an earlier generation stays valid, and is not kept here any more. */
 function generationGone(log: string, generation: number, now: number): LedgerError {
-  const text = `entries of generation ${generation} of ${log} have lost their place`;
+  const text = `entries of generation ${generation} of ${log} were superseded`;
   return refused("GENERATION_GONE", text, {
     field: "generation",
     value: generation,

@@ -61,7 +61,7 @@ async function textOf(bodies: BodyReader, request: Request): Promise<string | Wi
   const { bytes, rest } = await bodies.read(request, announcedLength(request), bytesMax);
   if (rest !== undefined) await letPass(() => rest.read());
   if (bytes.length > bytesMax) return { status: 413, text: `the request has more than ${bytesMax} bytes` };
-  if (rest !== undefined) return { status: 503, text: "there is no room for the request now" };
+  if (rest !== undefined) return { status: 503, text: "the server is busy; try again" };
   try {
     return decodeUtf8(bytes);
   } catch {

@@ -125,7 +125,7 @@ function overloaded(things: string, { capacity }: SharedPool): LedgerError {
 }
 
 function displaced(): LedgerError {
-  return refused("OVERLOADED", "this caller has the most scans and counts, and another needs the room", {
+  return refused("OVERLOADED", "this caller has the most scans and counts, and another caller needs the capacity", {
     remedy: "run fewer at once",
     retryAfterMs: 500,
   });
@@ -133,7 +133,7 @@ function displaced(): LedgerError {
 
 function stalled(): LedgerError {
   const limit = limits.answerStalledMs;
-  return refused("ANSWER_NOT_TAKEN", `the client took nothing for ${limit} ms, and others need the room`, {
+  return refused("ANSWER_NOT_TAKEN", `the client took nothing for ${limit} ms, and other clients need the capacity`, {
     limit,
   });
 }

@@ -34,7 +34,7 @@ export class PointerDamage extends DamageError implements DamagedPointer {
     readonly sequence: number,
   ) {
     super(
-      `the pointers of log ${log} near entry ${sequence} are malformed, and a server that can write makes them anew`,
+      `the pointers of log ${log} near entry ${sequence} are malformed, and a server that can write rebuilds them`,
     );
   }
 }

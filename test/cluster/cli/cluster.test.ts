@@ -80,6 +80,18 @@ describe("status", () => {
     });
   });
 
+  test("CTX prints a table with the leader and the replicas on a terminal", async () => {
+    status = statusOf(copy(5), copy(3), { error: "no answer\n" });
+    expect((await cli(["status", "ctx"], { isTerminal: true })).out.split("\n")).toEqual([
+      "ROLE     NAME  STATE  NEWEST  COMMITTED  LAG  SIZE:ROOT",
+      `leader   a     alive  5       5          0    5:${root(5)}`,
+      `replica  b\\t   alive  3       3          2    3:${root(3)}`,
+      "replica  cc    -      -       -          -    no answer\\n",
+      "ctx: replicas are incomplete, an append needs 2 of 3, epoch 2, forks: 1",
+      "",
+    ]);
+  });
+
   test("CTX prints a line for each holder, and one for all", async () => {
     status = statusOf(copy(5), copy(3), { error: "no answer\n" });
     expect(await cli(["status", "ctx"])).toEqual({
@@ -165,6 +177,7 @@ describe("groups", () => {
     expect((await cli(["groups", "members", "ctx"])).out).toMatch(
       /^member\ta\tplanner\t[0-9a-f]{32}\t\S+Z\trole=x\nmember\tb\t-\t\S+\t\S+Z\t\nserver\t[0-9a-f]{32}\ta\t127.0.0.1:50051\talive\thome\n$/,
     );
+    expect((await cli(["groups", "members", "ctx"], { isTerminal: true })).out).toEndWith("\talive\tleader\n");
     expect(await b.stop()).toBe(130);
     expect(await a.lines(5)).toEqual([
       "member\ta\tplanner",

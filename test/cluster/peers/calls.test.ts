@@ -121,7 +121,7 @@ describe("Calls", () => {
     const a = await startNode(2);
     const b = await startNode(3, { handlers: handlersOf({}) });
     const error = await failure(a.network.call(b.id, "nudge", { contextId: "c" }, { timeoutMs }));
-    expect([error.code, error.message]).toEqual(["INTERNAL", "the other node made a mistake"]);
+    expect([error.code, error.message]).toEqual(["INTERNAL", "internal error on the other node"]);
     expect(b.lines.map(({ message }) => message)).toEqual(["a call of another node has failed"]);
   });
 

@@ -21,7 +21,7 @@ test("the only holder of a context stays its home while it cannot write, and say
 test.each([
   ["none can write", [self, second, third], [], "/readyz"],
   ["one is away and the others cannot write", [self, second], [third], "/readyz"],
-  ["all are away", [], [self, second, third], "bring one of them back"],
+  ["all are away", [], [self, second, third], "start one of them"],
 ])("of several holders, %s: the remedy is named", async (_, full, dead, remedy) => {
   using node = new OneNode();
   const { replication, fake } = node;

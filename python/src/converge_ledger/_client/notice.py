@@ -40,6 +40,6 @@ async def deliver(notice: Notice, on_notice: OnNotice | None) -> None:
     if on_notice is not None:
         await resolved(on_notice(notice))
     elif notice.skipped:
-        raise client_error("DATA_LOSS", notice.message, "repair them, or pass on_notice to go on without them")
+        raise client_error("DATA_LOSS", notice.message, "repair them, or pass on_notice to continue without them")
     elif notice.kind != "caught-up":
         logger.warning("converge-ledger: %s", notice.message)
