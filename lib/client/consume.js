@@ -79,7 +79,7 @@ function refuseGap(notice) {
         return;
     const { contextId, skipped, failure } = notice;
     const entries = `entries ${skipped.after + 1n} to ${skipped.through} of context ${quote(contextId)}`;
-    const remedy = "repair them, or pass onNotice to go on without them";
+    const remedy = "repair them, or pass onNotice to continue without them";
     throw new ConnectError(`${entries} cannot be read: ${failure.message}; ${remedy}`, Code.DataLoss);
 }
 function checkArguments(options, handler) {

@@ -1,5 +1,5 @@
 /**
- * Reads entries with the newest first. Servers of commit 093cc6e always begin with the oldest: from them the same entries are read
+ * Reads entries with the newest first. Servers of version 0.1.0 always begin with the oldest: from them the same entries are read
  * in windows from the end.
  *
  * @module

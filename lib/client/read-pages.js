@@ -34,7 +34,7 @@ export async function* readPages(contextId, { after = 0n, before = 0n, limit, ke
             continue;
         }
         for (const entry of page.entries) {
-            // Servers of commit 093cc6e know no bound.
+            // Servers of version 0.1.0 know no bound.
             if (before > 0n && entry.sequence >= before)
                 return;
             yield ledgerEntry(entry, contextId);

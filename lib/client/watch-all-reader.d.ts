@@ -42,7 +42,7 @@ export type WatchAllEvent = {
 export type WatchAllItem = WatchAllEvent & {
     /**
      * Where a later `watchAll` continues: after this item. Its size does not depend on the number of contexts. Only from a server of
-     * commit 5327396, and for a while after one of its cursors, it names every context, and is known until 4,096 other items have come.
+     * version 0.2.0, and for a while after one of its cursors, it names every context, and is known until 4,096 other items have come.
      */
     readonly cursor: string;
 };

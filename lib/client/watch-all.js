@@ -50,7 +50,7 @@ function isUnimplemented(error) {
 function explained(error, hasOrderCursor) {
     if (!isUnimplemented(error))
         return error;
-    // What servers of commit 093cc6e answer, others answer too.
+    // What servers of version 0.1.0 answer, others answer too.
     const text = hasOrderCursor
         ? "the server cannot continue after this cursor: it is of an older version than the server that made the cursor, or no ledger; update it, or check the address"
         : "the server cannot follow many contexts with one call: it is of an older version, or no ledger; update it, check the address, or watch the contexts one by one";

@@ -143,10 +143,7 @@ export function replicationLines(reading: ReplicationReading | undefined): strin
       led.entriesWaiting,
     ],
     takeovers_total: ["Times that this node became the leader of a context.", reading.takeovers],
-    anti_entropy_comparisons_total: [
-      "Completed comparisons with another node.",
-      comparisons.rounds,
-    ],
+    anti_entropy_comparisons_total: ["Completed comparisons with another node.", comparisons.rounds],
     anti_entropy_differing_total: ["Contexts that comparisons found to differ.", comparisons.differing],
     repairs_total: [
       "Repairs of damaged data on this node.",
@@ -155,10 +152,7 @@ export function replicationLines(reading: ReplicationReading | undefined): strin
         Object.entries({ entry: repairs.entries, "tree-node": repairs.nodes, copy: repairs.copies }),
       ),
     ],
-    repair_failures_total: [
-      "Repairs that failed and will be retried.",
-      repairs.failures,
-    ],
+    repair_failures_total: ["Repairs that failed and will be retried.", repairs.failures],
     forks_total: ["Times that acknowledged entries were superseded here.", reading.forks],
     archives_pending: [
       "Forks whose superseded entries may not all be re-appended yet.",
@@ -168,7 +162,10 @@ export function replicationLines(reading: ReplicationReading | undefined): strin
       "Nodes known to be balanced: each of their contexts is on its assigned replicas.",
       reading.nodesPlaced,
     ],
-    holder_changes_total: ["Changes of the replicas of contexts.", by("change", Object.entries(reading.holderChanges))],
+    holder_changes_total: [
+      "Changes of the replicas of contexts.",
+      by("change", Object.entries(reading.holderChanges)),
+    ],
   });
 }
 

@@ -93,7 +93,8 @@ function notTaken(): ConnectError {
 
 /** Not OVERLOADED, which would say of an append that nothing was written. */
 function displaced(limit: number): ConnectError {
-  const text = "this caller has the most bytes of answers on their way, and another caller needs the capacity";
+  const text =
+    "this caller has the most bytes of answers on their way, and another caller needs the capacity";
   return toConnectError(refused("ANSWER_NOT_TAKEN", text, { limit }));
 }
 

@@ -141,10 +141,7 @@ export class PrometheusMetrics implements Metrics {
           "Answers over gRPC above the 4 MiB that clients take by default.",
           by("operation", this.#largeGrpcAnswers),
         ],
-        connections_cut_total: [
-          "Client connections that the server has cut.",
-          by("reason", this.#cuts),
-        ],
+        connections_cut_total: ["Client connections that the server has cut.", by("reason", this.#cuts)],
         watchers: ["Open watches.", by("protocol", this.#watchers)],
         watched_contexts: ["Contexts with at least one watch.", watches.contexts],
         watchers_lagging: ["Watches that were not sent everything yet.", watches.lagging],

@@ -36,7 +36,10 @@ export function postgresFeature(server: Foundation): Feature | undefined {
           Number(wakesBy === "polling"),
         ],
         postgres_reconnects_total: ["Times that the connections to the database were lost.", reconnects],
-        postgres_conflicts_total: ["Writes that conflicted with another server's write to the same context.", conflicts],
+        postgres_conflicts_total: [
+          "Writes that conflicted with another server's write to the same context.",
+          conflicts,
+        ],
       });
     },
   };

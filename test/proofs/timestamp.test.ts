@@ -164,7 +164,7 @@ describe.skipIf(!hasOpenssl)("timestamps (needs openssl)", () => {
   test.each<[AuthorityOptions, string]>([
     [{ intermediates: ["basicConstraints=CA:false"] }, "CN=intermediate0 is not a CA"],
     [{ intermediates: [`${ca}\nkeyUsage=digitalSignature`] }, "no chain"],
-    [{ intermediates: [`${ca},pathlen:0`, ca] }, "so many CAs"],
+    [{ intermediates: [`${ca},pathlen:0`, ca] }, "more CAs below it"],
     [{ intermediates: [`${ca}\nnameConstraints=critical,permitted;DNS:a.test`] }, "critical extension"],
     [{ digest: "sha1" }, "a digest other than"],
   ])("refuses %j", async (options, text) => {

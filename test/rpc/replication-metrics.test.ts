@@ -56,7 +56,7 @@ test.each([
   [
     "forks that wait",
     { archivesPending: 2 },
-    { degraded: true, detail: "2 archives of a fork not yet in the history again" },
+    { degraded: true, detail: "2 forks with superseded entries that are not re-appended yet" },
   ],
 ])("replicationTrouble() tells of %s", (_name, change, expected) => {
   expect(replicationTrouble({ ...replicationReading, ...change })).toEqual(expected);

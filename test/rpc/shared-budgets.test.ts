@@ -104,7 +104,7 @@ test("an answer that is being read is cut for a tenant that holds less, and not 
   }
   expect(cuts).toEqual([]);
   budget.of(modest).open().add(60);
-  expect([cuts, budget.held]).toEqual([[expect.stringContaining("another needs the room")], 60]);
+  expect([cuts, budget.held]).toEqual([[expect.stringContaining("another caller needs the capacity")], 60]);
 });
 
 test("an MCP request of the tenant that holds most is cut for another's", async () => {

@@ -73,7 +73,7 @@ test("contexts are cosigned in rounds and for a reader, over restarts and within
   expect(await cli(second.url, ...required)).toMatchObject({ code: 0 });
   expect(await prove("orders@1")).toContain("erased");
   expect(await prove("audit/1@1")).toContain("read:audit/1");
-  expect(await prove("spare@1", admin)).toContain("room within that line's bound");
+  expect(await prove("spare@1", admin)).toContain("whose limit of contexts is not reached");
   expect(await prove("audit/2@2", admin)).toContain("cosigned by outsider");
 }, 120_000);
 

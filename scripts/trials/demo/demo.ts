@@ -59,9 +59,7 @@ interface Stage {
 
 async function killOne({ cluster, recorder, tell }: Stage): Promise<void> {
   const [victim, witness] = [cluster.node(0), cluster.node(1)];
-  tell(
-    `${victim.name} is killed with -9. It was the home of the first context: the one that gives sequences.`,
-  );
+  tell(`${victim.name} is killed with -9. It was the leader of the first context.`);
   const began = performance.now();
   await victim.kill();
   await gone(witness, victim);

@@ -38,7 +38,9 @@ export class ArchiveKeeper {
   constructor(parts: ArchiveKeeperParts) {
     this.#parts = parts;
     const bounds = { ...replicationTiming, retryMsMax };
-    this.#offering = new RetriedWork(parts, bounds, "superseded entries were not sent to the leader", () => this.#offerAll());
+    this.#offering = new RetriedWork(parts, bounds, "superseded entries were not sent to the leader", () =>
+      this.#offerAll(),
+    );
   }
 
   /** Archives that were not settled when they were last offered. */
@@ -156,7 +158,9 @@ export class ArchiveKeeper {
       }
       return isSettled;
     } catch (error) {
-      logFailure(this.#parts.log, "the leader did not accept superseded entries", error, { context: contextId });
+      logFailure(this.#parts.log, "the leader did not accept superseded entries", error, {
+        context: contextId,
+      });
       if (hasReason(error, "NOT_HOME")) await routing.relocate(contextId).catch(() => {});
       return false;
     }

@@ -211,7 +211,9 @@ export class Rebalancer {
       const { newest } = await this.#parts.locations.find(contextId);
       if (newest !== undefined) await replica.learn(newest);
     } catch (error) {
-      logFailure(this.#parts.log, "the replicas of a context could not be looked up", error, { context: contextId });
+      logFailure(this.#parts.log, "the replicas of a context could not be looked up", error, {
+        context: contextId,
+      });
     }
   }
 

@@ -125,15 +125,23 @@ function overloaded(things: string, { capacity }: SharedPool): LedgerError {
 }
 
 function displaced(): LedgerError {
-  return refused("OVERLOADED", "this caller has the most scans and counts, and another caller needs the capacity", {
-    remedy: "run fewer at once",
-    retryAfterMs: 500,
-  });
+  return refused(
+    "OVERLOADED",
+    "this caller has the most scans and counts, and another caller needs the capacity",
+    {
+      remedy: "run fewer at once",
+      retryAfterMs: 500,
+    },
+  );
 }
 
 function stalled(): LedgerError {
   const limit = limits.answerStalledMs;
-  return refused("ANSWER_NOT_TAKEN", `the client took nothing for ${limit} ms, and other clients need the capacity`, {
-    limit,
-  });
+  return refused(
+    "ANSWER_NOT_TAKEN",
+    `the client took nothing for ${limit} ms, and other clients need the capacity`,
+    {
+      limit,
+    },
+  );
 }

@@ -177,7 +177,9 @@ describe("groups", () => {
     expect((await cli(["groups", "members", "ctx"])).out).toMatch(
       /^member\ta\tplanner\t[0-9a-f]{32}\t\S+Z\trole=x\nmember\tb\t-\t\S+\t\S+Z\t\nserver\t[0-9a-f]{32}\ta\t127.0.0.1:50051\talive\thome\n$/,
     );
-    expect((await cli(["groups", "members", "ctx"], { isTerminal: true })).out).toEndWith("\talive\tleader\n");
+    expect((await cli(["groups", "members", "ctx"], { isTerminal: true })).out).toEndWith(
+      "\talive\tleader\n",
+    );
     expect(await b.stop()).toBe(130);
     expect(await a.lines(5)).toEqual([
       "member\ta\tplanner",

@@ -92,7 +92,7 @@ describe("an append", () => {
     const error = await failureOf(world.node(3).ledger.append("c", input(), own));
     expect(error.facts.reason).toBe("HOME_DISPUTED");
     expect(error.message).toContain(
-      "name-n3 takes name-n2 for its home, name-n2 takes name-n1 for its home, name-n1 takes name-n3 for its home",
+      "name-n3 takes name-n2 for its leader, name-n2 takes name-n1 for its leader, name-n1 takes name-n3 for its leader",
     );
     expect(await latestOf(world, 1)).toBe(1);
   });

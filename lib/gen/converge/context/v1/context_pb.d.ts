@@ -110,7 +110,7 @@ export type Erased = Message<"converge.context.v1.Erased"> & {
      */
     retryHash: Uint8Array;
     /**
-     * Shows the server whether what it stores of the entry is damaged.
+     * Lets the server detect damage to the rest of the stored entry.
      *
      * @generated from field: bytes checksum = 6;
      */
@@ -182,7 +182,7 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
      */
     minCopies: number;
     /**
-     * An entry with an idempotency key gets random metadata, "converge-ledger/salt", so that nobody can guess its contents
+     * An entry with an idempotency key gets random metadata, "converge-ledger/salt", so that its contents cannot be guessed
      * from its hash once it is erased. With proof it gets that only if this is set too, because older verifying clients
      * refuse metadata that they did not send.
      *
@@ -191,7 +191,7 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
     salt: boolean;
     /**
      * Up to 64 stored entries that led to this one, in contexts that the caller may read. They become the metadata
-     * "converge-ledger/causes", and the entry's Lamport time is above theirs. Servers of commits 093cc6e and 5327396 ignore this
+     * "converge-ledger/causes", and the entry's Lamport time is above theirs. Servers of versions 0.1.0 and 0.2.0 ignore this
      * field. To have them refuse the append, also send that metadata name with any value: later servers drop it.
      *
      * @generated from field: repeated converge.context.v1.Cause causes = 10;
@@ -414,7 +414,7 @@ export type GetResponse = Message<"converge.context.v1.GetResponse"> & {
      */
     resumeToken: Uint8Array;
     /**
-     * True if entries are newest first. Servers of commit 093cc6e ignore newest_first, and return the oldest first.
+     * True if entries are newest first. Servers of version 0.1.0 ignore newest_first, and return the oldest first.
      *
      * @generated from field: bool newest_first = 5;
      */

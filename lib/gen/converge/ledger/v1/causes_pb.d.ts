@@ -184,7 +184,7 @@ export declare enum LinkState {
     MISSING = 4,
     /**
      * The link names another hash than the cause's sequence has now, as after a restore. A cause in this state has no contents; an
-     * effect has. The walk does not go on from either.
+     * effect has. The walk does not continue from either.
      *
      * @generated from enum value: LINK_STATE_DIFFERS = 5;
      */

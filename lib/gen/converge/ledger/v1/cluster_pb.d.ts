@@ -108,7 +108,7 @@ export type ContextStatus = Message<"converge.ledger.v1.ContextStatus"> & {
      */
     agreement: CopiesAgreement;
     /**
-     * Superseded histories whose entries are not yet in the one that stands, on all replicas that answered.
+     * Superseded histories whose entries are not re-appended yet, on all replicas that answered.
      *
      * @generated from field: uint32 pending_archives = 9;
      */
@@ -176,7 +176,7 @@ export type Holder = Message<"converge.ledger.v1.Holder"> & {
      */
     outcome: {
         /**
-         * What it has.
+         * The state of its copy.
          *
          * @generated from field: converge.ledger.v1.Copy copy = 8;
          */
@@ -249,7 +249,7 @@ export type Copy = Message<"converge.ledger.v1.Copy"> & {
      */
     leaving: boolean;
     /**
-     * Histories that were superseded here, and whose entries are not yet in the one that stands.
+     * Histories that were superseded here, and whose entries are not re-appended yet.
      *
      * @generated from field: uint32 pending_archives = 8;
      */
@@ -413,7 +413,7 @@ export type ListForksResponse = Message<"converge.ledger.v1.ListForksResponse"> 
  */
 export declare const ListForksResponseSchema: GenMessage<ListForksResponse>;
 /**
- * Two different histories of one context. One of them stands; the entries of the other are superseded, and appended to it again
+ * Two different histories of one context. One of them wins; the entries of the other are superseded, and appended to it again
  * with the same ids.
  *
  * @generated from message converge.ledger.v1.Fork
@@ -436,7 +436,7 @@ export type Fork = Message<"converge.ledger.v1.Fork"> & {
      */
     entries: bigint;
     /**
-     * Of the history that stands.
+     * Of the winning history.
      *
      * @generated from field: converge.ledger.v1.Epoch winner = 4;
      */
@@ -452,7 +452,7 @@ export type Fork = Message<"converge.ledger.v1.Fork"> & {
      */
     foundAtNs: bigint;
     /**
-     * True if this node has superseded entries that may not be in the history that stands yet.
+     * True if this node has superseded entries that may not be re-appended yet.
      *
      * @generated from field: bool pending = 7;
      */

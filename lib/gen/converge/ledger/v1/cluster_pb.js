@@ -1,4 +1,4 @@
-// Where the replicas of contexts are, how far each of them is, and what became of forks. Fields say holder for a replica and
+// The replicas of contexts, their lag, and how forks were resolved. Field names say holder for a replica and
 // home for the leader.
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import { file_converge_ledger_v1_membership } from "./membership_pb.js";

@@ -214,7 +214,7 @@ export declare const DeleteConsumerResponseSchema: GenMessage<DeleteConsumerResp
 /**
  * A worker reads its cursor, calls LedgerService/FollowContexts with it, and saves a newer one from time to time. There are no leases:
  * the last save wins. Scopes cover the name of a consumer as they cover a context id. Errors are as described for
- * converge.context.v1.ContextService. Servers of commits 093cc6e and 5327396 return UNIMPLEMENTED.
+ * converge.context.v1.ContextService. Servers of versions 0.1.0 and 0.2.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.ConsumerService
  */

@@ -185,7 +185,7 @@ export type GroupMessage = Message<"converge.ledger.v1.GroupMessage"> & {
      */
     id: string;
     /**
-     * Who sent it, if it said so.
+     * The sender, if it gave its id.
      *
      * @generated from field: string from_member_id = 2;
      */

@@ -1186,7 +1186,7 @@ export const LedgerService: GenService<{
   /**
    * Several calls of converge.context.v1.ContextService/Append in one request of at most 64 KiB, to any
    * contexts. They begin in order. Each succeeds or fails by itself, and is answered once, as soon as it
-   * has ended. Servers of commits 093cc6e and 5327396 return UNIMPLEMENTED.
+   * has ended. Servers of versions 0.1.0 and 0.2.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.AppendMany
    */
@@ -1250,7 +1250,7 @@ export const LedgerService: GenService<{
    * Follows every context whose id begins with a prefix, also those that begin later. Every entry comes once, and in order
    * within its context; those of different contexts come in any order. To continue on a new connection, send the position
    * of each context: that of its last entry, or of a later position or reset. Its cost grows with the number of contexts:
-   * prefer FollowContexts. Servers of commit 093cc6e return UNIMPLEMENTED.
+   * prefer FollowContexts. Servers of version 0.1.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.WatchContexts
    */
@@ -1262,7 +1262,7 @@ export const LedgerService: GenService<{
   /**
    * Follows any number of contexts whose ids begin with a prefix, in the order of their commits. No entry is left out, and
    * the entries of one context come in order. Each comes once, unless a replay event says otherwise. To continue on a new
-   * connection, send the cursor of the last event. Servers of commit 5327396 return UNIMPLEMENTED; so does a cluster that
+   * connection, send the cursor of the last event. Servers of version 0.2.0 return UNIMPLEMENTED; so does a cluster that
    * has such a node, to a call without a cursor.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.FollowContexts
@@ -1274,7 +1274,7 @@ export const LedgerService: GenService<{
   },
   /**
    * Finds entries by words, fields and time, in the contexts that the caller may read. It finds every entry that was
-   * acknowledged before the call, or names a gap. Servers of commit 5327396 return UNIMPLEMENTED.
+   * acknowledged before the call, or names a gap. Servers of version 0.2.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.Search
    */
@@ -1285,7 +1285,7 @@ export const LedgerService: GenService<{
   },
   /**
    * Streams the selected entries that exist when it begins, in the order of their appends' times, then of their contexts' ids.
-   * It is whole if it ends with OK. Servers of commit 5327396 return UNIMPLEMENTED.
+   * It is whole if it ends with OK. Servers of version 0.2.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.ScanEntries
    */
@@ -1295,7 +1295,7 @@ export const LedgerService: GenService<{
     output: typeof ScanEntriesResponseSchema;
   },
   /**
-   * Counts the selected entries and adds up their fields, in groups. Servers of commit 5327396 return UNIMPLEMENTED.
+   * Counts the selected entries and adds up their fields, in groups. Servers of version 0.2.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.CountEntries
    */
@@ -1306,7 +1306,7 @@ export const LedgerService: GenService<{
   },
   /**
    * Returns the entries that led to an entry, or those that were built on it; NOT_FOUND if there is no such entry. Servers of
-   * commit 5327396 return UNIMPLEMENTED.
+   * version 0.2.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.LedgerService.WalkCauses
    */

@@ -38,7 +38,7 @@ export type Member = Message<"converge.ledger.v1.Member"> & {
   isSelf: boolean;
 
   /**
-   * Grows when the member contradicts what is said about it.
+   * Grows when the member refutes a report about itself.
    *
    * @generated from field: uint64 incarnation = 4;
    */
@@ -59,7 +59,7 @@ export type Member = Message<"converge.ledger.v1.Member"> & {
   gossipAddress: string;
 
   /**
-   * What a ledger node says of itself; not set for members that are no ledger nodes.
+   * A ledger node's description of itself; not set for other members.
    *
    * The random id of its data directory: 32 hexadecimal digits.
    *
@@ -128,7 +128,7 @@ export type Member = Message<"converge.ledger.v1.Member"> & {
   readOnly: boolean;
 
   /**
-   * True if it is leaving, and others take over what it stores.
+   * True if it is leaving, and other nodes take over its contexts.
    *
    * @generated from field: bool leaving = 17;
    */
@@ -732,7 +732,7 @@ export enum MemberChangeKind {
   JOINED = 1,
 
   /**
-   * What it says about itself has changed.
+   * Its description of itself has changed.
    *
    * @generated from enum value: MEMBER_CHANGE_KIND_UPDATED = 2;
    */

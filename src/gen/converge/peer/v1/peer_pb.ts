@@ -28,7 +28,7 @@
 //   1 request  u8 CallKind, u32 timeout in ms, u32 length of the message, its first bytes
 //   2 open     u8 StreamKind, u32 credit, u32 length of the body, its first bytes
 //   3 cancel   the call or stream is not wanted any more
-//   4 credit   u32: so many bytes more of the stream may be sent; an item counts its length and 64
+//   4 credit   u32: how many more bytes of the stream may be sent; an item counts its length and 64
 //   5 answer   u32 length of the message, its first bytes
 //   6 item     u32 length of the item, its first bytes
 //   7 error    u32 length of a PeerError, its first bytes
@@ -489,7 +489,7 @@ export const BehindSchema: GenMessage<Behind> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_peer, 13);
 
 /**
- * The receiver keeps the context with other holders, or is none.
+ * The receiver knows other replicas for the context, or is not one of them.
  *
  * @generated from message converge.peer.v1.NotHolder
  */
@@ -629,7 +629,7 @@ export type NodesRequest = Message$1<"converge.peer.v1.NodesRequest"> & {
   contextId: string;
 
   /**
-   * The tree of so many entries.
+   * The number of entries in the tree.
    *
    * @generated from field: uint64 size = 2;
    */
@@ -1057,7 +1057,7 @@ export const HoldersRequestSchema: GenMessage<HoldersRequest> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_peer, 36);
 
 /**
- * The receiver is the home of a context whose copies differ, and is to make them equal.
+ * The receiver is the leader of a context whose copies differ, and is to make them equal.
  *
  * @generated from message converge.peer.v1.NudgeRequest
  */
@@ -1144,7 +1144,7 @@ export const ForksAnswerSchema: GenMessage<ForksAnswer> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_peer, 40);
 
 /**
- * Where two histories of a context parted, and what lost its place.
+ * Where two histories of a context parted, and which entries were superseded.
  *
  * @generated from message converge.peer.v1.Fork
  */
@@ -1160,7 +1160,7 @@ export type Fork = Message$1<"converge.peer.v1.Fork"> & {
   count: bigint;
 
   /**
-   * Of the first entries that lost their place, packed.
+   * Of the first superseded entries, packed.
    *
    * @generated from field: bytes hashes = 3;
    */
@@ -1417,7 +1417,7 @@ export enum AnnounceRefusal_Why {
   UNSPECIFIED = 0,
 
   /**
-   * The receiver does not keep the group, and took nothing of it.
+   * The receiver does not lead the group, and ignored the request.
    *
    * @generated from enum value: WHY_NOT_HOME = 1;
    */
@@ -1916,7 +1916,7 @@ export enum ClaimRequest_Stage {
   HOLD = 1,
 
   /**
-   * For good.
+   * Permanently.
    *
    * @generated from enum value: STAGE_SETTLE = 2;
    */
