@@ -1,6 +1,6 @@
 /**
  * Evidence of a chain as a file: an entry and its causes with their payloads, and ordinary evidence for each of their contexts.
- * docs/chains.md describes the lines.
+ * docs/evidence-format.md describes the lines.
  *
  * @module
  */
