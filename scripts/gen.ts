@@ -1,5 +1,5 @@
 /**
- * Generates src/gen from proto/.
+ * Generates src/gen from proto/, and docs/commands.md from src/cli.
  *
  *   bun scripts/gen.ts              lints the protos and generates
  *   bun scripts/gen.ts --release    also fixes them: from now on they may only grow
@@ -10,6 +10,7 @@
 import { parseArgs } from "node:util";
 import { buf, generateCommand } from "./steps/buf.ts";
 import { installDependencies } from "./steps/install.ts";
+import { projectRoot } from "./steps/project.ts";
 import { mustRun } from "./steps/run.ts";
 
 const { values } = parseArgs({ args: Bun.argv.slice(2), options: { release: { type: "boolean" } } });
@@ -18,3 +19,7 @@ await installDependencies();
 await mustRun([buf(), "lint"]);
 await mustRun(await generateCommand("src/gen"));
 if (values.release) await mustRun([buf(), "build", "--exclude-source-info", "-o", "proto/released.binpb"]);
+
+// The commands import the packages and src/gen, which may be missing until here.
+const { commandsPage, commandsPagePath } = await import("./steps/commands-page.ts");
+await Bun.write(`${projectRoot}/${commandsPagePath}`, await commandsPage());

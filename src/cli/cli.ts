@@ -143,7 +143,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
 };
 
 /** Returns the grammar of the command that `name` names, or of all if it names none, or one that is about the others. */
-async function createProgram(
+export async function createProgram(
   io: CliIo,
   tools: Tools,
   output: OutputConfiguration,

@@ -73,6 +73,7 @@ test("only these examples are not run", () => {
     "docs/client.md: test/package installs the package",
     "docs/cluster-operations.md: needs three machines",
     "docs/contributing.md: these are the project's own builds, tests and benchmarks",
+    "docs/first-implementation.md: needs a snapshot of the first implementation",
     "docs/operations.md: needs systemd and root",
     "docs/operations.md: needs Docker",
     "docs/postgres.md: needs a database; test/postgres starts servers so",

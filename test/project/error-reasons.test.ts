@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { reasons } from "../../src/core/reasons.ts";
 import { readSources } from "../support/source-files.ts";
 
-test("docs/api.md names every reason that an error can have, and no other", async () => {
+test("docs/errors.md names every reason that an error can have, and no other", async () => {
   const sources = await readSources("src");
   const used = new Set<string>();
   for (const { path, text } of sources) {
@@ -15,8 +15,8 @@ test("docs/api.md names every reason that an error can have, and no other", asyn
     for (const fault of ["MISSING", "CONTROL_CHARACTER"]) used.add(`${field}_${fault}`);
   for (const field of ["CONTEXT_ID", "KEY", "METADATA", "IDEMPOTENCY_KEY"]) used.add(`${field}_TOO_LONG`);
 
-  const page = await Bun.file("docs/api.md").text();
-  const table = /\| code[^]*?\n\n/.exec(page.slice(page.indexOf("## Errors")))?.[0] ?? "";
+  const page = await Bun.file("docs/errors.md").text();
+  const table = /\| code[^]*?\n\n/.exec(page.slice(page.indexOf("## Reasons")))?.[0] ?? "";
   const documented = new Set(
     [...table.matchAll(/\b[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+\b|\bOVERLOADED\b|\bINTERNAL\b|\bDEPOSED\b/g)].map(
       ([reason]) => reason,
@@ -36,8 +36,8 @@ test("docs/api.md names every reason that an error can have, and no other", asyn
   expect([...documented].filter((reason) => !codes.has(reason)).sort()).toEqual([...used].sort());
 });
 
-test("docs/api.md names each reason beside the code that it has", async () => {
-  const page = await Bun.file("docs/api.md").text();
+test("docs/errors.md names each reason beside the code that it has", async () => {
+  const page = await Bun.file("docs/errors.md").text();
   const rows = [...page.matchAll(/^\| ([A-Z_]+) +\| [^|]*\| ([^|]+)\|$/gm)];
   for (const [code, table] of Object.entries(reasons)) {
     // The client and the command line have reasons of their own.

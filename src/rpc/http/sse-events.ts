@@ -1,5 +1,5 @@
 /**
- * What a watch over server-sent events says, in the words of docs/api.md.
+ * What a watch over server-sent events says, in the words of docs/api-reading.md.
  *
  * @module
  */

@@ -1,0 +1,43 @@
+import { expect, test } from "bun:test";
+import { commandsPage, commandsPagePath } from "../../scripts/steps/commands-page.ts";
+import { projectRoot } from "../../scripts/steps/project.ts";
+import { runCli } from "../../src/cli/cli.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { memoryIo } from "../support/memory-io.ts";
+
+const page = await commandsPage();
+
+test("docs/commands.md is current; if it is not, run `npm run gen`", async () => {
+  expect(await Bun.file(`${projectRoot}/${commandsPagePath}`).text()).toBe(page);
+});
+
+test("every option in the help of a command is in its section, or in a section that it links to", async () => {
+  const names = captures(await help(), /^ {2}([a-z]+) (?:\[options\]|<)/gm);
+  expect(names).toEqual(expect.arrayContaining(["serve", "config", "version"]));
+  for (const name of names) {
+    const own = section(name);
+    const linked = captures(own, /\]\(#([a-z-]+)\)/g).map(section);
+    const listed = new Set(["--help", ...flagsOf([own, ...linked].join("\n"))]);
+    expect(listed, name).toEqual(new Set(flagsOf(await help(name))));
+  }
+});
+
+async function help(...command: string[]): Promise<string> {
+  const io = memoryIo();
+  await runCli([...command, "--help"], io, clientTools);
+  return io.written.out();
+}
+
+function section(anchor: string): string {
+  const heading = `${anchor.replaceAll("-", " ")}\n`;
+  return page.split(/^## /m).find((text) => text.toLowerCase().startsWith(heading)) ?? "";
+}
+
+function flagsOf(text: string): string[] {
+  return captures(text, /^ {2}(?:-\w, )?(--[\w-]+)/gm);
+}
+
+/** Returns the first group of each match. */
+function captures(text: string, pattern: RegExp): string[] {
+  return Array.from(text.matchAll(pattern), ([, word = ""]) => word);
+}
