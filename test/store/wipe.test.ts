@@ -1,4 +1,4 @@
-import { Database } from "bun:sqlite";
+import { constants, Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -26,7 +26,35 @@ async function openStore(directory: string) {
   return { ...store, [Symbol.asyncDispose]: () => store.close() };
 }
 
+/** Makes an empty database with 12 reserved bytes on each page, as the SQLite of macOS does. */
+function createAsMacOs(directory: string): void {
+  const path = join(directory, "ledger.db");
+  using db = new Database(path);
+  db.fileControl(constants.SQLITE_FCNTL_RESERVE_BYTES, Int32Array.of(12, 0));
+  db.run("VACUUM");
+  expect(readFileSync(path)[20]).toBe(12);
+}
+
 describe("a wipe", () => {
+  test.each(["new", "released"])(
+    "handles the reserved bytes of a %s file of macOS",
+    (kind) => {
+      using directory = temporaryDirectory();
+      const ledger = new MarkedLedger(1);
+      createAsMacOs(directory.path);
+      if (kind === "released") ledger.writeReleased(directory.path, 2000);
+      using open = openWriter(directory.path, "OFF");
+      open.commit(ledger.append(2000));
+      while (open.writer.heap.step());
+      open.writer.erase(ledger.erase(0.4));
+      expect(ledger.traces(directory.path)).not.toEqual([]);
+      Array.from(open.wipe());
+      expect(ledger.traces(directory.path)).toEqual([]);
+      expect(ledger.faults(open.db)).toEqual([]);
+    },
+    timeoutMs,
+  );
+
   test.each(seeds.flatMap((seed) => [["new", seed] as const, ["released", seed] as const]))(
     "removes what secure_delete leaves in a %s file, with commits between its steps (seed %i)",
     (kind, seed) => {

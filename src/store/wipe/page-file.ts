@@ -43,6 +43,8 @@ export class PageFile {
   /** SQLite keeps nothing on this page, and Windows does not let it be read. */
   readonly lockPage: number;
   readonly #descriptor: number;
+  readonly #pageBytes: number;
+  /** The usable part of a page. The SQLite of macOS reserves the last 12 bytes of each, which hold no data. */
   readonly #page: Buffer;
   #isSynced = true;
 
@@ -51,25 +53,26 @@ export class PageFile {
     // https://www.sqlite.org/fileformat2.html#the_database_header
     const header = Buffer.alloc(100);
     readSync(descriptor, header, 0, header.length, 0);
-    if (header[20] !== 0 || header.readUInt32BE(52) !== 0)
+    if (header.readUInt32BE(52) !== 0)
       throw new StoreError(
         "io",
-        "Cannot wipe the ledger file: another program has given it auto_vacuum or reserved bytes; move the ledger to a new directory with `copy`",
+        "Cannot wipe the ledger file: another program has given it auto_vacuum; move the ledger to a new directory with `copy`",
       );
     const size = header.readUInt16BE(16);
     this.#descriptor = descriptor;
-    this.#page = Buffer.alloc(size === 1 ? 65_536 : size);
-    this.lockPage = 2 ** 30 / this.#page.length + 1;
+    this.#pageBytes = size === 1 ? 65_536 : size;
+    this.#page = Buffer.alloc(this.#pageBytes - header.readUInt8(20));
+    this.lockPage = 2 ** 30 / this.#pageBytes + 1;
   }
 
   count(): number {
-    return Math.floor(fstatSync(this.#descriptor).size / this.#page.length);
+    return Math.floor(fstatSync(this.#descriptor).size / this.#pageBytes);
   }
 
-  /** The result is valid until the next call. */
+  /** Returns the usable part of a page. The result is valid until the next call. */
   read(number: number): Buffer {
     const { length } = this.#page;
-    if (readSync(this.#descriptor, this.#page, 0, length, (number - 1) * length) !== length)
+    if (readSync(this.#descriptor, this.#page, 0, length, (number - 1) * this.#pageBytes) !== length)
       throw new Error(`page ${number} is cut short`);
     return this.#page;
   }
@@ -77,7 +80,7 @@ export class PageFile {
   /** Only unused bytes may differ from what is there, so that any part of this write may be lost. */
   write(number: number, page: Buffer): void {
     this.#isSynced = false;
-    if (writeSync(this.#descriptor, page, 0, page.length, (number - 1) * page.length) !== page.length)
+    if (writeSync(this.#descriptor, page, 0, page.length, (number - 1) * this.#pageBytes) !== page.length)
       throw new Error(`page ${number} was written in part`);
   }
 
