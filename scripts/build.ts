@@ -14,6 +14,7 @@ import { parseArgs } from "node:util";
 import { bundle } from "./steps/bundle.ts";
 import { executable } from "./steps/executable.ts";
 import { installDependencies } from "./steps/install.ts";
+import { removeStaleMacSignature } from "./steps/mac-signature.ts";
 import { writePlatformPackage } from "./steps/platform-package.ts";
 import { bun, projectRoot } from "./steps/project.ts";
 import { mustRun } from "./steps/run.ts";
@@ -87,6 +88,7 @@ async function compile({ outfile, stamp, target }: Compile): Promise<void> {
       autoloadBunfig: false,
     },
   });
+  await removeStaleMacSignature(outfile);
 }
 
 /** Returns the targets that the value of --target names; ends this process if it names none. */
