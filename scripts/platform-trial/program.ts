@@ -90,9 +90,7 @@ export class RunningProcess {
   constructor(command: readonly string[], { folder, input }: { folder: string; input: string }) {
     const child = Bun.spawn([...command], {
       cwd: folder,
-      env: Object.fromEntries(
-        Object.entries(process.env).filter(([name]) => !name.startsWith("CONVERGE_LEDGER_")),
-      ),
+      env: childEnvironment(),
       stdio: ["pipe", "pipe", "pipe"],
     });
     this.#command = command;
@@ -131,4 +129,13 @@ export class RunningProcess {
     const decoder = new TextDecoder();
     for await (const chunk of stream) this[name] += decoder.decode(chunk, { stream: true });
   }
+}
+
+/** Leaves out the user's settings, and BUN_BE_BUN, with which an executable can stand in for Bun and run this trial. */
+function childEnvironment(): Record<string, string | undefined> {
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(CONVERGE_LEDGER_|BUN_BE_BUN$)/.test(name),
+  );
+  // Under an emulator, a call can take longer than the default of 30 s.
+  return { ...Object.fromEntries(inherited), CONVERGE_LEDGER_TIMEOUT_MS: "300000" };
 }

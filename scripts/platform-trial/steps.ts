@@ -80,13 +80,21 @@ class Trial {
 
   async killDuringAppends(): Promise<string> {
     const server = this.#server;
-    let killed: Promise<number> | undefined;
+    let killed: Promise<void> | undefined;
+    const gone = Promise.withResolvers<never>();
+    const kill = async (): Promise<void> => {
+      await server.process.stop("SIGKILL");
+      // Wine leaves connections of a killed process open.
+      gone.reject(new Error("the server was killed"));
+    };
     const write = async (writer: number): Promise<void> => {
       try {
         for (let count = 0; ; count += 1) {
           const payload = JSON.stringify({ writer, count, text: "lorem ipsum ".repeat(count * 10) });
-          this.#acknowledged.push(await appendOverHttp(server, "load", payload));
-          if (this.#acknowledged.length >= appendsBeforeKill) killed ??= server.process.stop("SIGKILL");
+          this.#acknowledged.push(
+            await Promise.race([appendOverHttp(server, "load", payload), gone.promise]),
+          );
+          if (this.#acknowledged.length >= appendsBeforeKill) killed ??= kill();
         }
       } catch (error) {
         if (killed === undefined) throw error;
@@ -171,11 +179,12 @@ class Trial {
   }
 
   async restore(): Promise<string> {
+    await this.#program.run(["backup", "verify", "backup", "--offline"]);
     await this.#program.run(["restore", "backup", "--data", "restored"]);
     this.#running = await this.#program.serve("restored");
     await this.#requireEntries("load", this.#acknowledged);
     await this.#requireEntries("later", [{ sequence: 1, payload: "after the first backup" }]);
-    return "a server on the restored backup has the entries";
+    return "the backup is valid, and a server on its restored copy has the entries";
   }
 
   get #server(): Server {
@@ -191,7 +200,7 @@ class Trial {
     return join(this.#program.folder, ...names);
   }
 
-  /** Leaves out `ledger.db-shm`, which holds no entries, and which Windows does not let others read while it is locked. */
+  /** Reads only the files with entries: Windows does not let others read the locked parts of the rest. */
   #filesWith(text: string): string[] {
     return readdirSync(this.#path("data"))
       .filter((name) => name === "ledger.db" || name === "ledger.db-wal")
