@@ -84,7 +84,7 @@ export function restoreCommand(io: CliIo, tools: Tools): Command {
         : "the signing key is the same as before",
       `it signs in generation ${result.generation}; earlier evidence stays valid with the earlier verifier keys`,
       `key for verifiers: ${result.verifierKey}`,
-      "auditors need that key in their policies, and witnesses in --witness-logs: until then they refuse this ledger (docs/witnesses.md)",
+      "auditors need that key in their policies, and witnesses in --witness-logs: until then they refuse this ledger (docs/witness-operations.md)",
       ...removalLines(result),
       ...(result.hasTokens ? [tokensLine] : []),
       `start it with: ${serveLine(config, result)}`,

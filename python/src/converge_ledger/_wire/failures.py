@@ -14,8 +14,8 @@ from .response_parser import Head, NotHttpError
 from .schemas import CAUSES_NAME, ERROR_DETAILS
 
 GET_A_SERVER = (
-    "the program converge-ledger is in the wheel converge_ledger_server, which `npm run wheels` builds "
-    "in a clone of the repository (docs/python.md)"
+    "the program converge-ledger is in the wheel converge_ledger_server, which a release has and "
+    "`npm run wheels` builds in a clone of the repository (docs/install.md)"
 )
 
 _CODES = (
