@@ -12,6 +12,7 @@ import { mkdir, rename } from "node:fs/promises";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { bundle } from "./steps/bundle.ts";
+import { writeChecksums } from "./steps/checksums.ts";
 import { executable } from "./steps/executable.ts";
 import { installDependencies } from "./steps/install.ts";
 import { removeStaleMacSignature } from "./steps/mac-signature.ts";
@@ -22,7 +23,7 @@ import { readStamp, type Stamp } from "./steps/stamp.ts";
 
 const dist = `${projectRoot}/dist`;
 
-const targets = [
+export const targets = [
   "linux-x64",
   "linux-arm64",
   "linux-x64-musl",
@@ -44,16 +45,16 @@ async function main(): Promise<void> {
   await mkdir(dist, { recursive: true });
   if (values.target === undefined) return await buildHere(stamp);
 
-  const files = [];
+  const names = [];
   for (const target of chosenTargets(values.target)) {
     const name = executableName(stamp.version, target);
     await compile({ outfile: `${dist}/${name}`, stamp, target });
     console.log(`dist/${name}`);
-    files.push(`${dist}/${name}`);
+    names.push(name);
     await writePlatformPackage(stamp, { target, file: `${dist}/${name}`, folder: `${dist}/npm/${target}` });
     console.log(`dist/npm/${target}`);
   }
-  await writeSums(files);
+  await writeChecksums(dist, names);
   console.log("dist/SHA256SUMS");
 }
 
@@ -77,7 +78,7 @@ interface Compile {
   readonly target?: Target;
 }
 
-async function compile({ outfile, stamp, target }: Compile): Promise<void> {
+export async function compile({ outfile, stamp, target }: Compile): Promise<void> {
   await bundle(stamp, {
     bytecode: true,
     compile: {
@@ -98,13 +99,4 @@ export function chosenTargets(name: string): readonly Target[] {
   if (target !== undefined) return [target];
   console.error(`unknown target ${JSON.stringify(name)}; use all or one of: ${targets.join(", ")}`);
   process.exit(2);
-}
-
-async function writeSums(files: readonly string[]): Promise<void> {
-  let sums = "";
-  for (const file of files) {
-    const hash = new Bun.CryptoHasher("sha256").update(await Bun.file(file).bytes()).digest("hex");
-    sums += `${hash}  ${basename(file)}\n`;
-  }
-  await Bun.write(`${dist}/SHA256SUMS`, sums);
 }

@@ -7,7 +7,12 @@
 
 import { bundle } from "./steps/bundle.ts";
 import { installDependencies } from "./steps/install.ts";
-import { packedServer, removePackedServer, sourcesIgnored } from "./steps/packed-server.ts";
+import {
+  packedBundleOptions,
+  packedServer,
+  removePackedServer,
+  sourcesIgnored,
+} from "./steps/packed-server.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun } from "./steps/run.ts";
 import { readStamp } from "./steps/stamp.ts";
@@ -15,7 +20,5 @@ import { readStamp } from "./steps/stamp.ts";
 await removePackedServer();
 await installDependencies();
 await mustRun([bun, "scripts/wasm.ts"]);
-// The program looks for its Worker under the name of its source.
-const naming = { entry: "[dir]/[name].ts" };
-await bundle(await readStamp(), { outdir: packedServer, target: "bun", packages: "external", naming });
+await bundle(await readStamp(), { ...packedBundleOptions, outdir: packedServer });
 for (const file of sourcesIgnored) await Bun.write(file, "*\n");

@@ -11,12 +11,13 @@
 import { relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { chosenTargets, executableName } from "./build.ts";
+import { manualFiles } from "./release/shipped-files.ts";
+import { writeClientWheel } from "./steps/client-wheel.ts";
 import { executable } from "./steps/executable.ts";
 import { isFresh } from "./steps/fresh.ts";
 import { bun, projectRoot } from "./steps/project.ts";
-import { findPython, needsPython, pythonEnvironment } from "./steps/python-environment.ts";
-import { clientWheelName, pythonFolder } from "./steps/python-project.ts";
-import { mustRun, outputOf } from "./steps/run.ts";
+import { findPython, needsPython } from "./steps/python-environment.ts";
+import { mustRun } from "./steps/run.ts";
 import { writeServerWheel } from "./steps/server-wheel.ts";
 import { readStamp } from "./steps/stamp.ts";
 
@@ -26,22 +27,22 @@ const { values } = parseArgs({
 });
 const targets = chosenTargets(values.target ?? thisPlatform());
 const folder = resolve(values.out ?? `${projectRoot}/dist`);
-const { version } = await readStamp();
+const { version, commit } = await readStamp();
 
 if ((await findPython()) === undefined) {
   console.error(`no Python on the PATH fits: building the client's wheel ${needsPython}`);
   process.exit(1);
 }
-const hatchling = [await pythonEnvironment("quick"), "-m", "hatchling"];
-await outputOf([...hatchling, "build", "--target=wheel", `--directory=${folder}`], { cwd: pythonFolder });
-printPath(`${folder}/${clientWheelName}`);
+printPath(await writeClientWheel(folder));
 
 if (values.target !== undefined) await mustRun([bun, "scripts/build.ts", "--target", values.target]);
 else if (!(await isFresh(executable))) await mustRun([bun, "scripts/build.ts"]);
+// Git lists the files of the manual.
+const manual = commit === "unknown" ? [] : await manualFiles();
 for (const target of targets) {
   const file =
     values.target === undefined ? executable : `${projectRoot}/dist/${executableName(version, target)}`;
-  printPath(await writeServerWheel({ version, target, file, folder }));
+  printPath(await writeServerWheel({ version, target, file, manual, folder }));
 }
 
 /** Returns the name of this machine among the targets. */

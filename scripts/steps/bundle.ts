@@ -1,10 +1,19 @@
+import { resolve } from "node:path";
 import { buildConsole } from "../../src/console/build-console.ts";
 import { projectRoot } from "./project.ts";
 import type { Stamp } from "./stamp.ts";
 
+export interface Bundle {
+  readonly outputs: readonly Bun.BuildArtifact[];
+  /** The paths of the files that have code in the program or its console. */
+  readonly inputs: readonly string[];
+}
+
 /** Bundles the program; `options` say where to. */
-export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): Promise<void> {
-  await Bun.build({
+export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): Promise<Bundle> {
+  const metafiles: (Bun.BuildMetafile | undefined)[] = [];
+  const builtConsole = await buildConsole((metafile) => metafiles.push(metafile));
+  const { outputs, metafile } = await Bun.build({
     // The first is where the program starts; the others are the files of Workers.
     entrypoints: [
       `${projectRoot}/src/main.ts`,
@@ -16,11 +25,16 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
     minify: true,
     sourcemap: "none",
     splitting: true,
+    metafile: true,
     define: {
       BUILD_VERSION: JSON.stringify(stamp.version),
-      BUILD_CONSOLE: JSON.stringify(JSON.stringify(await buildConsole())),
+      BUILD_CONSOLE: JSON.stringify(JSON.stringify(builtConsole)),
       BUILD_COMMIT: JSON.stringify(stamp.commit),
     },
     ...options,
   });
+  const inputs = [...metafiles, metafile]
+    .flatMap((each) => Object.values(each?.outputs ?? {}))
+    .flatMap((output) => Object.keys(output.inputs));
+  return { outputs, inputs: [...new Set(inputs)].map((path) => resolve(path)) };
 }

@@ -9,6 +9,7 @@ export interface Manifest {
   readonly description: string;
   readonly license: string;
   readonly repository?: string | { readonly url: string };
+  readonly files: readonly string[];
   readonly config: {
     /** True once the project owns its names on npm and PyPI. Until then, no package may make an installer fetch those names. */
     readonly registryNamesClaimed: boolean;

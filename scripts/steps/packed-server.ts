@@ -4,6 +4,13 @@ import { projectRoot } from "./project.ts";
 /** Where the bundle of the server is while the package is packed. */
 export const packedServer = `${projectRoot}/bin/server`;
 
+/** The program looks for its Workers under the names of their sources. */
+export const packedBundleOptions = {
+  target: "bun",
+  packages: "external",
+  naming: { entry: "[dir]/[name].ts" },
+} as const;
+
 /** These keep the sources out of the package. */
 export const sourcesIgnored = ["src", "console"].map((folder) => `${projectRoot}/${folder}/.npmignore`);
 

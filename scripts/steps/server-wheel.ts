@@ -1,7 +1,11 @@
 import type { Target } from "../build.ts";
+import { executableContents } from "../release/contents.ts";
+import { thirdPartyLicenses } from "../release/third-party-licenses.ts";
+import { type ArchiveMember, inFolder, textMember } from "./archive-member.ts";
+import { programName } from "./executable.ts";
 import { manifest } from "./manifest.ts";
 import { projectRoot } from "./project.ts";
-import { zipArchive, type ZipMember } from "./zip.ts";
+import { zipArchive } from "./zip.ts";
 
 /** The oldest system on which each executable runs, as a wheel names it. */
 const platformTags: Readonly<Record<Target, string>> = {
@@ -29,18 +33,31 @@ export interface ServerWheel {
   readonly target: Target;
   /** The path of the executable for the target. */
   readonly file: string;
+  /** Installed in share/doc/converge-ledger. */
+  readonly manual: readonly ArchiveMember[];
   readonly folder: string;
 }
 
 /** Writes the wheel of one platform's executable and returns its path. Installers put the executable itself on the PATH. */
-export async function writeServerWheel({ version, target, file, folder }: ServerWheel): Promise<string> {
+export async function writeServerWheel({
+  version,
+  target,
+  file,
+  manual,
+  folder,
+}: ServerWheel): Promise<string> {
   const release = `converge_ledger_server-${serverWheelVersion(version)}`;
   const info = `${release}.dist-info`;
   const tag = `py3-none-${platformTags[target]}`;
-  const program = `converge-ledger${target.startsWith("windows") ? ".exe" : ""}`;
   const members = [
-    { path: `${release}.data/scripts/${program}`, bytes: await Bun.file(file).bytes(), mode: 0o755 },
+    {
+      path: `${release}.data/scripts/${programName(target)}`,
+      bytes: await Bun.file(file).bytes(),
+      mode: 0o755,
+    },
+    ...inFolder(`${release}.data/data/share/doc/converge-ledger`, manual),
     textMember(`${info}/licenses/LICENSE`, await Bun.file(`${projectRoot}/LICENSE`).text()),
+    ...inFolder(`${info}/licenses`, [thirdPartyLicenses(await executableContents())]),
     textMember(`${info}/METADATA`, metadata(version)),
     textMember(
       `${info}/WHEEL`,
@@ -60,16 +77,14 @@ Version: ${serverWheelVersion(version)}
 Summary: The executable of Converge Ledger.
 License-Expression: MIT
 License-File: LICENSE
+License-File: THIRD-PARTY-LICENSES
 Description-Content-Type: text/markdown
 
 Puts \`converge-ledger\` on the PATH. Start the server with \`converge-ledger serve\`.
+The manual is installed in \`share/doc/converge-ledger\` of the environment.
 `;
 }
 
-function textMember(path: string, text: string): ZipMember {
-  return { path, bytes: new TextEncoder().encode(text), mode: 0o644 };
-}
-
-function recordLine({ path, bytes }: ZipMember): string {
+function recordLine({ path, bytes }: ArchiveMember): string {
   return `${path},sha256=${Bun.CryptoHasher.hash("sha256", bytes, "base64url")},${bytes.length}\n`;
 }

@@ -1,10 +1,4 @@
-export interface ZipMember {
-  /** With forward slashes. */
-  readonly path: string;
-  readonly bytes: Uint8Array<ArrayBuffer>;
-  /** Unix permissions, such as 0o644. */
-  readonly mode: number;
-}
+import type { ArchiveMember } from "./archive-member.ts";
 
 const signatures = { localHeader: 0x04034b50, directoryHeader: 0x02014b50, end: 0x06054b50 };
 const formatVersion = 20;
@@ -16,7 +10,7 @@ const regularFile = 0o100000;
 const fixedDate = (1 << 5) | 1;
 
 /** Returns a zip archive whose bytes depend only on the members. Throws a RangeError beyond 4 GiB or 65,535 members. */
-export function zipArchive(members: readonly ZipMember[]): Buffer {
+export function zipArchive(members: readonly ArchiveMember[]): Buffer {
   const files: Uint8Array[] = [];
   const headers: Uint8Array[] = [];
   let offset = 0;

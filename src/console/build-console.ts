@@ -26,15 +26,19 @@ export const nonceMark = "NONCE_OF_THE_ANSWER";
 const icon =
   "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 16 16'%3E%3Cpath d='M2 3h12M2 8h12M2 13h7' stroke='%23168a7d' stroke-width='3'/%3E%3C/svg%3E";
 
-export async function buildConsole(): Promise<BuiltConsole> {
+/** Receives the bundler's report on the inputs of one bundle. */
+type OnBundle = (metafile: Bun.BuildMetafile | undefined) => void;
+
+export async function buildConsole(onBundle: OnBundle = () => {}): Promise<BuiltConsole> {
   const naming = { entry: "[name]-[hash].js", chunk: "[hash].js" };
-  const outputs = await bundle("main.tsx", { splitting: true, naming });
+  const outputs = await bundle("main.tsx", onBundle, { splitting: true, naming });
   const modules = Object.fromEntries(
     await Promise.all(outputs.map(async (output) => [basename(output.path), await output.text()] as const)),
   );
   const first = basename(outputs.find(({ kind }) => kind === "entry-point")?.path ?? "");
-  const loader = await inlineText("loader.ts", { define: { FIRST_MODULE: JSON.stringify(first) } });
-  const [verifier, style] = [await inlineText("verify-main.tsx"), await inlineText("main.css")];
+  const loader = await inlineText("loader.ts", onBundle, { define: { FIRST_MODULE: JSON.stringify(first) } });
+  const verifier = await inlineText("verify-main.tsx", onBundle);
+  const style = await inlineText("main.css", onBundle);
   return { main: pageOf(loader, style, nonceMark), verify: pageOf(verifier, style), modules };
 }
 
@@ -72,20 +76,26 @@ ${scriptTag}${script}</script>
 
 type BundleOptions = Pick<Bun.BuildConfig, "splitting" | "naming" | "define">;
 
-async function bundle(file: string, options: BundleOptions): Promise<Bun.BuildArtifact[]> {
-  const { outputs } = await Bun.build({
+async function bundle(
+  file: string,
+  onBundle: OnBundle,
+  options: BundleOptions,
+): Promise<Bun.BuildArtifact[]> {
+  const { outputs, metafile } = await Bun.build({
     entrypoints: [`${import.meta.dir}/../../console/${file}`],
     target: "browser",
     minify: true,
+    metafile: true,
     plugins: [smallerClient],
     jsx: { runtime: "automatic", importSource: "preact", development: false },
     ...options,
   });
+  onBundle(metafile);
   return outputs;
 }
 
-async function inlineText(file: string, options: BundleOptions = {}): Promise<string> {
-  const text = (await (await bundle(file, options))[0]?.text()) ?? "";
+async function inlineText(file: string, onBundle: OnBundle, options: BundleOptions = {}): Promise<string> {
+  const text = (await (await bundle(file, onBundle, options))[0]?.text()) ?? "";
   if (/<\/(?:script|style)|<!--|[\0\r]/i.test(text))
     throw new Error(`console/${file} has text that HTML would not pass on unchanged`);
   return text;
