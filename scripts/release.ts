@@ -22,7 +22,7 @@ import { writeChecksums } from "./steps/checksums.ts";
 import { writeClientWheel } from "./steps/client-wheel.ts";
 import { installDependencies } from "./steps/install.ts";
 import { manifest } from "./steps/manifest.ts";
-import { bun } from "./steps/project.ts";
+import { bun, projectRoot } from "./steps/project.ts";
 import { findPython, needsPython } from "./steps/python-environment.ts";
 import { mustRun } from "./steps/run.ts";
 
@@ -78,6 +78,8 @@ async function release({ targets, folder, allowDirty }: Options): Promise<void> 
   if (!/^\d+\.\d+\.\d+$/.test(version))
     throw new ReleaseRefusal(`"version" in package.json is ${version}; write three numbers, such as 1.2.3`);
   if ((await findPython()) === undefined) throw new ReleaseRefusal(`the client's wheel ${needsPython}`);
+  // The names of a bundle's chunks depend on the paths of its sources from the working directory.
+  process.chdir(projectRoot);
   await installDependencies();
   await mustRun([bun, "scripts/wasm.ts"]);
   const { commit, committedAt: modified } = await readCheckout(allowDirty);

@@ -128,6 +128,7 @@ const longFiles = [
   "python/wheels",
   "quotas/range-sums",
   "quotas/servers",
+  "release/release",
   "rpc/append-many-servers",
   "rpc/contexts/contexts-stream.property",
   "rpc/contexts/watch-contexts",

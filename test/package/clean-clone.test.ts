@@ -2,7 +2,7 @@ import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { rename } from "node:fs/promises";
 import { bun } from "../../scripts/steps/project.ts";
-import { type Captured, capture } from "../../scripts/steps/run.ts";
+import { type Captured, capture, outputOf } from "../../scripts/steps/run.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { copyProject, packProject } from "./installed.ts";
 
@@ -48,7 +48,11 @@ describe.skipIf(!hasNpm)("a clone stays clean (needs node, npm and git)", () => 
 
   test("through npm pack", async () => {
     using clone = await openClone();
-    expect(existsSync(await packProject(clone.path, "packed"))).toBeTrue();
+    const packed = await outputOf(["tar", "-tzf", await packProject(clone.path, "packed")]);
+    expect(packed).toContain("package/bin/server/main.ts");
+    expect(packed).not.toContain("package/src/");
+    const temporary = ["bin/server", "src/.npmignore", "console/.npmignore"];
+    expect(temporary.filter((path) => existsSync(`${clone.path}/${path}`))).toEqual([]);
     expect(await clone.changes()).toEqual([]);
   });
 

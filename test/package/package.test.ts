@@ -5,11 +5,12 @@
  */
 
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { chmod, cp, mkdir, readdir, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { chmod, cp, mkdir, rename, rm } from "node:fs/promises";
+import { mainPackageFiles, writeNpmTarball } from "../../scripts/release/npm-package.ts";
 import { writePlatformPackage } from "../../scripts/steps/platform-package.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
+import { readStamp } from "../../scripts/steps/stamp.ts";
 import { openLoopbackNetwork } from "../../scripts/trials/world/loopback-network.ts";
 import { connectAsPrinted } from "../adapters/mcp/hosts.ts";
 import { runInChromium, runtimes } from "../client/verified-runtimes.ts";
@@ -59,8 +60,13 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
   let installed: Installed;
 
   beforeAll(async () => {
-    await copyProject(copy);
-    file = await packProject(copy, "packed");
+    const files = await mainPackageFiles(await readStamp());
+    file = await writeNpmTarball({
+      name: "converge-ledger",
+      files,
+      modified: new Date(0),
+      folder: directory.path,
+    });
     installed = await install(file);
     await cp(`${projectRoot}/examples`, installed.folder, { recursive: true });
   });
@@ -69,10 +75,8 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 1.7 MB, and packing it leaves nothing among the sources", async () => {
-    expect(Bun.file(file).size).toBeLessThan(1_700_000);
-    const left = await readdir(dirname(file), { recursive: true });
-    expect(left.filter((path) => /^(bin\/server|(src|console)\/\.npmignore)/.test(path))).toEqual([]);
+  test("is below 3 MB, with its manual", () => {
+    expect(Bun.file(file).size).toBeLessThan(3_000_000);
   });
 
   test("is there for import and require, by its names of today and by its paths in a checkout", async () => {
@@ -217,6 +221,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     const place = `${installed.folder}/node_modules/converge-ledger`;
     await rm(place, { recursive: true });
     await mkdir(place);
+    await copyProject(copy);
     await capture(["tar", "-xzf", await packProject(copy, "git"), "-C", place, "--strip-components=1"]);
     // As npm does with commands.
     await chmod(`${place}/bin/converge-ledger.js`, 0o755);

@@ -5,6 +5,7 @@
  */
 
 import { expect, test } from "bun:test";
+import { manifest } from "../../scripts/steps/manifest.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 
 const name = String.raw`@?converge-ledger(?![\w.-])`;
@@ -42,7 +43,9 @@ test.each([
   expect(text).not.toMatch(download);
 });
 
-test("no page, example, help text or message downloads the package by its name", async () => {
+const whileUnclaimed = test.skipIf(manifest.config.registryNamesClaimed);
+
+whileUnclaimed("no page, example, help text or message downloads the package by its name", async () => {
   const patterns = ["*.md", "{bin,console,deploy,docs,examples,proto,scripts,src}/**/*"];
   const paths = patterns.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync({ cwd: projectRoot })]);
   expect(paths).toEqual(expect.arrayContaining(["README.md", "docs/mcp.md", "bin/converge-ledger.js"]));

@@ -5,6 +5,7 @@
  */
 
 import { expect, test } from "bun:test";
+import { manifest } from "../../scripts/steps/manifest.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 
 const installer = String.raw`(?:pip[3x]? +(?:install|download|run)|uv +(?:add|tool +\w+)|uvx|(?:poetry|pdm) +add)`;
@@ -33,16 +34,21 @@ test.each([
   expect(text).not.toMatch(download);
 });
 
-test("no page, example or message installs a Python package of this project by its name", async () => {
-  const patterns = ["*.md", "python/*.md", "docs/**/*.md", "examples/**/*.{py,md}", "python/src/**/*.py"];
-  const paths = patterns.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync({ cwd: projectRoot })]);
-  expect(paths).toEqual(
-    expect.arrayContaining(["README.md", "python/README.md", "examples/python/agent_http.py"]),
-  );
-  const found: string[] = [];
-  for (const path of paths) {
-    const text = await Bun.file(`${projectRoot}/${path}`).text();
-    found.push(...(text.match(new RegExp(download, "g")) ?? []).map((command) => `${path}: ${command}`));
-  }
-  expect(found).toEqual([]);
-});
+const whileUnclaimed = test.skipIf(manifest.config.registryNamesClaimed);
+
+whileUnclaimed(
+  "no page, example or message installs a Python package of this project by its name",
+  async () => {
+    const patterns = ["*.md", "python/*.md", "docs/**/*.md", "examples/**/*.{py,md}", "python/src/**/*.py"];
+    const paths = patterns.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync({ cwd: projectRoot })]);
+    expect(paths).toEqual(
+      expect.arrayContaining(["README.md", "python/README.md", "examples/python/agent_http.py"]),
+    );
+    const found: string[] = [];
+    for (const path of paths) {
+      const text = await Bun.file(`${projectRoot}/${path}`).text();
+      found.push(...(text.match(new RegExp(download, "g")) ?? []).map((command) => `${path}: ${command}`));
+    }
+    expect(found).toEqual([]);
+  },
+);

@@ -14,7 +14,7 @@ import {
 import { lockFile, pythonFolder } from "../../scripts/steps/python-project.ts";
 import { writesBytecode } from "../../scripts/steps/pytest.ts";
 import { capture, outputOf } from "../../scripts/steps/run.ts";
-import { writeServerWheel } from "../../scripts/steps/server-wheel.ts";
+import { serverWheelVersion, writeServerWheel } from "../../scripts/steps/server-wheel.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -86,6 +86,7 @@ describe.skipIf(!hasPython)(`the built wheels (${needsPython})`, () => {
 
     const executable = programOf(environment, "converge-ledger");
     expect(statSync(executable).size).toBe(statSync(await builtExecutable()).size);
+    expect(existsSync(`${environment}/share/doc/converge-ledger/docs/python.md`)).toBeTrue();
     await using server = await startServerProcess({ executable });
     const program = `
 import sys
@@ -98,7 +99,8 @@ with Ledger(sys.argv[1]) as ledger:
     expect(await server.exited).toBe(0);
   });
 
-  test("never take the server from a registry's package of the same name and version", async () => {
+  const whileUnclaimed = test.skipIf(manifest.config.registryNamesClaimed);
+  whileUnclaimed("never take the server from a registry's package of the same name and version", async () => {
     const registry = `${directory.path}/registry`;
     await Bun.write(`${registry}/converge_ledger_server-${version}-py3-none-any.whl`, "");
     const environment = await emptyEnvironment("stranger");
@@ -141,8 +143,8 @@ describe.skipIf(!hasPython)(`writeServerWheel() (${needsPython})`, () => {
   ] as const)("writes a wheel for %s that an installer takes on %s", async (target, platform, name) => {
     const [file, folder] = [`${directory.path}/${target}.bin`, `${directory.path}/${target}`];
     await Bun.write(file, `the executable for ${target}`);
-    const wheel = await writeServerWheel({ version, target, file, folder });
-    const program = `${await unpack(wheel)}/converge_ledger_server-${version}+local.data/scripts/${name}`;
+    const wheel = await writeServerWheel({ version, target, file, manual: [], folder });
+    const program = `${await unpack(wheel)}/converge_ledger_server-${serverWheelVersion(version)}.data/scripts/${name}`;
     expect(await Bun.file(program).text()).toBe(`the executable for ${target}`);
     expect(statSync(program).mode & 0o777).toBe(0o755);
 

@@ -17,7 +17,7 @@ from support.server import EXECUTABLE, Server
     [
         ("README.md", ["Tuesdays"]),
         ("docs/start.md", ["proven: orders/7 1"]),
-        ("python/README.md", ["1 {'any': 'json'}"]),
+        ("python/README.md", ["1 {'city': 'Oslo'}", "found: city: Oslo", "proven: demo 1"]),
         (
             "docs/python.md",
             ["{'city': 'Oslo'}", "demo 1 city: Oslo", " 100 4950", "5000000", "Tuesdays", "KEY_MISSING"],
