@@ -20,9 +20,9 @@ import { type PytestCase, runPytest } from "./steps/pytest.ts";
 import { programOf, uv } from "./steps/python-environment.ts";
 import {
   clientWheelName,
+  extraRequirements,
   pytestFolders,
   pythonFolder,
-  pythonProject,
   registryExtras,
 } from "./steps/python-project.ts";
 import { complaintsOf, mustRun, outputOf } from "./steps/run.ts";
@@ -114,9 +114,7 @@ async function install(python: string, requirements: readonly string[]): Promise
 }
 
 async function versionsOf(python: string, extra: string): Promise<string> {
-  const names = (pythonProject["optional-dependencies"][extra] ?? []).map((text) =>
-    text.replace(/[^\w-].*/, ""),
-  );
+  const names = (extraRequirements[extra] ?? []).map((text) => text.replace(/[^\w-].*/, ""));
   const program =
     "import importlib.metadata as m, sys; print(*(f'{n} {m.version(n)}' for n in sys.argv[1:]), sep=', ')";
   return (await outputOf([python, "-c", program, ...names])).trim();

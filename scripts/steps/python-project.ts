@@ -24,8 +24,11 @@ const { project, tool } = Bun.TOML.parse(readFileSync(`${pythonFolder}/pyproject
 /** Such as 3.10. */
 export const oldestPython: string = project["requires-python"].replace(">=", "");
 
-/** The extras whose packages are on PyPI. */
-export const registryExtras: readonly string[] = Object.keys(tool.hatch.metadata.hooks.custom.extras);
+/** The requirements of each extra whose packages are on PyPI. */
+export const extraRequirements: Readonly<Record<string, readonly string[]>> =
+  tool.hatch.metadata.hooks.custom.extras;
+
+export const registryExtras: readonly string[] = Object.keys(extraRequirements);
 
 /** Returns the path of the file that pins every package of a set. */
 export function lockFile(set: PackageSet): string {
