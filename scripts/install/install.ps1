@@ -9,7 +9,7 @@ The version to install. Default: the version of this script; with -From, the one
 The folder to install to. Default: %LOCALAPPDATA%\Programs\converge-ledger.
 
 .PARAMETER From
-The URL or folder that holds a release's archives and SHA256SUMS.
+The URL or folder that holds a release's archives and SHA256SUMS. Default: this script's folder, or its download address.
 
 .PARAMETER Target
 windows-x64 or windows-arm64. Default: this machine's.
@@ -158,14 +158,15 @@ param([string] $Version, [string] $To, [string] $From, [string] $Target)
   if (-not $Target) { $Target = Get-Target }
   if ('windows-x64', 'windows-arm64' -cnotcontains $Target) { throw "-Target must be windows-x64 or windows-arm64, not $Target" }
 
+  # An archive beside the script wins over a download.
   if (-not $From) {
-    if ($releases) {
-      if (-not $Version) { $Version = $defaultVersion }
-      $From = "$releases/v$Version"
-    } elseif ($PSScriptRoot -and [IO.File]::Exists([IO.Path]::Combine($PSScriptRoot, 'SHA256SUMS'))) {
+    if (-not $Version) { $Version = $defaultVersion }
+    if ($PSScriptRoot -and [IO.File]::Exists([IO.Path]::Combine($PSScriptRoot, "converge-ledger-$Version-$Target.zip"))) {
       $From = $PSScriptRoot
+    } elseif ($releases) {
+      $From = "$releases/v$Version"
     } else {
-      throw 'this copy of the script knows no download address; pass -From with the URL or folder of a release, such as dist\release'
+      throw "no archive for $Target is beside this script, and it knows no download address; pass -From with the URL or folder of a release"
     }
   }
 

@@ -47,7 +47,8 @@ Usage: sh install.sh [options]
 
   --version VERSION  the version to install [default: ${default_version:+$default_version; with --from, }the one in SHA256SUMS]
   --to FOLDER        the folder to install to [default: ~/.local/bin]
-  --from URL|FOLDER  the location of a release's archives and SHA256SUMS${releases:+ [default: $releases/vVERSION]}
+  --from URL|FOLDER  the location of a release's archives and SHA256SUMS
+                     [default: this script's folder${releases:+, or $releases/vVERSION}]
   --target NAME      the platform [default: this machine's], one of:
                      $targets
   --help             print this help
@@ -121,14 +122,16 @@ uses_musl() {
   [ -e "/lib/ld-musl-$machine.so.1" ]
 }
 
+# An archive beside the script wins over a download.
 choose_source() {
-  if [ -n "$releases" ]; then
-    version=${version:-$default_version}
-    from=$releases/v$version
-  elif [ "${0##*/}" = install.sh ] && [ -f "$(dirname "$0")/SHA256SUMS" ]; then
+  version=${version:-$default_version}
+  if [ -f "$0" ] && [ -f "$(dirname "$0")/converge-ledger-$version-$target.tar.gz" ]; then
     from=$(dirname "$0")
+  elif [ -n "$releases" ]; then
+    from=$releases/v$version
   else
-    fail "this copy of the script knows no download address; pass --from with the URL or folder of a release, such as dist/release"
+    fail "no archive for $target is beside this script, and it knows no download address" \
+      "pass --from with the URL or folder of a release, such as dist/release"
   fi
 }
 

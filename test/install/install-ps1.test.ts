@@ -33,7 +33,7 @@ test.skipIf(pwsh === null)(
       [`${piped} ${options} -Version v1.3.0`, "Installed converge-ledger 1.3.0"],
       [`./offline.ps1 ${options} -From ${first}`, `'Path', '${home.path}/it''s [a] $bin;' +`],
       [`${second}/offline.ps1 ${options}`, "Installed converge-ledger 1.3.0"],
-      [`./offline.ps1 ${options}`, "refused: this copy of the script knows no download address"],
+      [`./offline.ps1 ${options}`, "it knows no download address"],
       [`./online.ps1 ${options} -Version 9.9.9`, "404"],
       [`./online.ps1 ${options} -Version latest`, "refused: the version must look like 1.2.3"],
       [`./online.ps1 ${options} -From ${damaged}`, "windows-x64.zip is wrong"],

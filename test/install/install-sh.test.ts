@@ -118,9 +118,9 @@ describe.skipIf(hasher === undefined)("install.sh (needs sha256sum, shasum or op
       expect(await machine({ programs: [name] }).install("--from", release)).toMatchObject({ exitCode: 0 });
     });
 
-  test("installs from its own folder while it knows no address", async () => {
+  test("prefers an archive in its own folder to a download", async () => {
     const folder = await mirror.publish("2.0.0");
-    writeFileSync(`${folder}/install.sh`, releasedScript("install.sh", "2.0.0", ""));
+    writeFileSync(`${folder}/install.sh`, releasedScript("install.sh", "2.0.0", `${mirror.url}/missing`));
     const { sh, installed } = machine();
     await sh(`${folder}/install.sh`, "--target", "darwin-x64");
     expect(await installed()).toBe("converge-ledger 2.0.0 (darwin-x64)");
@@ -210,7 +210,7 @@ describe.skipIf(hasher === undefined)("install.sh (needs sha256sum, shasum or op
   });
 
   test.each<[string, Machine, string[]]>([
-    ["knows no download address; pass --from", {}, []],
+    ["knows no download address\n  pass --from", {}, []],
     ["no executable for FreeBSD on amd64", { uname: "FreeBSD amd64" }, ["--from", release]],
     ["no executable for Linux on armv7l", { uname: "Linux armv7l" }, ["--from", release]],
     ["run install.ps1", { uname: "MINGW64_NT-10.0 x86_64" }, ["--from", release]],
