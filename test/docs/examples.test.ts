@@ -74,11 +74,18 @@ test("only these examples are not run", () => {
     "docs/cluster-operations.md: needs three machines",
     "docs/contributing.md: these are the project's own builds, tests and benchmarks",
     "docs/first-implementation.md: needs a snapshot of the first implementation",
+    "docs/install.md: test/install runs the script",
+    "docs/install.md: test/install runs the script",
+    "docs/install.md: needs the files of a release",
+    "docs/install.md: test/package installs the package",
+    "docs/install.md: test/python/wheels.test.ts installs the package",
+    "docs/install.md: test/package and test/python install the packages",
     "docs/operations.md: needs systemd and root",
     "docs/operations.md: needs Docker",
     "docs/postgres.md: needs a database; test/postgres starts servers so",
     "docs/postgres.md: needs Docker",
     "docs/python.md: test/python/wheels.test.ts installs the package",
+    "docs/releasing.md: takes minutes",
     "docs/scaling.md: needs a database; test/postgres copies so",
   ]);
 });

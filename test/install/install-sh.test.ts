@@ -210,7 +210,7 @@ describe.skipIf(hasher === undefined)("install.sh (needs sha256sum, shasum or op
   });
 
   test.each<[string, Machine, string[]]>([
-    ["knows no download address\n  pass --from", {}, []],
+    ["knows no download address", {}, []],
     ["no executable for FreeBSD on amd64", { uname: "FreeBSD amd64" }, ["--from", release]],
     ["no executable for Linux on armv7l", { uname: "Linux armv7l" }, ["--from", release]],
     ["run install.ps1", { uname: "MINGW64_NT-10.0 x86_64" }, ["--from", release]],
