@@ -3,8 +3,9 @@
  *
  *   bun scripts/bench/main.ts                     every row
  *   bun scripts/bench/main.ts append-grpc watch   these rows
+ *   bun scripts/bench/main.ts --report            the run behind docs/benchmarks.md
  *
- * Ends with 1 if a line misses its "at least", 2 if it was called wrongly.
+ * Ends with 1 if a line misses its "at least" or a measurement fails, 2 if it was called wrongly.
  *
  * @module
  */
@@ -12,9 +13,12 @@
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
+import { docsFolder, renderReport } from "./report/files.ts";
+import { refusalOfReportOptions } from "./report/options.ts";
+import { runReport } from "./report/run.ts";
 import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
@@ -98,6 +102,10 @@ const help = `bun scripts/bench/main.ts [options] [row...]
 
 rows: ${rows.map(({ name }) => name).join(" ")}
 
+  --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md and images/benchmarks.svg
+  --render           writes that page and chart again from benchmarks.json, without measuring
+  --out FOLDER       --report and --render: the folder of these files; default docs
+  --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
   --other COMMAND    starts an earlier server without trees, to compare appends with
   --dir PATH         where data is written; default the system's directory for temporary files
@@ -108,7 +116,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; default 10
-  --turns N          rows python-langgraph and python-langgraph-chat: turns of the thread; default 1000
+  --turns N          rows python-langgraph and python-langgraph-chat: turns of the thread; default 1000, with --report 300
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
@@ -131,7 +139,11 @@ export async function main(): Promise<number> {
       "postgres-contexts": { type: "string", default: "100000" },
       "agent-contexts": { type: "string", default: "100000" },
       "agent-seconds": { type: "string", default: "10" },
-      turns: { type: "string", default: "1000" },
+      turns: { type: "string" },
+      report: { type: "boolean", default: false },
+      render: { type: "boolean", default: false },
+      out: { type: "string", default: docsFolder },
+      locomo: { type: "string" },
       messages: { type: "string" },
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
@@ -143,6 +155,16 @@ export async function main(): Promise<number> {
   if (values.help || unknown.length > 0) {
     console.log(unknown.length > 0 ? `unknown row: ${unknown.join(" ")}\n\n${help}` : help);
     return values.help ? 0 : 2;
+  }
+  const folder = resolve(values.out);
+  const reportRefusal = refusalOfReportOptions(values, positionals);
+  if (reportRefusal !== undefined) {
+    console.error(reportRefusal);
+    return 2;
+  }
+  if (values.render) {
+    await renderReport(folder);
+    return 0;
   }
   if (Bun.which(server[0] ?? "") === null && !existsSync(server[0] ?? "")) {
     console.error(`${server[0]} is not there: run bun scripts/build.ts first`);
@@ -157,12 +179,13 @@ export async function main(): Promise<number> {
     positionals.length === 0
       ? rows.filter(({ onRequest }) => onRequest !== true)
       : rows.filter(({ name }) => positionals.includes(name));
+  const needsLoad = values.report || chosen.some(({ needs }) => needs.includes("gcc"));
   await using scratch = await openScratch(values.dir);
   const bench = {
     scratch: scratch.path,
     server,
     other: values.other?.split(" ").filter((word) => word !== ""),
-    load: Bun.which("gcc") === null ? "" : await buildLoad(scratch.path),
+    load: needsLoad && Bun.which("gcc") !== null ? await buildLoad(scratch.path) : "",
     rounds: Number(values.rounds),
     seconds: Number(values.seconds),
     failovers: Number(values.failovers),
@@ -170,12 +193,13 @@ export async function main(): Promise<number> {
     postgresContexts: Number(values["postgres-contexts"]),
     agentContexts: Number(values["agent-contexts"]),
     agentSeconds: Number(values["agent-seconds"]),
-    turns: Number(values.turns),
+    turns: Number(values.turns ?? (values.report ? 300 : 1000)),
     messagesFile: values.messages,
     log: (text: string) => console.error(text),
   };
   const facts = await machineFacts(scratch.path);
   for (const fact of facts) bench.log(fact);
+  if (values.report) return (await runReport(bench, { folder, locomoFolder: values.locomo })) ? 0 : 1;
   const { lines, failed } = await runRows(bench, chosen);
   console.log(table(lines, values.markdown ? "markdown" : "text"));
   if (values.json !== undefined) await Bun.write(values.json, JSON.stringify({ facts, lines }, null, 2));

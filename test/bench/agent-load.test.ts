@@ -2,10 +2,17 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { postgresExecution } from "../../scripts/bench/peers/postgres-wire.ts";
+import { publishTemplates } from "../../scripts/bench/report/stores/nats.ts";
 import { agentLoad } from "../../scripts/bench/rows/agents/load.ts";
 import { agentMessages } from "../../scripts/bench/rows/agents/messages.ts";
-import { type Templates, xaddTemplates } from "../../scripts/bench/rows/agents/templates.ts";
-import type { Bench } from "../../scripts/bench/run/bench.ts";
+import {
+  contextId as placeholder,
+  readTemplates,
+  type Templates,
+  xaddTemplates,
+} from "../../scripts/bench/rows/agents/templates.ts";
+import { type Bench, scratchFile } from "../../scripts/bench/run/bench.ts";
 import { buildLoad } from "../../scripts/bench/run/build-load.ts";
 
 const lacksGcc = Bun.which("gcc") === null;
@@ -99,4 +106,83 @@ test.skipIf(lacksGcc)("a refused call ends the load with an error", async () => 
   using redis = fakeRedis(() => "-OOM command not allowed\r\n");
   const load = agentLoad(bench, { port: redis.port, templates, contexts: 1, seconds: 600 });
   await expect(load).rejects.toThrow("refused");
+});
+
+const oneCall = {
+  contexts: 1,
+  seconds: "each-context",
+  concurrency: { connections: 1, streams: 1 },
+} as const;
+
+/** Sends `greeting` to each connection, and then a reply to every match of `request`. */
+function fakeServer(
+  greeting: string,
+  request: RegExp,
+  reply: (found: RegExpExecArray) => string,
+): Disposable & { port: number } {
+  const listener = Bun.listen<string>({
+    hostname: "127.0.0.1",
+    port: 0,
+    socket: {
+      open: (socket) => {
+        socket.data = "";
+        socket.write(greeting);
+      },
+      data: (socket, bytes) => {
+        socket.data += bytes.toString("latin1");
+        for (let found; (found = request.exec(socket.data)) !== null;) {
+          socket.data = socket.data.slice(found.index + found[0].length);
+          socket.write(reply(found));
+        }
+      },
+    },
+  });
+  return { port: listener.port, [Symbol.dispose]: () => listener.stop(true) };
+}
+
+test.skipIf(lacksGcc)(
+  "a nested reply of Redis is one answer, and counts as refused if it is too short",
+  async () => {
+    const entries = "*2\r\n*1\r\n$4\r\n-\r\n-\r\n*2\r\n:1\r\n$0\r\n\r\n";
+    using redis = fakeRedis(() => entries);
+    const load = { ...oneCall, port: redis.port, templates, callsEach: 3 };
+    expect((await agentLoad(bench, { ...load, answerBytesMin: entries.length })).done).toBe(3);
+    await expect(agentLoad(bench, { ...load, answerBytesMin: entries.length + 1 })).rejects.toThrow(
+      "refused",
+    );
+  },
+);
+
+test.skipIf(lacksGcc)("an acknowledgement of NATS counts, and an error does not", async () => {
+  let body = '{"stream":"entries0","seq":1}';
+  using nats = fakeServer(
+    "INFO {}\r\n",
+    /HPUB \S+ (\S+) /,
+    ([, inbox]) => `PING\r\nMSG ${inbox} 1 ${body.length}\r\n${body}\r\n`,
+  );
+  const load = {
+    ...oneCall,
+    port: nats.port,
+    templates: await publishTemplates(bench, agentMessages(1)),
+    callsEach: 3,
+  };
+  expect((await agentLoad(bench, load)).done).toBe(3);
+  body = '{"error":{"code":503}}';
+  await expect(agentLoad(bench, load)).rejects.toThrow("refused");
+});
+
+test.skipIf(lacksGcc)("a transaction of PostgreSQL counts, and an error does not", async () => {
+  const ready = "Z\0\0\0\x05I";
+  let outcome = "C\0\0\0\x05Z";
+  using postgres = fakeServer(ready + ready, /threads\//, () => outcome + ready);
+  const wire = { transport: "postgres", greetingFile: await scratchFile(bench, "hello") } as const;
+  const load = {
+    ...oneCall,
+    port: postgres.port,
+    templates: await readTemplates(bench, wire, postgresExecution([placeholder])),
+    callsEach: 3,
+  };
+  expect((await agentLoad(bench, load)).done).toBe(3);
+  outcome = "E\0\0\0\x05\0";
+  await expect(agentLoad(bench, load)).rejects.toThrow("refused");
 });

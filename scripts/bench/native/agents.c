@@ -1,8 +1,9 @@
-/* Calls from templates, over gRPC or to Redis, until `measure_ms` have passed or `total` calls are sent. Every call is
+/* Calls from templates, over any `transport`, until `measure_ms` have passed or `total` calls are sent. Every call is
    awaited and counted. With a `rate` the loop is open: a latency begins when the call is due, even if it is sent later. */
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 
 #include "modes.h"
@@ -54,8 +55,18 @@ static int wait_for_events(int epoll, struct epoll_event *ready, int capacity, b
   return epoll_wait(epoll, ready, capacity, 0);
 }
 
+static const transport *chosen_transport(void) {
+  const char *name = option("transport", 0);
+  if (!name || strcmp(name, "grpc") == 0) return &grpc_transport;
+  if (strcmp(name, "redis") == 0) return &redis_transport;
+  if (strcmp(name, "postgres") == 0) return &postgres_transport;
+  if (strcmp(name, "nats") == 0) return &nats_transport;
+  fprintf(stderr, "Cannot start: the transport is one of grpc, redis, postgres, nats\n");
+  exit(2);
+}
+
 int agents_main(void) {
-  const transport *t = option_number("redis", 0) ? &redis_transport : &grpc_transport;
+  const transport *t = chosen_transport();
   size_t count = (size_t)option_number("connections", 1), length_max = templates_read();
   int calls_max = (int)option_number("streams", 1), epoll = epoll_create1(0);
   void **connections = calloc(count, sizeof *connections);

@@ -14,6 +14,7 @@ typedef struct {
 } slot;
 
 static h2_head head;
+static size_t answer_min;
 
 static void data(h2_stream *stream, const uint8_t *bytes, size_t length) {
   (void)bytes;
@@ -23,7 +24,7 @@ static void data(h2_stream *stream, const uint8_t *bytes, size_t length) {
 /* A refused call ends with trailers alone, without a message. */
 static void closed(h2_stream *stream, bool ok) {
   slot *s = stream->owner;
-  s->ended(&s->call, ok && s->received > ENVELOPE_PREFIX);
+  s->ended(&s->call, ok && s->received > ENVELOPE_PREFIX + answer_min);
 }
 
 static const h2_events events = {.data = data, .closed = closed};
@@ -31,6 +32,7 @@ static const h2_events events = {.data = data, .closed = closed};
 static void *open_connection(int epoll, long port, int calls_max, size_t length_max, call_ended ended) {
   blob first = option_file("first", 0), again = option_file("again", 0);
   head = (h2_head){first.bytes, again.bytes, first.length, again.length};
+  answer_min = (size_t)option_number("answer_min", 0);
   h2_connection *c = malloc(sizeof *c);
   slot *slots = calloc((size_t)calls_max, sizeof *slots);
   if (!c || !slots) fail("malloc");

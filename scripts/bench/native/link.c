@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -60,6 +62,21 @@ size_t link_read(link_t *link) {
   }
   link->in_length += (size_t)got;
   return (size_t)got;
+}
+
+void link_await(link_t *link) {
+  if (poll(&(struct pollfd){.fd = link->fd, .events = POLLIN}, 1, 60000) == 0) {
+    fprintf(stderr, "The server sent nothing for a minute\n");
+    exit(1);
+  }
+  link_read(link);
+  link_require_open(link);
+}
+
+void link_require_open(const link_t *link) {
+  if (!link->closed) return;
+  fprintf(stderr, "The server closed a connection\n");
+  exit(1);
 }
 
 void link_consume(link_t *link, size_t length) {

@@ -28,6 +28,12 @@ void link_flush(link_t *link, int epoll, void *owner);
 /* Reads what fits into the free part of `in`; returns how much, 0 if there is nothing now. Sets `closed` at the end. */
 size_t link_read(link_t *link);
 
+/* Waits until bytes arrive, and reads them. Ends the process if the server closes, or is silent for a minute. */
+void link_await(link_t *link);
+
+/* Ends the process if the server has closed the connection. */
+void link_require_open(const link_t *link);
+
 /* Removes `length` bytes from the beginning of `in`. */
 void link_consume(link_t *link, size_t length);
 

@@ -25,7 +25,13 @@ typedef struct {
 /* Unary calls with the header blocks of the options `first` and `again`. */
 extern const transport grpc_transport;
 
-/* Pipelined commands that Redis answers with a bulk string. */
+/* Pipelined commands. */
 extern const transport redis_transport;
+
+/* Pipelined executions of the statement that the option `greeting` prepares, each in its own transaction. */
+extern const transport postgres_transport;
+
+/* Messages that JetStream acknowledges. */
+extern const transport nats_transport;
 
 #endif

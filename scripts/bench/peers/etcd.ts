@@ -39,7 +39,7 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   );
   const health = async () => (await fetch(`${client}/health`)).ok;
   try {
-    await until("etcd is healthy", 10_000, health);
+    await until("etcd is healthy", 60_000, health);
   } catch (error) {
     await stack.disposeAsync();
     throw error;
@@ -60,7 +60,7 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   };
 }
 
-/** A framed PutRequest: key is field 1, value field 2. The value has 128 to 16,383 bytes. */
+/** A framed PutRequest: key is field 1, value field 2. The value has at most 16,383 bytes. */
 export function putBody(name = "bench", value: Uint8Array = payload()): Uint8Array {
   const key = Buffer.from(name);
   const length = Buffer.of((value.length & 0x7f) | 0x80, value.length >> 7);

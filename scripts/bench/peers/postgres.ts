@@ -8,6 +8,7 @@ import {
 import { type Bench, scratchFile } from "../run/bench.ts";
 import { adoptChild, runChild } from "../run/child.ts";
 import { payload } from "../run/requests.ts";
+import { signalProcessTree } from "../run/suspension.ts";
 import { type Ledger, startLedger } from "./ledger.ts";
 
 export interface Database extends AsyncDisposable {
@@ -19,14 +20,27 @@ export function postgresProgram(name: string): string {
   return join(postgresPrograms ?? "", name);
 }
 
-/** Starts PostgreSQL with its default settings in the scratch directory: with an empty database, or as a standby of `primary`. */
-export async function startDatabase({ scratch }: Bench, primary?: Database): Promise<Database> {
+/**
+ * Starts PostgreSQL in the scratch directory: with an empty database, or as a standby of `primary`.
+ * All but the given `settings` have their defaults.
+ */
+export async function startDatabase(
+  { scratch }: Bench,
+  primary?: Database,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<Database> {
   // It may run as another user.
   await chmod(scratch, 0o711);
   await using stack = new AsyncDisposableStack();
   const options = primary === undefined ? {} : { standbyOf: primary.server.port };
-  const server = stack.use(await startPostgres({ ...options, parent: scratch }));
-  stack.use(adoptChild(async () => await server.stop()));
+  const server = stack.use(await startPostgres({ ...options, settings, parent: scratch }));
+  stack.use(
+    adoptChild(async () => {
+      // A suspended server would never stop.
+      signalProcessTree(server.pid, "SIGCONT");
+      await server.stop();
+    }),
+  );
   // The address of a standby names both hosts.
   const url = primary?.url.replace(/:\d+/, `$&,127.0.0.1:${server.port}`) ?? (await server.newDatabase());
   const started = stack.move();

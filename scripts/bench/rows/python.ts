@@ -12,7 +12,7 @@ import { agentMessages } from "./agents/messages.ts";
 const tableBytes = "SELECT sum(pg_total_relation_size(relid)) FROM pg_stat_user_tables";
 
 /** One figure of each side for every round or turn. */
-type Pairs = readonly (readonly [ours: number, theirs: number])[];
+export type Pairs = readonly (readonly [ours: number, theirs: number])[];
 
 interface Graph {
   readonly row: string;
@@ -59,15 +59,23 @@ async function measureProcessorTime(bench: Bench): Promise<Line[]> {
   ];
 }
 
-async function measureAppends(bench: Bench): Promise<Line[]> {
+/** Returns the appends a second of the async client and of `redis.asyncio`, and the size of the pool that Redis was fastest with. */
+export async function concurrentAppends(bench: Bench): Promise<{ pairs: Pairs; connections: number }> {
   await using ledger = await startLedger(bench);
   await using redis = await startRedis(bench);
   const lines = agentMessages().map(({ payload }) => new TextDecoder().decode(payload));
   const messages = await scratchFile(bench, lines.join("\n"));
-  const { pairs, connections } = await runPython<{ pairs: Pairs; connections: number }>(
-    "concurrent_appends.py",
-    [ledger.url, redis.port, messages, bench.rounds, bench.seconds],
-  );
+  return await runPython("concurrent_appends.py", [
+    ledger.url,
+    redis.port,
+    messages,
+    bench.rounds,
+    bench.seconds,
+  ]);
+}
+
+async function measureAppends(bench: Bench): Promise<Line[]> {
+  const { pairs, connections } = await concurrentAppends(bench);
   const { ours, theirs, ratio } = compare(pairs);
   return [
     {
@@ -80,14 +88,23 @@ async function measureAppends(bench: Bench): Promise<Line[]> {
   ];
 }
 
-async function measureGraph(bench: Bench, { kind, name, turnBar, diskBar }: Graph): Promise<Line[]> {
+/** Runs one thread on both savers. Returns the milliseconds of each turn, and the sizes on disk at the end. */
+export async function graphTurns(
+  bench: Bench,
+  kind: Graph["kind"],
+): Promise<{ pairs: Pairs; ourMb: number; theirMb: number }> {
   await using data = await scratchDirectory(bench, "python-langgraph");
   await using ledger = await startLedger(bench, data.path);
   await using database = await startDatabase(bench);
   const pairs = await runPython<Pairs>("langgraph_turns.py", [kind, bench.turns, ledger.url, database.url]);
-  const { ours, theirs, ratio } = compare(pairs);
   const ourMb = ledgerFileBytes(data.path) / 1e6;
   const theirMb = Number((await database.server.sql(tableBytes, database.url))[0]?.[0]) / 1e6;
+  return { pairs, ourMb, theirMb };
+}
+
+async function measureGraph(bench: Bench, { kind, name, turnBar, diskBar }: Graph): Promise<Line[]> {
+  const { pairs, ourMb, theirMb } = await graphTurns(bench, kind);
+  const { ours, theirs, ratio } = compare(pairs);
   const diskScore = { value: ourMb / theirMb, unit: "x" } as const;
   return [
     {

@@ -91,7 +91,7 @@ interface Delivery {
 }
 
 /** Counts until every watcher has every entry, so that nothing is won by leaving some behind. */
-async function deliveriesPerSecond(
+export async function deliveriesPerSecond(
   bench: Bench,
   { ledger, watching, contextId, rate }: Delivery,
 ): Promise<number> {

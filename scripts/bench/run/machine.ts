@@ -20,7 +20,8 @@ export async function machineFacts(scratch: string): Promise<readonly string[]> 
   ];
 }
 
-async function firstLine(command: readonly string[]): Promise<string | undefined> {
+/** Returns the first line that a command prints, or undefined if it is not installed. */
+export async function firstLine(command: readonly string[]): Promise<string | undefined> {
   if (Bun.which(command[0] ?? "") === null) return undefined;
   const text = await new Response(
     Bun.spawn([...command], { stdout: "pipe", stderr: "ignore" }).stdout,
@@ -36,7 +37,7 @@ const names: Readonly<Record<number, string>> = {
   0x794c_7630: "overlayfs",
 };
 
-async function fileSystem(path: string): Promise<string> {
+export async function fileSystem(path: string): Promise<string> {
   const { type } = await statfs(path);
   return names[type] ?? `file system 0x${type.toString(16)}`;
 }

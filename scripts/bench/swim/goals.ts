@@ -1,4 +1,4 @@
-/** What a simulated cluster has to reach, as docs/benchmarks.md lists it. */
+/** What a simulated cluster has to reach. */
 export interface Goals {
   readonly crashP50Seconds: number;
   readonly crashMaxSeconds: number;

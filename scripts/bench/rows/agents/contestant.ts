@@ -1,6 +1,7 @@
 import { cpuSeconds } from "../../measure/cpu-seconds.ts";
 import { writtenBytes } from "../../measure/written-bytes.ts";
 import type { Bench } from "../../run/bench.ts";
+import { Suspension } from "../../run/suspension.ts";
 import { agentLoad, type AgentLoadResult } from "./load.ts";
 import type { Templates } from "./templates.ts";
 
@@ -26,11 +27,12 @@ export class Contestant implements Disposable {
   acknowledged = 0;
   readonly #bench: Bench;
   readonly #target: Target;
+  readonly #suspension: Suspension;
 
   constructor(bench: Bench, target: Target) {
     this.#bench = bench;
     this.#target = target;
-    process.kill(target.pid, "SIGSTOP");
+    this.#suspension = new Suspension(target.pid);
   }
 
   /** `afterLoad` runs before the process is suspended again. */
@@ -53,25 +55,10 @@ export class Contestant implements Disposable {
   }
 
   async whileRunning<Result>(work: () => Promise<Result>): Promise<Result> {
-    this.#signal("SIGCONT");
-    try {
-      return await work();
-    } finally {
-      this.#signal("SIGSTOP");
-    }
+    return await this.#suspension.whileRunning(work);
   }
 
-  /** Lets the process run, so that it can be stopped. */
   [Symbol.dispose](): void {
-    this.#signal("SIGCONT");
-  }
-
-  #signal(signal: "SIGSTOP" | "SIGCONT"): void {
-    try {
-      process.kill(this.#target.pid, signal);
-    } catch (error) {
-      // The load reports a server that has ended.
-      if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-    }
+    this.#suspension[Symbol.dispose]();
   }
 }

@@ -26,11 +26,17 @@ export async function updateLogOfLogs({ url }: Ledger): Promise<void> {
   if (!answer.ok) throw new Error(`Cannot update the log of logs: ${answer.status} ${text}`);
 }
 
-/** Throws unless the contexts of the load have exactly the acknowledged entries. A repeated idempotency key would leave one out. */
-export async function checkStoredEntries({ url }: Ledger, acknowledged: number): Promise<void> {
+/** Returns the number of entries in the contexts of the load. */
+export async function storedEntries(url: string): Promise<number> {
   let stored = 0;
   for await (const { latestSequence } of createLedgerClient({ url }).list({ prefix: contextPrefix }))
     stored += Number(latestSequence);
+  return stored;
+}
+
+/** Throws unless the contexts of the load have exactly the acknowledged entries. A repeated idempotency key would leave one out. */
+export async function checkStoredEntries({ url }: Ledger, acknowledged: number): Promise<void> {
+  const stored = await storedEntries(url);
   if (stored !== acknowledged)
     throw new Error(`${acknowledged} entries were acknowledged, ${stored} are stored`);
 }

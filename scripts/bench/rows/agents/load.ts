@@ -1,13 +1,28 @@
 import type { Bench } from "../../run/bench.ts";
 import { allAnswered, finished, heads, type LoadResult } from "../../run/load.ts";
-import type { Templates } from "./templates.ts";
+import type { Templates, Wire } from "./templates.ts";
+
+/** How the calls in flight are spread. */
+export interface Concurrency {
+  readonly connections: number;
+  /** Calls in flight on each connection. */
+  readonly streams: number;
+}
+
+export const manyCallers: Concurrency = { connections: 8, streams: 16 };
 
 export interface AgentLoad {
   readonly port: number;
   readonly templates: Templates;
   readonly contexts: number;
-  /** How long calls go to contexts drawn at random, or "each-context" for one call to each. */
+  /** How long calls go to contexts drawn at random, or "each-context" for `callsEach` calls to each. */
   readonly seconds: number | "each-context";
+  /** 1 by default. */
+  readonly callsEach?: number;
+  /** {@link manyCallers} by default. */
+  readonly concurrency?: Concurrency;
+  /** A shorter answer counts as refused. */
+  readonly answerBytesMin?: number;
   /** Calls a second, in an open loop; without it each answer is followed by the next call. */
   readonly rate?: number | undefined;
 }
@@ -17,22 +32,27 @@ export interface AgentLoadResult extends LoadResult {
   readonly payload_bytes: number;
 }
 
-/** Sends calls on 8 connections with at most 16 in flight each, and awaits all of them. Throws if any was refused. */
+/** Sends calls, and awaits all of them. Throws if any was refused. */
 export async function agentLoad(bench: Bench, load: AgentLoad): Promise<AgentLoadResult> {
-  const { port, templates, contexts, seconds, rate = 0 } = load;
+  const { port, templates, contexts, seconds, rate = 0, callsEach = 1, concurrency = manyCallers } = load;
   const result = await finished(bench, [
     "agents",
-    ...(templates.method === undefined
-      ? ["redis=1", `port=${port}`]
-      : await heads(bench, "grpc", "unary", port, templates.method)),
+    `transport=${templates.wire.transport}`,
+    ...(await wireOptions(bench, templates.wire, port)),
     ...(seconds === "each-context"
-      ? ["in_order=1", `total=${contexts}`]
+      ? ["in_order=1", `total=${contexts * callsEach}`]
       : [`measure_ms=${Math.round(seconds * 1000)}`]),
     `templates=${templates.file}`,
     `contexts=${contexts}`,
     `rate=${rate}`,
-    "connections=8",
-    "streams=16",
+    `connections=${concurrency.connections}`,
+    `streams=${concurrency.streams}`,
+    `answer_min=${load.answerBytesMin ?? 0}`,
   ]);
   return allAnswered(result) as AgentLoadResult;
+}
+
+async function wireOptions(bench: Bench, wire: Wire, port: number): Promise<readonly string[]> {
+  if (wire.transport === "grpc") return await heads(bench, "grpc", "unary", port, wire.method);
+  return [`port=${port}`, ...(wire.transport === "postgres" ? [`greeting=${wire.greetingFile}`] : [])];
 }

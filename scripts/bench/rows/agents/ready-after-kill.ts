@@ -13,8 +13,11 @@ export interface LoadedLedger {
   readonly entries: number;
 }
 
-/** Kills a server right after full load and starts it again, once a round. Throws unless it has every acknowledged entry. */
-export async function readyAfterKill(bench: Bench, loaded: LoadedLedger): Promise<Line> {
+/**
+ * Kills a server right after full load and starts it again, once a round. Returns the seconds of each start.
+ * Throws unless the server then has every acknowledged entry.
+ */
+export async function restartSeconds(bench: Bench, loaded: LoadedLedger): Promise<readonly number[]> {
   await using restarted = new AsyncDisposableStack();
   const { directory, templates } = loaded;
   let { ledger, entries } = loaded;
@@ -30,6 +33,11 @@ export async function readyAfterKill(bench: Bench, loaded: LoadedLedger): Promis
     times.push(ledger.readyMs / 1000);
   }
   await checkStoredEntries(ledger, entries);
+  return times;
+}
+
+export async function readyAfterKill(bench: Bench, loaded: LoadedLedger): Promise<Line> {
+  const times = await restartSeconds(bench, loaded);
   const ours = { value: Math.max(...times), unit: "s" } as const;
   return {
     what: "ready after kill -9",

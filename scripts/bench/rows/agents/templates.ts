@@ -14,15 +14,22 @@ import { paths } from "../../run/requests.ts";
 import type { AgentMessage } from "./messages.ts";
 
 export const contextPrefix = "threads/";
-const contextId = contextPrefix + "#".repeat(32);
+export const contextId = contextPrefix + "#".repeat(32);
 /** As the JavaScript client draws its idempotency keys: 8 fixed hex digits, and 24 random ones. */
-const idempotencyKey = `c17e5a17${"?".repeat(24)}`;
+export const idempotencyKey = `c17e5a17${"?".repeat(24)}`;
 const smallPayload = Buffer.from(JSON.stringify({ role: "user", content: "Go on." }));
+/** Creates a context at little cost. */
+export const smallMessage: AgentMessage = { key: "user", payload: smallPayload };
+
+/** The protocol of the requests. */
+export type Wire =
+  | { readonly transport: "grpc"; readonly method: string }
+  | { readonly transport: "postgres"; readonly greetingFile: string }
+  | { readonly transport: "redis" | "nats" };
 
 export interface Templates {
   readonly file: string;
-  /** The gRPC method; undefined for commands to Redis. */
-  readonly method: string | undefined;
+  readonly wire: Wire;
 }
 
 interface Template {
@@ -32,7 +39,7 @@ interface Template {
 }
 
 export function appendTemplates(bench: Bench, messages: readonly AgentMessage[]): Promise<Templates> {
-  return saveMessages(bench, paths.append, messages, ({ key, payload }) =>
+  return saveMessages(bench, { transport: "grpc", method: paths.append }, messages, ({ key, payload }) =>
     envelope(
       toBinary(AppendRequestSchema, create(AppendRequestSchema, { contextId, key, payload, idempotencyKey })),
     ),
@@ -40,11 +47,13 @@ export function appendTemplates(bench: Bench, messages: readonly AgentMessage[])
 }
 
 export function putTemplates(bench: Bench, messages: readonly AgentMessage[]): Promise<Templates> {
-  return saveMessages(bench, etcdPut, messages, ({ payload }) => putBody(contextId, payload));
+  return saveMessages(bench, { transport: "grpc", method: etcdPut }, messages, ({ payload }) =>
+    putBody(contextId, payload),
+  );
 }
 
 export function xaddTemplates(bench: Bench, messages: readonly AgentMessage[]): Promise<Templates> {
-  return saveMessages(bench, undefined, messages, ({ key, payload }) =>
+  return saveMessages(bench, { transport: "redis" }, messages, ({ key, payload }) =>
     redisCommand(["XADD", contextId, "*", "id", idempotencyKey, key, Buffer.from(payload).toString()]),
   );
 }
@@ -52,25 +61,29 @@ export function xaddTemplates(bench: Bench, messages: readonly AgentMessage[]): 
 /** Returns one call for each length, of that many small entries with idempotency keys: the quick way to fill a ledger. */
 export function fillTemplates(bench: Bench, lengths: readonly number[]): Promise<Templates> {
   // Append costs the server less than an AppendBatch of one entry.
-  if (lengths.every((length) => length === 1))
-    return appendTemplates(bench, [{ key: "user", payload: smallPayload }]);
+  if (lengths.every((length) => length === 1)) return appendTemplates(bench, [smallMessage]);
   const templates = lengths.map((length): Template => {
     const entries = Array.from({ length }, () => ({ key: "user", payload: smallPayload, idempotencyKey }));
     const batch = create(AppendBatchRequestSchema, { contextId, entries });
     const request = envelope(toBinary(AppendBatchRequestSchema, batch));
     return { request, entries: length, payloadBytes: length * smallPayload.length };
   });
-  return save(bench, paths.appendBatch, templates);
+  return save(bench, { transport: "grpc", method: paths.appendBatch }, templates);
 }
 
-function redisCommand(words: readonly string[]): Uint8Array {
+/** Returns the template of one request that appends nothing. */
+export function readTemplates(bench: Bench, wire: Wire, request: Uint8Array): Promise<Templates> {
+  return save(bench, wire, [{ request, entries: 0, payloadBytes: 0 }]);
+}
+
+export function redisCommand(words: readonly string[]): Uint8Array {
   const bulkStrings = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
   return Buffer.from(`*${words.length}\r\n${bulkStrings.join("")}`);
 }
 
-function saveMessages(
+export function saveMessages(
   bench: Bench,
-  method: string | undefined,
+  wire: Wire,
   messages: readonly AgentMessage[],
   encode: (message: AgentMessage) => Uint8Array,
 ): Promise<Templates> {
@@ -79,14 +92,10 @@ function saveMessages(
     entries: 1,
     payloadBytes: message.payload.length,
   }));
-  return save(bench, method, templates);
+  return save(bench, wire, templates);
 }
 
-async function save(
-  bench: Bench,
-  method: string | undefined,
-  templates: readonly Template[],
-): Promise<Templates> {
+async function save(bench: Bench, wire: Wire, templates: readonly Template[]): Promise<Templates> {
   const records = templates.flatMap(({ request, entries, payloadBytes }) => {
     const header = Buffer.alloc(12);
     header.writeUInt32BE(request.length, 0);
@@ -94,5 +103,5 @@ async function save(
     header.writeUInt32BE(payloadBytes, 8);
     return [header, request];
   });
-  return { file: await scratchFile(bench, Buffer.concat(records)), method };
+  return { file: await scratchFile(bench, Buffer.concat(records)), wire };
 }

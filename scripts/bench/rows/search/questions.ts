@@ -29,7 +29,7 @@ export function ledgerAnswerer({ url }: Ledger): Answerer {
 
 /**
  * Compares the p50 in milliseconds. Each turn has its own questions, and the first turn is not counted.
- * Throws if the numbers of hits differ by more than a tenth; stems differ a little.
+ * Throws as {@link checkSameHits} does.
  */
 export async function compareAnswerers(
   turns: readonly (readonly Question[])[],
@@ -41,12 +41,18 @@ export async function compareAnswerers(
     () => ours.nextP50Ms(),
     () => theirs.nextP50Ms(),
   );
-  if (Math.abs(ours.hits - theirs.hits) >= theirs.hits / 10)
-    throw new Error(`The same questions had ${ours.hits} and ${theirs.hits} hits`);
+  checkSameHits(ours, theirs);
   return compared;
 }
 
-class Turns {
+/** Throws if the numbers of hits differ by more than a tenth; stems differ a little. */
+export function checkSameHits(ours: Turns, theirs: Turns): void {
+  if (Math.abs(ours.hits - theirs.hits) >= theirs.hits / 10)
+    throw new Error(`The same questions had ${ours.hits} and ${theirs.hits} hits`);
+}
+
+/** Asks the questions of one turn after another, and counts the hits. */
+export class Turns {
   hits = 0;
   readonly #remaining: (readonly Question[])[];
   readonly #answer: Answerer;

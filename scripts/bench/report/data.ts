@@ -1,0 +1,116 @@
+/**
+ * The data of one run, as docs/benchmarks.json has it.
+ *
+ * @module
+ */
+
+import type { Unit } from "../line.ts";
+
+/** The names of the measured systems on the page. */
+export const systemNames = {
+  ledger: "Converge Ledger",
+  redis: "Redis Streams",
+  nats: "NATS JetStream",
+  postgres: "PostgreSQL",
+  etcd: "etcd",
+  fts5: "SQLite FTS5",
+  redisAsyncio: "redis.asyncio",
+  postgresSaver: "PostgresSaver",
+  embedded: "one server with its own file",
+  onPostgres: "one server on PostgreSQL",
+  cluster: "a cluster of three nodes",
+  words: "by words",
+  meaning: "by words and meaning (all-MiniLM-L6-v2)",
+} as const;
+
+export type System = keyof typeof systemNames;
+
+export const metricUnits = {
+  manyWritersRate: "/s",
+  manyWritersP99: "ms",
+  oneWriterRate: "/s",
+  oneWriterP50: "ms",
+  steadyP50: "ms",
+  steadyP99: "ms",
+  readRate: "/s",
+  oneReaderP50: "ms",
+  deliveryP50: "ms",
+  deliveryP99: "ms",
+  fanOutRate: "/s",
+  entryBytes: "B",
+  storedEntries: "",
+  memory: "MB",
+  idleMemory: "MB",
+  emptyStart: "ms",
+  restart: "ms",
+  searchAll: "ms",
+  searchOne: "ms",
+  indexRate: "/s",
+  indexBytes: "B",
+  recallIn5: "%",
+  recallIn10: "%",
+  recallQuestions: "",
+  proofTime: "ms",
+  verifyTime: "ms",
+  proofBytes: "B",
+  pythonRate: "/s",
+  counterTurn: "ms",
+  chatTurn: "ms",
+  chatDisk: "MB",
+  setupManyWritersRate: "/s",
+  setupOneWriterP50: "ms",
+} as const satisfies Record<string, Unit>;
+
+export type Metric = keyof typeof metricUnits;
+
+/** One value for each round. */
+export type Samples = readonly number[];
+
+export interface Sizes {
+  readonly rounds: number;
+  /** Of a turn at full load. */
+  readonly turnSeconds: number;
+  readonly contexts: number;
+  readonly readContexts: number;
+  readonly setupContexts: number;
+  readonly searchContexts: number;
+  readonly searchEntries: number;
+  readonly proofEntries: number;
+  readonly graphTurns: number;
+}
+
+export interface Machine {
+  readonly cores: number;
+  readonly processor: string;
+  readonly memoryGib: number;
+  readonly system: string;
+  readonly fileSystem: string;
+  /** The share of the processor time that other work took just before the run, from 0 to 1. */
+  readonly busyShare: number;
+}
+
+export interface Report {
+  /** In UTC, as `2026-12-26`. */
+  readonly date: string;
+  readonly machine: Machine;
+  readonly sizes: Sizes;
+  readonly versions: Partial<Record<System, string>>;
+  /** The settings of each system that has started, as Markdown. */
+  readonly settings: Partial<Record<System, string>>;
+  readonly figures: Partial<Record<Metric, Partial<Record<System, Samples>>>>;
+  /** Measurements that were skipped or have failed. */
+  readonly gaps: { readonly name: string; readonly reason: string }[];
+  /** The duration of each part that has ended. */
+  readonly partSeconds: Record<string, number>;
+  isFinished: boolean;
+}
+
+/** The loads that do not depend on the command line. */
+export const loads = {
+  /** Calls in flight with many writers or readers. */
+  callers: 128,
+  steadyRate: 1000,
+  newestEntries: 20,
+  watchers: 1000,
+  fanOutEntriesPerSecond: 1000,
+} as const;

@@ -1,0 +1,67 @@
+import { cpus, totalmem, type as systemType } from "node:os";
+import { natsProgram } from "../peers/nats.ts";
+import { postgresProgram } from "../peers/postgres.ts";
+import type { Bench } from "../run/bench.ts";
+import { fileSystem, firstLine } from "../run/machine.ts";
+import type { Report, Sizes, System } from "./data.ts";
+
+/** Returns a report without figures: the date, the machine, the sizes, and the versions of the installed systems. */
+export async function newReport(bench: Bench): Promise<Report> {
+  return {
+    date: new Date().toISOString().slice(0, 10),
+    machine: {
+      cores: cpus().length,
+      processor: cpus()[0]?.model.trim() ?? "unknown",
+      memoryGib: Math.round(totalmem() / 2 ** 30),
+      system: `${systemType()} ${process.arch}`,
+      fileSystem: await fileSystem(bench.scratch),
+      busyShare: await busyShare(),
+    },
+    sizes: sizesOf(bench),
+    versions: await installedVersions(bench),
+    settings: {},
+    figures: {},
+    gaps: [],
+    partSeconds: {},
+    isFinished: false,
+  };
+}
+
+function sizesOf({ rounds, agentSeconds, agentContexts, turns }: Bench): Sizes {
+  const hundredth = Math.ceil(agentContexts / 100);
+  return {
+    rounds,
+    turnSeconds: agentSeconds,
+    contexts: agentContexts,
+    readContexts: hundredth,
+    setupContexts: 10 * hundredth,
+    searchContexts: hundredth,
+    searchEntries: 100 * hundredth,
+    proofEntries: 10 * agentContexts,
+    graphTurns: turns,
+  };
+}
+
+async function installedVersions({ server }: Bench): Promise<Report["versions"]> {
+  const versions: Report["versions"] = {};
+  const programs: readonly (readonly [System, readonly string[]])[] = [
+    ["ledger", server],
+    ["redis", ["redis-server"]],
+    ["nats", [natsProgram]],
+    ["postgres", [postgresProgram("postgres")]],
+    ["etcd", ["etcd"]],
+  ];
+  for (const [system, command] of programs) {
+    const version = /\d+(?:\.\d+)+/.exec((await firstLine([...command, "--version"])) ?? "")?.[0];
+    if (version !== undefined) versions[system] = version;
+  }
+  return versions;
+}
+
+async function busyShare(): Promise<number> {
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const [idleBefore, beganMs] = [idleMs(), performance.now()];
+  await Bun.sleep(2000);
+  const idleShare = (idleMs() - idleBefore) / (cpus().length * (performance.now() - beganMs));
+  return Number(Math.max(0, 1 - idleShare).toFixed(2));
+}

@@ -1,0 +1,50 @@
+import type { Metric, Report, System } from "./data.ts";
+
+export type Figures = Partial<Record<Metric, number>>;
+
+/** Collects the figures of a run, and saves them after every measurement. */
+export class Recorder {
+  readonly report: Report;
+  hasFailed = false;
+  readonly #file: string;
+  readonly #log: (text: string) => void;
+
+  constructor(report: Report, file: string, log: (text: string) => void) {
+    this.report = report;
+    this.#file = file;
+    this.#log = log;
+  }
+
+  /** Adds the figures of one round. Throws if one is not a positive number. */
+  add(system: System, figures: Figures): void {
+    for (const [metric, value] of Object.entries(figures) as [Metric, number][]) {
+      if (!(Number.isFinite(value) && value > 0)) throw new Error(`${metric} of ${system} is ${value}`);
+      const bySystem = (this.report.figures[metric] ??= {});
+      bySystem[system] = [...(bySystem[system] ?? []), Number(value.toPrecision(4))];
+    }
+  }
+
+  skip(name: string, reason: string): void {
+    this.#log(`${name}: skipped: ${reason}`);
+    this.report.gaps.push({ name, reason });
+  }
+
+  /** Runs a measurement. If it throws, the report names it and the result is undefined. */
+  async attempt<Result>(name: string, measure: () => Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await measure();
+    } catch (error) {
+      // The error has paths of the machine, so only the log gets it.
+      this.#log(`${name}: failed: ${Bun.inspect(error)}`);
+      this.report.gaps.push({ name, reason: "the measurement failed" });
+      this.hasFailed = true;
+      return undefined;
+    } finally {
+      await this.save();
+    }
+  }
+
+  async save(): Promise<void> {
+    await Bun.write(this.#file, `${JSON.stringify(this.report, null, 2)}\n`);
+  }
+}

@@ -1,0 +1,116 @@
+import { expect, test } from "bun:test";
+import { canSyncEveryMessage } from "../../scripts/bench/peers/nats.ts";
+import type { Report, System } from "../../scripts/bench/report/data.ts";
+import { dataFile, readReport, renderReport } from "../../scripts/bench/report/files.ts";
+import { refusalOfReportOptions } from "../../scripts/bench/report/options.ts";
+import { headlines } from "../../scripts/bench/report/page/headlines.ts";
+import { renderPage } from "../../scripts/bench/report/page/page.ts";
+import { ranking } from "../../scripts/bench/report/page/ranking.ts";
+import { recallPercent } from "../../scripts/bench/report/parts/recall.ts";
+import { type Entrant, measureInRounds } from "../../scripts/bench/report/parts/rounds.ts";
+import { Recorder } from "../../scripts/bench/report/recorder.ts";
+import type { Bench } from "../../scripts/bench/run/bench.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+
+const committed = await readReport();
+
+function reportOf(figures: Report["figures"]): Report {
+  const sizes = { ...committed.sizes, contexts: 100_000 };
+  return { ...committed, sizes, figures, gaps: [], isFinished: true };
+}
+
+test.each([
+  [
+    "readRate",
+    { redis: [400, 420], etcd: [200], nats: [50] },
+    "Redis Streams (4.1×) and etcd (2.0×) are faster than the ledger. The ledger is faster than NATS JetStream (2.0×).",
+  ],
+  [
+    "steadyP99",
+    { redis: [400], nats: [50] },
+    "NATS JetStream (2.0×) is faster than the ledger. The ledger is faster than Redis Streams (4.0×).",
+  ],
+  ["entryBytes", { etcd: [2000] }, "The ledger is smaller than etcd (20×)."],
+  ["readRate", { redis: [100, 300, 400], etcd: [104] }, "Redis Streams and etcd are too close to rank."],
+] as const)("ranking() of %s %j", (metric, peers, expected) => {
+  const report = reportOf({ [metric]: { ledger: [99, 100, 101], ...peers } });
+  expect(ranking(report, "Label", metric)).toBe(`- **Label:** ${expected}`);
+});
+
+test("a figure has its spread, a headline has the median, and a missing figure is marked", () => {
+  const report = reportOf({ manyWritersRate: { ledger: [8123, 7504, 7904] } });
+  expect(renderPage(report)).toMatch(/\| Converge Ledger \| 7,900\/s \(7,500–8,120\) \| not measured /);
+  expect(headlines(report)).toEqual(["7,900 durable appends a second to 100,000 contexts"]);
+});
+
+test.each([
+  [0.02, false],
+  [0.6, true],
+])("other work of %p of the machine is named: %p", (busyShare, isNamed) => {
+  const page = renderPage({ ...committed, machine: { ...committed.machine, busyShare } });
+  expect(page.includes("The machine was busy")).toBe(isNamed);
+});
+
+test("systems that fail or lose an entry are named, and the others keep their figures", async () => {
+  using folder = temporaryDirectory();
+  const log = (): void => {};
+  const recorder = new Recorder({ ...reportOf({}), isFinished: false }, dataFile(folder.path), log);
+  const turns = new Map<System, number>();
+  const entrants = (["redis", "nats", "postgres", "ledger"] as const).map((system): Entrant => ({
+    system,
+    store: {
+      storedEntries: () => Promise.resolve(Math.min(turns.get(system) ?? 0, system === "nats" ? 2 : 3)),
+    },
+    whileRunning: (work) => work(),
+  }));
+  await measureInRounds({ rounds: 2, agentSeconds: 1, log } as unknown as Bench, recorder, entrants, {
+    name: "many writers",
+    share: 1,
+    turn: ({ system }) => {
+      const turn = (turns.get(system) ?? 0) + 1;
+      turns.set(system, turn);
+      if (system === "redis" && turn === 3) throw new Error("refused");
+      return Promise.resolve({
+        appended: 1,
+        figures: { manyWritersRate: system === "postgres" ? Number.NaN : 10 * turn },
+      });
+    },
+  });
+
+  expect(recorder.hasFailed).toBe(true);
+  expect((await readReport(folder.path)).figures).toEqual({ manyWritersRate: { ledger: [20, 30] } });
+  await renderReport(folder.path);
+  const page = await Bun.file(`${folder.path}/benchmarks.md`).text();
+  expect(page).toContain(
+    [
+      "- Redis Streams, many writers: the measurement failed.",
+      "- NATS JetStream, many writers: the measurement failed.",
+      "- PostgreSQL, many writers: the measurement failed.",
+      "- The run was interrupted",
+    ].join("\n"),
+  );
+  expect(page + (await Bun.file(`${folder.path}/images/benchmarks.svg`).text())).not.toMatch(
+    /undefined|NaN|Infinity/,
+  );
+});
+
+test("recallPercent() averages the share of each question's evidence within the depth", () => {
+  const questions = [[1, 2], [7]].map((evidence) => ({ context: "talk", question: "?", evidence }));
+  const hits = [[2, 9, 1], [3]];
+  expect([2, 3].map((depth) => recallPercent(questions, hits, depth))).toEqual([25, 50]);
+});
+
+test("NATS is a peer from the first version that can sync every message", () => {
+  expect(["2.9.10", "2.10.0"].map(canSyncEveryMessage)).toEqual([false, true]);
+});
+
+test.each([
+  [{ render: true }, [], "leave out --render"],
+  [{}, ["search"], "leave out search"],
+  [{ report: false, render: true }, [], "run with --report first"],
+  [{ rounds: "0" }, [], '--rounds is "0"'],
+  [{ locomo: "missing" }, [], '--locomo is "missing"'],
+])("refusalOfReportOptions() names the fault of %j %j", (flags, rows, expected) => {
+  const valid = { report: true, render: false, out: "missing", rounds: "3" };
+  expect(refusalOfReportOptions({ ...valid, ...flags }, rows)).toContain(expected);
+});

@@ -1,0 +1,15 @@
+import { expect, test } from "bun:test";
+import { docsFolder, readReport } from "../../scripts/bench/report/files.ts";
+import { renderChart } from "../../scripts/bench/report/page/chart.ts";
+import { renderPage } from "../../scripts/bench/report/page/page.ts";
+
+const report = await readReport();
+
+test("docs/benchmarks.md and its chart are what `npm run bench -- --render` writes", async () => {
+  expect(await Bun.file(`${docsFolder}/benchmarks.md`).text()).toBe(renderPage(report));
+  expect(await Bun.file(`${docsFolder}/images/benchmarks.svg`).text()).toBe(renderChart(report));
+});
+
+test("docs/benchmarks.md has fewer than 2,000 words", () => {
+  expect(renderPage(report).split(/\s+/).length).toBeLessThan(2000);
+});
