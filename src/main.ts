@@ -285,6 +285,9 @@ async function announce(config: ServerConfig, server: Server): Promise<void> {
 
 /** What a newcomer can paste into another terminal. */
 function tryText(url: string): string {
+  // cmd.exe has no single quotes, and `curl` is another command in Windows PowerShell.
+  if (process.platform === "win32")
+    return `try: converge-ledger append demo facts hello --url ${url}\n     converge-ledger tail demo --url ${url}`;
   const entries = `${url}/v1/contexts/demo/entries`;
   return `try: curl -d '{"any":"json"}' '${entries}?key=facts'\n     curl '${entries}?last=10'`;
 }

@@ -12,7 +12,7 @@ import { Ended, interruptedExitCode, UsageError } from "./errors.ts";
 import { collect } from "./options.ts";
 import { PhaseProgress } from "./progress.ts";
 import { type Target, withSession } from "./session.ts";
-import { countText, escapeText } from "./text.ts";
+import { countText, escapePaths } from "./text.ts";
 import type { Tools } from "./tools.ts";
 
 /** Throws UsageError for a mistyped address, which must not become a directory. */
@@ -86,7 +86,7 @@ export function summaryCells(
   { takenAt, contexts, entries }: BackupSummary,
 ): string[] {
   return [
-    escapeText(place),
+    escapePaths(place),
     outcome,
     takenAt,
     countText(contexts, "context", "contexts"),
@@ -101,7 +101,7 @@ export function lostLines({ lostContexts }: BackupSummary): string[] {
 }
 
 export function tell(io: CliIo, ...lines: readonly string[]): Promise<void> {
-  return io.stderr.write(lines.map((line) => `${escapeText(line)}\n`).join(""));
+  return io.stderr.write(lines.map((line) => `${escapePaths(line)}\n`).join(""));
 }
 
 export function tellNotice(io: CliIo, json: boolean, notice: string, message: string): Promise<void> {

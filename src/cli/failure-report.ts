@@ -6,7 +6,7 @@ import { LedgerError } from "../core/errors.ts";
 import { ClosedPipeError } from "./cli-io.ts";
 import { AccessError, DamagedError, Ended, UnreachableError, UsageError } from "./errors.ts";
 import { isCallError } from "./session.ts";
-import { escapeText } from "./text.ts";
+import { escapePaths } from "./text.ts";
 
 /** How a command ends that threw. */
 interface FailureReport {
@@ -86,7 +86,7 @@ function textOf(error: ReportedError, json: boolean): string {
   if (json) return `${JSON.stringify({ error })}\n`;
   return error.message
     .split("\n")
-    .map((line) => `error: ${escapeText(line)}\n`)
+    .map((line) => `error: ${escapePaths(line)}\n`)
     .join("");
 }
 

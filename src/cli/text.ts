@@ -24,6 +24,11 @@ export function escapeText(text: string): string {
     .replaceAll(`${authorMetadataName}=`, `${authorMetadataName}${codeEscape("=")}`);
 }
 
+/** Like {@link escapeText}, for a path or a message that may name one: on Windows its backslashes stay single. */
+export function escapePaths(text: string, platform: string = process.platform): string {
+  return platform === "win32" ? text.split("\\").map(escapeText).join("\\") : escapeText(text);
+}
+
 function codeEscape(char: string): string {
   return `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`;
 }

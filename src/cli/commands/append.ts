@@ -12,7 +12,7 @@ import { notify, unlinkedText } from "../notices.ts";
 import { collect, count, entryReference, metadataPair, wholeNumber } from "../options.ts";
 import { printAnswer } from "../print.ts";
 import { addServerOptions, isCallError, type Session, type SessionOptions, withSession } from "../session.ts";
-import { countText, escapeText } from "../text.ts";
+import { countText, escapePaths, escapeText } from "../text.ts";
 
 interface AppendOptions extends SessionOptions {
   readonly input?: string;
@@ -96,7 +96,7 @@ async function appendOne(
     if (isFileName(payload)) await tellFileName(session, payload ?? "");
     if (bytes.length === 0 && payload !== "") {
       const { input = "-" } = options;
-      const source = input === "-" ? "standard input" : escapeText(input);
+      const source = input === "-" ? "standard input" : escapePaths(input);
       await notify(session, "empty", `${source} was empty, and so is the payload of this entry`);
     }
   });
@@ -109,7 +109,7 @@ function isFileName(payload = ""): boolean {
 
 async function tellFileName(session: Session, payload: string): Promise<void> {
   const said = `the text ${escapeText(payload)} was stored`;
-  const remedy = `to store the content of the file, use --input ${escapeText(payload.slice(1))}`;
+  const remedy = `to store the content of the file, use --input ${escapePaths(payload.slice(1))}`;
   await notify(session, "file-name", `${said}; ${remedy}`);
 }
 

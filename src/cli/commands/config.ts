@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { Setting } from "../../config.ts";
 import type { CliIo } from "../cli-io.ts";
 import { addScope, type Flags, loadSettings } from "../options.ts";
-import { escapeText } from "../text.ts";
+import { escapePaths } from "../text.ts";
 
 const examples = `
 Examples:
@@ -23,12 +23,12 @@ export function configCommand(io: CliIo): Command {
     const settings = [...server.settings, ...client.settings];
     const text = flags["json"] === true ? settingsJson(settings) : settings.map(settingLine).join("");
     await io.stdout.write(text);
-    for (const warning of server.warnings) await io.stderr.write(`warning: ${escapeText(warning)}\n`);
+    for (const warning of server.warnings) await io.stderr.write(`warning: ${escapePaths(warning)}\n`);
   });
 }
 
 function settingLine({ field, text, source }: Setting): string {
-  return `${field.fileKey}\t${text === undefined ? "" : escapeText(text)}\t${escapeText(source)}\n`;
+  return `${field.fileKey}\t${text === undefined ? "" : escapePaths(text)}\t${escapePaths(source)}\n`;
 }
 
 function settingsJson(settings: readonly Setting[]): string {

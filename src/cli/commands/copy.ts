@@ -5,7 +5,7 @@ import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
 import { PhaseProgress } from "../progress.ts";
-import { countText, escapeText, row } from "../text.ts";
+import { countText, escapePaths, row } from "../text.ts";
 import type { Tools } from "../tools.ts";
 
 const examples = `
@@ -57,20 +57,21 @@ export function copyCommand(io: CliIo, tools: Tools): Command {
       countText(sums.entries),
       `${sums.added} new`,
     ];
-    await io.stdout.write(row([escapeText(withoutPassword(to)), "verified", ...counts]));
+    await io.stdout.write(row([escapePaths(withoutPassword(to)), "verified", ...counts]));
     if (keepsSource)
       return await io.stderr.write("no server starts on the target until a copy without --keep-source\n");
     await io.stderr.write(`${markText(sums.sourceNotMarked)}\n`);
     if (keyFile === undefined)
       await io.stderr.write("give its servers the key file of the source with --key-file\n");
-    else if (isPostgresUrl(to)) await io.stderr.write(`give its servers --key-file ${escapeText(keyFile)}\n`);
+    else if (isPostgresUrl(to))
+      await io.stderr.write(`give its servers --key-file ${escapePaths(keyFile)}\n`);
   });
 }
 
 function markText(failure: string | undefined): string {
   return failure === undefined
     ? "the source is marked as moved, and no server starts on it; to go back, copy in the other direction"
-    : `the source could not be marked as moved (${escapeText(failure)}); do not serve it again`;
+    : `the source could not be marked as moved (${escapePaths(failure)}); do not serve it again`;
 }
 
 function placeOf(flags: Flags, name: "from" | "to"): string {

@@ -10,7 +10,7 @@ import { DamagedError, UsageError } from "../errors.ts";
 import { addSettings, collect, loadSettings } from "../options.ts";
 import { BarLine, countLine } from "../progress.ts";
 import { addServerOptions, logChoice, type Session, type SessionOptions, withSession } from "../session.ts";
-import { countText, damageLine, escapeText, row } from "../text.ts";
+import { countText, damageLine, escapePaths, escapeText, row } from "../text.ts";
 import type { DataLog, DataStep } from "../../proofs/integrity.ts";
 import type { Tools } from "../tools.ts";
 
@@ -362,7 +362,7 @@ function stepText(place: string, step: Exclude<DataStep, { kind: "progress" }>):
       return row([escapeText(nameOf(step.log)), "read", `${step.size}:${hex(step.root)}`]);
     case "result": {
       const contexts = countText(step.contexts, "context", "contexts");
-      return row([escapeText(place), verdict(step.damaged), contexts, countText(step.entries)]);
+      return row([escapePaths(place), verdict(step.damaged), contexts, countText(step.entries)]);
     }
   }
 }
