@@ -34,7 +34,7 @@ function sizesOf({ rounds, agentSeconds, agentContexts, turns }: Bench): Sizes {
     turnSeconds: agentSeconds,
     contexts: agentContexts,
     readContexts: hundredth,
-    setupContexts: 10 * hundredth,
+    setupContexts: hundredth,
     searchContexts: hundredth,
     searchEntries: 100 * hundredth,
     proofEntries: 10 * agentContexts,

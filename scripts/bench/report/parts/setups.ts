@@ -3,12 +3,17 @@ import { startDatabase, startLedgerOn } from "../../peers/postgres.ts";
 import { agentLoad } from "../../rows/agents/load.ts";
 import { openCluster } from "../../rows/cluster/open-cluster.ts";
 import type { Bench } from "../../run/bench.ts";
+import { until } from "../../run/until.ts";
 import type { System } from "../data.ts";
 import type { Recorder } from "../recorder.ts";
 import { ledgerTarget } from "../stores/ledger.ts";
 import type { AppendTarget } from "../stores/store.ts";
 import { fillTarget, oneCaller, rateOf } from "./appends.ts";
 import { type Entrant, measureInRounds } from "./rounds.ts";
+
+const settleMsMax = 120_000;
+/** A cluster has settled when it takes full load for this long without a refusal. */
+const settledSeconds = 5;
 
 export async function measureEmbedded(bench: Bench, recorder: Recorder): Promise<void> {
   await using ledger = await startLedger(bench);
@@ -25,7 +30,13 @@ export async function measureCluster(bench: Bench, recorder: Recorder): Promise<
   await using opened = await openCluster(bench, { nodes: 3, timing: "lan" });
   await opened.cluster.start();
   const { url, settings } = opened.cluster.node(0);
-  await measureSetup(bench, recorder, "cluster", ledgerTarget(bench, url, settings.place.grpcPort));
+  const target = ledgerTarget(bench, url, settings.place.grpcPort);
+  // A cluster that has just formed answers some calls with UNAVAILABLE. Clients retry them, but the generator does not.
+  await until("the cluster takes the load", settleMsMax, async () => {
+    const load = await fillTarget(bench, target, recorder.report.sizes.setupContexts);
+    return (await agentLoad(bench, { ...load, seconds: settledSeconds })).done > 0;
+  });
+  await measureSetup(bench, recorder, "cluster", target);
 }
 
 /** Each setup runs alone and is never suspended: nodes of a cluster would declare each other dead. */
