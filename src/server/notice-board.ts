@@ -31,7 +31,7 @@ export class NoticeBoard implements Notices {
 
   clear(name: string): void {
     if (!this.#notices.delete(name)) return;
-    this.#log.info("a problem is resolved", { what: name });
+    this.#log.info("something needs no attention any more", { what: name });
     this.#changed();
   }
 

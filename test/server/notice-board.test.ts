@@ -27,7 +27,7 @@ test("a NoticeBoard shows a notice as long as it lasts, and logs it when it chan
     [attention, { what: "storage", detail: "the disk is full" }],
     [attention, { what: "storage", detail: "the disk is full" }],
     [attention, { what: "clock", detail: "an hour ahead" }],
-    ["a problem is resolved", { what: "storage" }],
+    ["something needs no attention any more", { what: "storage" }],
   ]);
   expect(changes).toBe(3);
 });
