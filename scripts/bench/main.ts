@@ -18,6 +18,7 @@ import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
 import { docsFolder, renderReport } from "./report/files.ts";
 import { refusalOfReportOptions } from "./report/options.ts";
+import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
 import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
@@ -103,6 +104,7 @@ const help = `bun scripts/bench/main.ts [options] [row...]
 rows: ${rows.map(({ name }) => name).join(" ")}
 
   --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md and images/benchmarks.svg
+  --part NAME        --report: measures only this part again, and keeps the other figures; may be repeated
   --render           writes that page and chart again from benchmarks.json, without measuring
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
@@ -143,6 +145,7 @@ export async function main(): Promise<number> {
       report: { type: "boolean", default: false },
       render: { type: "boolean", default: false },
       out: { type: "string", default: docsFolder },
+      part: { type: "string", multiple: true },
       locomo: { type: "string" },
       messages: { type: "string" },
       markdown: { type: "boolean", default: false },
@@ -199,7 +202,10 @@ export async function main(): Promise<number> {
   };
   const facts = await machineFacts(scratch.path);
   for (const fact of facts) bench.log(fact);
-  if (values.report) return (await runReport(bench, { folder, locomoFolder: values.locomo })) ? 0 : 1;
+  if (values.report) {
+    const repeated = values.part as readonly Part[] | undefined;
+    return (await runReport(bench, { folder, locomoFolder: values.locomo, repeated })) ? 0 : 1;
+  }
   const { lines, failed } = await runRows(bench, chosen);
   console.log(table(lines, values.markdown ? "markdown" : "text"));
   if (values.json !== undefined) await Bun.write(values.json, JSON.stringify({ facts, lines }, null, 2));

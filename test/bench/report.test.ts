@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { canSyncEveryMessage } from "../../scripts/bench/peers/nats.ts";
-import type { Report, System } from "../../scripts/bench/report/data.ts";
+import { metricUnits, type Report, type System } from "../../scripts/bench/report/data.ts";
 import { dataFile, readReport, renderReport } from "../../scripts/bench/report/files.ts";
 import { refusalOfReportOptions } from "../../scripts/bench/report/options.ts";
 import { headlines } from "../../scripts/bench/report/page/headlines.ts";
@@ -9,6 +9,7 @@ import { ranking } from "../../scripts/bench/report/page/ranking.ts";
 import { recallPercent } from "../../scripts/bench/report/parts/recall.ts";
 import { type Entrant, measureInRounds } from "../../scripts/bench/report/parts/rounds.ts";
 import { Recorder } from "../../scripts/bench/report/recorder.ts";
+import { partMetrics, withoutParts } from "../../scripts/bench/report/repeat.ts";
 import type { Bench } from "../../scripts/bench/run/bench.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 
@@ -94,6 +95,21 @@ test("systems that fail or lose an entry are named, and the others keep their fi
   );
 });
 
+test("each metric belongs to one part", () => {
+  expect<string[]>(Object.values(partMetrics).flat().toSorted()).toEqual(Object.keys(metricUnits).toSorted());
+});
+
+test("a repeated part loses its figures and gaps, and needs the same sizes", () => {
+  const gaps = ["search", "proofs"].map((part) => ({ part, name: part, reason: "failed" }));
+  const earlier = { ...reportOf({ searchAll: { ledger: [1] }, proofTime: { ledger: [2] } }), gaps };
+  const kept = withoutParts(earlier, reportOf({}), ["search"]);
+  expect(kept.figures).toEqual({ proofTime: { ledger: [2] } });
+  expect(kept.gaps).toEqual(gaps.slice(1));
+  expect(renderPage(kept)).toContain("measured again on the same day: search.");
+  const smaller = { ...earlier, sizes: { ...earlier.sizes, contexts: 10 } };
+  expect(() => withoutParts(earlier, smaller, ["search"])).toThrow("the report has the sizes");
+});
+
 test("recallPercent() averages the share of each question's evidence within the depth", () => {
   const questions = [[1, 2], [7]].map((evidence) => ({ context: "talk", question: "?", evidence }));
   const hits = [[2, 9, 1], [3]];
@@ -108,6 +124,9 @@ test.each([
   [{ render: true }, [], "leave out --render"],
   [{}, ["search"], "leave out search"],
   [{ report: false, render: true }, [], "run with --report first"],
+  [{ part: ["disk"] }, [], '--part is "disk"'],
+  [{ part: ["search"] }, [], "run with --report first"],
+  [{ report: false, part: ["search"] }, [], "add --report"],
   [{ rounds: "0" }, [], '--rounds is "0"'],
   [{ locomo: "missing" }, [], '--locomo is "missing"'],
 ])("refusalOfReportOptions() names the fault of %j %j", (flags, rows, expected) => {

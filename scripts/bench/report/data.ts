@@ -99,9 +99,11 @@ export interface Report {
   readonly settings: Partial<Record<System, string>>;
   readonly figures: Partial<Record<Metric, Partial<Record<System, Samples>>>>;
   /** Measurements that were skipped or have failed. */
-  readonly gaps: { readonly name: string; readonly reason: string }[];
+  readonly gaps: { readonly part?: string | undefined; readonly name: string; readonly reason: string }[];
   /** The duration of each part that has ended. */
   readonly partSeconds: Record<string, number>;
+  /** The parts that were measured again with `--part`. */
+  readonly repeatedParts?: readonly string[];
   isFinished: boolean;
 }
 

@@ -6,6 +6,8 @@ export type Figures = Partial<Record<Metric, number>>;
 export class Recorder {
   readonly report: Report;
   hasFailed = false;
+  /** The part that is being measured. */
+  part: string | undefined;
   readonly #file: string;
   readonly #log: (text: string) => void;
 
@@ -26,7 +28,7 @@ export class Recorder {
 
   skip(name: string, reason: string): void {
     this.#log(`${name}: skipped: ${reason}`);
-    this.report.gaps.push({ name, reason });
+    this.report.gaps.push({ part: this.part, name, reason });
   }
 
   /** Runs a measurement. If it throws, the report names it and the result is undefined. */
@@ -36,7 +38,7 @@ export class Recorder {
     } catch (error) {
       // The error has paths of the machine, so only the log gets it.
       this.#log(`${name}: failed: ${Bun.inspect(error)}`);
-      this.report.gaps.push({ name, reason: "the measurement failed" });
+      this.report.gaps.push({ part: this.part, name, reason: "the measurement failed" });
       this.hasFailed = true;
       return undefined;
     } finally {

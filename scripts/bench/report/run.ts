@@ -8,7 +8,7 @@ import { canSyncEveryMessage } from "../peers/nats.ts";
 import { postgresProgram } from "../peers/postgres.ts";
 import { type Bench, scratchDirectory } from "../run/bench.ts";
 import { systemNames } from "./data.ts";
-import { dataFile, renderReport } from "./files.ts";
+import { dataFile, readReport, renderReport } from "./files.ts";
 import { newReport } from "./new-report.ts";
 import { compareStores, type StoreStarter } from "./parts/comparison.ts";
 import { measureFanOut } from "./parts/delivery.ts";
@@ -19,6 +19,7 @@ import { measureSearch } from "./parts/search.ts";
 import { measureCluster, measureEmbedded, measureOnPostgres } from "./parts/setups.ts";
 import { measureStarts } from "./parts/start.ts";
 import { Recorder } from "./recorder.ts";
+import { allParts, type Part, withoutParts } from "./repeat.ts";
 import { startEtcdStore } from "./stores/etcd.ts";
 import { startLedgerStore } from "./stores/ledger.ts";
 import { startNatsStore } from "./stores/nats.ts";
@@ -29,59 +30,78 @@ export interface ReportOptions {
   /** Gets the data, the page and the chart. */
   readonly folder: string;
   readonly locomoFolder: string | undefined;
+  /** Parts to measure again in the report that `folder` has. Without it, a new report gets all parts. */
+  readonly repeated: readonly Part[] | undefined;
 }
 
-type Part = readonly [
+type Step = readonly [
   name: string,
   needs: readonly string[],
   measure: (bench: Bench, recorder: Recorder) => Promise<void>,
 ];
 
 /** Measures, and writes the report. Returns false if a measurement has failed; the report then names it. */
-export async function runReport(bench: Bench, { folder, locomoFolder }: ReportOptions): Promise<boolean> {
-  const recorder = new Recorder(await newReport(bench), dataFile(folder), (text) => bench.log(text));
-  await using filled = await scratchDirectory(bench, "report");
-  const postgres = postgresProgram("initdb");
-  const parts: readonly Part[] = [
-    [
-      "The load of agents",
-      ["gcc"],
-      () => compareStores(bench, recorder, storeStarters(bench, recorder, filled.path)),
-    ],
-    ["Start", ["gcc"], () => measureStarts(bench, recorder, filled.path)],
-    ["Many watchers", ["gcc"], measureFanOut],
-    ["Search", [], measureSearch],
-    [
-      "Recall",
-      [],
-      async () =>
-        locomoFolder === undefined
-          ? recorder.skip("Recall", "the run had no `--locomo` folder")
-          : await measureRecall(bench, recorder, locomoFolder),
-    ],
-    ["Proofs", [], measureProofs],
-    ["Appends from Python", ["python3", "redis-server"], measurePythonAppends],
-    ["LangGraph", ["python3", postgres], measureLangGraph],
-    ["One server with its own file", ["gcc"], measureEmbedded],
-    ["One server on PostgreSQL", ["gcc", postgres], measureOnPostgres],
-    ["A cluster", ["gcc"], measureCluster],
-  ];
-  for (const [name, needs, measure] of parts) {
-    const missing = needs.find((program) => Bun.which(program) === null);
-    if (missing !== undefined) {
-      recorder.skip(name, `\`${missing}\` is not installed`);
-      continue;
-    }
-    bench.log(`${name} ...`);
+export async function runReport(
+  bench: Bench,
+  { folder, locomoFolder, repeated }: ReportOptions,
+): Promise<boolean> {
+  const current = await newReport(bench);
+  const report = repeated === undefined ? current : withoutParts(await readReport(folder), current, repeated);
+  const recorder = new Recorder(report, dataFile(folder), (text) => bench.log(text));
+  for (const part of repeated === undefined ? allParts : new Set(repeated)) {
+    recorder.part = part;
     const beganMs = performance.now();
-    await recorder.attempt(name, () => measure(bench, recorder));
-    recorder.report.partSeconds[name] = Math.round((performance.now() - beganMs) / 1000);
-    bench.log(`${name}: ${recorder.report.partSeconds[name]} s`);
+    // Removed after each part, so that the system does not write a large ledger back during later ones.
+    await using data = await scratchDirectory(bench, part);
+    for (const [name, needs, measure] of stepsOfParts(data.path, locomoFolder)[part]) {
+      const missing = needs.find((program) => Bun.which(program) === null);
+      bench.log(`${name} ...`);
+      if (missing === undefined) await recorder.attempt(name, () => measure(bench, recorder));
+      else recorder.skip(name, `\`${missing}\` is not installed`);
+    }
+    report.partSeconds[part] = Math.round((performance.now() - beganMs) / 1000);
+    bench.log(`part ${part}: ${report.partSeconds[part]} s`);
+    await recorder.save();
   }
-  recorder.report.isFinished = true;
+  report.isFinished = allParts.every((part) => part in report.partSeconds);
   await recorder.save();
   await renderReport(folder);
   return !recorder.hasFailed;
+}
+
+/** The load of agents fills the ledger in `directory`, and the starts use it. */
+function stepsOfParts(directory: string, locomoFolder: string | undefined): Record<Part, readonly Step[]> {
+  const postgres = postgresProgram("initdb");
+  return {
+    agents: [
+      [
+        "The load of agents",
+        ["gcc"],
+        (bench, recorder) => compareStores(bench, recorder, storeStarters(bench, recorder, directory)),
+      ],
+      ["Start", ["gcc"], (bench, recorder) => measureStarts(bench, recorder, directory)],
+    ],
+    watchers: [["Many watchers", ["gcc"], measureFanOut]],
+    search: [["Search", [], measureSearch]],
+    recall: [
+      [
+        "Recall",
+        [],
+        async (bench, recorder) =>
+          locomoFolder === undefined
+            ? recorder.skip("Recall", "the run had no `--locomo` folder")
+            : await measureRecall(bench, recorder, locomoFolder),
+      ],
+    ],
+    proofs: [["Proofs", [], measureProofs]],
+    python: [["Appends from Python", ["python3", "redis-server"], measurePythonAppends]],
+    langgraph: [["LangGraph", ["python3", postgres], measureLangGraph]],
+    setups: [
+      ["One server with its own file", ["gcc"], measureEmbedded],
+      ["One server on PostgreSQL", ["gcc", postgres], measureOnPostgres],
+      ["A cluster", ["gcc"], measureCluster],
+    ],
+  };
 }
 
 /** Leaves out the peers that are missing, or that cannot be as durable as the ledger, and names them in the report. */

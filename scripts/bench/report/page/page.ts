@@ -48,7 +48,7 @@ function summary(report: Report): Blocks {
       .map((phrase) => `- ${phrase}`)
       .join("\n"),
     "![Durable appends a second, from the first table](images/benchmarks.svg)",
-    `A figure is the median of ${sizes.rounds} rounds, with their range in brackets. p50 and p99 are percentiles of latency. Absolute figures depend on the machine, so trust the ratios more.`,
+    `A figure with a range in brackets is the median of ${sizes.rounds} rounds. p50 and p99 are percentiles of latency. Absolute figures depend on the machine, so trust the ratios more.`,
   ];
 }
 
@@ -73,7 +73,7 @@ function appends(report: Report): Blocks {
       ["p99", "steadyP99"],
     ]),
     rankings(report, [["p99", "steadyP99"]]),
-    "The ledger also hashes and compresses each entry, adds it to a Merkle tree and indexes it for search. Processor time limits its rate with many writers, and the disk's sync limits a single writer. An entry costs less in a batch or a stream, or with fewer contexts. The slowest calls wait for a database checkpoint or for garbage collection.",
+    "The ledger also hashes and compresses each entry, and adds it to a Merkle tree. Its search index gives way to a full load, so the rate with many writers includes little indexing. If that load lasts for minutes, indexing takes more time and the rate falls. An entry costs less in a batch or a stream, or with fewer contexts.",
   ];
 }
 
@@ -144,7 +144,7 @@ function search(report: Report): Blocks {
 function footprint(report: Report): Blocks {
   return [
     "## Disk, memory and start",
-    "This table was measured once, after the load of agents. Faster systems have stored more entries by then, which affects their memory. Disk space leaves out write-ahead logs and the ledger's search index; for Redis it is the append-only file.",
+    "This table was measured once, after the load of agents. Faster systems have stored more entries by then, which affects their memory. Disk space leaves out write-ahead logs and the ledger's search index; for Redis it is the append-only file. Memory leaves out the system's file cache.",
     figureTable(report, "after the load", [
       ["disk per entry of 1.5 KB", "entryBytes"],
       ["memory", "memory"],
@@ -160,7 +160,7 @@ function footprint(report: Report): Blocks {
       report,
       ["restart"],
       ([restart]) =>
-        `After \`kill -9\` under full load, the filled ledger is ready in ${restart}, with every acknowledged entry.`,
+        `After \`kill -9\` at the end of a full load, the filled ledger is ready in ${restart}. It has as many entries as it acknowledged.`,
     ),
   ];
 }
@@ -214,15 +214,19 @@ function gaps(report: Report): Blocks {
   return items.length === 0 ? [] : ["## Missing from this run", items.join("\n")];
 }
 
-function method({ machine, sizes, versions, settings }: Report): Blocks {
+function method({ machine, sizes, versions, settings, repeatedParts }: Report): Blocks {
   const systems = (Object.keys(settings) as System[]).map(
     (system) => `- **${systemNames[system]} ${versions[system] ?? ""}.** ${settings[system] ?? ""}`,
   );
   return [
     "## Method",
     `The machine has ${machine.cores} cores (${machine.processor}) and ${machine.memoryGib} GiB of memory, and runs ${machine.system} with the data on ${machine.fileSystem}. The load generator shares these cores with the server, and calls it over loopback.`,
-    `One generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's search index may catch up outside the measured time. Each system must end with exactly the entries that it acknowledged. Two systems are not ranked if their rounds overlap or their medians are within 5%.`,
+    `One generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's search index may catch up outside the measured time. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their rounds overlap or their medians are within 5%.`,
+    "For many watchers, proofs, Python and LangGraph, the ledger runs without its search index.",
     systems.join("\n"),
+    repeatedParts === undefined
+      ? undefined
+      : `These parts of the run were measured again on the same day: ${repeatedParts.join(", ")}.`,
     "[benchmarks.json](benchmarks.json) has every round. [Benchmarking](benchmarking.md) explains how to repeat the run.",
   ];
 }

@@ -73,6 +73,8 @@ async function fill(
 ): Promise<Pick<FilledStore, "appends" | "reads" | "baseline">> {
   const { contexts, readContexts } = recorder.report.sizes;
   const load = await fillTarget(bench, store, contexts);
+  // The log of logs of the new contexts is no cost of later entries.
+  await store.settle?.();
   const baseline = { entries: await store.storedEntries(), diskBytes: await store.diskBytes() };
   let reads: FilledStore["reads"];
   if (store.newestReads !== undefined) {
