@@ -142,7 +142,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} signs nothing: a witness has cosigned a history that it does not have"
-          description: "Its data was put back to an older state. /readyz says what to do."
+          description: "Its data was restored to an older state. /readyz says what to do."
 
       - alert: LedgerNotWitnessed
         expr: converge_ledger_check_status{check=~"witnesses|timestamp|witness"} == 1

@@ -6,6 +6,8 @@
 
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { exists } from "node:fs/promises";
+import { relative } from "node:path";
+import { bundle } from "../../scripts/steps/bundle.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 import { fields } from "../../src/config.ts";
@@ -140,8 +142,17 @@ describe("Dockerfile", () => {
     expect(await runExecutable(args, { env })).toEqual({ code: 1, stdout: "", stderr: "" });
   });
 
+  const paths = [...ignored.matchAll(/^!(.+)$/gm)].map(([, path = ""]) => path);
+
+  test("its build context has every source of the program", async () => {
+    const { inputs } = await bundle({ version: "0.0.0", commit: "unknown" }, { target: "bun" });
+    const sources = inputs.filter((input) => !input.includes("node_modules"));
+    const folders = new Set(sources.map((source) => relative(projectRoot, source).split(/[/\\]/)[0] ?? ""));
+    expect(folders).toContain("src");
+    expect([...folders].filter((folder) => !paths.includes(folder))).toEqual([]);
+  });
+
   test("the files that it is built from exist", async () => {
-    const paths = [...ignored.matchAll(/^!(.+)$/gm)].map(([, path = ""]) => path);
     expect(paths).toContain("scripts");
     for (const path of paths) expect([path, await exists(`${projectRoot}/${path}`)]).toEqual([path, true]);
   });
