@@ -4,8 +4,17 @@ import { ReleaseRefusal } from "./refusal.ts";
 
 export const defaultFolder = `${projectRoot}/dist/release`;
 
-const releaseFile =
-  /^(?:converge[-_]ledger[-_].+\.(?:tar\.gz|zip|tgz|whl|cdx\.json)|install\.(?:sh|ps1)|SHA256SUMS)$/;
+const version = String.raw`\d+\.\d+\.\d+`;
+const platform = "(?:linux|darwin|windows|win32)-(?:x64|arm64)(?:-musl)?";
+const packageNames = [
+  String.raw`converge-ledger-${version}-${platform}\.(?:tar\.gz|zip)`,
+  String.raw`converge-ledger-(?:${platform}-)?${version}\.tgz`,
+  String.raw`converge-ledger-${version}\.cdx\.json`,
+  String.raw`converge_ledger(?:_server)?-${version}(?:\+local)?-py3-none-\w+\.whl`,
+];
+const packageName = new RegExp(`^(?:${packageNames.join("|")})$`);
+/** Other projects have files of these names too, so they count as a release's only beside one of its packages. */
+const commonNames = new Set(["install.sh", "install.ps1", "SHA256SUMS"]);
 
 /** Creates or empties the folder. Except for dist/release, refuses a folder that has anything but the files of a release. */
 export async function emptyFolder(folder: string): Promise<void> {
@@ -13,7 +22,10 @@ export async function emptyFolder(folder: string): Promise<void> {
     throw new ReleaseRefusal(`cannot create the folder ${folder}: ${error.message}`);
   });
   const entries = await readdir(folder, { withFileTypes: true });
-  const foreign = entries.find((entry) => !entry.isFile() || !releaseFile.test(entry.name));
+  const hasPackage = entries.some(({ name }) => packageName.test(name));
+  const isOfRelease = (name: string): boolean =>
+    packageName.test(name) || (hasPackage && commonNames.has(name));
+  const foreign = entries.find((entry) => !entry.isFile() || !isOfRelease(entry.name));
   if (foreign !== undefined && folder !== defaultFolder)
     throw new ReleaseRefusal(
       `${folder} would be emptied, but ${JSON.stringify(foreign.name)} is not a file of a release; give --out an empty or new folder`,

@@ -88,6 +88,34 @@ test("--out removes an earlier release, and nothing from a folder with other fil
   await Bun.file(`${folder}/notes.txt`).delete();
   await emptyFolder(folder);
   expect(readdirSync(folder)).toEqual([]);
-  mkdirSync(`${folder}/converge-ledger-work.zip`);
+  mkdirSync(`${folder}/converge-ledger-0.0.1.tgz`);
   await expect(emptyFolder(folder)).rejects.toThrow("is not a file of a release");
 });
+
+test("the output folder is emptied of every kind of file that a release has", async () => {
+  using directory = temporaryDirectory();
+  for (const name of [
+    "converge-ledger-0.0.1-linux-arm64-musl.tar.gz",
+    "converge-ledger-0.0.1-windows-x64.zip",
+    "converge-ledger-0.0.1.cdx.json",
+    "converge-ledger-win32-x64-0.0.1.tgz",
+    "converge_ledger-0.0.1-py3-none-any.whl",
+    "converge_ledger_server-0.0.1+local-py3-none-macosx_13_0_arm64.whl",
+    "converge_ledger_server-0.0.1-py3-none-win_amd64.whl",
+    "install.ps1",
+    "install.sh",
+  ])
+    await Bun.write(`${directory.path}/${name}`, "");
+  await emptyFolder(directory.path);
+  expect(readdirSync(directory.path)).toEqual([]);
+});
+
+test.each(["converge-ledger-backup.tar.gz", "converge-ledger-2026.01.31.tar.gz", "install.sh", "SHA256SUMS"])(
+  "an output folder with only %s is not emptied",
+  async (name) => {
+    using directory = temporaryDirectory();
+    await Bun.write(`${directory.path}/${name}`, "");
+    await expect(emptyFolder(directory.path)).rejects.toThrow(`"${name}" is not a file of a release`);
+    expect(readdirSync(directory.path)).toEqual([name]);
+  },
+);
