@@ -4,6 +4,7 @@
  * @module
  */
 
+import { existsSync } from "node:fs";
 import { isatty } from "node:tty";
 import { buildInfo } from "./cli/build-info.ts";
 import { processIo } from "./cli/cli-io.ts";
@@ -19,6 +20,7 @@ import type { OpenStore } from "./ledger/store-port.ts";
 import type { LocalMemory } from "./mcp/local-memory.ts";
 import { NoticeBoard } from "./server/notice-board.ts";
 import type { Server, ServerOptions } from "./server/server.ts";
+import { dataPaths } from "./store/data-directory.ts";
 import type { Postgres, PostgresOptions } from "./store/postgres/postgres-store.ts";
 import { openSqliteStore } from "./store/sqlite-store.ts";
 import type { Within } from "./supervisor/spec.ts";
@@ -98,6 +100,7 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
   for (const warning of warnings) log.warn(warning);
   const within = endOnMistakes(log);
   const hangUps = hasTerminal() ? undefined : listenForHangUps(log);
+  const isNew = config.store === undefined && !existsSync(dataPaths(config.data).ledger);
   let server: Server;
   try {
     server = await start({ config, log, within, print: (text) => process.stdout.write(text) });
@@ -108,7 +111,7 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
     return 1;
   }
   hangUps?.answer(() => server.reload());
-  await announce(config, server);
+  await announce(config, server, isNew);
   return await ended(server, log, hangUps);
 }
 
@@ -262,7 +265,7 @@ async function ended(server: Server, log: Log, hangUps: HangUps | undefined): Pr
 }
 
 /** Tells people on stdout where the server is; programs wait for the last line. */
-async function announce(config: ServerConfig, server: Server): Promise<void> {
+async function announce(config: ServerConfig, server: Server, isNew: boolean): Promise<void> {
   const scheme = config.tlsCert === undefined ? "http" : "https";
   const grpc = formatHostPort({ ...config.grpc, port: server.grpcPort });
   const http = formatHostPort({ ...config.http, port: server.httpPort });
@@ -275,8 +278,10 @@ async function announce(config: ServerConfig, server: Server): Promise<void> {
       `├─ HTTP, Connect, gRPC-Web, SSE  ${scheme}://${http}`,
       `├─ console                       ${scheme}://${http}/console/`,
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,
+      ...(isNew ? [`├─ a new, empty ledger in        ${dataPaths(config.data).directory}`] : []),
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,
+      `${" ".repeat(33)}(evidence of one context needs the key that "converge-ledger key CTX" prints)`,
       ...(process.stdout.isTTY && server.isOpen ? [tryText(`${scheme}://${http}`)] : []),
       `ready in ${Math.round(performance.now())} ms\n`,
     ].join("\n"),

@@ -7,7 +7,7 @@ export function entryMessage(entry, sharedCauses) {
     // `append --json-lines` and plain HTTP take these names, so programs in JavaScript try them here: nothing would be stored.
     const misplaced = value === undefined ? ["text", "json"].find((name) => name in entry) : undefined;
     if (misplaced !== undefined)
-        throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload`);
+        throw new TypeError(`an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload, as in append(context, key, payload)`);
     const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
     const message = {
         ...entry,

@@ -121,7 +121,7 @@ function silenceText(url: string, error: unknown): string {
   }
   const wantsTls = /^(?:ECONNRESET|UND_ERR_SOCKET)$/.test(code) && url.startsWith("http:");
   const scheme = wantsTls ? ", write https:// if it has a certificate" : "";
-  return `no ledger answers at ${url} (${cause}); is it running? Start one with "converge-ledger serve"${scheme}, or name another with --url`;
+  return `no ledger answers at ${url} (${cause}); is it running? Start one with "converge-ledger serve"${scheme}, or name another with --url. For the local memory of MCP hosts and Ledger.local(), use "converge-ledger memory COMMAND"`;
 }
 
 /** Commands call through the proxy that the environment names, which few expect for a ledger beside them. */

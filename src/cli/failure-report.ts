@@ -102,6 +102,8 @@ const commands: Readonly<Record<string, string>> = {
   add: "append CTX KEY PAYLOAD",
   put: "append CTX KEY PAYLOAD",
   publish: "append CTX KEY PAYLOAD",
+  remember: "append CTX KEY PAYLOAD",
+  recall: "search WORDS",
   start: "serve",
   server: "serve",
   run: "serve",

@@ -14,10 +14,7 @@ import {
 import { VerificationError } from "./verification-error.ts";
 import { type ProveOptions, whenCosigned } from "./when-cosigned.ts";
 
-/**
- * Returns the evidence of an entry, as `converge-ledger prove` writes it, which `verifyEvidence` checks offline. On a server with
- * witnesses it waits until they have cosigned the entry. Rejects with VerificationError if `entry` has another hash than the stored entry.
- */
+/** Returns evidence of an entry, and compares the hash of `entry` with it if `entry` has one. */
 export async function proveEntry(
   client: Pick<LedgerClient, "integrity">,
   entry: EntryReference,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { parseReference, referenceText } from "../core/causes.ts";
+import { type NamedCause, parseReference, referenceText } from "../core/causes.ts";
 import { quote } from "../core/errors.ts";
 import { sentBytes } from "./answer-size.ts";
 import { wrongArgument } from "./tool.ts";
@@ -42,9 +42,10 @@ export function causesFields(refs: readonly string[], room: number): object {
   };
 }
 
-/** Throws PARAMETER_INVALID unless `text` is a ref. */
-export function checkRef(argument: string, text: string): void {
-  if (parseReference(text) !== undefined) return;
+/** Returns the entry that `text` names. Throws PARAMETER_INVALID unless `text` is a ref. */
+export function checkRef(argument: string, text: string): NamedCause {
+  const entry = parseReference(text);
+  if (entry !== undefined) return entry;
   const remedy = "give the ref of an entry, which is CONTEXT@SEQUENCE, such as memory@12";
   throw wrongArgument(argument, `has ${quote(text)}`, remedy);
 }

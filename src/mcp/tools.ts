@@ -280,14 +280,20 @@ const prove = tool(
   {
     name: "prove",
     description:
-      "Get signed evidence that an entry is stored unchanged at its place in a context. It does not show that the text is true. Saved exactly as a file, the evidence is checked offline with: converge-ledger verify FILE --key KEY. The keys in the answer come from the server; an auditor should use one obtained earlier.",
+      "Get signed evidence that an entry is stored unchanged at its place in a context. It does not show that the text is true. Saved exactly as a file, the evidence is checked offline with: converge-ledger verify FILE --key KEY. A person gets that file with: converge-ledger prove REF -o FILE, with the word memory before prove for the local memory. The keys in the answer come from the server; an auditor should use one obtained earlier.",
     annotations: reads,
     properties: {
       context,
       sequence: { type: "integer", description: "The entry. 0 for the newest." },
+      ref: {
+        type: "string",
+        description: "In place of context and sequence: the ref of the entry, such as memory@12.",
+      },
     },
   },
-  async ({ context, sequence }, call) => {
+  async ({ ref, ...place }, call) => {
+    const { contextId: context, sequence } =
+      ref === undefined ? { ...place, contextId: place.context } : checkRef("ref", ref);
     await refusePattern(call, context);
     const asked = sequence === undefined ? undefined : BigInt(sequence);
     const [entry, loaded] = await Promise.all([entryName(call, context, asked), (hasher ??= loadHasher())]);

@@ -276,7 +276,10 @@ function indexOf(sequence: bigint, { size }: TreeAt): number {
     value: sequence,
     limit: size,
     sequence: Math.min(size, limits.sequenceMax),
-    remedy: size === 0 ? "append its first entry" : `use a sequence from 1 to ${size}`,
+    remedy:
+      size === 0
+        ? "the context has no entries on this server: check its id, and the address of the server"
+        : `use a sequence from 1 to ${size}`,
   });
 }
 

@@ -53,6 +53,7 @@ test.each([
 test.each([
   [["serve", "--port", "8080"], "--http HOST:PORT"],
   [["watch", "demo"], "tail CTX -f"],
+  [["recall", "deploy"], "search WORDS"],
   [["list"], "use ls"],
   [["--url", "localhost:8080", "ls"], "after the command"],
   [["append", "demo", "facts", "hello", "world"], "in quotes"],

@@ -28,6 +28,8 @@ export function parseEvidence(received) {
     if (received.length > limits.evidenceBytesMax || utf8Length(received) > limits.evidenceBytesMax)
         throw malformed(`has more than ${limits.evidenceBytesMax} bytes`);
     const text = asWritten(received);
+    if (text.startsWith("{"))
+        throw malformed("is JSON: save only the text of its field `evidence`, if it has one");
     const blank = text.indexOf("\n\n");
     if (blank < 0)
         throw malformed(changeIn(text) ?? "has no empty line before its checkpoint");
@@ -144,9 +146,19 @@ export function leafHash(record, hasher) {
 export function payloadFault({ kind, record }, payload, hasher) {
     if (kind === "context")
         return "the evidence is of a context, which has no payload";
+    // The hasher would take a string for as many zero bytes.
+    if (!ArrayBuffer.isView(payload))
+        throw new TypeError("payload is not a Uint8Array");
     const { payloadBytes, payloadHash } = record;
-    if (payload.length !== payloadBytes)
-        return `the payload has ${payload.length} bytes, the entry's has ${payloadBytes}`;
+    if (payload.length !== payloadBytes) {
+        const surplus = String.fromCharCode(...payload.subarray(payloadBytes, payloadBytes + 3));
+        const isOnlyLineBreak = ["\n", "\r\n"].includes(surplus) &&
+            sameBytes(hasher.sha256(payload.subarray(0, payloadBytes)), payloadHash);
+        const hint = isOnlyLineBreak
+            ? ": they differ only by a line break at the end, as echo and editors add one"
+            : "";
+        return `the payload has ${payload.length} bytes, the entry's has ${payloadBytes}${hint}`;
+    }
     const hash = hasher.sha256(payload);
     if (sameBytes(hash, payloadHash))
         return undefined;

@@ -11,7 +11,7 @@ import pytest
 from converge_ledger import AsyncLedger, Ledger, LedgerError
 from converge_ledger._wire.schemas import APPEND, GET
 from support.fake_peer import Request, Response, binary, fake_peer, forward, refusal
-from support.server import Server
+from support.server import EXECUTABLE, Server
 from support.waiting import PATIENCE, until
 
 
@@ -98,7 +98,11 @@ async def test_a_timeout_ends_the_wait_for_a_token(url: str) -> None:
         await AsyncLedger(url, token=asyncio.Event().wait, timeout=0.05).last("c")
 
 
-def test_without_a_server_the_error_says_how_to_get_one(dead_url: str) -> None:
+def test_without_a_server_the_error_says_how_to_get_one(dead_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PATH", str(EXECUTABLE.parent))
+    with pytest.raises(LedgerError, match=r"converge-ledger serve`$"):
+        Ledger(dead_url, retry_for=0).last("c")
+    monkeypatch.setenv("PATH", "")
     with pytest.raises(LedgerError, match=rf"no ledger answers at {dead_url} .*converge-ledger serve.*wheel") as caught:
         Ledger(dead_url, retry_for=0).last("c")
     assert (caught.value.reason, caught.value.transient) == ("UNREACHABLE", True)

@@ -11,13 +11,30 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from converge_ledger import AsyncLedger, Ledger, LedgerError
+from converge_ledger import AsyncLedger, Cause, Ledger, LedgerError
 from converge_ledger._client.prove import prove, verifier_keys
 from converge_ledger._runtime import run_blocking
 from converge_ledger._wire.transport import Message
 from converge_ledger.verify import VerificationError, verify_evidence
 from support.server import EXECUTABLE, Server, plain_environment
 from verify.cases import ENTRY, verdict
+
+
+def test_an_entry_may_be_a_receipt_a_hit_or_a_reference(ledger: Ledger, prefix: str) -> None:
+    context = f"{prefix}notes"
+    receipt = ledger.append(context, "note", "parcel")
+    evidence, keys = ledger.prove(context, 1), ledger.keys(context)
+    for entry in (receipt, ledger.search("parcel", prefix=prefix)[0], f"{context}@1"):
+        assert verify_evidence(ledger.prove(entry), keys=keys, payload="parcel").leaf_hash == receipt.content_hash
+    with pytest.raises(VerificationError, match="another entry"):
+        ledger.prove(Cause(context, 1, bytes(32)))
+    with pytest.raises(VerificationError, match="only by a line break"):
+        verify_evidence(evidence, keys=keys, payload="parcel\n")
+    with pytest.raises(VerificationError, match="has 6;"):
+        verify_evidence(evidence, keys=keys, payload="marcel\n")
+    unencoded: Any = {"text": "parcel"}
+    with pytest.raises(TypeError, match=r"entry\.payload"):
+        verify_evidence(evidence, keys=keys, payload=unencoded)
 
 
 async def test_evidence_and_keys_are_those_of_the_executable(

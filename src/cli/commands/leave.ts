@@ -8,7 +8,7 @@ Examples:
 
 Other nodes take over every context that the server stores, and then show it as left, not as dead. If that takes longer than 10 s,
 the command fails and they continue: repeat it until it succeeds. The server keeps running without any context, and is a member again after
-"join" or a restart. The last node of a cluster cannot leave, because no other node could take over: stop it instead.`;
+"join", or a restart with --join. The last node of a cluster cannot leave, because no other node could take over: stop it instead.`;
 
 /** `leave`: lets a server say good-bye to its cluster. */
 export function leaveCommand(io: CliIo): Command {

@@ -41,6 +41,10 @@ test("pages have every entry once, in both directions, however much escaping add
   expect(await found({ context, sequence: 3 })).toEqual([3]);
   expect((await call("prove", { context })).note).toContain("too long");
   expect(await call("prove", { context, sequence: 0 })).toMatchObject({ sequence: 30 });
+  expect(await call("prove", { ref: `${context}@3`, context: "", sequence: 0 })).toMatchObject({
+    sequence: 3,
+  });
+  await expect(call("prove", { ref: context })).rejects.toThrow("PARAMETER_INVALID");
 });
 
 test("next and read_on need no other arguments", async () => {

@@ -17,7 +17,8 @@ from .._wire.transport import Settings, Transport
 from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
-from .arguments import checked_number, checked_seconds, optional_text
+from .arguments import checked_number, checked_seconds, checked_text, optional_text
+from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
 from .count import Counts, count
@@ -350,18 +351,25 @@ class AsyncLedger:
 
     async def prove(
         self,
-        context: str,
-        sequence: int,
+        context: EntryLike,
+        sequence: int | None = None,
         *,
         unwitnessed: bool = False,
         cosign_context: bool = False,
         wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
     ) -> str:
-        """Returns the evidence of an entry, which `converge_ledger.verify.verify_evidence` checks offline."""
+        """Returns the evidence of an entry, which `converge_ledger.verify.verify_evidence` checks offline.
+
+        Name the entry by context and sequence, or give an entry, a hit, a receipt or "context@5" alone.
+        """
+        entry = (
+            cause_of("entry", context) if sequence is None else Cause(checked_text("context", context), sequence, b"")
+        )
         return await prove(
             self._transport,
-            context,
-            sequence,
+            entry.context,
+            entry.sequence,
+            content_hash=entry.content_hash,
             unwitnessed=unwitnessed,
             cosign_context=cosign_context,
             wait_for_witnesses=wait_for_witnesses,

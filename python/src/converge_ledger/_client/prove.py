@@ -33,6 +33,7 @@ async def prove(
     context: str,
     sequence: int,
     *,
+    content_hash: bytes = b"",
     unwitnessed: bool = False,
     cosign_context: bool = False,
     wait_for_witnesses: float = WITNESS_WAIT_SECONDS,
@@ -58,7 +59,7 @@ async def prove(
     else:
         text = _evidence_of(await transport.call(_SERVICE + "ProveInclusion", {**request, "checkpoint": True}))
         keys = [parse_verifier_key(key) for key in await verifier_keys(transport, context)]
-    _check(text, keys, context, sequence)
+    _check(text, keys, context, sequence, content_hash)
     return text
 
 
@@ -97,7 +98,10 @@ def _evidence_of(answer: Message) -> str:
     return format_evidence(record, int(proof.get("leafIndex", 0)), path, answer.get("checkpoint", ""))
 
 
-def _check(text: str, keys: Sequence[VerifierKey], context: str, sequence: int) -> None:
-    subject = open_evidence(parse_evidence(text), keys).subject
+def _check(text: str, keys: Sequence[VerifierKey], context: str, sequence: int, content_hash: bytes) -> None:
+    opened = open_evidence(parse_evidence(text), keys)
+    subject = opened.subject
     if not isinstance(subject, EntryRecord) or (subject.context, subject.sequence) != (context, sequence):
         raise mismatch("record", f"the server proved something other than entry {sequence} of {quote(context)}")
+    if content_hash and content_hash != opened.leaf_hash:
+        raise mismatch("record", f"the server has another entry at {sequence} of {quote(context)}")

@@ -28,7 +28,7 @@ class SearchHit(FoundEntry):
 
 @dataclass(frozen=True, slots=True)
 class SearchResult:
-    """A page of hits. Iterating over it yields them."""
+    """A page of hits. It can be iterated and indexed like their list."""
 
     hits: list[SearchHit]
     """The best first; without text and vector, the newest first."""
@@ -46,6 +46,9 @@ class SearchResult:
 
     def __len__(self) -> int:
         return len(self.hits)
+
+    def __getitem__(self, index: int) -> SearchHit:
+        return self.hits[index]
 
 
 def read_result(answer: Message) -> SearchResult:

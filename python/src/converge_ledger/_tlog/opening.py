@@ -183,7 +183,11 @@ def _compare_payload(subject: EntryRecord | ContextHead, payload: bytes | None) 
     if isinstance(subject, ContextHead):
         raise mismatch("payload", "the evidence is of a context, which has no payload")
     if len(payload) != subject.payload_bytes:
-        raise mismatch("payload", f"the payload has {len(payload)} bytes, the entry's has {subject.payload_bytes}")
+        message = f"the payload has {len(payload)} bytes, the entry's has {subject.payload_bytes}"
+        start, surplus = payload[: subject.payload_bytes], payload[subject.payload_bytes :]
+        if surplus in (b"\n", b"\r\n") and sha256(start).digest() == subject.payload_sha256:
+            message += ": they differ only by a line break at the end, as echo and editors add one"
+        raise mismatch("payload", message)
     digest = sha256(payload).digest()
     if digest != subject.payload_sha256:
         raise mismatch(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import ssl
 from binascii import a2b_base64
 
@@ -88,7 +89,9 @@ def connection_error(address: Address, error: OSError) -> LedgerError:
         remedy = "use the port of --http, 8080 by default, not that for gRPC"
     else:
         cause, transient = f"no ledger answers at {address.url}", True
-        remedy = f"check the address, or start a server with `converge-ledger serve`: {GET_A_SERVER}"
+        remedy = "check the address, or start a server with `converge-ledger serve`"
+        if shutil.which("converge-ledger") is None:
+            remedy += f": {GET_A_SERVER}"
     return client_error("UNAVAILABLE", f"{cause} ({error})", remedy, reason="UNREACHABLE", transient=transient)
 
 

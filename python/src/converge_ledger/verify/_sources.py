@@ -39,6 +39,11 @@ def read_keys(keys: Source | Iterable[Source]) -> list[VerifierKey]:
 
 
 def read_payload(source: Source) -> bytes:
+    if not isinstance(source, str | bytes | bytearray | memoryview | os.PathLike):
+        raise TypeError(
+            f"payload is of type {type(source).__name__}, but the stored bytes are compared: "
+            "give `entry.payload`, or a str, bytes or a pathlib.Path with exactly those"
+        )
     data = source.encode() if isinstance(source, str) else _read_bytes(source, "payload", limits.PAYLOAD_BYTES_MAX)
     if len(data) > limits.PAYLOAD_BYTES_MAX:
         raise mismatch(
