@@ -32,7 +32,8 @@ test.each([
     "NATS JetStream (2.0×) is faster than the ledger. The ledger is faster than Redis Streams (4.0×).",
   ],
   ["entryBytes", { etcd: [2000] }, "The ledger is smaller than etcd (20×)."],
-  ["readRate", { redis: [100, 300, 400], etcd: [104] }, "Redis Streams and etcd are too close to rank."],
+  ["readRate", { redis: [100, 150, 400], etcd: [104] }, "Redis Streams and etcd are too close to rank."],
+  ["readRate", { redis: [100, 300, 400] }, "Redis Streams (3.0×) is faster than the ledger."],
 ] as const)("ranking() of %s %j", (metric, peers, expected) => {
   const report = reportOf({ [metric]: { ledger: [99, 100, 101], ...peers } });
   expect(ranking(report, "Label", metric)).toBe(`- **Label:** ${expected}`);

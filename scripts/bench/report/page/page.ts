@@ -144,7 +144,7 @@ function search(report: Report): Blocks {
 function footprint(report: Report): Blocks {
   return [
     "## Disk, memory and start",
-    "This table was measured once, after the load of agents. Faster systems have stored more entries by then, which affects their memory. Disk space leaves out write-ahead logs and the ledger's search index; for Redis it is the append-only file. Memory leaves out the system's file cache.",
+    "This table was measured once, after the load of agents. Faster systems have stored more entries by then, which affects their memory. Disk space leaves out write-ahead logs and the ledger's search index; for Redis it is the append-only file. Memory leaves out the system's file cache, and those of PostgreSQL's shared buffers that only closed connections have used.",
     figureTable(report, "after the load", [
       ["disk per entry of 1.5 KB", "entryBytes"],
       ["memory", "memory"],
@@ -221,7 +221,7 @@ function method({ machine, sizes, versions, settings, repeatedParts }: Report): 
   return [
     "## Method",
     `The machine has ${machine.cores} cores (${machine.processor}) and ${machine.memoryGib} GiB of memory, and runs ${machine.system} with the data on ${machine.fileSystem}. The load generator shares these cores with the server, and calls it over loopback.`,
-    `One generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's search index may catch up outside the measured time. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their rounds overlap or their medians are within 5%.`,
+    `One generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's search index may catch up outside the measured time. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their medians are within 5%, or within a factor of 2 while their rounds overlap.`,
     "For many watchers, proofs, Python and LangGraph, the ledger runs without its search index.",
     systems.join("\n"),
     repeatedParts === undefined

@@ -4,6 +4,8 @@ import { samplesOf, systemsWith } from "./figures.ts";
 
 /** A smaller difference than this factor is a tie, even if the ranges of the rounds do not overlap. */
 const tieFactor = 1.05;
+/** From this factor on, medians are ranked even if the ranges overlap: one outlying round must not hide a clear lead. */
+const clearFactor = 2;
 const list = new Intl.ListFormat("en-GB");
 
 /**
@@ -21,7 +23,7 @@ export function ranking(report: Report, label: string, metric: Metric): string |
     const ratio = median(theirs) / median(ours);
     const factor = Math.max(ratio, 1 / ratio);
     const isPeerBetter = unit === "/s" ? ratio > 1 : ratio < 1;
-    if (factor < tieFactor || overlap(ours, theirs)) ties.push(systemNames[peer]);
+    if (factor < tieFactor || (factor < clearFactor && overlap(ours, theirs))) ties.push(systemNames[peer]);
     else
       (isPeerBetter ? winners : losers).push(
         `${systemNames[peer]} (${factor.toFixed(factor < 10 ? 1 : 0)}×)`,
