@@ -62,7 +62,8 @@ test("only these examples are not run", () => {
     blocks.flatMap((block) => (block.notRun === undefined ? [] : [`${path}: ${block.notRun}`])),
   );
   expect(notRun).toEqual([
-    "README.md: test/project/start.test.ts, test/release and test/package run these",
+    "README.md: installs, builds and tests the project",
+    "README.md: test/release and test/package install these files",
     "docs/adk.md: needs ADK",
     "docs/ai-sdk.md: needs React; test/adapters/ai-sdk/browser.test.ts runs this block in a browser",
     "docs/api.md: installs packages from PyPI",
