@@ -54,8 +54,9 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByRole("link", { name: "Sort by id" }).press("Enter");
 
     await page.getByRole("link", { name: "Up to all contexts" }).press("Enter");
+    await page.getByRole("row", { name: /^orders/ }).waitFor();
     await page.getByLabel("Filter").fill("PORT/43");
-    expect(new URL(page.url()).search).toBe("?filter=PORT%2F43&order=id");
+    await page.waitForURL(({ search }) => search === "?filter=PORT%2F43&order=id");
     await page.goto(`${server.url}/console/?filter=PORT%2F43`);
     await page.getByRole("table").waitFor();
     expect(await page.locator("tbody a").allTextContents()).toEqual([
