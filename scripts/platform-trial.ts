@@ -12,6 +12,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { asError } from "../src/core/errors.ts";
 import { Program } from "./platform-trial/program.ts";
 import { type Step, trialSteps } from "./platform-trial/steps.ts";
 
@@ -40,7 +41,9 @@ function readArguments(): { executable: string; emulator: string[] } {
     if (!existsSync(path)) throw new Error(`${path} does not exist`);
     return { executable: resolve(path), emulator: values.with?.match(/\S+/g) ?? [] };
   } catch (error) {
-    console.error(`${messageOf(error)}\nusage: bun scripts/platform-trial.ts [--with "COMMAND"] EXECUTABLE`);
+    console.error(
+      `${asError(error).message}\nusage: bun scripts/platform-trial.ts [--with "COMMAND"] EXECUTABLE`,
+    );
     return process.exit(2);
   }
 }
@@ -55,7 +58,7 @@ async function runSteps(steps: readonly Step[]): Promise<boolean> {
     try {
       console.log(`ok      ${name}: ${await withinLimit(run())}`);
     } catch (error) {
-      console.log(`FAILED  ${name}: ${messageOf(error)}\n${program.serverOutput()}`);
+      console.log(`FAILED  ${name}: ${asError(error).message}\n${program.serverOutput()}`);
       return false;
     }
   }
@@ -73,8 +76,4 @@ async function withinLimit(work: Promise<string>): Promise<string> {
   } finally {
     clearTimeout(timer);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

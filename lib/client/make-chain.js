@@ -9,9 +9,8 @@ import { formatChain } from "../proofs/tlog/chain-file.js";
 import { linkOf } from "../proofs/tlog/open-chain.js";
 import { ChainReader, inBatches } from "./chain-reader.js";
 import { provenChain, treeOf } from "./chain.js";
-import { cosignedEvidence, lacksWitnesses } from "./make-evidence.js";
 import { runPaths } from "./run-paths.js";
-import { whenCosigned } from "./when-cosigned.js";
+import { twoStepEvidence } from "./when-cosigned.js";
 export async function proveChain(client, entry, options) {
     const { hasher, depth = limits.walkDepthMax, limit = limits.walkEntriesMax } = options;
     const source = { client, signal: options.signal ?? new AbortController().signal };
@@ -24,7 +23,8 @@ export async function proveChain(client, entry, options) {
     const newest = new Map();
     for (const { contextId, sequence } of entries)
         newest.set(contextId, Math.max(sequence, newest.get(contextId) ?? 0));
-    const made = await inBatches([...newest], (place) => contextEvidence(source, place, options));
+    // Evidence in two steps also without witnesses, so that one key of each node verifies all contexts.
+    const made = await inBatches([...newest], ([contextId, sequence]) => twoStepEvidence(source, { contextId, sequence: BigInt(sequence) }, options));
     const contexts = made.map(({ proven }) => proven);
     const sizes = new Map(contexts.map(treeOf).map(({ contextId, size }) => [contextId, size]));
     const pathOf = await pathsOf(source, [...entries, ...erased], sizes, hasher);
@@ -86,14 +86,6 @@ async function membersOf(subject, walked, reader) {
                 unproven.push({ ...cause, claim: claimOf(cause) });
         }
     return { entries: [...new Set([...entries, ...records])], erased, unproven };
-}
-async function contextEvidence(source, [contextId, sequence], options) {
-    const entry = { contextId, sequence: BigInt(sequence) };
-    return await whenCosigned(source, entry, options).catch((error) => {
-        if (!lacksWitnesses(error) || options.cosignContext === true)
-            throw error;
-        return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
-    });
 }
 async function pathsOf({ client, signal }, entries, sizes, hasher) {
     const runs = new Map(entries.map(({ run, contextId }) => [run, contextId]));

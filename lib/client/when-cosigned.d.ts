@@ -12,3 +12,5 @@ export interface ProveOptions {
 }
 /** Waits until the witnesses have cosigned an entry, and returns its evidence. `lacksWitnesses` tells the refusal of a server without any. */
 export declare function whenCosigned(source: Source, entry: EntryName, { hasher, unwitnessed, cosignContext, onWait }: ProveOptions): ReturnType<typeof cosignedEvidence>;
+/** Like {@link whenCosigned}, but on a server without witnesses the operator alone signs the same two steps. */
+export declare function twoStepEvidence(source: Source, entry: EntryName, options: ProveOptions): ReturnType<typeof cosignedEvidence>;

@@ -1,5 +1,5 @@
 import { readFailure } from "./failure.js";
-import { cosignedEvidence } from "./make-evidence.js";
+import { cosignedEvidence, lacksWitnesses } from "./make-evidence.js";
 import { pause } from "./pause.js";
 const witnessWaitMs = 130_000;
 const witnessPollMs = 500;
@@ -15,4 +15,11 @@ export async function whenCosigned(source, entry, { hasher, unwitnessed = false,
         onWait?.();
         await pause(witnessPollMs, source.signal);
     }
+}
+export async function twoStepEvidence(source, entry, options) {
+    return await whenCosigned(source, entry, options).catch((error) => {
+        if (!lacksWitnesses(error) || options.cosignContext === true)
+            throw error;
+        return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
+    });
 }

@@ -18,9 +18,8 @@ import type { EntryReference } from "./causes.ts";
 import { ChainReader, inBatches, type ReadEntry } from "./chain-reader.ts";
 import { provenChain, type ProvenChain, treeOf } from "./chain.ts";
 import type { LedgerClient } from "./ledger-client.ts";
-import { cosignedEvidence, lacksWitnesses, type MadeEvidence } from "./make-evidence.ts";
 import { type Run, runPaths } from "./run-paths.ts";
-import { type ProveOptions, whenCosigned } from "./when-cosigned.ts";
+import { type ProveOptions, twoStepEvidence } from "./when-cosigned.ts";
 import type { LinkedEntry } from "./why.ts";
 
 export interface ProveChainOptions extends ProveOptions {
@@ -69,7 +68,10 @@ export async function proveChain(
   const newest = new Map<string, number>();
   for (const { contextId, sequence } of entries)
     newest.set(contextId, Math.max(sequence, newest.get(contextId) ?? 0));
-  const made = await inBatches([...newest], (place) => contextEvidence(source, place, options));
+  // Evidence in two steps also without witnesses, so that one key of each node verifies all contexts.
+  const made = await inBatches([...newest], ([contextId, sequence]) =>
+    twoStepEvidence(source, { contextId, sequence: BigInt(sequence) }, options),
+  );
   const contexts = made.map(({ proven }) => proven);
   const sizes = new Map(contexts.map(treeOf).map(({ contextId, size }) => [contextId, size]));
   const pathOf = await pathsOf(source, [...entries, ...erased], sizes, hasher);
@@ -140,19 +142,6 @@ async function membersOf(
       } else unproven.push({ ...cause, claim: claimOf(cause) });
     }
   return { entries: [...new Set([...entries, ...records])], erased, unproven };
-}
-
-/** Evidence in two steps also without witnesses, so that one key of each node verifies all contexts. */
-async function contextEvidence(
-  source: Source,
-  [contextId, sequence]: readonly [string, number],
-  options: ProveOptions,
-): Promise<MadeEvidence> {
-  const entry = { contextId, sequence: BigInt(sequence) };
-  return await whenCosigned(source, entry, options).catch((error: unknown) => {
-    if (!lacksWitnesses(error) || options.cosignContext === true) throw error;
-    return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
-  });
 }
 
 async function pathsOf(

@@ -1,6 +1,6 @@
 import type { Hasher } from "../core/hasher.ts";
 import { readFailure } from "./failure.ts";
-import { cosignedEvidence, type EntryName, type Source } from "./make-evidence.ts";
+import { cosignedEvidence, type EntryName, lacksWitnesses, type Source } from "./make-evidence.ts";
 import { pause } from "./pause.ts";
 
 export interface ProveOptions {
@@ -33,4 +33,16 @@ export async function whenCosigned(
     onWait?.();
     await pause(witnessPollMs, source.signal);
   }
+}
+
+/** Like {@link whenCosigned}, but on a server without witnesses the operator alone signs the same two steps. */
+export async function twoStepEvidence(
+  source: Source,
+  entry: EntryName,
+  options: ProveOptions,
+): ReturnType<typeof cosignedEvidence> {
+  return await whenCosigned(source, entry, options).catch((error: unknown) => {
+    if (!lacksWitnesses(error) || options.cosignContext === true) throw error;
+    return cosignedEvidence(source, options.hasher, { ...entry, unwitnessed: true });
+  });
 }

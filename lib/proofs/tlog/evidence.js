@@ -151,10 +151,7 @@ export function payloadFault({ kind, record }, payload, hasher) {
         throw new TypeError("payload is not a Uint8Array");
     const { payloadBytes, payloadHash } = record;
     if (payload.length !== payloadBytes) {
-        const surplus = String.fromCharCode(...payload.subarray(payloadBytes, payloadBytes + 3));
-        const isOnlyLineBreak = ["\n", "\r\n"].includes(surplus) &&
-            sameBytes(hasher.sha256(payload.subarray(0, payloadBytes)), payloadHash);
-        const hint = isOnlyLineBreak
+        const hint = hasSurplusLineBreak(payload, record, hasher)
             ? ": they differ only by a line break at the end, as echo and editors add one"
             : "";
         return `the payload has ${payload.length} bytes, the entry's has ${payloadBytes}${hint}`;
@@ -163,6 +160,11 @@ export function payloadFault({ kind, record }, payload, hasher) {
     if (sameBytes(hash, payloadHash))
         return undefined;
     return `the payload has SHA-256 ${hex(hash)}, the entry's has ${hex(payloadHash)}`;
+}
+function hasSurplusLineBreak(payload, { payloadBytes, payloadHash }, hasher) {
+    const surplus = String.fromCharCode(...payload.subarray(payloadBytes, payloadBytes + 3));
+    return (["\n", "\r\n"].includes(surplus) &&
+        sameBytes(hasher.sha256(payload.subarray(0, payloadBytes)), payloadHash));
 }
 export function mismatch(part, message) {
     return { kind: "mismatch", part, message };

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { cosignedEvidence, entryName, lacksWitnesses } from "../../client/make-evidence.ts";
-import { whenCosigned } from "../../client/when-cosigned.ts";
+import { cosignedEvidence, entryName } from "../../client/make-evidence.ts";
+import { twoStepEvidence } from "../../client/when-cosigned.ts";
 import { defined } from "../../core/defined.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
@@ -116,10 +116,7 @@ async function proveNewest(
   unwitnessed: boolean,
 ): ReturnType<typeof cosignedEvidence> {
   const entry = await entryName(session, contextId, undefined);
-  const alone = (): ReturnType<typeof cosignedEvidence> =>
-    cosignedEvidence(session, hasher, { ...entry, unwitnessed: true });
-  if (unwitnessed) return await alone();
-  return await tellingOfWaits(session, (onWait) => whenCosigned(session, entry, { hasher, onWait })).catch(
-    (error: unknown) => (lacksWitnesses(error) ? alone() : Promise.reject(error)),
+  return await tellingOfWaits(session, (onWait) =>
+    twoStepEvidence(session, entry, { hasher, unwitnessed, onWait }),
   );
 }

@@ -223,11 +223,7 @@ export function payloadFault(
   if (!ArrayBuffer.isView(payload)) throw new TypeError("payload is not a Uint8Array");
   const { payloadBytes, payloadHash } = record;
   if (payload.length !== payloadBytes) {
-    const surplus = String.fromCharCode(...payload.subarray(payloadBytes, payloadBytes + 3));
-    const isOnlyLineBreak =
-      ["\n", "\r\n"].includes(surplus) &&
-      sameBytes(hasher.sha256(payload.subarray(0, payloadBytes)), payloadHash);
-    const hint = isOnlyLineBreak
+    const hint = hasSurplusLineBreak(payload, record, hasher)
       ? ": they differ only by a line break at the end, as echo and editors add one"
       : "";
     return `the payload has ${payload.length} bytes, the entry's has ${payloadBytes}${hint}`;
@@ -235,6 +231,18 @@ export function payloadFault(
   const hash = hasher.sha256(payload);
   if (sameBytes(hash, payloadHash)) return undefined;
   return `the payload has SHA-256 ${hex(hash)}, the entry's has ${hex(payloadHash)}`;
+}
+
+function hasSurplusLineBreak(
+  payload: Uint8Array,
+  { payloadBytes, payloadHash }: EntryRecord,
+  hasher: Hasher,
+): boolean {
+  const surplus = String.fromCharCode(...payload.subarray(payloadBytes, payloadBytes + 3));
+  return (
+    ["\n", "\r\n"].includes(surplus) &&
+    sameBytes(hasher.sha256(payload.subarray(0, payloadBytes)), payloadHash)
+  );
 }
 
 export function mismatch(part: EvidencePart, message: string): EvidenceMismatch {
