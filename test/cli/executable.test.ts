@@ -345,7 +345,7 @@ describe("the rest", () => {
     expect(await cli(args, { url })).toMatchObject({
       code: 1,
       out: "",
-      err: expect.stringContaining('"converge-ledger serve"'),
+      err: expect.stringMatching(/"converge-ledger serve".*"converge-ledger memory COMMAND"/),
     });
     const { error } = JSON.parse((await cli([...args, "--json"], { url })).err);
     expect(error).toMatchObject({ code: "UNAVAILABLE", reason: "UNREACHABLE", value: url });

@@ -45,6 +45,17 @@ async function startedIn(
   }
 }
 
+test("only the start that creates a ledger says so, with its whole path; each names the command for a context's key", async () => {
+  using directory = temporaryDirectory();
+  const data = join(directory.path, "d");
+  await using first = await startServerProcess({ data });
+  expect(first.stdout()).toContain(`a new, empty ledger in        ${data}\n`);
+  await first.kill();
+  await using second = await startServerProcess({ data });
+  expect(second.stdout()).not.toContain("a new, empty ledger");
+  expect(second.stdout()).toContain('"converge-ledger key CTX"');
+});
+
 describe("addresses", () => {
   test("port 0 takes a free port and prints it; the last line says when it was ready", async () => {
     await using server = await startServerProcess();
