@@ -29,6 +29,7 @@ ${scenarios.map(({ name, what }) => `  ${name.padEnd(20)} ${what}`).join("\n")}
   --write-copies W        1, majority or all, where a scenario does not say; default majority
   --timing NAME           local or lan gossip; default local
   --pace SECONDS          load between two steps of a scenario; default 3
+  --pause MS              mean pause of a writer between two entries, where a scenario does not say; default 20
   --settle SECONDS        patience after healing; default 60
   --server FILE           default dist/converge-ledger
   --other FILE            an executable of another version, which upgrades begin with
@@ -48,6 +49,7 @@ async function main(): Promise<number> {
       "write-copies": { type: "string", default: "majority" },
       timing: { type: "string", default: "local" },
       pace: { type: "string", default: "3" },
+      pause: { type: "string", default: "20" },
       settle: { type: "string", default: "60" },
       server: { type: "string", default: executable },
       other: { type: "string" },
@@ -90,6 +92,7 @@ async function main(): Promise<number> {
         writeCopies: values["write-copies"] as WriteCopies,
         timing: values.timing as "local" | "lan",
         paceMs: Number(values.pace) * 1000,
+        pauseMs: Number(values.pause),
         settleMs: Number(values.settle) * 1000,
         keep: values.keep === undefined ? undefined : resolve(values.keep),
         say: (text) => console.error(`  ${text}`),

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import gc
 import os
 import uuid
 from collections.abc import Callable, Iterator
@@ -9,6 +10,9 @@ from hypothesis import HealthCheck, settings
 
 from converge_ledger import AsyncLedger, Ledger
 from support.server import Server
+
+# The frameworks create millions of lasting objects, and the default threshold spends a seventh of the time on scanning them.
+gc.set_threshold(50_000)
 
 _is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
 settings.register_profile(

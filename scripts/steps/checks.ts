@@ -2,6 +2,7 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { buf, generateCommand } from "./buf.ts";
 import { moduleText, wasmModules } from "../wasm.ts";
+import { goCache } from "./go-programs.ts";
 import { buildLib, libFolder } from "./lib.ts";
 import { lintCommand } from "./lint.ts";
 import { brokenLinks } from "./links.ts";
@@ -50,7 +51,7 @@ async function typeErrors(project: string): Promise<string> {
 
 /** Returns the findings of `go vet` in a folder that is no module, with the settings that check.sh builds the checker with. */
 export async function goVet(cwd: string): Promise<string> {
-  const env = { GO111MODULE: "off", GOFLAGS: "", GOPROXY: "off", GOTOOLCHAIN: "local" };
+  const env = { ...goCache, GO111MODULE: "off", GOFLAGS: "", GOPROXY: "off", GOTOOLCHAIN: "local" };
   return await complaintsOf(["go", "vet", "."], { cwd, env });
 }
 

@@ -19,6 +19,9 @@ const shortLived = {
   BUN_JSC_thresholdForOptimizeAfterWarmUp: "15000",
   BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "15000",
   BUN_JSC_thresholdForOptimizeSoon: "15000",
+  // And the first tier, for code that runs only during a start.
+  BUN_JSC_thresholdForJITAfterWarmUp: "3000",
+  BUN_JSC_thresholdForJITSoon: "1000",
   // The linter, tsc, buf and the Go compiler.
   GOGC: "400",
 };

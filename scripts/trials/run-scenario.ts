@@ -24,6 +24,8 @@ export interface TrialOptions {
   readonly timing: "local" | "lan";
   /** Milliseconds of load between two steps of a scenario. */
   readonly paceMs: number;
+  /** Mean pause of a writer between two entries, unless the scenario has its own. */
+  readonly pauseMs: number;
   /** Patience after healing. */
   readonly settleMs: number;
   /** Logs, data and the history of a trial with violations are copied into this directory. */
@@ -113,7 +115,12 @@ async function tried(
       for (const node of cluster.running) known.add(node);
       return [...known].map(({ name, url, grpcUrl }) => ({ name, url, grpcUrl }));
     },
-    ...{ contexts, seed: options.seed, pauseMs: scenario.pauseMs ?? 20, settleMs: options.settleMs },
+    ...{
+      contexts,
+      seed: options.seed,
+      pauseMs: scenario.pauseMs ?? options.pauseMs,
+      settleMs: options.settleMs,
+    },
   });
   try {
     recorder.begin();

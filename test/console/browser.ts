@@ -1,6 +1,7 @@
 import { afterAll, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
+import { isReleaseTier } from "../support/release-tier.ts";
 import { patienceMs, until as untilWithin } from "../support/until.ts";
 import { chromiumPath } from "../support/chromium.ts";
 
@@ -46,6 +47,13 @@ export function useChromium(): (url: string) => Promise<Tab> {
   };
 }
 
+/** The rules of axe whose results depend on the look. The light look has all rules, and so has the phone in the release tier. */
+const rules = {
+  phone: isReleaseTier ? undefined : ["scrollable-region-focusable", "button-name", "link-name", "label"],
+  dark: ["color-contrast"],
+  light: undefined,
+} as const;
+
 /** Checks a page with axe in both colour schemes and at phone width. CONVERGE_LEDGER_TEST_SCREENSHOTS names a folder for pictures. */
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   const folder = process.env["CONVERGE_LEDGER_TEST_SCREENSHOTS"];
@@ -55,7 +63,7 @@ export async function expectAccessible(page: Page, name: string): Promise<void> 
     await page.setViewportSize(look === "phone" ? phone : desktop);
     if (folder !== undefined)
       await page.screenshot({ path: `${folder}/${name}-${look}.png`, caret: "initial" });
-    const only = look === "dark" ? 'runOnly: ["color-contrast"]' : "";
+    const only = rules[look] === undefined ? "" : `runOnly: ${JSON.stringify(rules[look])}`;
     const violations = await page.evaluate(`axe.run({ resultTypes: ["violations"], ${only} })
       .then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`);
     const tooWide = await page.evaluate(`[document.documentElement, ...document.querySelectorAll(".flush")]

@@ -3,6 +3,8 @@ export const patienceMs = 30_000;
 
 /** Whoever is asked is to have time for something else. */
 const pauseMsMax = 100;
+/** A slow question, such as a command of the executable, is followed by a pause of its own length, up to this. */
+const slowPauseMsMax = 500;
 
 /**
  * Asks until the answer is neither false nor undefined, and returns it; an error counts as no. Throws after `timeoutMs`.
@@ -18,13 +20,15 @@ export async function until<T>(
   let last: unknown;
   let pauseMs = 5;
   while (performance.now() < deadline) {
+    const askedAt = performance.now();
     try {
       const answer = await ask();
       if (answer !== false && answer !== undefined) return answer as Exclude<T, false | undefined>;
     } catch (error) {
       last = error;
     }
-    await Bun.sleep(intervalMs ?? pauseMs);
+    const askedMs = Math.min(slowPauseMsMax, performance.now() - askedAt);
+    await Bun.sleep(intervalMs ?? Math.max(pauseMs, askedMs));
     pauseMs = Math.min(pauseMsMax, pauseMs * 1.3);
   }
   throw new Error(`Waited ${timeoutMs} ms in vain: ${what}`, { cause: last });

@@ -54,7 +54,7 @@ for (const { name, what, needs, nodes } of scenarios) {
 async function shortTrial(name: string): Promise<Verdict> {
   const server = await builtExecutable();
   // The time to settle stays the default: a node may wait 30 s before it offers an archive again.
-  const short = ["--pace", "1", "--json"];
+  const short = ["--pace", "1", ...(isReleaseTier ? [] : ["--pause", "100"]), "--json"];
   const child = Bun.spawn([bun, "scripts/trials.ts", name, "--server", server, ...short], {
     ...{ cwd: projectRoot, stdio: ["ignore", "pipe", "pipe"], timeout: timeoutMs - 10_000 },
   });

@@ -4,7 +4,6 @@ Left out is what the manual lists as different, and test_filter.py has: ordering
 digit, orderings of other values by a number, and dicts as patterns. Puts of one batch have no order in PostgreSQL.
 """
 
-import os
 import random
 import time
 from collections.abc import Callable, Iterator
@@ -18,8 +17,9 @@ from langgraph.store.postgres import PostgresStore
 from converge_ledger import Ledger
 from converge_ledger.langgraph.store import LedgerStore
 from support.postgres import find_programs, running_postgres
+from support.samples import seeds
 
-SEEDS = range(50 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 3)
+SEEDS = seeds(1, release=3, long=50)
 LABELS = ["a", "a", "ab", "a_", "a/b", "B", "é"]
 KEYS = ["k", "l", "", "a/b", "ü" * 100]
 TEXTS = ["2026-01-05", "2026-02-01", "2026-02-01T09:30:00", "x", "X", "", "nan", "é", "\uffee", "😀"]

@@ -5,7 +5,6 @@ items, which InMemoryStore goes on listing. Orderings are asked of a field that 
 InMemoryStore raises for any other. It also indexes nothing for the path `$` in a put.
 """
 
-import os
 import random
 from typing import Any
 
@@ -16,8 +15,9 @@ from langgraph.store.memory import InMemoryStore
 from converge_ledger import Ledger
 from converge_ledger.langgraph.store import LedgerStore
 from store.letters import embed_letters
+from support.samples import seeds
 
-SEEDS = range(100 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 3)
+SEEDS = seeds(2, release=3, long=100)
 LABELS = ["a", "a", "a", "ab", "a-b", "a/b", "a:b", "B", "%", "é"]
 KEYS = ["k", "k", "", "a/b", "parts:1", "ü" * 100]
 SCALARS = [0, 1, 1.0, 2.5, "1", "x", "x", "", True, None]

@@ -5,6 +5,7 @@ import { type CheckpointMetadata, emptyCheckpoint, MemorySaver } from "@langchai
 import fc from "fast-check";
 import { LedgerSaver, type LedgerSaverOptions } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { withRepeats } from "../../support/release-tier.ts";
 import { runExecutable, startServerProcess } from "../../support/server-process.ts";
 import { chatGraph, countingGraph, onThread } from "./graphs.ts";
 
@@ -43,12 +44,14 @@ test("a chat is whole for a new process, and takes space by its length", async (
   expect(stdout).toContain("turn 0");
 });
 
-test("a turn reads a bounded number of entries after 10, 1,000 and 10,000 turns", async () => {
+const turnCounts = withRepeats([10, 1000], [10_000]);
+
+test(`a turn reads a bounded number of entries after ${turnCounts.join(", ")} turns`, async () => {
   const turnsAtOnce = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 1 : 25;
   const writer = newSaver();
   const said: string[] = [];
   let config: object = onThread("long");
-  for (const turns of [10, 1000, 10_000]) {
+  for (const turns of turnCounts) {
     while (said.length < turns) {
       do said.push(`turn ${said.length}`);
       while (said.length > 1000 && said.length % turnsAtOnce !== 0);

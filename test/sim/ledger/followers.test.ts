@@ -1,15 +1,22 @@
 import { expect, test } from "bun:test";
+import { withRepeats } from "../../support/release-tier.ts";
 import { optionsOf } from "./seeds.ts";
 import { story } from "./story.ts";
 
 /** Each of these stories has failures that followers are told of. */
-test.each([
-  [4, "majority", "swim"],
-  [101, "majority", "flapping"],
-  [404, "all", "flapping"],
-  [201, "1", "swim"],
-  [303, "1", "flapping"],
-] as const)(
+const stories = withRepeats(
+  [
+    [101, "majority", "flapping"],
+    [404, "all", "flapping"],
+    [201, "1", "swim"],
+  ],
+  [
+    [4, "majority", "swim"],
+    [303, "1", "flapping"],
+  ],
+);
+
+test.each(stories)(
   "followers of all contexts miss nothing in story %d, with --write-copies %s and %s membership",
   async (seed, writeCopies, membership) => {
     const options = optionsOf(

@@ -3,7 +3,7 @@ import { mutants, rangeOf } from "./mutants/mutants.ts";
 import noticing from "./mutants/seeds.json";
 import { commandOf, optionsOf, runSeeds, type SeedRange } from "./seeds.ts";
 import { story } from "./story.ts";
-import { isReleaseTier } from "../../support/release-tier.ts";
+import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
 import { sized } from "../../support/sized.ts";
 
 const limitMs = 480_000;
@@ -50,7 +50,9 @@ describe("a cluster in which everything fails keeps its promises", () => {
       .map((mutant) => ({ ...rangeOf(mutant), from: seedOf.get(mutant.name) ?? 1 }))
       .map((range) => [commandOf(range, range.from), range]),
   );
-  test.each([...telling])(
+  // The first of these seeds runs every time; the others repeat its modes.
+  const [first, ...further] = telling;
+  test.each(withRepeats(first === undefined ? [] : [first], further))(
     "where it would break them if a rule were missing: %s",
     async (_, range) => {
       expect(complaints(range, (await runSeeds(range)).violating)).toEqual([]);
@@ -64,7 +66,7 @@ function complaints(range: SeedRange, violating: ReadonlyMap<number, readonly st
 }
 
 describe("one seed", () => {
-  test.each(["swim", "flapping"] as const)(
+  test.each(withRepeats(["flapping"], ["swim"]))(
     "tells the same story each time with %s membership, and another than the next",
     async (membership) => {
       const told = (seed: number) =>

@@ -7,6 +7,7 @@ import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { createLoadReader } from "../../../src/snapshots/format/load-reader.ts";
 import { inflate } from "../../../src/system/decoders.ts";
+import { isReleaseTier } from "../../support/release-tier.ts";
 import {
   atom,
   binary,
@@ -451,6 +452,9 @@ test("a snapshot that is cut anywhere is refused", () => {
   }
 });
 
+/** Every third bit reaches each byte, and each place in a byte. */
+const bitStep = isReleaseTier ? 1 : 3;
+
 /**
  * The root of version 2 covers context_id, key, payload, sequence and appended_at_ns, not id, metadata and
  * lamport_clock: a flip there cannot be told from what was written, and nothing else may be accepted.
@@ -469,7 +473,7 @@ test("a flipped bit is refused, or is in a field that version 2 does not cover",
   const expected = covered(valid);
   const entriesOfValid = readAny(valid).entries;
   const silent = new Set<string>();
-  for (let bit = 0; bit < 8 * valid.length; bit += 1) {
+  for (let bit = 0; bit < 8 * valid.length; bit += bitStep) {
     const blob = valid.slice();
     blob[bit >> 3] = (blob[bit >> 3] ?? 0) ^ (1 << (bit & 7));
     if (refusalOfAny(blob) !== "accepted") continue;
@@ -484,7 +488,7 @@ test("a flipped bit is refused, or is in a field that version 2 does not cover",
 test("a flipped bit in a packed snapshot is refused, or changes nothing", () => {
   const blob = packed(termOf(valid));
   const { entries } = readAny(blob);
-  for (let bit = 8; bit < 8 * blob.length; bit += 1) {
+  for (let bit = 8; bit < 8 * blob.length; bit += bitStep) {
     const flipped = blob.slice();
     flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
     if (refusalOfAny(flipped) === "accepted") expect(readAny(flipped).entries).toEqual(entries);
