@@ -42,6 +42,7 @@ class Trial {
       () => this.#load(context),
       () => model.writer.heap.step(),
       () => model.writer.discardOrphans(),
+      () => this.#random.chance(0.3) && Array.from(model.writer.heap.repack()),
       () => this.#random.chance(0.4) && model.restart(),
       ...(context.rows.length > 0 ? ofExisting : []),
     ])();

@@ -48,6 +48,9 @@ const mayScan = new Map<string, string>([
     "SELECT log, number FROM stretch",
     `SELECT ${recordColumns} FROM heap ORDER BY`,
   ].map((begin) => [begin, "verifies a file that no server has open"] as const),
+  ["SELECT log FROM erased CROSS JOIN head", "compacts the whole file"],
+  ["SELECT log, stretch FROM block_key", "compacts the whole file"],
+  ["SELECT rowid AS rowId, last", "a stretch has at most 64 blocks"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -93,6 +96,7 @@ async function useEverything(): Promise<void> {
     );
     open.db.run("UPDATE erasure_state SET has_remnants = 1");
     Array.from(open.wipe());
+    Array.from(open.writer.heap.repack());
     open.writer.heap.planRepair({ log: 1, sequence: 1 });
     while (open.writer.heap.step());
     const reader = new SqliteReader(open.paths.ledger);

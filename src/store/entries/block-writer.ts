@@ -44,6 +44,8 @@ interface Removed {
 const idsPerInsert = 64;
 /** Ids that are sorted together. The number of one and its hash fit a double. */
 const idsSortedMax = 2 ** 16;
+/** The row of a larger block adds little to its entries. */
+const joinedBytesMax = 1024;
 const nothing = new Uint8Array(0);
 
 /** Works within the caller's transaction. Throws what SQLite throws. */
@@ -121,6 +123,26 @@ export class BlockWriter {
     );
     this.#listIds(range.log, ids);
     return true;
+  }
+
+  /** Joins the adjacent small blocks of tombstones that end in a stretch. Damaged ones stay as they are. */
+  joinTombstones(log: number, stretch: number): void {
+    const groups: { rowIds: number[]; rows: NewRow[] }[] = [];
+    const stored = this.#sql.tombstones.all(log, stretch * stretchEntries, (stretch + 1) * stretchEntries);
+    for (const row of stored as (BlockRow & { rowId: number })[]) {
+      const rows = unlessDamaged(() => rowsOf(toBlock(log, row)));
+      if (rows === undefined) continue;
+      if (groups.at(-1)?.rows.at(-1)?.sequence !== row.last - row.count)
+        groups.push({ rowIds: [], rows: [] });
+      groups.at(-1)?.rowIds.push(row.rowId);
+      groups.at(-1)?.rows.push(...rows);
+    }
+    for (const { rowIds, rows } of groups) {
+      const joined = toBlocks(rows);
+      if (joined.length >= rowIds.length) continue;
+      for (const rowId of rowIds) this.#sql.deleteBlock.run(rowId);
+      this.#insert(joined, -1, () => false);
+    }
   }
 
   /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, newest first. */
@@ -292,6 +314,10 @@ function prepareAll(db: Database) {
     block: prepare(`SELECT ${blockColumns} FROM block WHERE rowid = ? AND log = ?`),
     keysOf: prepare(
       "SELECT last, count, key, iif(key IS NULL, frame, NULL) AS frame FROM block WHERE log = ? AND last >= ? AND last < ?",
+    ),
+    tombstones: prepare(
+      `SELECT rowid AS rowId, ${blockColumns} FROM block
+       WHERE log = +? AND last >= ? AND last < ? AND key = x'' AND length(wires) < ${joinedBytesMax} ORDER BY last`,
     ),
     sizes: prepare(
       "SELECT last - count + 1, last, length(wires) FROM block WHERE log = ? AND last > ? ORDER BY last DESC LIMIT ?",

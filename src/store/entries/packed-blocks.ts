@@ -21,7 +21,7 @@ const severalKeys = 65_535;
  */
 const overflowBytes = 4092;
 const restBytesMax = 1010;
-const blockBytesMax = 4 * overflowBytes + restBytesMax;
+export const blockBytesMax = 4 * overflowBytes + restBytesMax;
 /** A read by key wants little of a block with more keys than this, so that one ends after one overflow page. */
 const keysOfLongBlockMax = 24;
 /** About what a row takes beside its entries. */
@@ -79,6 +79,13 @@ export function toBlocks(rows: readonly NewRow[]): Block[] {
   const buffer = new ArrayBuffer(blocksBytesMax(rows));
   const [bytes, view] = [new Uint8Array(buffer), new DataView(buffer)];
   return unpackBlocks(bytes, view, 0, packBlocks(bytes, view, 0, rows));
+}
+
+/** Returns one block of consecutive rows, which must be within the limits of a block. */
+export function toOneBlock(rows: readonly NewRow[]): Block {
+  const buffer = new ArrayBuffer(blocksBytesMax(rows));
+  const [bytes, view] = [new Uint8Array(buffer), new DataView(buffer)];
+  return unpackBlocks(bytes, view, 0, packBlock(bytes, view, 0, rows))[0] as Block;
 }
 
 /** The rows of each log keep their order. */

@@ -12,7 +12,7 @@ import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-
 import type { HeapView } from "./heap-view.ts";
 import type { LogMerger } from "./log-merger.ts";
 import type { SpanRange } from "./log-pointers.ts";
-import { hashesOf, idHashAt, pointerBytes, positionAt, stretchNumber } from "./pointers.ts";
+import { hashesOf, pointerBytes, type Run, runsOf, stretchNumber } from "./pointers.ts";
 import type { StretchWriter } from "./stretch-writer.ts";
 
 /** A block as its pointers describe it. */
@@ -23,12 +23,6 @@ export interface HeapBlock {
   readonly idHashes: readonly (number | undefined)[];
   /** Reads the block. One that is lost has an empty frame; so has one that cannot be decompressed, unless it is read `forErasure`. */
   read(forErasure: boolean): Block;
-}
-
-interface Run {
-  readonly position: number;
-  readonly first: number;
-  readonly idHashes: (number | undefined)[];
 }
 
 const nothing = new Uint8Array(0);
@@ -51,10 +45,34 @@ export class HeapRemover {
   }
 
   /** Offers each block with entries of a range to `take`, and deletes those for which that returns true. */
-  remove({ log, after, through }: SpanRange, take: (block: HeapBlock) => boolean): void {
-    const state = this.#heap.pointers.stateOf(log);
-    if (state !== undefined && after >= state.latest) return;
-    this.#merger.settle(log);
+  remove(range: SpanRange, take: (block: HeapBlock) => boolean): void {
+    const state = this.#heap.pointers.stateOf(range.log);
+    if (state !== undefined && range.after >= state.latest) return;
+    this.#merger.settle(range.log);
+    this.#removeSettled(range, take);
+    this.#merger.reopen(range.log);
+  }
+
+  /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, of a log that no head names. */
+  newestSizes(log: number, after: number, entriesMax: number): number[][] {
+    const sizes: number[][] = [];
+    if (this.#heap.pointers.stateOf(log) !== undefined) return sizes;
+    const range = { log, after, through: Number.MAX_SAFE_INTEGER, newestFirst: true };
+    let entries = 0;
+    for (const [position, last] of this.#heap.reader.blocks(undefined, range)) {
+      const [count = 1, bytes = 0] = (this.#sql.size.values(position)[0] ?? []) as number[];
+      sizes.push([last - count + 1, last, bytes]);
+      entries += count;
+      if (entries >= entriesMax) break;
+    }
+    return sizes;
+  }
+
+  finalize(): void {
+    for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  #removeSettled({ log, after, through }: SpanRange, take: (block: HeapBlock) => boolean): void {
     const around = { log, after: Math.max(0, after - blockEntriesMax), through: through + blockEntriesMax };
     const stretches = new Map<number, Uint8Array>();
     for (const { first, bytes } of this.#heap.pointers.spans(undefined, around))
@@ -85,25 +103,6 @@ export class HeapRemover {
     );
   }
 
-  /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, of a log that no head names. */
-  newestSizes(log: number, after: number, entriesMax: number): number[][] {
-    const sizes: number[][] = [];
-    if (this.#heap.pointers.stateOf(log) !== undefined) return sizes;
-    const range = { log, after, through: Number.MAX_SAFE_INTEGER, newestFirst: true };
-    let entries = 0;
-    for (const [position, last] of this.#heap.reader.blocks(undefined, range)) {
-      const [count = 1, bytes = 0] = (this.#sql.size.values(position)[0] ?? []) as number[];
-      sizes.push([last - count + 1, last, bytes]);
-      entries += count;
-      if (entries >= entriesMax) break;
-    }
-    return sizes;
-  }
-
-  finalize(): void {
-    for (const statement of Object.values(this.#sql)) statement.finalize();
-  }
-
   #read(log: number, { position, first, idHashes: { length: count } }: Run, forErasure: boolean): Block {
     const last = first + count - 1;
     const row = this.#sql.block.get(position) as HeapRow | null;
@@ -123,21 +122,6 @@ export class HeapRemover {
       });
     return toBlock(log, { ...row, wires });
   }
-}
-
-/** Returns the blocks that ascending stretches point to. */
-function runsOf(stretches: ReadonlyMap<number, Uint8Array>): Run[] {
-  const runs: Run[] = [];
-  for (const [number, pointers] of stretches) {
-    for (let index = 0; index < stretchEntries; index += 1) {
-      const position = positionAt(pointers, pointerBytes * index);
-      if (position === 0) continue;
-      const first = stretchEntries * number + index + 1;
-      if (runs.at(-1)?.position !== position) runs.push({ position, first, idHashes: [] });
-      runs.at(-1)?.idHashes.push(idHashAt(pointers, pointerBytes * index));
-    }
-  }
-  return runs;
 }
 
 function prepareAll(db: Database) {

@@ -127,7 +127,7 @@ export class LogMerger {
     return mark !== undefined;
   }
 
-  /** Moves all pointers of a log to `stretch`, so that its head and its blocks can be changed in the tables alone. */
+  /** Moves all pointers of a log to `stretch`, so that its head and its blocks can be changed in the tables alone. Call `reopen` afterwards. */
   settle(log: number): void {
     const unmerged = this.unmerged(log);
     if (unmerged === undefined) return;
@@ -135,6 +135,13 @@ export class LogMerger {
     const { bytes, first, count } = openSpan(this.unmerged(log) as Unmerged);
     if (count > 0) this.#store(log, first, bytes, false);
     this.#sql.settle.run(this.#heap.tail.end, log);
+  }
+
+  /** Moves the last stretch of a settled log back to its row of `head`, unless it is complete: in `stretch` it takes the room of 64 pointers. */
+  reopen(log: number): void {
+    const stored = this.#heap.pointers.stateOf(log)?.stored ?? 0;
+    const open = this.#stretches.takeIncomplete(log, stored);
+    if (open !== undefined) this.#sql.reopen.run(sealPointers(open, log, stored), log);
   }
 
   /** As `settle`, for a log whose row is about to be deleted. Leaves `finder` alone, so that damage there does not keep the log. */
@@ -220,6 +227,7 @@ function prepareAll(db: Database) {
       "UPDATE head SET logged = 1 WHERE log = ? AND logged = 0 AND latest = ? AND merged < ?",
     ),
     settle: prepare("UPDATE head SET pointers = NULL, merged = ? WHERE log = ?"),
+    reopen: prepare("UPDATE head SET pointers = ? WHERE log = ?"),
     putSubtree: prepare("INSERT OR REPLACE INTO subtree (log, level, position, root) VALUES (?, ?, ?, ?)"),
   };
 }

@@ -110,6 +110,17 @@ export class MergePasses {
     }
   }
 
+  /** Runs `work` in a transaction without a sync; false if that has met damage. */
+  attempt(work: () => unknown): boolean {
+    try {
+      this.#transact(work);
+      return true;
+    } catch (error) {
+      this.#requireDamage(error);
+      return false;
+    }
+  }
+
   /** The next pass begins even if nothing is committed until then. */
   retry(log: number): void {
     if (this.#stuck.delete(log)) this.#mergedThrough = -1;
@@ -135,7 +146,7 @@ export class MergePasses {
     const [log, from] = this.#promotions.entries().next().value as [number, number];
     this.#promotions.delete(log);
     let next: number | undefined;
-    this.#unlessDamaged(() => (next = this.#parts.stretches.promote(log, from, this.#perStep.finderRows)));
+    this.attempt(() => (next = this.#parts.stretches.promote(log, from, this.#perStep.finderRows)));
     if (next !== undefined) this.#promotions.set(log, next);
     // A short log has fewer rows than a step takes.
     const rows = next === undefined ? this.#perStep.finderRows / 8 : this.#perStep.finderRows;
@@ -166,7 +177,7 @@ export class MergePasses {
     // Digests on damaged pages stay, and are not read again.
     for (let more = true; more;) {
       more = false;
-      this.#unlessDamaged(() => (more = this.#deleteDigests(through)));
+      this.attempt(() => (more = this.#deleteDigests(through)));
       if (more) yield this.#perStep.logs;
     }
     this.#mergedThrough = ownEnd;
@@ -175,7 +186,7 @@ export class MergePasses {
   /** Damage that one log meets does not keep the others. */
   #mergeBatch(logs: readonly number[], stuck: Set<number>): void {
     const { merger } = this.#parts;
-    const isMerged = this.#unlessDamaged(() => {
+    const isMerged = this.attempt(() => {
       const unmerged = logs.flatMap((log) => (merger.mergeLoneMark(log) ? [] : (merger.unmerged(log) ?? [])));
       merger.merge(unmerged);
       for (const one of unmerged) this.#notePromotion(one);
@@ -262,17 +273,6 @@ export class MergePasses {
     }
     if (last > 0) this.#sql.deleteDigests.run(last);
     return bytes >= this.#perStep.digestBytes;
-  }
-
-  /** Runs `work` in a transaction; false if that has met damage. */
-  #unlessDamaged(work: () => unknown): boolean {
-    try {
-      this.#transact(work);
-      return true;
-    } catch (error) {
-      this.#requireDamage(error);
-      return false;
-    }
   }
 
   #requireDamage(error: unknown): void {

@@ -21,6 +21,13 @@ export interface PointerSpan {
   readonly count: number;
 }
 
+/** The pointers that lead to one block. */
+export interface Run {
+  readonly position: number;
+  readonly first: number;
+  readonly idHashes: (number | undefined)[];
+}
+
 /** An entry whose pointer is damaged. */
 export interface DamagedPointer {
   readonly log: number;
@@ -88,6 +95,21 @@ export function hashesOf(pointers: Uint8Array): Set<number> {
     if (id !== undefined) hashes.add(id);
   }
   return hashes;
+}
+
+/** Returns the blocks that ascending stretches point to. */
+export function runsOf(stretches: ReadonlyMap<number, Uint8Array>): Run[] {
+  const runs: Run[] = [];
+  for (const [number, pointers] of stretches) {
+    for (let index = 0; index < stretchEntries; index += 1) {
+      const position = positionAt(pointers, pointerBytes * index);
+      if (position === 0) continue;
+      const first = stretchEntries * number + index + 1;
+      if (runs.at(-1)?.position !== position) runs.push({ position, first, idHashes: [] });
+      runs.at(-1)?.idHashes.push(idHashAt(pointers, pointerBytes * index));
+    }
+  }
+  return runs;
 }
 
 /** Returns the number of the stretch that has an entry. */

@@ -7,7 +7,14 @@
 import type { Database, Statement } from "bun:sqlite";
 import { stretchEntries } from "../entries/frame.ts";
 import type { LogPointers } from "./log-pointers.ts";
-import { hashesOf, pointerBytes, sealPointers, stretchNumber } from "./pointers.ts";
+import {
+  hashesOf,
+  pointerBytes,
+  PointerDamage,
+  positionAt,
+  sealPointers,
+  stretchNumber,
+} from "./pointers.ts";
 
 export const stretchBytes = stretchEntries * pointerBytes;
 
@@ -88,6 +95,19 @@ export class StretchWriter {
     else this.put(log, number, pointers);
   }
 
+  /** Deletes the incomplete stretch that ends with entry `last`, and returns its pointers from the first one in use. A damaged stretch stays. */
+  takeIncomplete(log: number, last: number): Uint8Array | undefined {
+    const end = pointerBytes * (last % stretchEntries);
+    if (end === 0) return undefined;
+    const number = stretchNumber(last);
+    const pointers = this.#unlessMalformed(log, number);
+    if (pointers === undefined || pointers.subarray(end).some((byte) => byte !== 0)) return undefined;
+    let start = 0;
+    while (start < end && positionAt(pointers, start) === 0) start += pointerBytes;
+    this.thin(log, number, new Uint8Array(0), hashesOf(pointers));
+    return start < end ? pointers.subarray(start, end) : undefined;
+  }
+
   /** Moves about `count` rows with hashes from `from` on to level 1. Returns the hash to go on with; undefined at the end. */
   promote(log: number, from: number, count: number): number | undefined {
     const through = this.#sql.nthHash.values(log, from, count)[0]?.[0] as number | undefined;
@@ -97,6 +117,16 @@ export class StretchWriter {
 
   finalize(): void {
     for (const statement of Object.values(this.#sql)) statement.finalize();
+  }
+
+  /** Damage that SQLite itself finds ends the transaction, so it is not caught. */
+  #unlessMalformed(log: number, number: number): Uint8Array | undefined {
+    try {
+      return this.#pointers.stretch(log, number);
+    } catch (error) {
+      if (error instanceof PointerDamage) return undefined;
+      throw error;
+    }
   }
 }
 

@@ -7,6 +7,7 @@ import { LogMerger } from "./log-merger.ts";
 import { MergePasses } from "./merge-passes.ts";
 import { repairPointers } from "./pointer-repair.ts";
 import { type DamagedPointer, damagedPointerOf, stretchNumber } from "./pointers.ts";
+import { repack } from "./repack.ts";
 import { StretchWriter } from "./stretch-writer.ts";
 
 /** Further damage is met again, and repaired then. */
@@ -74,6 +75,12 @@ export class WritableHeap {
   /** Ends when no digest has a hash of the key or id of an entry that was taken out before. */
   forgetRemoved(): Steps<void> {
     return this.passes.mergeThrough(this.remover.removedThrough);
+  }
+
+  /** Stores what the file holds in fewer rows, ahead of a rebuild. */
+  repack(): Steps<void> {
+    const { view: heap, merger, passes } = this;
+    return repack(this.#db, { heap, merger, passes, stretches: this.#stretches });
   }
 
   finalize(): void {
