@@ -77,6 +77,7 @@ export class Wiper {
     requireIntact(this.#db);
     yield* this.#discardLeftovers();
     yield* this.#writer.heap.forgetRemoved();
+    yield* this.#writer.heap.repack();
     yield* this.#drain("TRUNCATE");
     const bytesBefore = fileBytes(this.#db.filename) ?? 0;
     rebuildFile(this.#db);
