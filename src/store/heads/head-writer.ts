@@ -77,6 +77,7 @@ export class HeadWriter {
     this.#merger.settle(to.log);
     this.#sql.update.run(...valuesOf(to), to.log);
     if (!hasSameEntries) this.#sql.reset.run(to.log);
+    this.#merger.reopen(to.log);
   }
 
   delete(id: Uint8Array, log: number): void {
