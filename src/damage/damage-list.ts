@@ -50,6 +50,7 @@ export class DamageList implements KnownDamage {
   #unlisted = 0;
   /** What is wrong above the entries, by context id; undefined for what belongs to none. */
   readonly #troubles = new Map<string | undefined, string>();
+  #isOrderDamaged = false;
   /** Whose logs those with damaged entries are, as far as that was told. */
   readonly #contextIds = new Map<number, string>();
   readonly #listeners = new Set<() => void>();
@@ -70,7 +71,12 @@ export class DamageList implements KnownDamage {
 
   /** How many entries are damaged, and in how many contexts what stands above them. */
   get count(): number {
-    return this.#entries + this.#unlisted + this.#troubles.size;
+    return this.#entries + this.#unlisted + this.#troubles.size + Number(this.#isOrderDamaged);
+  }
+
+  /** True if the commit order was found not to fit the heads. Either may be what is damaged. */
+  get isOrderDamaged(): boolean {
+    return this.#isOrderDamaged;
   }
 
   /** Logs with damaged entries. */
@@ -175,6 +181,15 @@ export class DamageList implements KnownDamage {
     if (before !== undefined) return;
     this.#observer.found({ contextId, sequence: 0, entries: 0, detail });
     this.#tell();
+  }
+
+  /** Takes what is wrong with the commit order; undefined if nothing is. */
+  orderAudited(detail: string | undefined): void {
+    if (this.#isOrderDamaged === (detail !== undefined)) return;
+    this.#isOrderDamaged = detail !== undefined;
+    const place = { contextId: undefined, sequence: 0, entries: 0 };
+    if (detail === undefined) this.#observer.healed(place);
+    else this.#observer.found({ ...place, detail });
   }
 
   /** Returns what is wrong above the entries of a context; undefined if nothing is known to be. */

@@ -1,6 +1,6 @@
 /**
  * The background re-hash: all contexts one after the other in the byte order of their ids, the log of logs before them,
- * over and over, at a bounded rate.
+ * and first the commit order, over and over, at a bounded rate.
  *
  * @module
  */
@@ -8,6 +8,7 @@
 import { limits } from "../core/limits.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import type { DamageList } from "./damage-list.ts";
+import { auditedStore, orderFault } from "./order-audit.ts";
 import { ScrubPace, turnEntries, weightOf } from "./scrub-pace.ts";
 import { randomStart } from "./scrub-start.ts";
 import { isDamage } from "./verification-page.ts";
@@ -22,7 +23,7 @@ import {
 } from "../ledger/store-port.ts";
 
 export interface ScrubberParts {
-  readonly store: Pick<Store, "head" | "list">;
+  readonly store: Pick<Store, "head" | "list" | "order" | "changes">;
   /** Of the processes that share a store, one scrubs. */
   readonly others?: Pick<OtherWriters, "doesUpkeep"> | undefined;
   readonly clock: Clock;
@@ -48,6 +49,8 @@ export interface ScrubReading {
 }
 
 const listedContexts = 256;
+/** So many rows of the commit order, or heads that it is held against, count as one entry. */
+const auditRowsPerEntry = 16;
 /** A walk begins at the earliest so long after the one before: a small ledger is not read without end. */
 const passMsMin = 60_000;
 /** How long to wait for a storage that does not answer, and after a mistake of this program. */
@@ -122,6 +125,7 @@ export class Scrubber {
     const node = await this.#untilDone(async () => ({ head: await store.head(nodeLogId) }));
     if (node?.head !== undefined) unseen.delete(node.head.log);
     await this.#awaitUpkeep();
+    await this.#untilDone(() => this.#auditOrder());
     await this.#untilDone(() => this.#verify(nodeLogId));
     if (!(await this.#walk("", (log) => unseen.delete(log))) || node === undefined) return false;
     for (const log of unseen) await damage.forget(log);
@@ -193,6 +197,24 @@ export class Scrubber {
     }
     // A context without a readable page has taken work too.
     await this.#pace.spent(1);
+  }
+
+  async #auditOrder(): Promise<void> {
+    const { store, clock, damage } = this.#parts;
+    const pace = async (rows: number): Promise<boolean> => {
+      await this.#pace.spent(rows / auditRowsPerEntry);
+      await clock.yield();
+      return !this.#isStopped;
+    };
+    try {
+      const fault = await orderFault(auditedStore(store), pace);
+      if (!this.#isStopped) damage.orderAudited(fault);
+    } catch (error) {
+      // An older file that cannot be written has no order yet.
+      if (error instanceof StoreError && error.failure === "full") return;
+      if (!isDamage(error)) throw error;
+      damage.orderAudited(`the commit order cannot be checked: ${error.message}`);
+    }
   }
 
   async #awaitUpkeep(): Promise<void> {

@@ -5,9 +5,12 @@
  * @module
  */
 
+import type { ConsumerRow } from "../core/consumer.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
+import { OrderCursors } from "../ledger/order/order-cursor.ts";
+import { orderFault } from "./order-audit.ts";
 import { readHeadRecord } from "./read-head-record.ts";
 import { bareVerification, type Verification } from "./verification.ts";
 import { verifyHeadLeaves } from "./verify-head-leaves.ts";
@@ -40,6 +43,16 @@ export async function* verifyStore(
   }
   const { contexts, entries, damaged } = found;
   yield { kind: "result", contexts, entries, damaged };
+}
+
+function consumerFault({ name, prefix, cursor }: ConsumerRow): string | undefined {
+  try {
+    if (cursor !== "") new OrderCursors(prefix).parse(cursor, "its cursor");
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof LedgerError)) throw error;
+    return `the consumer ${JSON.stringify(name)} is damaged: ${error.message}; delete it, and it gets all entries again`;
+  }
 }
 
 interface Sums {
@@ -87,11 +100,19 @@ class DataVerification {
     yield* this.#log({ kind: "node" }, nodeLogId);
     yield* this.#strayLeaves(nodeHead);
     yield* this.#straySignatures();
+    if (file?.hasOrder === true) yield* this.#orderAndConsumers(file);
     for (const name of ["contexts", "entries", "bytes"] as const) {
       if (file === undefined || totals === undefined || totals[name] === sums[name]) continue;
       const detail = `the sum kept of all ${name} is ${totals[name]}, and there are ${sums[name]}`;
       yield { kind: "damage", log: theFile, sequence: 0, detail };
     }
+  }
+
+  async *#orderAndConsumers(file: OfflineStore): AsyncGenerator<DataStep, void> {
+    const ofOrder = yield* this.#tried(theFile, () => orderFault(file));
+    const consumers = yield* this.#tried(theFile, () => Promise.resolve(file.consumers()));
+    for (const detail of [ofOrder, ...(consumers ?? []).map(consumerFault)])
+      if (detail !== undefined) yield { kind: "damage", log: theFile, sequence: 0, detail };
   }
 
   /** Verifies one log. What cannot be read is a finding, and the next one follows. */

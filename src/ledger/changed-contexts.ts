@@ -10,6 +10,7 @@ import type { Clock } from "../core/ports.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { ContextTable } from "./context-state.ts";
 import type { ChangedRange, ChangeReport } from "./ledger-api.ts";
+import { isBadPage } from "./order/order-pages.ts";
 import { fromStoreError } from "./store-failure.ts";
 import type { Store } from "./store-port.ts";
 
@@ -28,8 +29,17 @@ export interface ChangedIds {
 
 const pageChanges = 1000;
 
-/** Reads the commit order of one store. Rejects with StoreError. */
-export async function changedIds(
+/** Reads the commit order of one store. Where that is damaged, any context may have changed. Rejects with StoreError. */
+export async function changedIds(parts: ChangeParts, range: ChangedRange): Promise<ChangedIds> {
+  try {
+    return await readChangedIds(parts, range);
+  } catch (error) {
+    if (!isBadPage(error)) throw error;
+    return { mark: "", contextIds: undefined };
+  }
+}
+
+async function readChangedIds(
   parts: ChangeParts,
   { prefix, since, limit }: ChangedRange,
 ): Promise<ChangedIds> {

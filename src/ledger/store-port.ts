@@ -245,6 +245,8 @@ export interface ChangeRange {
   readonly after: number;
   readonly prefix: string;
   readonly limit: number;
+  /** True if a change that damage hides does no harm. The changes of other prefixes are then not checked, which is quicker. */
+  readonly isEstimate?: boolean;
 }
 
 export interface ChangePage {

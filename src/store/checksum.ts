@@ -32,6 +32,11 @@ export function checkSeal(value: unknown, place: number): Soundness {
   return "damaged";
 }
 
+/** Tells if a value has exactly the checksum of a place. Leaves it as it is. */
+export function hasSeal(value: Uint8Array, place: number): boolean {
+  return checksumIn(sealed(value.subarray(checksumBytes), place)) === checksumIn(value);
+}
+
 /** Returns a sealed copy of `content`. */
 export function sealed(content: Uint8Array, place: number): Uint8Array {
   const value = new Uint8Array(checksumBytes + content.length);

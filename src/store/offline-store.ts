@@ -23,6 +23,8 @@ import { queryOnce, reasonOf, toStoreError, unlessDamaged } from "./sqlite-failu
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
 export interface OfflineStore
   extends WholeStore, Pick<Store, "inheritedAccess" | "order" | "changes">, Disposable {
+  /** False before step 8. */
+  readonly hasOrder: boolean;
   /** Returns all rows; undefined if the table is damaged. Only a file that has any is sure to have a commit order. */
   consumers(): readonly ConsumerRow[] | undefined;
   /** Returns at most 100 things that are wrong with the file: pages, trees, indexes and frames. Reads all of it. */
@@ -53,7 +55,7 @@ const blocksSchema = 7;
 const consumersSchema = 9;
 const indexesSchema = 10;
 
-function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
+function offlineStore({ db, schema, loss, [Symbol.dispose]: close }: UnchangedLedger): OfflineStore {
   const file = new FileReaders(db);
   const { heap, heads, entries: reader } = file;
   const integrity = schema < integritySchema ? undefined : integrityReads(db);
@@ -88,9 +90,10 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
           return Number(queryOnce(db, "SELECT latest FROM inherited_access")[0]?.[0] ?? 0);
         return heads.head(accessContextId)?.latest ?? 0;
       }),
-    order: () => reading("read the commit order", () => (order ??= new OrderReader(db)).order()),
-    changes: (range) =>
-      reading("read the commit order", () => (order ??= new OrderReader(db)).changes(range)),
+    order: () => reading("read the commit order", () => (order ??= new OrderReader(db, file)).order()),
+    changes: async (range) =>
+      withTail("read the commit order", () => (order ??= new OrderReader(db, file)).changes(range)),
+    hasOrder: heap !== undefined,
     consumers: () =>
       schema < consumersSchema
         ? []
@@ -101,7 +104,8 @@ function offlineStore({ db, schema, [Symbol.dispose]: close }: UnchangedLedger):
           ),
     faults: () =>
       attempt("check the file", () =>
-        pageFaults(db, schema)
+        (loss === undefined ? [] : [loss])
+          .concat(pageFaults(db, schema))
           .concat(schema < blocksSchema ? [] : (unlessDamaged(() => blockFaults(db, faultsMax)) ?? []))
           .concat((heap && unlessDamaged(() => heapFaults(db, heap, faultsMax))) ?? [])
           .slice(0, faultsMax),

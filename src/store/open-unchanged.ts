@@ -9,6 +9,7 @@ import { constants, Database } from "bun:sqlite";
 import { accessSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type DataPaths, deniedAccess, directoryError, fileBytes } from "./data-directory.ts";
+import { lostCommits } from "./lost-commits.ts";
 import { applicationId, appliedMigrations, migrations } from "./migrations.ts";
 import { queryOnce, reasonOf, sqliteCode, StoreOpenError } from "./sqlite-failure.ts";
 import { requireSqlite, sqliteVersion } from "./open-ledger.ts";
@@ -19,6 +20,8 @@ export interface UnchangedLedger extends Disposable {
   readonly db: Database;
   /** The newest migration the file has had. */
   readonly schema: number;
+  /** A report if the write-ahead log has lost commits. */
+  readonly loss: string | undefined;
 }
 
 /** Throws StoreOpenError, also if a process has the directory open. */
@@ -27,13 +30,14 @@ export function openUnchanged(paths: DataPaths): UnchangedLedger {
   const lock = lockShared(paths);
   let db: Database | undefined;
   try {
+    const loss = lostCommits(paths);
     db = openFile(paths);
     const opened = db;
     const close = (): void => {
       opened.close();
       lock?.close();
     };
-    return { db, schema: schemaOf(db, paths), [Symbol.dispose]: close };
+    return { db, schema: schemaOf(db, paths), loss, [Symbol.dispose]: close };
   } catch (error) {
     db?.close();
     lock?.close();

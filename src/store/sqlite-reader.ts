@@ -193,7 +193,7 @@ export class SqliteReader {
   }
 
   #orderReader(): OrderReader {
-    if (this.#file.heap !== undefined) return (this.#order ??= new OrderReader(this.#db));
+    if (this.#file.heap !== undefined) return (this.#order ??= new OrderReader(this.#db, this.#file));
     throw new StoreError(
       "full",
       "Cannot read the commit order: the ledger file gets one as soon as it can be written; mount it writable, with free space",

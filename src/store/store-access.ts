@@ -11,6 +11,7 @@ import { type DataPaths, dataPaths, directoryError, fileBytes, prepareDirectory 
 import { DirectoryLock } from "./directory-lock.ts";
 import { damagedPointerOf } from "./heap/pointers.ts";
 import { openLoneReader } from "./lone-reader.ts";
+import { lostCommits } from "./lost-commits.ts";
 import { networkWarning } from "./network-file-system.ts";
 import { makeLogDurable, toOpenError } from "./open-ledger.ts";
 import { StoreOpenError, toStoreError } from "./sqlite-failure.ts";
@@ -61,6 +62,7 @@ export class StoreAccess {
   /** Why there is no writer. */
   #refusal = new StoreError("closed", "The store is not open");
   #nextLog = 0;
+  #hasLookedForLoss = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #reopening: Promise<void> | undefined;
 
@@ -159,6 +161,7 @@ export class StoreAccess {
     // Not left to SQLite: where every change needs new space, as on btrfs, it can end the process instead of failing.
     const hindrance = openingHindrance(this.#paths);
     if (hindrance !== undefined) throw directoryError(directory, undefined, hindrance);
+    this.#reportLostCommits();
     const writer = new WriterClient(workerUrl, (problem) => this.#tell(problem));
     let reader: SqliteReader | undefined;
     try {
@@ -177,6 +180,18 @@ export class StoreAccess {
     writer.crashed.then((error) => this.#reportCrash(error)).catch(reportError);
   }
 
+  /** Call it before the file is opened, which takes the signs away. The notice stays until the process ends. */
+  #reportLostCommits(): void {
+    const { notices, onProblem, expectExisting } = this.#options;
+    // After a first opening, this process may still have locks on the files.
+    if (expectExisting || this.#hasLookedForLoss) return;
+    this.#hasLookedForLoss = true;
+    const detail = lostCommits(this.#paths);
+    if (detail === undefined) return;
+    if (notices === undefined) onProblem(detail);
+    else notices.raise("lost-commits", { ok: true, detail });
+  }
+
   /** Throws if the ledger cannot be read either, or if it is not for want of space that it cannot be written. */
   #openToRead(error: StoreOpenError): void {
     if (error.kind !== "no-space" && error.kind !== "read-only") throw error;
@@ -187,6 +202,7 @@ export class StoreAccess {
     // Whoever lacks the right to write is told at once.
     if (error.kind === "read-only" && hindrance !== "EROFS") throw error;
     const refusal = error.kind === "read-only" ? refusals.readOnly : refusals.full;
+    this.#reportLostCommits();
     makeLogDurable(this.#paths);
     const { reader, nextLog } = openLoneReader(this.#paths);
     this.#reader = reader;

@@ -310,8 +310,11 @@ describe("Scrubber", () => {
     const scrubber = scrubberOf(world);
     scrubber.start();
     await pass(world, 1000);
-    expect(world.reports).toEqual(["undefined 0 (0): contexts cannot be listed: malformed"]);
-    expect(scrubber.reading).toMatchObject({ passes: 0, damaged: 1 });
+    expect(world.reports).toEqual([
+      "undefined 0 (0): the commit order cannot be checked: malformed",
+      "undefined 0 (0): contexts cannot be listed: malformed",
+    ]);
+    expect(scrubber.reading).toMatchObject({ passes: 0, damaged: 2 });
     delete world.overrides.list;
     await pass(world, 61_000);
     expect(scrubber.reading).toMatchObject({ passes: 1, damaged: 0 });

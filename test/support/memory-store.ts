@@ -13,7 +13,7 @@ const tailEntries = 48;
 let empty: Uint8Array | undefined;
 
 /** Returns what an empty ledger file has: making it takes several milliseconds. */
-function emptyLedger(): Uint8Array {
+export function emptyLedger(): Uint8Array {
   if (empty !== undefined) return empty;
   using db = new Database(":memory:");
   migrate(db, ":memory:");
@@ -30,6 +30,11 @@ export function createMemoryStore(
   prepareLazily(db);
   db.run("PRAGMA synchronous = OFF");
   db.run("UPDATE node SET id = ?, order_id = randomblob(8)", [nodeId]);
+  return storeOn(db, createTables);
+}
+
+/** Returns the store of a database in memory that reads integers as bigints. */
+export function storeOn(db: Database, createTables?: (db: Database) => TablesWriter): LastingStore {
   const writer = new CommitWriter(db, createTables, tailEntries);
   const reader = new SqliteReader(db);
   let next = writer.nextLog;

@@ -20,12 +20,15 @@ import type {
 } from "./follow-port.ts";
 import type { LocalOrder, OrderStart } from "./local-order.ts";
 import { hashPrefixBytes, type NodeMark, noHashPrefix, OrderCursors } from "./order-cursor.ts";
-import type { OrderItem } from "./order-pages.ts";
+import { isBadPage, type OrderItem } from "./order-pages.ts";
 
 /** The order is read again after so long without news: hints of other writers may be lost. */
 const pollMs = 1000;
 /** Likewise where every commit is announced: this only moves the cursor past other prefixes. */
 const idleMs = 15_000;
+
+/** No entry has it, so a saved cursor of the beginning whose position is damaged leads to a replay, as any other does. */
+const beginningHashPrefix = new Uint8Array(hashPrefixBytes).fill(0xff);
 
 export const orderReplaced: FollowNews = {
   kind: "replay",
@@ -57,13 +60,14 @@ export class StoreWalk implements OrderWalk {
   /** Rejects with INVALID_ARGUMENT for a text that is no cursor, and with StoreError. */
   static async begin(order: LocalOrder, request: FollowRequest): Promise<StoreWalk> {
     const { prefix, after, afterField } = request;
-    const start =
-      after === "now" ? await order.start("now") : await startAt(order, prefix, after, afterField);
+    const starting = after === "now" ? order.start("now") : startAt(order, prefix, after, afterField);
+    const start = await starting.catch(failAtDamage);
     return new StoreWalk(order, request, await order.nodeId(), start);
   }
 
   get cursor(): string {
-    return this.#replacedCursor ?? this.#cursors.format([this.#mark]);
+    const mark = this.#mark.position === 0 ? { ...this.#mark, hashPrefix: beginningHashPrefix } : this.#mark;
+    return this.#replacedCursor ?? this.#cursors.format([mark]);
   }
 
   get hasCaughtUp(): boolean {
@@ -80,12 +84,8 @@ export class StoreWalk implements OrderWalk {
       return { events: [{ news: orderReplaced, cursor: this.cursor }], restMs: 0 };
     }
     const { key, wantedFrom } = this.#request;
-    const page = await this.#order.page({
-      after: this.#mark.position,
-      prefix: this.#prefix,
-      key,
-      wantedFrom,
-    });
+    const request = { after: this.#mark.position, prefix: this.#prefix, key, wantedFrom };
+    const page = await this.#order.page(request).catch(failAtDamage);
     if (page.end < this.#mark.position) throw historyInDoubt();
     const events: FollowEvent[] = [];
     for (const item of page.items) {
@@ -104,6 +104,17 @@ export class StoreWalk implements OrderWalk {
     const { nodeId, orderId } = this.#mark;
     this.#mark = { nodeId, orderId, position, hashPrefix, newestMs: 0 };
   }
+}
+
+/** Clients try other failures of the store again and again, and would never tell anybody of this one. */
+function failAtDamage(cause: unknown): never {
+  if (!isBadPage(cause)) throw cause;
+  throw refused(
+    "ORDER_DAMAGED",
+    "the order of entries is damaged in the server's storage, so an entry could be skipped",
+    {},
+    { cause },
+  );
 }
 
 /** Returns the lag of a cursor in the order of one store. Rejects with LedgerError. */

@@ -7,9 +7,12 @@
 
 import type { Database, Statement } from "bun:sqlite";
 import type { Head } from "../../ledger/store-port.ts";
+import { hasSeal } from "../checksum.ts";
 import type { HeapView } from "../heap/heap-view.ts";
 import type { LogMerger } from "../heap/log-merger.ts";
+import { placeOf } from "../heap/pointers.ts";
 import type { PackedHeadChange } from "../packed-commit.ts";
+import { DamageError } from "../sqlite-failure.ts";
 import { KnownHeads } from "./known-heads.ts";
 
 /** Works within the caller's transaction. Throws what SQLite throws, and DamageError. */
@@ -34,12 +37,22 @@ export class HeadWriter {
     return this.#sql.logOf.values(id)[0]?.[0] as number | undefined;
   }
 
-  /** Tells if a context has this head, and was created at `createdAtNs` if that is given. */
-  isAt(id: Uint8Array, { log, latest }: Pick<Head, "log" | "latest">, createdAtNs?: bigint): boolean {
-    const [row] = this.#sql.base.values(log, id, createdAtNs ?? null) as [number, number][];
+  /** Tells if a context has this head, and was created at `createdAtNs` if that is given. Only a head that `isReplaced` may be damaged. */
+  isAt(
+    id: Uint8Array,
+    { log, latest }: Pick<Head, "log" | "latest">,
+    createdAtNs?: bigint,
+    isReplaced = false,
+  ): boolean {
+    const [row] = this.#sql.base.values(log, id, createdAtNs ?? null) as [number, number, unknown, unknown][];
     if (row === undefined) return false;
-    const newest = this.#heap.tail.newestOf(log, row[1]);
-    return latest === (newest === undefined ? row[0] : this.#heap.tail.lastOf(newest));
+    const [stored, merged, frontier, pointers] = row;
+    const { tail } = this.#heap;
+    // A commit on such a head would not be seen, or would take the place of entries.
+    if (!isReplaced && (merged > tail.end || isSealedForOtherSize(pointers ?? frontier, log, stored)))
+      throw new DamageError(`the head of log ${log} is damaged`);
+    const newest = tail.newestOf(log, merged);
+    return latest === (newest === undefined ? stored : tail.lastOf(newest));
   }
 
   /** Prepares a change whose head goes into the digest. Returns false if it must be written by `move`. */
@@ -55,7 +68,11 @@ export class HeadWriter {
 
   /** Moves a head over entries of `block`. Returns false if the context has another head than the change is based on. */
   move({ id, from, to }: PackedHeadChange): boolean {
-    if (from === undefined ? this.#sql.insertName.run(id, to.log).changes === 0 : !this.isAt(id, from))
+    if (
+      from === undefined
+        ? this.#sql.insertName.run(id, to.log).changes === 0
+        : !this.isAt(id, from, undefined, from.log !== to.log)
+    )
       return false;
     if (from?.log === to.log) {
       this.update(to, from.latest === to.latest);
@@ -101,6 +118,14 @@ export class HeadWriter {
   }
 }
 
+/** Tells if the checksum of a value in a row of `head` proves that one bit of the row's size has flipped. */
+function isSealedForOtherSize(value: unknown, log: number, size: number): boolean {
+  if (!(value instanceof Uint8Array) || hasSeal(value, placeOf(log, size))) return false;
+  return Array.from({ length: 32 }, (_, bit) => size ^ (1 << bit)).some((other) =>
+    hasSeal(value, placeOf(log, other)),
+  );
+}
+
 function valuesOf({ latest, lamport, appendedAtNs, bytes, createdAtNs }: Head): (number | bigint)[] {
   return [latest, lamport, appendedAtNs, bytes, createdAtNs];
 }
@@ -112,7 +137,7 @@ function prepareAll(db: Database) {
   return {
     logOf: prepare("SELECT log FROM context WHERE id = ?"),
     base: prepare(
-      "SELECT latest, merged FROM head WHERE log = ? AND id = ? AND coalesce(created_at_ns = ?, 1)",
+      "SELECT latest, merged, frontier, pointers FROM head WHERE log = ? AND id = ? AND coalesce(created_at_ns = ?, 1)",
     ),
     insertName: prepare("INSERT INTO context (id, log) VALUES (?, ?) ON CONFLICT (id) DO NOTHING"),
     rename: prepare("UPDATE context SET log = ? WHERE id = ?"),

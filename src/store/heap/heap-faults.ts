@@ -11,7 +11,7 @@ import { checkSeal } from "../checksum.ts";
 import { checkFrame, stretchEntries } from "../entries/frame.ts";
 import { idSeedOf } from "../entries/stored-block.ts";
 import { queryOnce, unlessDamaged } from "../sqlite-failure.ts";
-import { DigestBuilder, field } from "./digest.ts";
+import { DigestBuilder, field, parseDigest } from "./digest.ts";
 import type { HeapView } from "./heap-view.ts";
 import { hashesOf, placeOf, pointerBytes } from "./pointers.ts";
 import { addRow, recordColumns, type RecordRow } from "./tail-loader.ts";
@@ -19,7 +19,14 @@ import { addRow, recordColumns, type RecordRow } from "./tail-loader.ts";
 /** Returns about `limit` faults at most. Reads the whole heap. Throws what SQLite throws. */
 export function heapFaults(db: Database, heap: HeapView, limit: number): string[] {
   heap.catchUp();
-  const checks = [checksumFaults(db), nameFaults(db), pointerFaults(db, heap), finderFaults(db, heap)];
+  const checks = [
+    checksumFaults(db),
+    digestFaults(db),
+    nameFaults(db),
+    boundFaults(db, heap),
+    pointerFaults(db, heap),
+    finderFaults(db, heap),
+  ];
   return checks.flatMap((faults) => [...faults.take(limit)]);
 }
 
@@ -38,6 +45,25 @@ function* checksumFaults(db: Database): Generator<string> {
       if (state !== "sound") yield `the checksum of ${name} ${owner} is wrong; no entry is lost by that`;
     }
   }
+}
+
+function* digestFaults(db: Database): Generator<string> {
+  using rows = db.prepare("SELECT position, records FROM digest").safeIntegers(false);
+  for (const { position, records } of rows.iterate() as Iterable<{ position: number; records: unknown }>) {
+    if (checkSeal(records, position) === "sound" && parseDigest(records, position) === undefined)
+      yield `the digest at position ${position} is malformed; no entry is lost by that`;
+  }
+}
+
+/** Numbers that harm only later commits. */
+function* boundFaults(db: Database, heap: HeapView): Generator<string> {
+  for (const [log] of queryOnce(db, "SELECT log FROM head WHERE merged > ?", heap.tail.end))
+    yield `the head of log ${Number(log)} is merged beyond the newest position`;
+  for (const [log] of queryOnce(
+    db,
+    "SELECT next_log FROM totals WHERE next_log <= (SELECT max(log) FROM head)",
+  ))
+    yield `the number of the next log, ${Number(log)}, is not above those in use`;
 }
 
 function* nameFaults(db: Database): Generator<string> {

@@ -17,6 +17,7 @@ import type {
 import { singleFlight } from "../../tasks/serial.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
 import { headColumns, toContext } from "../heads/head-columns.ts";
+import { chainedPage } from "../order-damage.ts";
 import type { Query } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
@@ -78,7 +79,7 @@ export class PostgresOrder {
       after: Number(from),
       through: Number(through),
     }));
-    return { changes, searched: changes[limit - 1]?.position ?? bound, end };
+    return chainedPage({ changes, searched: changes[limit - 1]?.position ?? bound, end }, after);
   }
 
   async lastChanged({ prefix, before, limit }: LastChangedRange): Promise<StoredContext[]> {
