@@ -1,6 +1,7 @@
-import { erasureIn } from "../core/erasure.ts";
+import { entryOf, erasureIn } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import type { ContextInfo, ContextPage, LedgerApi } from "../ledger/ledger-api.ts";
+import type { StoredEntry } from "../ledger/store-port.ts";
 
 export type GroupLedger = Pick<LedgerApi, "list" | "get">;
 
@@ -21,30 +22,59 @@ export async function groupActivity(
   sinceNs: bigint,
   isOld: (context: ContextInfo) => Promise<boolean>,
 ): Promise<GroupActivity> {
+  // Heads and the marks of erased contexts have no checksum, so they can only say that a group is active. Its entries say that it is idle.
+  const byHeads = await activityOf(pagesOf(ledger, root, false), async (context) =>
+    context.head.appendedAtNs > sinceNs ? await activeAt(context) : undefined,
+  );
+  return byHeads.kind === "idle" ? await activityOf(pagesOf(ledger, root, true), activeAt) : byHeads;
+
+  async function activeAt(context: ContextInfo): Promise<bigint | undefined> {
+    const newest = await newestEntry(ledger, context);
+    if (newest !== undefined && isWholeErasure(newest)) return undefined;
+    const entryNs = (newest && entryOf(newest)?.appendedAtNs) ?? 0n;
+    const atNs = entryNs > context.head.appendedAtNs ? entryNs : context.head.appendedAtNs;
+    return atNs <= sinceNs || (await isOld(context)) ? undefined : atNs;
+  }
+}
+
+async function activityOf(
+  pages: AsyncIterable<ContextPage>,
+  activeAt: (context: ContextInfo) => Promise<bigint | undefined>,
+): Promise<GroupActivity> {
   let isComplete = true;
-  for await (const { contexts, unanswered = [] } of pagesOf(ledger, root)) {
+  for await (const { contexts, unanswered = [] } of pages) {
     isComplete &&= unanswered.length === 0;
     for (const context of contexts) {
-      const atNs = context.head.appendedAtNs;
-      if (atNs <= sinceNs || (await isOld(context)) || (await isBeingErased(ledger, context))) continue;
-      return { kind: "active", atNs };
+      const atNs = await activeAt(context);
+      if (atNs !== undefined) return { kind: "active", atNs };
     }
   }
   return { kind: isComplete ? "idle" : "unknown" };
 }
 
-async function* pagesOf(ledger: GroupLedger, root: string): AsyncGenerator<ContextPage, void> {
-  const first = await ledger.list({ prefix: root, startAfter: "", limit: 1 });
+async function* pagesOf(
+  ledger: GroupLedger,
+  root: string,
+  withErased: boolean,
+): AsyncGenerator<ContextPage, void> {
+  const first = await ledger.list({ prefix: root, startAfter: "", limit: 1, withErased });
   yield { ...first, contexts: first.contexts.filter(({ contextId }) => contextId === root) };
   for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
-    const page = await ledger.list({ prefix: `${root}/`, startAfter, limit: limits.listContextsMax });
+    const page = await ledger.list({
+      prefix: `${root}/`,
+      startAfter,
+      limit: limits.listContextsMax,
+      withErased,
+    });
     yield page;
     startAfter = page.more ? page.contexts.at(-1)?.contextId : undefined;
   }
 }
 
-/** A context stays on lists, with the time of its erasure record, until the erasure is carried out. */
-async function isBeingErased(ledger: GroupLedger, { contextId }: ContextInfo): Promise<boolean> {
+async function newestEntry(
+  ledger: GroupLedger,
+  { contextId }: ContextInfo,
+): Promise<StoredEntry | undefined> {
   const { entries } = await ledger.get({
     contextId,
     key: "",
@@ -55,8 +85,11 @@ async function isBeingErased(ledger: GroupLedger, { contextId }: ContextInfo): P
     maxBytes: limits.readPageBytes,
     newestFirst: true,
   });
-  return entries.some((row) => {
-    const erasure = erasureIn(row);
-    return erasure?.isWhole === true && erasure.to === row.sequence - 1;
-  });
+  return entries[0];
+}
+
+/** An erased context has the time of its erasure record, and stays on lists until the erasure is carried out. */
+function isWholeErasure(row: StoredEntry): boolean {
+  const erasure = erasureIn(row);
+  return erasure?.isWhole === true && erasure.to === row.sequence - 1;
 }

@@ -68,12 +68,22 @@ export async function applies(
 
 /** Returns when an entry was appended; 0 if it is damaged. Rejects with StoreError. */
 export async function timeOfEntry(
-  { store, hasher }: CheckParts,
+  parts: CheckParts,
   contextId: string,
   log: number,
   sequence: number,
 ): Promise<bigint> {
+  return (await checkedTime(parts, contextId, log, sequence)) ?? 0n;
+}
+
+/** As `timeOfEntry`, with undefined for a damaged entry. */
+export async function checkedTime(
+  { store, hasher }: CheckParts,
+  contextId: string,
+  log: number,
+  sequence: number,
+): Promise<bigint | undefined> {
   const page = await readRawPage(store, { log, after: sequence - 1, through: sequence });
   const [verdict] = judgePage(contextId, page, sequence - 1, hasher);
-  return verdict?.problem === undefined ? (verdict?.content?.appendedAtNs ?? 0n) : 0n;
+  return verdict?.problem === undefined ? verdict?.content?.appendedAtNs : undefined;
 }

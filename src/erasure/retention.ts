@@ -10,6 +10,7 @@ import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ContextInfo } from "../ledger/ledger-api.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
+import { CompleteLists } from "./complete-lists.ts";
 import {
   ContextSchedule,
   type Due,
@@ -23,7 +24,7 @@ import { FutureTimes } from "./future-times.ts";
 import { type GroupActivity, groupActivity, type GroupLedger } from "./idle-groups.ts";
 import { inTurns } from "./in-turns.ts";
 import { pendingRecords } from "./pending-records.ts";
-import { timeOfEntry } from "./record-checks.ts";
+import { checkedTime } from "./record-checks.ts";
 import type { Recorder } from "./recorder.ts";
 
 /** Is told of a context in which retention cannot follow its rule, and of the cause. */
@@ -37,7 +38,7 @@ export interface RetentionPeers extends Pick<Erasures, "leads"> {
 }
 
 export interface RetentionParts
-  extends ExpiryParts, Pick<LedgerInside, "contexts">, Pick<ScheduleParts, "pausing"> {
+  extends ExpiryParts, Pick<LedgerInside, "contexts" | "damage">, Pick<ScheduleParts, "pausing"> {
   readonly ledger: GroupLedger;
   readonly recorder: Recorder;
   readonly requireAllErase: () => Promise<void>;
@@ -70,6 +71,7 @@ export class Retention {
   readonly #rules: readonly RetentionRule[];
   readonly #ageNs: bigint;
   readonly #futureTimes: FutureTimes;
+  readonly #lists: CompleteLists;
 
   /** `rule` is one of the `rules`, and its age is finite. */
   constructor(
@@ -83,6 +85,7 @@ export class Retention {
     this.#rules = rules;
     this.#ageNs = BigInt(rule.ageMs) * 1_000_000n;
     this.#futureTimes = new FutureTimes(parts, rule.ageMs);
+    this.#lists = new CompleteLists(parts);
     const spec = {
       // Other rules decide which contexts are this rule's.
       name: JSON.stringify([rule, rules.map((each) => JSON.stringify(each)).sort()]),
@@ -187,8 +190,21 @@ export class Retention {
         round.onDelayed(contextId, "a node that may have other contexts of its group does not answer");
         return nextRound;
       }
+      if (!(await this.#lists.areTrusted(round.signal))) {
+        round.onDelayed(
+          contextId,
+          "the storage is damaged, so other contexts of its group may not be listed",
+        );
+        return nextRound;
+      }
     }
-    const lastAtNs = await timeOfEntry(this.#parts, contextId, head.log, head.latest);
+    // A head has no checksum, so the newest entry decides.
+    const lastAtNs = await checkedTime(this.#parts, contextId, head.log, head.latest);
+    if (lastAtNs === undefined) {
+      round.onDelayed(contextId, "its newest entry is damaged, so its age is not known");
+      return nextRound;
+    }
+    if (lastAtNs > sinceNs && oldThrough < head.latest) return lastAtNs + this.#ageNs;
     const reason = `idle for ${this.#rule.age}`;
     const erasure = { from: 1, to: head.latest, lastAtNs, isWhole: true, by: retentionAuthor, reason };
     return () =>
