@@ -10,6 +10,7 @@ import type { StoredContext } from "../ledger/store-port.ts";
 import { type Due, nextRound, type ScheduleSpec } from "./context-schedule.ts";
 import type { ExpiryParts } from "./expired.ts";
 import { pendingRecords } from "./pending-records.ts";
+import { checkedTime } from "./record-checks.ts";
 
 const checksPerTurn = 32;
 
@@ -52,15 +53,19 @@ export async function relistHidden(
 
 /** A damaged context stays as it is. */
 async function hasEntriesBefore(
-  { store, chains }: ExpiryParts,
-  { contextId, head: { log } }: StoredContext,
+  { store, hasher, chains }: ExpiryParts,
+  { contextId, head: { log, latest } }: StoredContext,
   sequence: number,
 ): Promise<boolean> {
   try {
     const [record] = await Array.fromAsync(
       erasuresOf(store, { log, after: sequence - 1, through: sequence }),
     );
-    return record !== undefined && !(await chains.reachesStart(contextId, log, record));
+    if (record !== undefined) return !(await chains.reachesStart(contextId, log, record));
+    // Without a record it is the mark that is damaged, unless the entry is.
+    return (
+      sequence > latest || (await checkedTime({ store, hasher }, contextId, log, sequence)) !== undefined
+    );
   } catch (error) {
     if (isDamage(error)) return false;
     throw error;
