@@ -45,9 +45,16 @@ export class ConsumerPositions {
     this.#cuts = [...new Set(positions.values())].sort((a, b) => a - b);
   }
 
-  static async read(source: SourceStore, consumers: readonly ConsumerRow[]): Promise<ConsumerPositions> {
+  /** If `findFault` finds one in the source's order, a consumer may have skipped an entry, so none keeps its position. */
+  static async read(
+    source: SourceStore,
+    consumers: readonly ConsumerRow[],
+    findFault?: () => Promise<string | undefined>,
+  ): Promise<ConsumerPositions> {
     const positions = new Map<string, number>();
     try {
+      if (consumers.length > 0 && (await findFault?.()) !== undefined)
+        return new ConsumerPositions(consumers, positions);
       for (const consumer of consumers) {
         const position = await positionOf(source, consumer);
         if (position > 0) positions.set(consumer.name, position);

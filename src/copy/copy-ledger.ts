@@ -10,6 +10,7 @@ import { systemErrorText } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import { orderFault } from "../damage/order-audit.ts";
 import { bareVerification } from "../damage/verification.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import {
@@ -83,7 +84,9 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
     );
   await target.begin(ledgerId, publicKeys);
   await target.inheritAccess(await source.store.inheritedAccess());
-  const positions = await ConsumerPositions.read(source.store, source.consumers ?? []);
+  const positions = await ConsumerPositions.read(source.store, source.consumers ?? [], () =>
+    orderFault(source.store),
+  );
   const sums = await copy.copyLogs(positions);
   await copy.copySigned(source);
   await carryOutOffline(target.store, hasher);
