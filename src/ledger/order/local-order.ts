@@ -84,7 +84,12 @@ export class LocalOrder {
     let entries = 0;
     let oldestAtNs: bigint | undefined;
     for (let position = after, pages = 1; ; pages += 1) {
-      const page = await this.parts.store.changes({ after: position, prefix, limit: lagPageChanges });
+      const page = await this.parts.store.changes({
+        after: position,
+        prefix,
+        limit: lagPageChanges,
+        isEstimate: true,
+      });
       for (const change of page.changes) {
         const count = Math.min(change.through - change.after, change.position - position);
         if (count <= 0 || !includes(change.contextId)) continue;
