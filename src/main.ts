@@ -15,6 +15,7 @@ import { ConfigError, formatHostPort, type Resolved, type ServerConfig } from ".
 import { asError } from "./core/errors.ts";
 import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
+import { memoryBytesMin } from "./core/memory-shares.ts";
 import { withoutPassword } from "./core/postgres-url.ts";
 import type { DemoOptions } from "./demo/demo.ts";
 import type { OpenStore } from "./ledger/store-port.ts";
@@ -25,9 +26,11 @@ import { dataPaths } from "./store/data-directory.ts";
 import type { Postgres, PostgresOptions } from "./store/postgres/postgres-store.ts";
 import { openSqliteStore } from "./store/sqlite-store.ts";
 import type { Within } from "./supervisor/spec.ts";
+import { keepWithinMemory } from "./system/keep-within-memory.ts";
 import { endWithLauncher } from "./system/launcher.ts";
 import { createLog, lineOutput, logStyle } from "./system/log.ts";
 import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
+import { findMemoryLimit, type MemoryLimit } from "./system/memory-limit.ts";
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
 
 const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
@@ -101,6 +104,14 @@ async function postgresOf(
 async function serve({ config, warnings }: Resolved<"server">): Promise<number> {
   const log = createProcessLog(config);
   for (const warning of warnings) log.warn(warning);
+  const memory = findMemoryLimit(config.memoryMib);
+  if (memory.bytes < memoryBytesMin)
+    log.warn(
+      "the memory limit is below the minimum of 256 MB, so large calls may be refused or kill the server",
+      {
+        limit: memoryText(memory),
+      },
+    );
   const within = endOnMistakes(log);
   const hangUps = hasTerminal() ? undefined : listenForHangUps(log);
   const isNew = config.store === undefined && !existsSync(dataPaths(config.data).ledger);
@@ -114,7 +125,7 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
     return 1;
   }
   hangUps?.answer(() => server.reload());
-  await announce(config, server, isNew);
+  await announce(config, server, isNew, memory);
   return await ended(server, log, hangUps);
 }
 
@@ -152,6 +163,7 @@ async function start(
   options: Pick<ServerOptions, "config" | "log" | "within" | "print" | "isLocalMemory" | "clock">,
 ): Promise<Server> {
   const { config, log } = options;
+  keepWithinMemory(findMemoryLimit(config.memoryMib).bytes);
   const notices = new NoticeBoard(log, () => performance.now());
   let wasOpen = false;
   const postgres = await postgresOf(config, { mayCreate: true, notices, log });
@@ -271,7 +283,12 @@ async function ended(server: Server, log: Log, hangUps: HangUps | undefined): Pr
 }
 
 /** Tells people on stdout where the server is; programs wait for the last line. */
-async function announce(config: ServerConfig, server: Server, isNew: boolean): Promise<void> {
+async function announce(
+  config: ServerConfig,
+  server: Server,
+  isNew: boolean,
+  memory: MemoryLimit,
+): Promise<void> {
   const scheme = config.tlsCert === undefined ? "http" : "https";
   const grpc = formatHostPort({ ...config.grpc, port: server.grpcPort });
   const http = formatHostPort({ ...config.http, port: server.httpPort });
@@ -284,6 +301,7 @@ async function announce(config: ServerConfig, server: Server, isNew: boolean): P
       `├─ HTTP, Connect, gRPC-Web, SSE  ${scheme}://${http}`,
       `├─ console                       ${scheme}://${http}/console/`,
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,
+      `├─ memory limit                  ${memoryText(memory)}`,
       ...(isNew ? [`├─ a new, empty ledger in        ${dataPaths(config.data).directory}`] : []),
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,
@@ -292,6 +310,10 @@ async function announce(config: ServerConfig, server: Server, isNew: boolean): P
       `ready in ${Math.round(performance.now())} ms\n`,
     ].join("\n"),
   );
+}
+
+function memoryText({ bytes, source }: MemoryLimit): string {
+  return `${Math.floor(bytes / 2 ** 20)} MiB (${source})`;
 }
 
 /** What a newcomer can paste into another terminal. */

@@ -2,6 +2,7 @@ import { causesBytes } from "../core/check-causes.ts";
 import { entryBytes } from "../core/entry.ts";
 import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { refused } from "../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../core/shared-pool.ts";
 import type { AppendInput } from "../core/validate.ts";
@@ -11,8 +12,8 @@ const waitingBytesMin = limits.lookUpBytesMax / limits.queuedEntriesMax;
 
 /** The memory of a server's lookups of causes. Reads have their own pool, so that appends which wait cannot take their room. */
 export class LookUpPools {
-  readonly #waiting = new SharedPool(limits.lookUpBytesMax);
-  readonly #reading = new SharedPool(limits.lookUpBytesMax);
+  readonly #waiting = new SharedPool(shares.lookUpBytes);
+  readonly #reading = new SharedPool(shares.lookUpBytes);
 
   /** Takes room for an append that waits for a lookup. Throws UNAVAILABLE if there is none. */
   takeWaiting(holder: Holder, inputs: readonly AppendInput[]): Share {
@@ -44,7 +45,7 @@ export class LookUpPools {
 
 function overloaded(contents: string): LedgerError {
   return refused("OVERLOADED", `the server holds too many bytes of ${contents}`, {
-    limit: limits.lookUpBytesMax,
+    limit: shares.lookUpBytes,
     remedy: "retry later with the same idempotency_key",
     retryAfterMs: 200,
   });

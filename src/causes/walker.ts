@@ -8,6 +8,7 @@ import type { Pass } from "../access/pass.ts";
 import { readableParts } from "../access/readable-list.ts";
 import { onContext } from "../access/scopes.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { SharedPool } from "../core/shared-pool.ts";
@@ -27,7 +28,7 @@ export interface WalkerParts {
 
 export class Walker {
   readonly #parts: WalkerParts;
-  readonly #running = new SharedPool(limits.walksMax);
+  readonly #running = new SharedPool(shares.walks);
 
   constructor(parts: WalkerParts) {
     this.#parts = parts;
@@ -65,6 +66,6 @@ function checkRange(field: string, value: number, limit: number): number {
 }
 
 function overloaded(): Error {
-  const facts = { limit: limits.walksMax, remedy: "retry later", retryAfterMs: 500 };
+  const facts = { limit: shares.walks, remedy: "retry later", retryAfterMs: 500 };
   return refused("OVERLOADED", "the server has too many walks along causes under way", facts);
 }

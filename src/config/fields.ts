@@ -238,6 +238,11 @@ const server = {
     limits.otlpRequestMibDefault,
     "size of the largest OpenTelemetry request, also when it is decompressed",
   ),
+  memoryMib: setting(
+    wholeNumber("MiB", 64, 16_777_216),
+    undefined,
+    "memory that the server may use; without it, the limit of its cgroup, or else the machine's memory",
+  ),
   logName: setting(
     nameOfLog("slashes"),
     "converge.local",

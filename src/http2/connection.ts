@@ -1,5 +1,6 @@
 import { ChurnMap } from "../core/churn-map.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { Allowance } from "./allowance.ts";
 import { type Field, RequestHead } from "./fields.ts";
 import { type Frame, FrameReader, uint31, violation } from "./frame-reader.ts";
@@ -20,13 +21,15 @@ import { Keepalive } from "./keepalive.ts";
 import { progressPing, progressPingBytes, Sender, type Wire } from "./sender.ts";
 import { OpenStream, type Stream, type StreamHost } from "./stream.ts";
 
-const ownSettings = Uint8Array.from(
-  [
-    [0, setting.maxConcurrentStreams, ...uint32(limits.grpcConnectionCallsMax)],
-    [0, setting.initialWindowSize, ...uint32(limits.grpcStreamWindowBytes)],
-    [0, setting.maxHeaderListSize, ...uint32(limits.grpcHeaderBytesMax)],
-  ].flat(),
-);
+function ownSettings(): Uint8Array {
+  return Uint8Array.from(
+    [
+      [0, setting.maxConcurrentStreams, ...uint32(limits.grpcConnectionCallsMax)],
+      [0, setting.initialWindowSize, ...uint32(shares.streamWindowBytes)],
+      [0, setting.maxHeaderListSize, ...uint32(limits.grpcHeaderBytesMax)],
+    ].flat(),
+  );
+}
 
 /** A request may keep the bytes that were read with it in memory if they are no more than this. */
 const sharedBytesMax = 64 * 1024;
@@ -86,7 +89,7 @@ export class Connection implements StreamHost {
     this.#events = events;
     this.sender = new Sender(wire);
     this.keepalive = new Keepalive(this.sender);
-    this.sender.control(frameType.settings, 0, 0, ownSettings);
+    this.sender.control(frameType.settings, 0, 0, ownSettings());
     this.sender.control(frameType.windowUpdate, 0, 0, uint32(this.#window - defaultWindowBytes));
   }
 

@@ -1,3 +1,5 @@
+import { gauge } from "../core/memory-gauge.ts";
+
 /** Takes the body of a request. After a reset neither function is called. */
 export interface BodyReader {
   data(piece: Buffer): void;
@@ -50,6 +52,7 @@ export class RequestBody {
     if (this.#freshBytes + view.length > pieceBytesMax) this.settle();
     this.#fresh.push(view);
     this.#freshBytes += view.length;
+    gauge.allocated(view.length);
     return isFirst;
   }
 

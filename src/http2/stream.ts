@@ -1,4 +1,5 @@
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { RequestHead } from "./fields.ts";
 import { uint32 } from "./frame-writer.ts";
 import { errorCode, frameType } from "./frames.ts";
@@ -54,7 +55,7 @@ export class OpenStream implements Stream {
   isWritable = true;
   onDrain: (() => void) | undefined;
   /** Bytes that the client may still send. */
-  window: number = limits.grpcStreamWindowBytes;
+  window: number = shares.streamWindowBytes;
   receivedBytes = 0;
   /** The answer was sent or given up. The client may still be sending. */
   isClosed = false;
@@ -175,7 +176,7 @@ export class OpenStream implements Stream {
     if (this.#silence !== undefined && performance.now() - this.#answeredMs < limits.refusedRequestMsMax)
       this.#silence.refresh();
     this.#consumedBytes += bytes;
-    if (this.#consumedBytes < limits.grpcStreamWindowBytes / 4 || this.body.isComplete || this.#isForgotten)
+    if (this.#consumedBytes < shares.streamWindowBytes / 4 || this.body.isComplete || this.#isForgotten)
       return;
     this.#host.sender.control(frameType.windowUpdate, 0, this.outgoing.id, uint32(this.#consumedBytes));
     this.window += this.#consumedBytes;

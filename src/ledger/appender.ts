@@ -5,6 +5,7 @@
  * @module
  */
 
+import { gauge } from "../core/memory-gauge.ts";
 import { ChurnMap } from "../core/churn-map.ts";
 import { idempotentId } from "../core/entry-id.ts";
 import type { CheckedInput } from "../core/validate.ts";
@@ -51,6 +52,7 @@ export class Appender {
     const entries = queued.entries + this.#waitingEntries;
     const bytes = queued.bytes + this.#waitingBytes;
     const ownBytes = bytesOf(inputs);
+    if (!gauge.hasRoom(ownBytes, "alone")) return Promise.reject(gauge.exceeded());
     if (!isQueueCrowded(entries + inputs.length, bytes + ownBytes)) return this.#append(contextId, inputs);
     try {
       const release = this.#shares.take(

@@ -8,6 +8,7 @@
 import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
 import {
   type Change,
@@ -116,8 +117,8 @@ export class Committer {
   /** Plans the unit and queues it. Throws what its plan throws, or UNAVAILABLE if the queue is full. */
   enqueue(unit: Unit): void {
     if (
-      this.#queuedEntries + unit.entries > limits.queuedEntriesMax ||
-      this.#queuedBytes + unit.bytes > limits.queuedBytesMax
+      this.#queuedEntries + unit.entries > shares.queuedEntries ||
+      this.#queuedBytes + unit.bytes > shares.queuedBytes
     ) {
       throw overloaded(this.queued, unit);
     }
@@ -224,7 +225,7 @@ export class Committer {
     for (const unit of this.#queue) {
       entries += unit.entries;
       bytes += unit.bytes;
-      if (count > 0 && (entries > this.#commitEntriesMax || bytes > limits.commitBytesMax)) break;
+      if (count > 0 && (entries > this.#commitEntriesMax || bytes > shares.commitBytes)) break;
       if (count > 0 && (isFirstAlone || unit.isAlone === true)) break;
       count += 1;
     }

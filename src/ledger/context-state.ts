@@ -1,5 +1,5 @@
 import { ChurnMap } from "../core/churn-map.ts";
-import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { SharedState, Sharing } from "./sharing.ts";
 import type { Head, NewRow, SignedHead, Store, StoredContext, StoredEntry } from "./store-port.ts";
 import type { ContextTree } from "../proofs/context-tree.ts";
@@ -236,7 +236,7 @@ export class ContextTable {
   }
 
   #evict(): void {
-    const sizeMax = limits.contextsCachedMax - readsPerEviction;
+    const sizeMax = shares.contextsCached - readsPerEviction;
     if (this.#states.size <= sizeMax) return;
     // A bounded look at the oldest ones: those in use move to the young end, and so do those used lately while looks are to spare.
     let looks = 8 * readsPerEviction;

@@ -1,4 +1,4 @@
-import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { type Holder, SharedPool } from "../core/shared-pool.ts";
 import { overloaded } from "./store-failure.ts";
 
@@ -11,13 +11,13 @@ interface Load {
 const uncountedPart = 1 / 8;
 
 export function isQueueCrowded(entries: number, bytes: number): boolean {
-  return entries > limits.queuedEntriesMax * uncountedPart || bytes > limits.queuedBytesMax * uncountedPart;
+  return entries > shares.queuedEntries * uncountedPart || bytes > shares.queuedBytes * uncountedPart;
 }
 
 /** Shares the queue for the disk between callers. An append that is queued is never cut. */
 export class QueueShares {
-  readonly #entries = new SharedPool(limits.queuedEntriesMax);
-  readonly #bytes = new SharedPool(limits.queuedBytesMax);
+  readonly #entries = new SharedPool(shares.queuedEntries);
+  readonly #bytes = new SharedPool(shares.queuedBytes);
 
   /** Takes room for an append beside all that is `queued`, and returns how to give it back. Throws UNAVAILABLE if there is none. */
   take(holder: Holder | undefined, append: Load, queued: Load): () => void {

@@ -1,6 +1,6 @@
 import { refused } from "../core/reasons.ts";
 import { LedgerError } from "../core/errors.ts";
-import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { DatabaseError, StoreError } from "./store-port.ts";
 
 /** Returns what a client is told when the store fails; anything but a StoreError is INTERNAL. */
@@ -33,10 +33,10 @@ export function overloaded(
   { entries, bytes }: { readonly entries: number; readonly bytes: number },
   unit: { readonly entries: number },
 ): LedgerError {
-  const tooMany = entries + unit.entries > limits.queuedEntriesMax;
+  const tooMany = entries + unit.entries > shares.queuedEntries;
   return refused("OVERLOADED", `the server has ${entries} entries (${bytes} bytes) waiting for the disk`, {
     value: tooMany ? entries : bytes,
-    limit: tooMany ? limits.queuedEntriesMax : limits.queuedBytesMax,
+    limit: tooMany ? shares.queuedEntries : shares.queuedBytes,
     remedy: "retry later with the same idempotency_key",
     retryAfterMs: 200,
   });

@@ -1,4 +1,5 @@
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { decodeStored } from "./data-loss.ts";
 import type { StoredEntry } from "./store-port.ts";
 
@@ -59,7 +60,7 @@ export class Tail {
       this.#bytes += entry.wire.length;
     }
     this.#spans.clear();
-    this.trim(limits.tailBytesMax);
+    this.trim(shares.tailBytes);
   }
 
   /** Drops the oldest entries until at most `bytesMax` bytes are held. */

@@ -2,6 +2,7 @@ import { refused } from "../core/reasons.ts";
 import { asError, type LedgerError } from "../core/errors.ts";
 import type { Frontier, Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
 import { type Holder, type Share, SharedPool } from "../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
@@ -41,7 +42,7 @@ export class WatchRegistry {
   readonly #followers = new Map<(error: LedgerError) => void, FollowedContexts>();
   #flushing = false;
   #failure = Promise.withResolvers<Error>();
-  readonly #pool = new SharedPool(limits.watchersMax);
+  readonly #pool = new SharedPool(shares.watchers);
   #tailBytes = 0;
 
   constructor(parts: {
@@ -198,7 +199,7 @@ export class WatchRegistry {
 
   #dropOldTails(): void {
     for (const { tail } of this.#groups.values()) {
-      if (this.#tailBytes <= limits.tailBytesMax) return;
+      if (this.#tailBytes <= shares.tailBytes) return;
       this.#tailBytes -= tail.bytes;
       tail.clear();
     }

@@ -1,6 +1,7 @@
 import type { LedgerError } from "../core/errors.ts";
 import type { Frontier, Hash } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
+import { gauge } from "../core/memory-gauge.ts";
 import type { Clock } from "../core/ports.ts";
 import type { ContextState } from "./context-state.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
@@ -53,6 +54,8 @@ export interface WatcherWorld {
   /** Called once when the watcher is over, for whatever reason. */
   forget(watcher: Watcher): void;
 }
+
+const roomRetryMs = 250;
 
 /**
  * A cursor and a wake-up. It reads what follows its cursor from the shared tail, or from the store
@@ -117,7 +120,7 @@ export class Watcher {
       if (!this.lagging) return;
       const span = this.#world.tail.spanAfter(this.#cursor);
       if (span === undefined) this.#catchUp().catch(reportError);
-      else this.#send(span);
+      else if (this.#hasRoomFor(span.entries)) this.#send(span);
     }
   }
 
@@ -174,6 +177,7 @@ export class Watcher {
         entriesMax: limits.readPageEntries,
         bytesMax: limits.watcherBufferBytes,
       });
+      if (!this.#hasRoomFor(entries)) return;
       // Other work of the event loop comes before the next page.
       await this.#world.clock.yield();
       this.#reading = false;
@@ -187,6 +191,25 @@ export class Watcher {
       if (isStale()) this.wake();
       else this.end(fromStoreError(error));
     }
+  }
+
+  /** A page stays in memory until the client takes it. Without room for a large one, the watcher waits and reads it again. */
+  #hasRoomFor(entries: readonly StoredEntry[]): boolean {
+    let bytes = 0;
+    for (const { wire } of entries) bytes += wire.length;
+    if (gauge.hasRoomForPage(bytes)) return true;
+    this.#reading = true;
+    this.#awaitRoom(bytes);
+    return false;
+  }
+
+  #awaitRoom(bytes: number): void {
+    this.#world.clock.after(roomRetryMs, () => {
+      if (this.#over) return;
+      if (!gauge.hasRoomForPage(bytes)) return this.#awaitRoom(bytes);
+      this.#reading = false;
+      this.wake();
+    });
   }
 
   #reset(sequence: number): void {

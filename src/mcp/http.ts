@@ -12,6 +12,7 @@ import {
 } from "@modelcontextprotocol/server";
 import { createLedgerClient, type LedgerClient } from "../client/index.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { toConnectError } from "../rpc/connect-error.ts";
@@ -27,7 +28,7 @@ export interface McpHttpParts extends Omit<McpParts, "client" | "callerId"> {
 }
 
 /** Apart from the budget of other requests, so that these cannot crowd them out. */
-const budget = new ByteBudget(limits.mcpHeldBytesMax, "MCP requests");
+const budget = ByteBudget.scaled(shares.mcpBytes, limits.mcpHeldBytesMax, "MCP requests");
 /** What a request holds besides its body and the entries that it reads. */
 const requestBytes = 64 * 1024;
 /** Clients of 2025 cancel with a second request. Their session id has no state: it only tells whose request is meant. */

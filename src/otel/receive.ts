@@ -8,6 +8,7 @@ import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Log } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
@@ -34,7 +35,11 @@ export type Receiver = (request: Request, path: string, pass: Pass) => Promise<R
 export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
   const bounds = boundsOf(requestMib);
   // Apart from the budget of other requests, so that telemetry cannot crowd them out.
-  const budget = new ByteBudget(bounds.heldBytesMax, "OpenTelemetry requests");
+  const budget = ByteBudget.scaled(
+    Math.floor((bounds.heldBytesMax * shares.otlpPercent) / 100),
+    bounds.heldBytesMax,
+    "OpenTelemetry requests",
+  );
   const losses = new LossLog(log);
   return async (request, path, pass) => {
     if (path === "/v1/metrics")

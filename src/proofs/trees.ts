@@ -6,6 +6,7 @@
 
 import { type Frontier, type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import { entryMissing } from "../ledger/data-loss.ts";
 import type { NewSubtree, Store } from "../ledger/store-port.ts";
 import { subtreeWidth } from "./completed-subtrees.ts";
@@ -87,7 +88,7 @@ export class Trees {
     const edge = hasher.extend(before, leaves, "rfc6962");
     if (edge.size < size) throw entryMissing(edge.size + 1);
     if (size >= edgeLeavesMin && changes === this.#changes) {
-      if (this.#edges.set(log, edge).size > limits.contextsCachedMax) this.#edges.clear();
+      if (this.#edges.set(log, edge).size > shares.contextsCached) this.#edges.clear();
     }
     return edge;
   }

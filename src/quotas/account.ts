@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
 import type { Quota } from "../core/quota.ts";
 import { refused } from "../core/reasons.ts";
 import { overloaded } from "../ledger/store-failure.ts";
@@ -139,7 +140,7 @@ export class Account<Kind extends Total = Total> {
     if (waiting.entries === 0 && this.#covers(write)) return this.#run(write, run);
     // A load holds no more memory than a batch.
     const place = { ...nothing, entries: 1, bytes: Math.min(write.cost.bytes, limits.batchBytesMax) };
-    if (waiting.entries >= limits.queuedEntriesMax || waiting.bytes + place.bytes > limits.queuedBytesMax)
+    if (waiting.entries >= shares.queuedEntries || waiting.bytes + place.bytes > shares.queuedBytes)
       return Promise.reject(overloaded(waiting, write.cost));
     this.#waiting = plus(waiting, place);
     const failureBefore = this.#failure;

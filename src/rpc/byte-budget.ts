@@ -2,6 +2,8 @@ import { refused } from "../core/reasons.ts";
 import type { ConnectError } from "@connectrpc/connect";
 import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { gauge } from "../core/memory-gauge.ts";
+import { shares } from "../core/memory-shares.ts";
 import { type Holder, noHolder, type Share, SharedPool } from "../core/shared-pool.ts";
 import { toConnectError } from "./connect-error.ts";
 
@@ -18,7 +20,16 @@ interface BudgetState {
   readonly pool: SharedPool;
   /** Their shares are empty: accounts count the bytes. */
   readonly slow: Map<SlowAnswer, Share>;
+  /** What one call may hold outside the pool; 0 if the pool has its full size. */
+  readonly oversizeBytesMax: number;
 }
+
+/** The one call of the process that is too large for its pool. */
+let oversize: { readonly share: Share; readonly state: BudgetState; bytes: number } | undefined;
+/** Calls up to this size are the last to be refused when memory is short. */
+const smallBytesMax = 64 * 1024;
+/** Calls reserve room for several copies, which are not all in memory at once. */
+const aheadBytesMax = limits.answerBytesMax;
 
 /**
  * A bound on the bytes that all calls together hold in memory. Clients may be as slow as they like until others need the room:
@@ -33,12 +44,19 @@ export class ByteBudget {
   constructor(bytesMax: number, what: string, holder: Holder = noHolder, state?: BudgetState) {
     this.#what = what;
     this.#holder = holder;
-    this.#state = state ?? { pool: new SharedPool(bytesMax), slow: new Map() };
+    this.#state = state ?? { pool: new SharedPool(bytesMax), slow: new Map(), oversizeBytesMax: 0 };
+  }
+
+  /** Returns a budget that has `bytesMax` of its `fullBytes`. One call at a time may still be as large as the full size. */
+  static scaled(bytesMax: number, fullBytes: number, what: string): ByteBudget {
+    const oversizeBytesMax = bytesMax < fullBytes ? fullBytes : 0;
+    const state = { pool: new SharedPool(bytesMax), slow: new Map(), oversizeBytesMax };
+    return new ByteBudget(bytesMax, what, noHolder, state);
   }
 
   /** Of all callers. */
   get held(): number {
-    return this.#state.pool.held;
+    return this.#state.pool.held + (oversize?.state === this.#state ? oversize.bytes : 0);
   }
 
   /** Returns the same budget, with accounts and answers that count for `holder`. */
@@ -48,12 +66,39 @@ export class ByteBudget {
 
   /** Returns the account of one call. */
   open(): ByteAccount {
-    const { pool } = this.#state;
-    const share = pool.open(this.#holder);
-    return new ByteAccount(share, (change) => {
-      if (change > 0 && pool.held + change > pool.capacity) this.#cutStalled();
-      if (!share.add(change)) throw this.exceeded();
-    });
+    const share = this.#state.pool.open(this.#holder);
+    return new ByteAccount(share, (change) => this.#add(share, change));
+  }
+
+  #add(share: Share, change: number): void {
+    const state = this.#state;
+    const { pool } = state;
+    if (change > 0 && oversize?.share !== share && pool.held + change > pool.capacity) {
+      cutStalled(state);
+      if (state.oversizeBytesMax > 0 && share.amount + change > pool.capacity / 2) this.#leavePool(share);
+    }
+    const outside = oversize?.share === share ? oversize : undefined;
+    if (outside !== undefined) outside.bytes = Math.max(0, outside.bytes + change);
+    // A stream that has passed its large message makes way for the next one.
+    if (outside?.bytes === 0) oversize = undefined;
+    const fits = outside === undefined ? share.add(change) : outside.bytes <= state.oversizeBytesMax;
+    if (!fits) throw this.exceeded();
+    if (change <= 0) return;
+    const isAlone =
+      outside !== undefined ||
+      share.amount <= smallBytesMax ||
+      (oversize === undefined && pool.held === share.amount);
+    if (gauge.hasRoom(Math.min(change, aheadBytesMax), isAlone ? "alone" : "shared")) return;
+    cutStalled(state);
+    throw gauge.exceeded();
+  }
+
+  /** Makes a call the oversize one, unless another is. */
+  #leavePool(share: Share): void {
+    if (oversize !== undefined) cutStalled(oversize.state);
+    if (oversize !== undefined) return;
+    oversize = { share, state: this.#state, bytes: share.amount };
+    share.add(-share.amount);
   }
 
   /** An answer waits for its client, until it is left. */
@@ -71,11 +116,6 @@ export class ByteBudget {
     slow.delete(answer);
   }
 
-  #cutStalled(): void {
-    const before = performance.now() - limits.answerStalledMs;
-    for (const answer of [...this.#state.slow.keys()]) if (answer.takenMs < before) answer.cut(notTaken());
-  }
-
   /** Returns what a call is told that finds no room. */
   exceeded(): LedgerError {
     return refused("OVERLOADED", `the server holds too many bytes of ${this.#what}`, {
@@ -84,6 +124,11 @@ export class ByteBudget {
       retryAfterMs: 500,
     });
   }
+}
+
+function cutStalled({ slow }: BudgetState): void {
+  const before = performance.now() - limits.answerStalledMs;
+  for (const answer of [...slow.keys()]) if (answer.takenMs < before) answer.cut(notTaken());
 }
 
 function notTaken(): ConnectError {
@@ -100,12 +145,12 @@ function displaced(limit: number): ConnectError {
 
 /** Returns the budget of requests that are in memory because they are not complete, all connections together. */
 export function requestBudget(): ByteBudget {
-  return new ByteBudget(limits.bodiesBytesMax, "unfinished requests");
+  return ByteBudget.scaled(shares.bodiesBytes, limits.bodiesBytesMax, "unfinished requests");
 }
 
 /** Returns the budget of answers that are being read or have not been taken by their clients, all connections together. */
-export function answerBudget(): ByteBudget {
-  return new ByteBudget(limits.answersBytesMax, "answers on their way");
+export function answerBudget(what = "answers on their way"): ByteBudget {
+  return ByteBudget.scaled(shares.answersBytes, limits.answersBytesMax, what);
 }
 
 /**
@@ -129,7 +174,8 @@ export class ByteAccount {
 
   /** Counts that this many bytes are held now. Throws like {@link add}. */
   set(bytes: number): void {
-    if (bytes !== this.#share.amount) this.add(bytes - this.#share.amount);
+    const held = oversize?.share === this.#share ? oversize.bytes : this.#share.amount;
+    if (bytes !== held) this.add(bytes - held);
   }
 
   /** As {@link Share.onCut}. */
@@ -139,6 +185,7 @@ export class ByteAccount {
 
   /** Gives everything back. Idempotent. */
   close(): void {
+    if (oversize?.share === this.#share) oversize = undefined;
     this.#share.close();
   }
 

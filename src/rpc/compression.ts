@@ -2,6 +2,9 @@ import type { Compression, UniversalServerRequest } from "@connectrpc/connect/pr
 import { compressionBrotli, compressionGzip } from "@connectrpc/connect-node";
 import type { DescMethod } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { limits } from "../core/limits.ts";
+import { gauge } from "../core/memory-gauge.ts";
+import { shares } from "../core/memory-shares.ts";
 import { messageBytesMax, messageTooLong } from "./incoming/message-check.ts";
 
 /** What requests may be compressed with, and answers if the client accepts it. */
@@ -44,9 +47,7 @@ export function answerCompression(accepted: string | null | undefined): Compress
   return undefined;
 }
 
-/** Requests that are decompressed at the same time; each may grow to the size its method allows. */
-const concurrencyMax = 4;
-
+/** Requests that are being decompressed; each may grow to the size its method allows. */
 let running = 0;
 const waiting: (() => void)[] = [];
 
@@ -64,15 +65,32 @@ export async function plainMessage(
   const bytesMax = messageBytesMax(method);
   if (bytes.length > bytesMax) throw messageTooLong(method.input, bytesMax, bytes.length);
   if (compression === undefined) return bytes;
-  if (running >= concurrencyMax) await new Promise<void>((resolve) => waiting.push(resolve));
+  if (running >= shares.decompressions) await new Promise<void>((resolve) => waiting.push(resolve));
   running += 1;
   try {
-    return await compression.decompress(bytes, bytesMax);
+    return await decompress(compression, bytes, bytesMax);
   } catch (error) {
-    const isTooLong = error instanceof ConnectError && error.code === Code.ResourceExhausted;
-    throw isTooLong ? messageTooLong(method.input, bytesMax) : error;
+    throw isTooLong(error) ? messageTooLong(method.input, bytesMax) : error;
   } finally {
     running -= 1;
     waiting.shift()?.();
   }
+}
+
+/** The result is in memory twice, in pieces and joined. Without room for the longest message, a short one is still read. */
+async function decompress(
+  compression: Compression,
+  bytes: Uint8Array,
+  bytesMax: number,
+): Promise<Uint8Array> {
+  if (gauge.hasRoom(2 * bytesMax, "alone")) return await compression.decompress(bytes, bytesMax);
+  const shortBytesMax = Math.min(bytesMax, limits.appendRequestBytesMax);
+  if (!gauge.hasRoom(2 * shortBytesMax, "alone")) throw gauge.exceeded();
+  return await compression.decompress(bytes, shortBytesMax).catch((error: unknown) => {
+    throw isTooLong(error) ? gauge.exceeded() : error;
+  });
+}
+
+function isTooLong(error: unknown): boolean {
+  return error instanceof ConnectError && error.code === Code.ResourceExhausted;
 }

@@ -4,9 +4,11 @@
  * @module
  */
 
+import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
 import { ClusterWriter } from "../cluster/store/tables.ts";
 import { type CreateTables, serveWriter } from "../store/writer-worker.ts";
 
+inheritMemoryLimit();
 const tables: CreateTables[] = [];
 tables.push((db) => new ClusterWriter(db));
 serveWriter(tables[0]);

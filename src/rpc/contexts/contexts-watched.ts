@@ -1,5 +1,5 @@
 import type { LedgerError } from "../../core/errors.ts";
-import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, SharedPool } from "../../core/shared-pool.ts";
 
@@ -16,7 +16,7 @@ export class ContextsWatched {
   readonly #pool: SharedPool;
   #streams = 0;
 
-  constructor(contextsMax: number = limits.allWatchedContextsMax) {
+  constructor(contextsMax: number = shares.watchedContexts) {
     this.#pool = new SharedPool(contextsMax);
   }
 

@@ -1,4 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { gauge } from "../../core/memory-gauge.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { checkText } from "../../core/validate.ts";
@@ -40,8 +41,18 @@ export async function* followContexts(
     positions.length > 0
       ? followFromPositions(parts, message, request, signal)
       : parts.ledger.follow({ ...request, after: onlyNew ? "now" : after }, signal);
-  for await (const events of pages) yield response(events);
+  for await (const events of pages) {
+    requireRoomFor(events);
+    yield response(events);
+  }
   throwReason(signal);
+}
+
+/** Throws UNAVAILABLE if memory is too short for a page. The client continues from its cursor. */
+export function requireRoomFor(events: readonly FollowEvent[]): void {
+  let bytes = 0;
+  for (const { news } of events) if (news.kind === "entry") bytes += news.entry.wire.length;
+  if (!gauge.hasRoomForPage(bytes)) throw gauge.exceeded();
 }
 
 async function* followFromPositions(

@@ -1,10 +1,9 @@
-import { limits } from "../../core/limits.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { errorCode } from "../../http2/frames.ts";
 import { pieceBytes } from "../../http2/sender.ts";
 import type { Stream } from "../../http2/stream.ts";
 import type { Span } from "../../ledger/tail.ts";
-import { type ByteAccount, ByteBudget, type SlowAnswer } from "../byte-budget.ts";
+import { answerBudget, type ByteAccount, type ByteBudget, type SlowAnswer } from "../byte-budget.ts";
 import { writeWatchFrames } from "../fast/plain-answers.ts";
 import { Code, ConnectError } from "@connectrpc/connect";
 
@@ -44,7 +43,7 @@ export interface Rooms {
 
 /** Returns the room of one listener, whose reads count in the `answers` of all. */
 export function roomsOf(answers: ByteBudget): Rooms {
-  const room = (what: string): Unsent => new Unsent(new ByteBudget(limits.answersBytesMax, what));
+  const room = (what: string): Unsent => new Unsent(answerBudget(what));
   return {
     reads: new Unsent(answers),
     appends: room("appended entries on their way back"),

@@ -1,4 +1,6 @@
 import { limits } from "../../core/limits.ts";
+import { gauge } from "../../core/memory-gauge.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { uncountedBytesMax } from "../fast/plain-requests.ts";
@@ -35,12 +37,10 @@ export async function* allOf({ bytes, rest }: ReceivedBody): AsyncGenerator<Uint
 }
 
 /**
- * Bodies whose lengths are no more than this together are read in one go, which takes half the time. How much of them has come does
- * not show, so those beyond it are read and counted in pieces: clients that announce much and send little take no room.
+ * Reads bodies whole, as long as there is room for them in the budget of all. Up to `announcedBytes` together they are read in one
+ * go, which takes half the time. How much of them has come does not show, so those beyond it are read and counted in pieces:
+ * clients that announce much and send little take no room.
  */
-const announcedBytesMax = 32 * 1024 * 1024;
-
-/** Reads bodies whole, as long as there is room for them in the budget of all. */
 export class BodyReader {
   readonly #budget: ByteBudget;
   #announcedBytes = 0;
@@ -59,7 +59,7 @@ export class BodyReader {
   ): Promise<ReceivedBody> {
     if (length !== undefined && length <= uncountedBytesMax)
       return { bytes: await request.bytes(), rest: undefined };
-    if (length === undefined || length > bytesMax || this.#announcedBytes + length > announcedBytesMax)
+    if (length === undefined || length > bytesMax || !this.#mayReadAtOnce(length))
       return await this.#inPieces(request, bytesMax, holder);
     this.#announcedBytes += length;
     try {
@@ -67,6 +67,10 @@ export class BodyReader {
     } finally {
       this.#announcedBytes -= length;
     }
+  }
+
+  #mayReadAtOnce(length: number): boolean {
+    return this.#announcedBytes + length <= shares.announcedBytes && gauge.hasRoom(length, "shared");
   }
 
   async #inPieces(request: Request, bytesMax: number, holder: Holder): Promise<ReceivedBody> {
@@ -105,18 +109,28 @@ export function announcedLength({ headers }: Request): number | undefined {
  * an answer, and take one that overtakes it for a broken connection. Never rejects.
  */
 export async function letPass(
-  read: () => Promise<{ readonly done?: boolean }>,
+  read: () => Promise<{ readonly done?: boolean; readonly value?: Uint8Array | undefined }>,
   ms: number = limits.refusedRequestMsMax,
 ): Promise<void> {
-  const late = Promise.withResolvers<{ readonly done: true }>();
-  const giveUp = (): void => late.resolve({ done: true });
+  const late = Promise.withResolvers<void>();
+  const giveUp = (): void => late.resolve();
   const timer = setTimeout(giveUp, ms);
   const silence = setTimeout(giveUp, limits.refusedRequestSilenceMs);
+  let isOver = false;
+  // One race for all pieces: a race for each would keep them in memory as long as `late` is pending.
+  const drop = async (): Promise<void> => {
+    for (let next = await read(); next.done !== true; next = await read()) {
+      if (isOver) return;
+      gauge.allocated(next.value?.length ?? 0);
+      silence.refresh();
+    }
+  };
   try {
-    while ((await Promise.race([read(), late.promise])).done !== true) silence.refresh();
+    await Promise.race([drop(), late.promise]);
   } catch {
     // The client has gone.
   } finally {
+    isOver = true;
     clearTimeout(timer);
     clearTimeout(silence);
   }

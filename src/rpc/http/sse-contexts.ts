@@ -10,7 +10,7 @@ import { EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
 import type { FollowEvent, FollowNews, FollowRequest } from "../../ledger/order/follow-port.ts";
 import { Bell } from "../bell.ts";
 import { callCode, toConnectError } from "../connect-error.ts";
-import { damagedEntry } from "../contexts/follow-contexts.ts";
+import { damagedEntry, requireRoomFor } from "../contexts/follow-contexts.ts";
 import { OpenCall } from "../fast/direct-calls.ts";
 import { entryMessage } from "../messages.ts";
 import { listedPrefix } from "./context-pattern.ts";
@@ -78,6 +78,7 @@ export async function followOverSse(parts: SseParts, request: Request): Promise<
     stream.write(encodeUtf8(retryField + comments + texts.of(first.value ?? [])));
     const send = async (): Promise<void> => {
       for await (const events of pages) {
+        requireRoomFor(events);
         stream.write(encodeUtf8(texts.of(events)));
         while (stream.isFull && !over.signal.aborted) await room.heard();
       }

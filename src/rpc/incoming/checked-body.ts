@@ -6,6 +6,8 @@
  * @module
  */
 
+import { gauge } from "../../core/memory-gauge.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
 import type { DescMethod } from "@bufbuild/protobuf";
 import {
@@ -193,7 +195,8 @@ async function* checkedMessage(
     account.add(piece.length);
     pieces.push(piece);
   }
-  yield parse(await unpacked(Buffer.concat(pieces, length), reading), reading);
+  if (!gauge.hasRoom(length, "alone")) throw gauge.exceeded();
+  yield parse(await unpacked(Buffer.concat(pieces.splice(0), length), reading), reading);
 }
 
 /** Passes a body on frame by frame. */
@@ -232,9 +235,26 @@ function parse(
     parsed.add(checkBinary(bytes, method.input), []);
     return emptyBinary;
   }
+  requireRoomForJson(bytes.length);
   const { message, ignored } = checkJson(bytes, method.input);
   parsed.add(message, ignored);
   return emptyJson;
+}
+
+/** Parsing copies a message as text, as values and as decoded bytes. */
+function requireRoomForJson(length: number): void {
+  if (length > shares.jsonLoadBytes)
+    throw refused(
+      "SNAPSHOT_TOO_LARGE",
+      `a message of ${length} bytes in JSON needs more memory than the server has`,
+      {
+        field: "snapshot",
+        value: length,
+        limit: shares.jsonLoadBytes,
+        remedy: "send it as binary protobuf or with LoadStream, or give the server more memory",
+      },
+    );
+  if (!gauge.hasRoom(3 * length, "alone")) throw gauge.exceeded();
 }
 
 function without(header: Headers, ...names: string[]): Headers {

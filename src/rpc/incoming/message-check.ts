@@ -21,6 +21,7 @@ import { tooManyCauses } from "../../core/check-causes.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
 import { LedgerError, quote, type ErrorFacts } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { withoutByteOrderMark } from "../../core/text-file.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { batchTooLong, tooManyPairs } from "../../core/validate.ts";
@@ -137,7 +138,6 @@ function tooManyParts(desc: DescMessage, field: DescField | undefined): LedgerEr
 
 const bounds = new Map<DescMethod, number>([
   [ContextService.method.append, limits.appendRequestBytesMax],
-  [ContextService.method.load, limits.loadRequestBytesMax],
   [LedgerService.method.appendBatch, limits.requestBytesMax],
   [LedgerService.method.appendStream, limits.requestBytesMax],
   [LedgerService.method.watchContexts, limits.requestBytesMax],
@@ -148,6 +148,7 @@ const bounds = new Map<DescMethod, number>([
 
 /** Returns how many bytes one request message of a method may have, in any form, decompressed. */
 export function messageBytesMax(method: DescMethod): number {
+  if (method === ContextService.method.load) return shares.loadBytes;
   return bounds.get(method) ?? limits.smallRequestBytesMax;
 }
 
