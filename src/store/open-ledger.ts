@@ -7,6 +7,7 @@
 
 import { Database } from "bun:sqlite";
 import { closeSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { shares } from "../core/memory-shares.ts";
 import { syncDirectory } from "../system/replace-file.ts";
 import { createOwnFile, type DataPaths, directoryError, fileBytes } from "./data-directory.ts";
 import { applicationId, migrate } from "./migrations.ts";
@@ -19,9 +20,6 @@ export interface OpenLedgerOptions {
   /** FULL is the only safe choice; tests prove that others lose data. */
   readonly synchronous?: "FULL" | "OFF";
 }
-
-/** Pages of the file that the writer keeps in memory. */
-const writerCacheKiB = 16 * 1024;
 
 /** Opens the ledger for its one writer. The caller holds the lock of the directory. Throws StoreOpenError. */
 export function openLedger(paths: DataPaths, options: OpenLedgerOptions): Database {
@@ -102,7 +100,7 @@ function configure(db: Database, synchronous: "FULL" | "OFF"): void {
   db.run("PRAGMA checkpoint_fullfsync = ON");
   // Checkpoints are this program's own decision, off the commit path.
   db.run("PRAGMA wal_autocheckpoint = 0");
-  db.run(`PRAGMA cache_size = -${writerCacheKiB}`);
+  db.run(`PRAGMA cache_size = -${Math.floor(shares.writerCacheBytes / 1024)}`);
   db.run("PRAGMA cell_size_check = ON");
   // Pages are zeroed when they are freed. A wipe relies on that.
   db.run("PRAGMA secure_delete = ON");
