@@ -8,6 +8,7 @@
 import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
 import { limits } from "../core/limits.ts";
+import { gauge } from "../core/memory-gauge.ts";
 import type { StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { nodesMerged } from "./heap/log-merger.ts";
@@ -152,6 +153,7 @@ function commit(
     else reply({ kind: "committed", call, outcome });
     parts.upkeep.committed();
   });
+  gauge.allocated(packed?.byteLength ?? 0);
 }
 
 function* job(wiper: Wiper, request: WriterRequest & { kind: "wipe" | "compact" }): Steps<void> {
