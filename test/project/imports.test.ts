@@ -96,7 +96,16 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: none,
   },
   search: {
-    mayUse: ["core", "access", "derived", "json-lines", "ledger", "tasks", "system/in-lanes.ts"],
+    mayUse: [
+      "core",
+      "access",
+      "derived",
+      "json-lines",
+      "ledger",
+      "tasks",
+      "system/in-lanes.ts",
+      "system/keep-within-memory.ts",
+    ],
     packages: ["node:"],
   },
   causes: {

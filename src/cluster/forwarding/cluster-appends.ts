@@ -1,6 +1,6 @@
 import { refused } from "../../core/reasons.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
-import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { type AppendInput, type CheckedInput, checkInputs, checkContextId } from "../../core/validate.ts";
 import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
@@ -43,7 +43,7 @@ export class ClusterAppends {
   readonly #parts: ClusterParts;
   readonly #forwarder: Forwarder;
   /** The queue for the disk does not know of them yet, and a home may be away for seconds. */
-  readonly #waiting = new ByteBudget(limits.queuedBytesMax, "appends that wait for other nodes");
+  readonly #waiting = new ByteBudget(shares.queuedBytes, "appends that wait for other nodes");
 
   constructor(parts: ClusterParts, forwarder: Forwarder) {
     this.#parts = parts;

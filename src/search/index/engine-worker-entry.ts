@@ -4,7 +4,9 @@
  * @module
  */
 
+import { inheritMemoryLimit } from "../../system/keep-within-memory.ts";
 import { createEngine } from "../segments/engine.ts";
 import { serveEngine } from "./engine-worker-server.ts";
 
+inheritMemoryLimit();
 serveEngine(createEngine);

@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
@@ -43,7 +44,7 @@ export class ScanPool {
   /** How to end each scan that waits for its client, and since when it waits. */
   readonly #waiting = new Map<(reason: unknown) => void, number>();
 
-  constructor(clock: ScanClock, scansMax: number = limits.scansMax, bytesMax: number = limits.scansBytesMax) {
+  constructor(clock: ScanClock, scansMax: number = limits.scansMax, bytesMax: number = shares.scansBytes) {
     this.#clock = clock;
     this.#turns = new Turns(clock);
     this.#places = new SharedPool(scansMax);

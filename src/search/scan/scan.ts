@@ -8,7 +8,7 @@
  */
 
 import { compareCodePoints, type Entry } from "../../core/entry.ts";
-import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkSelection, Matcher } from "../documents/matcher.ts";
@@ -65,7 +65,10 @@ const entryFrameBytes = 80;
 export async function* scanEntries(
   call: ScanCall,
   request: ScanRequest,
-  bounds: ScanBounds = limits,
+  bounds: ScanBounds = {
+    scanTableBytesMax: shares.scanTableBytes,
+    scanBufferBytesMax: shares.scanBufferBytes,
+  },
 ): AsyncGenerator<ScanBatch, void> {
   checkSelection(request.selection);
   const token = request.resumeToken === "" ? undefined : parseScanToken(request.resumeToken);

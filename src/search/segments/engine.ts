@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shares } from "../../core/memory-shares.ts";
 import { randomInt } from "node:crypto";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
@@ -48,9 +49,6 @@ export interface EngineSizes {
   readonly windowPostings: number;
 }
 
-const defaultSizes: EngineSizes = { cacheBytes: 24 * 1024 * 1024, windowPostings: 65_536 };
-/** Holds 100,000 vectors of 384 dimensions. */
-const defaultVectorCacheBytes = 40 * 1024 * 1024;
 /** Searches that run at a time. */
 const searchesMax = 4;
 /** The garbage that building leaves for each byte of an entry, at least. */
@@ -58,7 +56,7 @@ const garbagePerEntryByte = 4;
 
 export function createEngine(
   readRows: ReadRows,
-  sizes: EngineSizes = defaultSizes,
+  sizes: EngineSizes = { cacheBytes: shares.segmentCacheBytes, windowPostings: 65_536 },
   preselection: Preselection = defaultPreselection,
 ): IndexEngine {
   return new SegmentEngine(readRows, sizes, preselection);
@@ -75,7 +73,7 @@ class SegmentEngine implements IndexEngine {
 
   constructor(
     readRows: ReadRows,
-    { cacheBytes, vectorCacheBytes = defaultVectorCacheBytes, windowPostings }: EngineSizes,
+    { cacheBytes, vectorCacheBytes = shares.vectorCacheBytes, windowPostings }: EngineSizes,
     preselection: Preselection,
   ) {
     this.#readRows = async (index, addresses) => {

@@ -1,9 +1,8 @@
-/** A full collection of the Worker's heap takes about 20 ms. */
-const bytesPerCollection = 16 * 1024 * 1024;
+import { shares } from "../../core/memory-shares.ts";
 
 /**
  * Collects garbage after a number of bytes. Left to itself, JavaScriptCore keeps about 100 MB of rows that were read once or have
- * left the cache.
+ * left the cache. A full collection of the Worker's heap takes about 20 ms.
  */
 export class GarbageMeter {
   readonly #collect: () => void;
@@ -15,7 +14,7 @@ export class GarbageMeter {
 
   add(bytes: number): void {
     this.#bytes += bytes;
-    if (this.#bytes < bytesPerCollection) return;
+    if (this.#bytes < shares.indexGarbageBytes) return;
     this.#bytes = 0;
     this.#collect();
   }
