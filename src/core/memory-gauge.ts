@@ -23,6 +23,8 @@ const ceilings = {
   shared: 0.65,
   /** A small append, or the only large call. */
   alone: 0.85,
+  /** The one call that is larger than its pool. It asks before each copy. */
+  oversize: 0.92,
 } as const;
 
 /** Below this part of the limit, garbage is left to the runtime. Above it, it is collected whenever the process has grown by a step. */
@@ -31,7 +33,7 @@ const collectStep = 1 / 16;
 /** The use is read again when this part of the limit was allocated. */
 const readStep = 1 / 512;
 /** Work that finds no room causes a collection at most so often, unless it needs a whole step. Watchers ask again and again. */
-const collectIntervalMs = { watch: 2000, shared: 100, alone: 100 } as const;
+const collectIntervalMs = { watch: 2000, shared: 100, alone: 100, oversize: 100 } as const;
 const smallPageBytesMax = 16 * 1024;
 /** As entries, encoded, and in the buffer of the connection. */
 const copiesPerPage = 3;
@@ -77,7 +79,7 @@ export class MemoryGauge {
     this.allocated(bytes);
     const usedMax = this.#limitBytes * ceilings[kind] - bytes;
     if (this.#usedBytes <= usedMax) return true;
-    const isLarge = kind === "alone" && bytes >= this.#limitBytes * collectStep;
+    const isLarge = kind !== "watch" && bytes >= this.#limitBytes * collectStep;
     if (isLarge || probe.monotonicMs() - this.#collectedMs >= collectIntervalMs[kind]) this.#collect(probe);
     return this.#usedBytes <= usedMax;
   }

@@ -84,11 +84,9 @@ export class ByteBudget {
     const fits = outside === undefined ? share.add(change) : outside.bytes <= state.oversizeBytesMax;
     if (!fits) throw this.exceeded();
     if (change <= 0) return;
-    const isAlone =
-      outside !== undefined ||
-      share.amount <= smallBytesMax ||
-      (oversize === undefined && pool.held === share.amount);
-    if (gauge.hasRoom(Math.min(change, aheadBytesMax), isAlone ? "alone" : "shared")) return;
+    const isAlone = share.amount <= smallBytesMax || (oversize === undefined && pool.held === share.amount);
+    const kind = isAlone ? "alone" : "shared";
+    if (gauge.hasRoom(Math.min(change, aheadBytesMax), outside === undefined ? kind : "oversize")) return;
     cutStalled(state);
     throw gauge.exceeded();
   }

@@ -195,7 +195,7 @@ async function* checkedMessage(
     account.add(piece.length);
     pieces.push(piece);
   }
-  if (!gauge.hasRoom(length, "alone")) throw gauge.exceeded();
+  if (!gauge.hasRoom(length, length > shares.bodiesBytes ? "oversize" : "alone")) throw gauge.exceeded();
   yield parse(await unpacked(Buffer.concat(pieces.splice(0), length), reading), reading);
 }
 
