@@ -54,6 +54,7 @@ export function sharesOf(limitBytes: number) {
     contextsCached: share(limits.contextsCachedMax, 2048),
     writerCacheBytes: share(16 * MiB, 1024),
     segmentCacheBytes: share(24 * MiB, 1024),
+    freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 960),
     /** In full, 100,000 vectors of 384 dimensions. */
     vectorCacheBytes: share(40 * MiB, 2048),
 

@@ -6,6 +6,7 @@
  */
 
 import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { readEntries } from "../../derived/entry-reader.ts";
 import type { IndexSource } from "../../derived/index-parts.ts";
 import type { SegmentInfo, SequenceRange } from "../../derived/segments.ts";
@@ -49,7 +50,6 @@ interface FreshSet {
 /** A server of an older version erases without changing the generation, so no segment lives long. */
 const lifeMs = 5000;
 const scopesMax = 64;
-const keptBytesMax = 4 * limits.searchFreshBytesMax;
 const piecesMax = 16;
 
 export class FreshSegments {
@@ -134,7 +134,7 @@ export class FreshSegments {
     this.#kept.set(scope, { set, cancelExpiry });
     let bytes = this.#kept.values().reduce((sum, kept) => sum + kept.set.bytes, 0);
     for (const [oldest, kept] of this.#kept) {
-      if (this.#kept.size <= scopesMax && bytes <= keptBytesMax) break;
+      if (this.#kept.size <= scopesMax && bytes <= shares.freshSegmentsBytes) break;
       bytes -= kept.set.bytes;
       this.#evict(oldest);
     }
