@@ -7,6 +7,8 @@ import { ContextService } from "../../src/gen/converge/context/v1/context_pb.ts"
 import { answerBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
 import { plainMessage } from "../../src/rpc/compression.ts";
 import { letPass } from "../../src/rpc/http/received-body.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { createSystemClock } from "../../src/system/system-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 
@@ -71,6 +73,12 @@ describe("a server with 256 MiB", () => {
     expect(() => budget.open().add(MiB)).toThrow("short of memory");
     use(230);
     expect(() => requestBudget().open().add(MiB)).toThrow("short of memory");
+  });
+
+  test("ends a scan that needs more when memory is full", () => {
+    const slot = new ScanPool(createSystemClock()).open(undefined, new AbortController().signal);
+    use(230);
+    expect(() => slot.hold("value", MiB)).toThrow("short of memory");
   });
 
   test("collects the bodies of refused calls", async () => {

@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { gauge } from "../../core/memory-gauge.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
@@ -72,6 +73,12 @@ export class ScanPool {
       if (amount > 0 && pool.held + amount > pool.capacity) this.#endStalled();
       if (!share.add(amount))
         end(overloaded(pool === this.#places ? "scans and counts" : "bytes of scans", pool));
+      else if (
+        pool === bytes &&
+        amount > 0 &&
+        !gauge.hasRoom(amount, bytes.held > share.amount ? "shared" : "alone")
+      )
+        end(gauge.exceeded());
       ended.signal.throwIfAborted();
     };
     signal.addEventListener("abort", abort);
