@@ -237,6 +237,7 @@ export const reasons = {
         CONTEXT_NOT_LOGGED: "find the damage with verify",
         ENTRY_DAMAGED: null,
         ENTRY_MISSING: "restore the data directory from a copy",
+        ORDER_DAMAGED: "move the ledger to a new directory or database with `converge-ledger copy`",
         OWN_COPY_DAMAGED: "try again when it has been repaired from another copy",
         PEER_COPY_DAMAGED: "try again when it has been repaired from another copy",
         PEER_ROOT_DIFFERS: "verify the context there",

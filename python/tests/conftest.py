@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, settings
 from converge_ledger import AsyncLedger, Ledger
 from support.server import Server
 
-# The frameworks create millions of lasting objects, and the default threshold spends a seventh of the time on scanning them.
+# The frameworks create millions of lasting objects. Scanning them at the default threshold takes a tenth of the time.
 gc.set_threshold(50_000)
 
 _is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
