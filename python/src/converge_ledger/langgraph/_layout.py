@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal, TypedDict, TypeGuard
 
@@ -14,6 +14,7 @@ from converge_ledger import AsyncLedger, Entry, NewEntry
 from converge_ledger._adapters.names import name_of
 
 from ._pieces import PIECES_MAX
+from ._plain import is_plain, is_text
 
 CHECKPOINT_KEY_PREFIX = "checkpoint:"
 Serialized = tuple[str, bytes]
@@ -115,18 +116,33 @@ async def read_stored(thread: Thread, entry: Entry) -> Stored:
 
 
 def _is_stored(stored: Any) -> TypeGuard[Stored]:
-    match stored:
-        case {
-            "thread_id": _,
-            "checkpoint_ns": str(),
-            "checkpoint": {"channel_values": dict(), "channel_versions": dict()},
-            "metadata": dict(),
-            "values": dict(values),
-        } if all(type(keys) is list and 0 < len(keys) <= PIECES_MAX for keys in values.values()):
-            # A key that is named again would multiply the memory that its entry takes.
-            named = [key for keys in values.values() for key in keys]
-            return len({key for key in named if type(key) is str}) == len(named)
-    return False
+    if type(stored) is not dict or "thread_id" not in stored:
+        return False
+    checkpoint, metadata, values = (stored.get(name) for name in ("checkpoint", "metadata", "values"))
+    if type(checkpoint) is not dict or type(metadata) is not dict or type(values) is not dict:
+        return False
+    small, seen = checkpoint.get("channel_values"), checkpoint.get("versions_seen", {})
+    if type(small) is not dict or type(seen) is not dict:
+        return False
+    bookkeeping = [
+        *(stored.get(name) for name in ("thread_id", "text_versions")),
+        *(checkpoint.get(name) for name in ("v", "channel_versions", "versions_seen", "updated_channels")),
+        *(metadata.get(name) for name in ("step", "parents", "counters_since_delta_snapshot")),
+    ]
+    return (
+        all(map(is_text, [stored.get("checkpoint_ns"), checkpoint.get("id"), *small, *values]))
+        and all(type(versions) is dict for versions in [checkpoint.get("channel_versions"), *seen.values()])
+        and is_plain(bookkeeping)
+        and _are_keys_of_pieces(values.values())
+    )
+
+
+def _are_keys_of_pieces(lists: Collection[Any]) -> bool:
+    if not all(type(keys) is list and 0 < len(keys) <= PIECES_MAX for keys in lists):
+        return False
+    # A key that is named again would multiply the memory that its entry takes.
+    named = [key for keys in lists for key in keys]
+    return len({key for key in named if type(key) is str}) == len(named)
 
 
 def random_name() -> str:

@@ -55,7 +55,11 @@ def message_of(cls: type[BaseMessage], arguments: dict[str, Any]) -> BaseMessage
             raise ValueError(f"a stored {cls.__name__} has no {name}")
         fields[name] = type(value)() if value is default and isinstance(value, (dict, list)) else value
     for name, part_type in _PART_TYPES.items():
-        for part in fields.get(name) or ():
+        if (parts := fields.get(name)) is None:
+            continue
+        if type(parts) not in (list, tuple) or any(type(part) is not dict for part in parts):
+            raise ValueError(f"a stored {cls.__name__} has something else in place of a list of dicts as its {name}")
+        for part in parts:
             part.setdefault("type", part_type)
     return assemble(cls, fields, arguments)
 

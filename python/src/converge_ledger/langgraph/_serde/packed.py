@@ -12,6 +12,7 @@ import re
 import sys
 import zoneinfo
 from collections import deque
+from collections.abc import Iterable
 from enum import Enum
 from typing import Any, NamedTuple
 
@@ -145,7 +146,7 @@ def _rebuilt(value: Any, allowed: AllowedTypes) -> Any:
     if value.code == _DELTA_SNAPSHOT:
         return _DeltaSnapshot(content)
     if value.code == _NUMPY_ARRAY:
-        return _array_of(*_list_of(_plain(content, allowed)))
+        return _array_of(*_list_of(plain(content, allowed)))
     if value.code > _DELTA_SNAPSHOT:
         raise ValueError(f"the msgpack extension type {value.code} is not supported")
     return _object_of(value.code, _list_of(content), allowed)
@@ -158,30 +159,47 @@ def _list_of(value: Any) -> list[Any]:
     return value
 
 
-def _plain(value: Any, allowed: AllowedTypes) -> Any:
+def plain(value: Any, allowed: AllowedTypes) -> Any:
     """Returns the argument of a function that parses it, and so would call the methods of any object in it."""
     cls = type(value)
     if cls is list or cls in _CONTAINERS:
         for item in value.items() if cls is dict else value:
-            _plain(item, allowed)
-    elif cls not in _SCALARS and not allowed.lists(cls):
+            plain(item, allowed)
+    elif cls not in _SCALARS and cls not in PARSING_CLASSES and not _is_listed_constant(cls, allowed):
         raise ValueError(f"stored data has a {cls.__name__} in place of a plain value")
     return value
+
+
+def _is_listed_constant(cls: type, allowed: AllowedTypes) -> bool:
+    """Another listed class, such as `Command`, can hold an unlisted object and call its `__repr__`."""
+    return issubclass(cls, (Enum, datetime.tzinfo)) and allowed.lists(cls)
+
+
+def _names_of(names: Iterable[Any]) -> list[str]:
+    found = list(names)
+    if not all(issubclass(type(name), str) for name in found):
+        raise ValueError("stored data has no text in place of the name of a field")
+    return found
 
 
 def _check_arguments(cls: type, code: int, argument: Any, allowed: AllowedTypes) -> None:
     """Keeps objects of unlisted classes from the places where a built-in class does more than hold them."""
     has_fields = cls in (Item, SearchItem) or issubclass(cls, BaseModel) or dataclasses.is_dataclass(cls)
-    if (has_fields or code in (_KEYWORDS, _PYDANTIC_V1)) and type(argument) is not dict:
-        raise ValueError(f"stored data has a {type(argument).__name__} in place of the fields of {cls.__name__}")
+    if has_fields or code in (_KEYWORDS, _PYDANTIC_V1):
+        if type(argument) is not dict:
+            raise ValueError(f"stored data has a {type(argument).__name__} in place of the fields of {cls.__name__}")
+        _names_of(argument)
     if cls in PARSING_CLASSES:
-        _plain(argument, allowed)
+        plain(argument, allowed)
     elif cls in (Item, SearchItem):
         _list_of(argument["namespace"])
-    elif cls in (Interrupt, Send) and type(argument) is dict:
-        _plain([argument.get("ns"), argument.get("timeout")], allowed)
+        plain([argument.get("created_at"), argument.get("updated_at")], allowed)
+    elif cls is Interrupt and "ns" in argument:
+        plain([argument["ns"], argument.get("id")], allowed)
+    elif cls is Send and type(argument) is dict:
+        plain(argument.get("timeout"), allowed)
     elif issubclass(cls, deque) and code == _ARGUMENTS:
-        _plain(_list_of(argument)[1:], allowed)
+        plain(_list_of(argument)[1:], allowed)
 
 
 def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
@@ -189,13 +207,13 @@ def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
     if type(module) is not str or type(name) is not str:
         raise ValueError("stored data has no text in place of the name of a class")
     if (code, module, name) == (_ARGUMENTS, "re", "compile"):
-        return re.compile(*_list_of(_plain(argument, allowed)))
+        return re.compile(*_list_of(plain(argument, allowed)))
     cls = allowed.listed(module, name)
     if cls is None:
         return _unlisted_object_of(code, content, allowed)
     _check_arguments(cls, code, argument, allowed)
     if code == _METHOD:
-        if cls is not datetime.datetime or _plain(rest, allowed) != ["fromisoformat"]:
+        if cls is not datetime.datetime or plain(rest, allowed) != ["fromisoformat"]:
             raise ValueError(f"stored data names a method of {module}.{name}, and no method is called")
         return datetime.datetime.fromisoformat(argument)
     if cls is zoneinfo.ZoneInfo:
@@ -204,7 +222,7 @@ def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
             raise ValueError(f"the time zone {argument!r:.200} is unknown")
         return zoneinfo.ZoneInfo(argument)
     if issubclass(cls, BaseModel):
-        return _model_of(cls, argument, set(_list_of(rest[0])))
+        return _model_of(cls, argument, set(_names_of(_list_of(rest[0]))))
     if dataclasses.is_dataclass(cls):
         return _dataclass_of(cls, argument)
     if issubclass(cls, _CONTAINERS) and not hasattr(cls, "_asdict"):
@@ -220,7 +238,7 @@ def _unlisted_object_of(code: int, content: list[Any], allowed: AllowedTypes) ->
     cls = allowed.unlisted.find(module, name)
     if cls is None or not (code in (_ONE_ARGUMENT, _KEYWORDS, _PYDANTIC) or is_pydantic_v1(cls)):
         raise TypeNotAllowedError(f"{module}.{name}")
-    return restored(cls, argument, _list_of(rest[0]) if code == _PYDANTIC else [])
+    return restored(cls, argument, _names_of(_list_of(rest[0])) if code == _PYDANTIC else [])
 
 
 def _model_of(cls: type[BaseModel], fields: dict[str, Any], fields_set: set[str]) -> BaseModel:

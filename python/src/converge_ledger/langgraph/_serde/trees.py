@@ -13,7 +13,7 @@ from langgraph.checkpoint.serde.types import _DeltaSnapshot
 
 from .allowed import AllowedTypes
 from .messages import DEFAULTS, MESSAGE_CLASSES, arguments_of, message_of
-from .packed import pack, unpack
+from .packed import pack, plain, unpack
 
 _ESCAPED = "__lc_escaped__"
 _MESSAGE_IDS = {("langchain_core", "messages", cls.__name__): cls for cls in MESSAGE_CLASSES}
@@ -118,9 +118,11 @@ def _object_of(path: tuple[str, ...], arguments: dict[str, Any], allowed: Allowe
     if path in _MESSAGE_IDS:
         return message_of(_MESSAGE_IDS[path], arguments)
     if path == _DOCUMENT_ID:
+        # Validation converts each argument, and shows a wrong one by its `repr`.
+        plain([item for name, item in arguments.items() if name != "metadata" or type(item) is not dict], allowed)
         return Document(**arguments)
     if path == _PACKED_ID:
-        return unpack(base64.b64decode(arguments["base64"]), allowed)
+        return unpack(base64.b64decode(plain(arguments["base64"], allowed)), allowed)
     raise ValueError(f"stored JSON names the constructor {list(path)!r:.200}, which the saver does not load")
 
 
