@@ -1,8 +1,16 @@
 """Half an emoji, as a text that JavaScript has cut may end with."""
 
+import enum
+import re
+from collections import OrderedDict, deque
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
 from google.adk.memory.memory_entry import MemoryEntry
 from google.adk.runners import Runner
 from google.genai import types
+from pydantic import BaseModel, computed_field
 
 from adk_services.agent import EVERY_BYTE, IDS, USER, event, load, noting_agent, say
 
@@ -35,6 +43,40 @@ async def test_a_deeply_nested_value_keeps_its_surrogate(sessions):
         value = {"inner": value}
     await sessions.append_event(await sessions.create_session(**IDS), event(state={"deep": value}))
     assert (await load(sessions)).state == {"deep": value}
+
+
+class Typed(BaseModel):
+    queue: deque[Any]
+    lazy: Iterable[Any]
+    ordered: OrderedDict[Any, Any]
+    path: Path
+    _hidden: str = CUT
+
+    @computed_field
+    def shown(self) -> str:
+        return self._hidden
+
+
+def other_types():
+    """Returns pairs of a value and its JSON data, by name."""
+    typed = Typed(queue=deque([CUT]), lazy=[CUT], ordered={CUT: CUT}, path=Path(CUT))
+    return {
+        "deque": (deque([{"inner": deque([CUT], 1)}]), [{"inner": [CUT]}]),
+        "generator": ((each for each in [[CUT]]), [[CUT]]),
+        "iterator": (iter(deque([CUT])), [CUT]),
+        "enum": (enum.Enum("Cut", {"A": CUT}).A, CUT),
+        "path": (Path(CUT), CUT),
+        "pattern": (re.compile("[\ud80f-\udfff]"), "[\ud80f-\udfff]"),
+        "model": (typed, {"queue": [CUT], "lazy": [CUT], "ordered": {CUT: CUT}, "path": CUT, "shown": CUT}),
+    }
+
+
+async def test_any_value_that_pydantic_serializes_keeps_its_surrogate(sessions, caplog):
+    state, metadata = ({name: value for name, (value, _) in other_types().items()} for _ in range(2))
+    await sessions.append_event(await sessions.create_session(**IDS), event(state=state, custom_metadata=metadata))
+    stored = await load(sessions)
+    assert stored.state == stored.events[0].custom_metadata == {name: data for name, (_, data) in other_types().items()}
+    assert caplog.messages == []
 
 
 async def test_a_turn_with_a_lone_surrogate_is_remembered_and_found(sessions, memory):
