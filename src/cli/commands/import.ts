@@ -130,10 +130,12 @@ async function importFiles(
   for (const path of files.length === 0 ? ["-"] : files)
     sources.push(await describeSource(path, options.source));
   const { importSource } = await import("../import/import-source.ts");
+  const { ContextIndexes } = await import("../import/context-index.ts");
+  const indexes = new ContextIndexes(session.client);
   const totals: Totals = { added: 0, present: 0, contexts: new Set() };
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
-    for (const source of sources) await importSource({ session, options, progress, totals }, source);
+    for (const source of sources) await importSource({ session, options, progress, totals, indexes }, source);
   } catch (error) {
     const { added, present } = totals;
     if (added + present > 0)

@@ -16,6 +16,8 @@ export interface FailedBatch {
 const callsMax = 32;
 /** The further the reader is ahead, the more entries of interleaved contexts share a batch. */
 const queuedBytesMax = 64 * 1024 * 1024;
+/** A context has one call at a time, so a longer queue only takes memory. */
+const queuedPerContextMax = 4 * limits.batchEntriesMax;
 const callsBytesMax = 32 * 1024 * 1024;
 const entryOverheadBytes = 400;
 
@@ -52,7 +54,9 @@ export class BatchSender {
     } else queue.push(queued);
     this.#queuedBytes += bytesOf(queued);
     this.#startCalls();
-    while (this.#queuedBytes >= queuedBytesMax && this.#calls > 0) await this.#changed.promise;
+    const isFull = (): boolean =>
+      this.#queuedBytes >= queuedBytesMax || (queue?.length ?? 0) >= queuedPerContextMax;
+    while (isFull() && this.#calls > 0) await this.#changed.promise;
   }
 
   /** Resolves when everything is stored, or a call has failed and the others have ended. */

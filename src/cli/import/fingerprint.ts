@@ -12,12 +12,12 @@ export interface Compared {
   readonly json: string;
 }
 
-/** Returns a digest that is equal for two exports of one record. It is never stored. */
+/** Returns a hexadecimal digest that is equal for two exports of one record. It is never stored. */
 export function fingerprintOf(kind: RecordKind, record: Compared): string {
   const compared = comparedParts(kind, record).map((json) => compactJson(json, Infinity));
   // Equal rows under the keys "january" and "february" are two records. Version 0.3.0 kept the spaces before a cell.
   const key = kind === "record" ? record.key.replaceAll(/\s/g, "") : "";
-  return hash("sha256", JSON.stringify([record.id?.trim(), key, compared]), "base64");
+  return hash("sha256", JSON.stringify([record.id?.trim(), key, compared]));
 }
 
 /** Tells if an entry has the fields of a conversation, and not a message. */

@@ -13,6 +13,7 @@ import type { Progress } from "../progress.ts";
 import { isCallError, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 import { BatchSender, type FailedBatch } from "./batch-sender.ts";
+import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
 import { EntryMaker, type EntryOptions, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import { isStored } from "./is-stored.ts";
@@ -41,12 +42,13 @@ export interface ImportRun {
   readonly options: SourceOptions;
   readonly progress: Progress;
   readonly totals: Totals;
+  readonly indexes: ContextIndexes;
 }
 
 /** Adds to the totals also if it fails. All records before a bad one are stored. */
 export async function importSource(run: ImportRun, source: Source): Promise<void> {
   const { session, totals } = run;
-  const writer = new RecordWriter(session.client);
+  const writer = new RecordWriter(session.client, run.indexes);
   // A pipe may stay silent for long, and the failure must not wait for its next line.
   const sender = new BatchSender(writer, session.signal, () => session.io.stdin.close());
   const readFault = await queueEntries(run, source, sender).then(() => undefined, asError);

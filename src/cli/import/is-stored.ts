@@ -3,7 +3,7 @@ import { idempotentId } from "../../core/entry-id.ts";
 import { erasedId } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import type { Session } from "../session.ts";
-import { hasher } from "./stored-records.ts";
+import { hasher } from "./context-index.ts";
 
 /** Tells if a context has an entry with the idempotency key; false if the caller may not read it. */
 export async function isStored(

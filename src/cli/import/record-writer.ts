@@ -1,21 +1,24 @@
 import { readFailure } from "../../client/failure.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import { quote } from "../../core/errors.ts";
+import type { ContextIndexes } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { isLongId } from "./shapes/chats.ts";
 import type { RecordKind } from "./shapes/shape.ts";
-import { type Reader, StoredRecords } from "./stored-records.ts";
+import { StoredRecords } from "./stored-records.ts";
 
 /** Appends the records of one input that the ledger does not have. */
 export class RecordWriter {
   /** What the user should know afterwards, by the name of the notice. Each tells of its first context. */
   readonly notices = new Map<string, string>();
-  readonly #client: Reader & Pick<LedgerClient, "putBatch">;
+  readonly #client: Pick<LedgerClient, "putBatch">;
+  readonly #indexes: ContextIndexes;
   /** Undefined for a context that the caller may not read. */
   readonly #stored = new Map<string, StoredRecords | undefined>();
 
-  constructor(client: Reader & Pick<LedgerClient, "putBatch">) {
+  constructor(client: Pick<LedgerClient, "putBatch">, indexes: ContextIndexes) {
     this.#client = client;
+    this.#indexes = indexes;
   }
 
   /** Returns how many entries were new. Calls for one context must not overlap. */
@@ -67,10 +70,8 @@ export class RecordWriter {
   }
 
   async #load(contextId: string, kind: RecordKind, signal: AbortSignal): Promise<StoredRecords | undefined> {
-    const stored = new StoredRecords(contextId, kind);
     try {
-      await stored.load(this.#client, signal);
-      return stored;
+      return new StoredRecords(await this.#indexes.read(contextId, kind, signal));
     } catch (error) {
       if (readFailure(error).code !== "PERMISSION_DENIED") throw error;
       this.#tell(

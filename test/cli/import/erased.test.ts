@@ -1,5 +1,6 @@
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
 import { runCli } from "../../../src/cli/cli.ts";
+import { ContextIndex, ContextIndexes } from "../../../src/cli/import/context-index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { memoryIo } from "../../support/memory-io.ts";
@@ -69,4 +70,53 @@ test("a row in the place of an erased one is left out with a notice", async () =
   await importRows("id,s\n1,a\n2,b\n");
   await client.erase("rows", 2);
   expect(await importRows("id,s\n1,a\n3,c\n")).toContain("in the place of erased entries");
+});
+
+test("many files into one context read each entry at most twice, and see what earlier files added", async () => {
+  using folder = temporaryDirectory();
+  const files = Array.from({ length: 20 }, (_, number) => `${folder.path}/${number}.jsonl`);
+  // Each file repeats five records of the one before.
+  for (const [number, file] of files.entries())
+    await Bun.write(file, Array.from({ length: 10 }, (_, at) => `{"id":${5 * number + at}}\n`).join(""));
+  const reads = spyOn(ContextIndex.prototype, "readOn");
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
+  try {
+    expect(await runCli(["import", ...files, "--context", "many"], io, clientTools)).toBe(0);
+    expect(new Set(reads.mock.contexts).size).toBe(2);
+  } finally {
+    reads.mockRestore();
+  }
+  const ids = (await Array.fromAsync(client.get("many"))).map(({ metadata }) => Number(metadata["id"]));
+  expect(ids).toEqual(Array.from({ length: 105 }, (_, id) => id));
+});
+
+test("a kept index reads only new entries, and is built again after an erasure or a fork", async () => {
+  let [contextId, read] = ["kept", 0];
+  const indexes = new ContextIndexes({
+    read: (_, entry) => client.read(contextId, entry),
+    async *get(_, options) {
+      for await (const entry of client.get(contextId, options)) {
+        read += 1;
+        yield entry;
+      }
+    },
+  });
+  const put = (context: string, ids: readonly string[]): Promise<unknown> =>
+    client.putBatch(
+      context,
+      ids.map((id) => ({ key: "k", payload: "{}", metadata: { id } })),
+    );
+  const known = async (): Promise<string> => {
+    const index = await indexes.read("kept", "record", new AbortController().signal);
+    return [..."abcdefx"].filter((id) => index.hasRecordId(id)).join("");
+  };
+  await put("kept", [..."abcde"]);
+  expect([await known(), await known(), read]).toEqual(["abcde", "abcde", 10]);
+  await put("kept", ["f"]);
+  expect([await known(), read]).toEqual(["abcdef", 12]);
+  await client.erase("kept", 2);
+  expect(await known()).toBe("acdef");
+  contextId = "other-branch";
+  await put(contextId, [..."axxxxxxx"]);
+  expect(await known()).toBe("ax");
 });
