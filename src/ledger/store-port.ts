@@ -57,6 +57,8 @@ export interface Removal {
   readonly from: Head;
   /** The head after it, with a smaller `latest` and the same log; undefined if nothing is left. */
   readonly to: Head | undefined;
+  /** True if `to.bytes` includes no erased entry, so that {@link Erased.bytes} of the log begins again at 0. */
+  readonly isRecounted?: boolean;
   /**
    * A new log number that no head may name: the entries keep their bytes and sequences there, until it is among
    * {@link Commit.unneeded}. Takes time for each entry. Without one all must go; their rows are discarded like those of a log

@@ -218,7 +218,7 @@ export class CommitWriter {
   }
 
   /** Returns false if the context has another head than the removal is based on. */
-  #remove({ contextId, from, to, archive }: Removal): boolean {
+  #remove({ contextId, from, to, isRecounted, archive }: Removal): boolean {
     const id = encodeUtf8(contextId);
     if (!this.#heads.isAt(id, from)) return false;
     const left = to?.latest ?? 0;
@@ -230,7 +230,7 @@ export class CommitWriter {
     if (to === undefined) this.#heads.delete(id, from.log);
     else this.#heads.update(to, false);
     this.#facts.forget(from.log, left);
-    this.#erasures.cut(from.log, to);
+    this.#erasures.cut(from.log, to, isRecounted);
     return true;
   }
 

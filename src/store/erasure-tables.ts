@@ -71,11 +71,11 @@ export class ErasureWriter {
     if (bytes > 0 && isOfContext) this.#sql.count.run(bytes);
   }
 
-  /** A context keeps only `left` of this log, or nothing. */
-  cut(log: number, left: Pick<Head, "latest" | "bytes"> | undefined): void {
+  /** A context keeps only `left` of this log, or nothing. See `Removal.isRecounted`. */
+  cut(log: number, left: Pick<Head, "latest" | "bytes"> | undefined, isRecounted = false): void {
     const [row] = this.#sql.erased.values(log);
     if (row !== undefined) {
-      const bytes = Math.min(Number(row[0]), left?.bytes ?? 0);
+      const bytes = isRecounted ? 0 : Math.min(Number(row[0]), left?.bytes ?? 0);
       const hiddenAt = Number(row[1]) > (left?.latest ?? 0) ? 0 : Number(row[1]);
       this.#sql.count.run(bytes - Number(row[0]));
       this.#sql.deleteErased.run(log);
