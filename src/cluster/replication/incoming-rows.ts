@@ -83,7 +83,7 @@ function invalidRow(contextId: string, sequence: number, problem: string): Ledge
 
 /**
  * Returns the head of a context whose entries after `last` are taken out. Its Lamport clock may only be kept, since nobody
- * remembers what it was there. Reads what is taken out.
+ * remembers what it was there. Reads what is taken out, and counts the rest again if that has an erased entry.
  */
 export async function truncatedHead(
   { hasher, clock }: Pick<LedgerInside, "hasher" | "clock">,
@@ -91,7 +91,7 @@ export async function truncatedHead(
   from: Head,
   last: StoredEntry,
   rows: (range: RowRange) => Promise<StoredEntry[]>,
-): Promise<Head> {
+): Promise<{ readonly to: Head; readonly isRecounted: boolean }> {
   const [verdict] = judgeRows(contextId, [last], hasher);
   const sum = async (after: number, through: number): Promise<{ bytes: number; hasErased: boolean }> => {
     const found = { bytes: 0, hasErased: false };
@@ -111,7 +111,7 @@ export async function truncatedHead(
   // The head counts erased entries with a size that nobody knows any more.
   const bytes = gone.hasErased ? (await sum(0, last.sequence)).bytes : from.bytes - gone.bytes;
   const appendedAtNs = verdict?.content?.appendedAtNs ?? from.appendedAtNs;
-  return { ...from, appendedAtNs, bytes, latest: last.sequence };
+  return { to: { ...from, appendedAtNs, bytes, latest: last.sequence }, isRecounted: gone.hasErased };
 }
 
 /**

@@ -155,10 +155,13 @@ export class Replicas {
     verification.interrupt(state.id);
     try {
       const last = after === 0 ? undefined : await this.#entry(state, after);
-      const to =
+      const left =
         last && (await truncatedHead(this.#ledger, state.id, from, last, (range) => this.rows(state, range)));
+      const to = left?.to;
       const log = store.newLog();
-      const removals = [{ contextId: state.id, from, to, archive: log }];
+      const removals = [
+        { contextId: state.id, from, to, isRecounted: left?.isRecounted === true, archive: log },
+      ];
       const archive: Archive = {
         contextId: state.id,
         log,
