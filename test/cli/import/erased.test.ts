@@ -108,15 +108,18 @@ test("a kept index reads only new entries, and is built again after an erasure o
     );
   const known = async (): Promise<string> => {
     const index = await indexes.read("kept", "record", new AbortController().signal);
-    return [..."abcdefx"].filter((id) => index.hasRecordId(id)).join("");
+    return "abcdefx"
+      .split("")
+      .filter((id) => index.hasRecordId(id))
+      .join("");
   };
-  await put("kept", [..."abcde"]);
+  await put("kept", "abcde".split(""));
   expect([await known(), await known(), read]).toEqual(["abcde", "abcde", 10]);
   await put("kept", ["f"]);
   expect([await known(), read]).toEqual(["abcdef", 12]);
   await client.erase("kept", 2);
   expect(await known()).toBe("acdef");
   contextId = "other-branch";
-  await put(contextId, [..."axxxxxxx"]);
+  await put(contextId, "axxxxxxx".split(""));
   expect(await known()).toBe("ax");
 });
