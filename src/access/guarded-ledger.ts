@@ -14,9 +14,10 @@ import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../ledger/orde
 import type { GetResult } from "../ledger/reader.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";
-import type { Integrity, LogName } from "../proofs/integrity.ts";
+import type { Integrity, LogName, VerifyStep } from "../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { SnapshotPart } from "../snapshots/snapshots.ts";
+import type { Turns } from "../tasks/turns.ts";
 import type { Need } from "./decide.ts";
 import type { Pass } from "./pass.ts";
 import { listReadable, listRecentReadable, readableContexts } from "./readable-list.ts";
@@ -40,7 +41,11 @@ export class GuardedLedger implements LedgerApi {
   }
 
   get integrity(): Integrity {
-    return guardedIntegrity(this.#pass, this.#ledger.integrity);
+    return guardedIntegrity(this.#pass, this.#ledger);
+  }
+
+  get turns(): Turns {
+    return this.#ledger.turns;
   }
 
   get hasOthers(): boolean {
@@ -98,11 +103,14 @@ export class GuardedLedger implements LedgerApi {
   }
 
   list(range: ListRange): Promise<ContextPage> {
-    return listReadable(this.#pass, range, (part) => this.#ledger.list(part));
+    return listReadable(this.#pass, range, (part) => this.#list(part));
   }
 
   listRecent(range: LastChangedRange): Promise<RecentPage> {
-    return listRecentReadable(this.#pass, range, this.#ledger);
+    return listRecentReadable(this.#pass, range, {
+      list: (part) => this.#list(part),
+      listRecent: (part) => this.turns.share(this.#pass.caller).then(() => this.#ledger.listRecent(part)),
+    });
   }
 
   onChange(listener: (contextId: string) => void): () => void {
@@ -118,7 +126,12 @@ export class GuardedLedger implements LedgerApi {
 
   snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
     this.#pass.demand(onContext("read", contextId));
-    return this.#ledger.snapshot(contextId);
+    return this.#ledger.snapshot(contextId, this.#pass.caller);
+  }
+
+  async #list(range: ListRange): Promise<ContextPage> {
+    await this.turns.share(this.#pass.caller);
+    return await this.#ledger.list(range);
   }
 
   /** Not `async`, which would cost every append further promises. */
@@ -156,11 +169,18 @@ export function needOfLog(log: LogName, part: "hashes" | "records"): Need {
   return part === "hashes" ? "caller" : onAll("read");
 }
 
-function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
+function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrity {
   const given = (need: Need): Integrity => {
     pass.demand(need);
     return integrity;
   };
+  async function* inTurns(steps: AsyncIterable<VerifyStep>): AsyncGenerator<VerifyStep, void> {
+    await turns.next(pass.caller);
+    for await (const step of steps) {
+      yield step;
+      if (step.kind === "progress") await turns.next(pass.caller);
+    }
+  }
   return {
     inclusion: async (id, sequence, size, profile) =>
       given(onContext("read", id)).inclusion(id, sequence, size, profile, pass.caller),
@@ -174,7 +194,10 @@ function guardedIntegrity(pass: Pass, integrity: Integrity): Integrity {
     checkpoint: async (log) => given(needOfLog(log, "hashes")).checkpoint(log),
     verifierKeys: async (log) => given(needOfLog(log, "hashes")).verifierKeys(log),
     tile: async (log, tile) => given(needOfLog(log, "hashes")).tile(log, tile),
-    entryBundle: async (log, bundle) => given(needOfLog(log, "records")).entryBundle(log, bundle),
-    verify: (log, signal) => given(needOfLog(log, "records")).verify(log, signal),
+    entryBundle: async (log, bundle) => {
+      await turns.next(pass.caller);
+      return await given(needOfLog(log, "records")).entryBundle(log, bundle);
+    },
+    verify: (log, signal) => inTurns(given(needOfLog(log, "records")).verify(log, signal)),
   };
 }

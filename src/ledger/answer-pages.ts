@@ -8,13 +8,13 @@
 import { contentHashFieldBytes, varintSize } from "../core/entry-wire.ts";
 import { asError, LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import type { Clock } from "../core/ports.ts";
 import type { ReadRange, StoredEntry } from "./store-port.ts";
 
 type Range = Omit<ReadRange, "log">;
 
 export interface AnswerPages {
-  readonly turns: Turns;
+  /** Resolves when the next page may be read. */
+  readonly turn: () => Promise<void>;
   /** Reads a page; it is empty only if nothing follows. */
   readonly page: (range: Range) => Promise<readonly StoredEntry[]>;
   /** Likewise, but what is in `wire` does not matter, only its length. */
@@ -30,7 +30,7 @@ export interface AnswerTerms {
   readonly entriesMax: number;
   /** 0 if the answer must be whole. */
   readonly maxBytes: number;
-  /** True if the first page may be a large one. */
+  /** True if the first page waits for a turn too. */
   readonly isLong: boolean;
   readonly newestFirst: boolean;
   readonly hold: ((bytes: number) => void) | undefined;
@@ -56,7 +56,7 @@ export async function readAnswer(
   let { after, through } = terms;
   while (after < through && entries.length < entriesMax) {
     const isFirst = entries.length === 0;
-    if (!isFirst || (isLong && pages.turns.isBusy)) await pages.turns.next();
+    if (!isFirst || isLong) await pages.turn();
     let page: readonly StoredEntry[];
     try {
       page = await pages.page({
@@ -151,7 +151,7 @@ async function restBytes(pages: AnswerPages, terms: AnswerTerms, bytesMax: numbe
   let bytes = 0;
   let count = 0;
   while (after < through && count < entriesMax) {
-    if (count > 0) await pages.turns.next();
+    if (count > 0) await pages.turn();
     const page = await pages.lengths({
       after,
       through,
@@ -174,33 +174,4 @@ function sumOf(entries: readonly StoredEntry[]): number {
   let bytes = 0;
   for (const entry of entries) bytes += answerBytes(entry);
   return bytes;
-}
-
-/**
- * Long work of many calls, step by step: each turn of the event loop has one step of one of them, however many there are, so
- * that everybody else waits for one step at most.
- */
-export class Turns {
-  readonly #clock: Pick<Clock, "yield">;
-  #last = Promise.resolve();
-  #waiting = 0;
-
-  constructor(clock: Pick<Clock, "yield">) {
-    this.#clock = clock;
-  }
-
-  /** True while others wait for their turn. */
-  get isBusy(): boolean {
-    return this.#waiting > 0;
-  }
-
-  /** Resolves when it is the caller's turn, in the order of the calls. */
-  next(): Promise<void> {
-    this.#waiting += 1;
-    this.#last = this.#last.then(async () => {
-      await this.#clock.yield();
-      this.#waiting -= 1;
-    });
-    return this.#last;
-  }
 }

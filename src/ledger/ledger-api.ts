@@ -17,6 +17,7 @@ import type { WatchSink } from "./watcher.ts";
 import type { Inclusion, Integrity } from "../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { SnapshotPart } from "../snapshots/snapshots.ts";
+import type { Turns } from "../tasks/turns.ts";
 
 /** When an append is acknowledged. */
 export interface AppendTerms {
@@ -39,8 +40,6 @@ export interface GetRequest extends Omit<GetInput, "contextId" | "key"> {
   readonly minSequence: bigint;
   /** True if any copy may answer, also one that has not heard of the newest entries. */
   readonly anyCopy?: boolean;
-  /** The caller whose share of the server's pools it takes. */
-  readonly holder?: Holder | undefined;
 }
 
 export interface WatchRequest {
@@ -92,6 +91,8 @@ export interface RecentPage extends Omit<ContextPage, "more"> {
 export interface LedgerApi {
   /** What can be proven. */
   readonly integrity: Integrity;
+  /** For the calls that read much and have no turns of their own, such as lists. */
+  readonly turns: Turns;
   /** Adds one entry; resolves when it is on disk on as many nodes as it must be. */
   append(contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended>;
   /** Adds entries to one context, all or none, and resolves likewise. */
@@ -130,7 +131,7 @@ export interface LedgerApi {
   /** Describes one context. Throws NOT_FOUND if it has no entries. */
   describe(contextId: string): Promise<ContextInfo>;
   /** Copies a context as it is now: the bytes of a version 3 snapshot, then what they hold. */
-  snapshot(contextId: string): AsyncGenerator<SnapshotPart, void>;
+  snapshot(contextId: string, holder?: Holder): AsyncGenerator<SnapshotPart, void>;
   /** Restores a snapshot; nothing is visible before all of it is verified. What `chunks` throws comes back as it is. */
   load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult>;
 }

@@ -9,6 +9,7 @@ import type { LedgerError } from "../core/errors.ts";
 import type { ConsumerChange } from "../core/consumer.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Clock, Inflate, Random, Zstd } from "../core/ports.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import {
   type AppendInput,
   checkAppend,
@@ -72,6 +73,7 @@ import type { SnapshotSummary } from "../snapshots/format/snapshot-format.ts";
 import { Loader, type LoadInput, type LoadResult } from "../snapshots/loader.ts";
 import { type SnapshotPart, Snapshots } from "../snapshots/snapshots.ts";
 import type { Spread } from "../proofs/node-log.ts";
+import { Turns } from "../tasks/turns.ts";
 
 export interface LedgerParts {
   readonly store: Store;
@@ -112,6 +114,7 @@ export class Ledger implements LedgerApi {
   readonly hasOthers: boolean;
   readonly erasures: LocalErasures;
   readonly order: LocalOrder;
+  readonly turns: Turns;
   protected readonly inside: LedgerInside;
   readonly #ids: IdSource;
   readonly #store: Store;
@@ -132,6 +135,7 @@ export class Ledger implements LedgerApi {
     const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
     const ids = new IdSource(parts.random);
     const origin: Origin = { clock, hasher, others, ids, newLog: () => store.newLog() };
+    this.turns = new Turns(clock);
     this.#ids = ids;
     this.#store = store;
     this.#others = others;
@@ -145,7 +149,7 @@ export class Ledger implements LedgerApi {
     };
     this.#contexts = new ContextTable(store, others && heads);
     this.#waits = new SequenceWaits(clock);
-    this.#watches = new WatchRegistry({ clock, read: (state, range) => this.#reader.page(state, range) });
+    this.#watches = new WatchRegistry({ clock, read: (...page) => this.#reader.pageInTurn(...page) });
     const dates = new DatesAhead(clock, observer);
     this.#committer = new Committer({
       store,
@@ -317,7 +321,8 @@ export class Ledger implements LedgerApi {
   }
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
-    return follow(this.inside, request, () => StoreWalk.begin(this.order, request), signal);
+    const parts = { ...this.order.parts, untaken: this.order.untaken };
+    return follow(parts, request, () => StoreWalk.begin(this.order, request), signal);
   }
 
   lag(request: LagRequest): Promise<Lag> {
@@ -354,9 +359,9 @@ export class Ledger implements LedgerApi {
   }
 
   /** Copies a context as it is now: the bytes of a version 3 snapshot, then what they hold. */
-  snapshot(contextId: string): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
+  snapshot(contextId: string, holder?: Holder): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
     checkContextId(contextId);
-    return this.#snapshots.snapshot(contextId);
+    return this.#snapshots.snapshot(contextId, holder);
   }
 
   /** Restores a snapshot; nothing is visible before all of it is verified. What `chunks` throws comes back as it is. */

@@ -9,9 +9,11 @@ import { type Cursor, encodeResumeToken, parseResumeToken } from "../core/cursor
 import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import type { KnownDamage } from "../damage/damage-list.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
-import { readAnswer, Turns } from "./answer-pages.ts";
+import { Turns } from "../tasks/turns.ts";
+import { readAnswer } from "./answer-pages.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import { entryDamaged, entryMissing } from "./data-loss.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
@@ -38,6 +40,8 @@ export interface GetInput {
    * `maxBytes` allows; bytes that found no room are given back as a negative number.
    */
   readonly hold?: (bytes: number) => void;
+  /** The caller whose turns and share of the server's pools it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 export interface GetResult {
@@ -49,16 +53,20 @@ export interface GetResult {
   readonly newestFirst: boolean;
 }
 
+/** A read of so many entries, or of about so many bytes, waits for a turn. */
+const largeRead = { entries: limits.readPageEntries, bytes: 64 * 1024 };
+
 export class Reader {
+  /** For the pages of long reads. */
+  readonly turns: Turns;
   readonly #store: Store;
   readonly #contexts: ContextTable;
-  readonly #turns: Turns;
   readonly #damage: KnownDamage;
 
   constructor(parts: { store: Store; contexts: ContextTable; clock: Clock; damage: KnownDamage }) {
     this.#store = parts.store;
     this.#contexts = parts.contexts;
-    this.#turns = new Turns(parts.clock);
+    this.turns = new Turns(parts.clock);
     this.#damage = parts.damage;
   }
 
@@ -121,6 +129,12 @@ export class Reader {
       if (page.length === 0 && damaged !== undefined) throw entryDamaged(damaged);
       return page;
     }
+  }
+
+  /** As `page`, in a turn of `holder` if the page may be large. */
+  pageInTurn(state: ContextState, range: Omit<ReadRange, "log">, holder?: Holder): Promise<StoredEntry[]> {
+    const read = (): Promise<StoredEntry[]> => this.page(state, range);
+    return mayBeLarge(state, range) ? this.turns.run(holder, read) : read();
   }
 
   /** Returns the resume token after the entry at `sequence`, or after nothing if it is 0. Throws DATA_LOSS if its hash is lost. */
@@ -222,7 +236,7 @@ export class Reader {
 
   async #collect(
     state: ContextState,
-    { key, limit, maxBytes, newestFirst = false, hold }: GetInput,
+    { key, limit, maxBytes, newestFirst = false, hold, holder }: GetInput,
     { after, through }: { readonly after: number; readonly through: number },
   ): ReturnType<typeof readAnswer> {
     const { head, local } = state;
@@ -232,12 +246,13 @@ export class Reader {
       if (head.bytes - erased > limits.answerBytesMax) throw answerTooLarge(state.id);
     }
     const pages = {
-      turns: this.#turns,
+      turn: () => this.turns.next(holder),
       page: (range: Omit<ReadRange, "log">) => this.page(state, range),
       lengths: async (range: Omit<ReadRange, "log">) =>
         state.head === undefined ? [] : await this.#store.read({ log: state.head.log, ...range }),
       tooLarge: () => answerTooLarge(state.id),
     };
+    const entriesMax = limit === 0 ? Number.POSITIVE_INFINITY : limit;
     return await readAnswer(pages, {
       after,
       through,
@@ -245,10 +260,19 @@ export class Reader {
       newestFirst,
       hold,
       key: key === "" ? undefined : key,
-      entriesMax: limit === 0 ? Number.POSITIVE_INFINITY : limit,
-      isLong: (head?.bytes ?? 0) >= limits.readPageBytes,
+      entriesMax,
+      isLong: mayBeLarge(state, { after, through, entriesMax }),
     });
   }
+}
+
+/** Judges by the mean size of the context's entries. */
+function mayBeLarge(
+  { head }: ContextState,
+  { after, through, entriesMax }: Pick<ReadRange, "after" | "through" | "entriesMax">,
+): boolean {
+  const count = Math.min(through - after, entriesMax);
+  return count >= largeRead.entries || (count * (head?.bytes ?? 0)) / (head?.latest ?? 1) >= largeRead.bytes;
 }
 
 function atMost(max: number, sequence: bigint): number {

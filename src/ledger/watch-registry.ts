@@ -10,7 +10,7 @@ import type { WatchRequest } from "./ledger-api.ts";
 import type { FollowedContexts } from "./order/follow-port.ts";
 import type { Reader } from "./reader.ts";
 import { isHistoryReplaced } from "./store-failure.ts";
-import type { ReadRange, StoredEntry } from "./store-port.ts";
+import type { StoredEntry } from "./store-port.ts";
 import { Tail } from "./tail.ts";
 import { Watcher, type WatchOptions, type WatchSink } from "./watcher.ts";
 import type { Trees } from "../proofs/trees.ts";
@@ -33,7 +33,7 @@ const watchersPerClockLook = 16;
  */
 export class WatchRegistry {
   readonly #clock: Clock;
-  readonly #read: (state: ContextState, range: Omit<ReadRange, "log">) => Promise<StoredEntry[]>;
+  readonly #read: Reader["pageInTurn"];
   /** By context; the ones whose tail grew last are at the end. */
   readonly #groups = new Map<ContextState, Group>();
   readonly #dirty = new Set<Group>();
@@ -45,10 +45,7 @@ export class WatchRegistry {
   readonly #pool = new SharedPool(shares.watchers);
   #tailBytes = 0;
 
-  constructor(parts: {
-    clock: Clock;
-    read: (state: ContextState, range: Omit<ReadRange, "log">) => Promise<StoredEntry[]>;
-  }) {
+  constructor(parts: { clock: Clock; read: Reader["pageInTurn"] }) {
     this.#clock = parts.clock;
     this.#read = parts.read;
   }
@@ -101,7 +98,7 @@ export class WatchRegistry {
       world: {
         clock: this.#clock,
         tail: group.tail,
-        read: this.#read,
+        read: (context, range) => this.#read(context, range, parts.holder),
         rebase: parts.rebase,
         forget: (gone) => this.#forget(group, gone, share),
       },

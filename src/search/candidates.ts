@@ -45,7 +45,7 @@ export function rankingSource(
 export class Candidates {
   /** Of the index. */
   readonly gaps = new Set<string>();
-  /** The last candidate that `next` has returned. */
+  /** The last candidate that was checked. */
   last: EntryPlace | undefined;
   readonly #source: CandidateSource;
   readonly #seen = new Set<string>();
@@ -59,7 +59,7 @@ export class Candidates {
     this.#count = source.firstCount;
   }
 
-  /** True if the index has no candidate that `next` has not returned. */
+  /** True if the index has no candidate that was not passed. */
   get isExhausted(): boolean {
     return this.#hasAll && this.#waiting.length === 0;
   }
@@ -68,9 +68,12 @@ export class Candidates {
   async next(count: number, signal: AbortSignal): Promise<readonly FusedCandidate[]> {
     while (this.#waiting.length === 0 && !this.#hasAll && this.#asked < limits.searchCandidatesMax)
       await this.#ask(signal);
-    const taken = this.#waiting.splice(0, count);
-    this.last = taken.at(-1) ?? this.last;
-    return taken;
+    return this.#waiting.slice(0, count);
+  }
+
+  /** Moves past the first candidate that `next` has returned. */
+  pass(): void {
+    this.last = this.#waiting.shift() ?? this.last;
   }
 
   async #ask(signal: AbortSignal): Promise<void> {

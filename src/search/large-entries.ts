@@ -5,24 +5,43 @@
  */
 
 import type { Entry } from "../core/entry.ts";
-import { SerialQueue } from "../tasks/serial.ts";
+import type { Holder } from "../core/shared-pool.ts";
+import { FairQueue } from "../tasks/fair-queue.ts";
 import { findingsOf } from "./documents/findings.ts";
 import type { Matcher } from "./documents/matcher.ts";
+import type { WorkTime } from "./work-time.ts";
 
 const smallPayloadBytesMax = 8 * 1024;
 /** The passages of an entry can take many times its size, so the process works on one entry at a time. */
-const checks = new SerialQueue();
+const checks = new FairQueue({
+  runningMax: 1,
+  waitingMax: Number.POSITIVE_INFINITY,
+  calls: "checks of large entries",
+});
 
 /** True if `matcher.matches` may take long. */
 export function needsSteps(matcher: Matcher, { payload }: Entry): boolean {
   return payload.length > smallPayloadBytesMax && matcher.query.words.length > 0;
 }
 
-/** Looks for the query in an entry, and calls `pause` between short steps. Its check, folding and excerpt then use the findings. */
-export async function findInSteps(matcher: Matcher, entry: Entry, pause: () => Promise<void>): Promise<void> {
+/** The search, scan or count that checks an entry. */
+export interface Checking {
+  readonly holder: Holder | undefined;
+  /** Awaited between short steps. */
+  readonly pause: () => Promise<void>;
+  readonly time?: WorkTime;
+}
+
+/** Looks for the query in an entry. Its check, folding and excerpt then use the findings. */
+export async function findInSteps(
+  matcher: Matcher,
+  entry: Entry,
+  { holder, pause, time }: Checking,
+): Promise<void> {
   const findings = findingsOf(entry, matcher.query);
-  await checks.run(async () => {
+  const counted = (work: () => boolean): boolean => time?.count(work) ?? work();
+  await checks.run(holder, undefined, async () => {
     await pause();
-    if (matcher.passesFilters(entry)) while (findings.step()) await pause();
+    if (counted(() => matcher.passesFilters(entry))) while (counted(() => findings.step())) await pause();
   });
 }

@@ -8,6 +8,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Turns } from "../tasks/turns.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { excerptOf } from "./documents/excerpt.ts";
@@ -25,11 +26,14 @@ import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
 import type { ContextPart } from "./selection.ts";
+import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {
   readonly index: EntryIndex;
   readonly questions?: Pick<QuestionEmbedder, "embed"> | undefined;
-  readonly clock: Pick<Clock, "yield" | "monotonicMs">;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  /** Shared by all searches of the server. */
+  readonly turns: Turns;
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get">;
   /** The selection's contexts that the caller may read. */
@@ -42,7 +46,7 @@ const lanesMax = 10;
 const sliceMs = 2;
 const gapsMax = 8;
 const neighboursCutText =
-  "the search ended at its limit of bytes to read, and the later hits lack their neighbours: ask for fewer hits";
+  "the search ended at its limit of bytes to read or of time, and the later hits lack their neighbours: ask for fewer hits";
 const nsPerMs = 1_000_000n;
 
 export class SearchRun {
@@ -58,6 +62,7 @@ export class SearchRun {
   /** The entries of hits so far: several parts lead to one split value. */
   readonly #taken = new Set<string>();
   readonly #nextSlice: ReturnType<typeof timeSlices>;
+  readonly #time: WorkTime;
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
@@ -68,7 +73,12 @@ export class SearchRun {
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     this.#hasWords = this.#matcher.query.words.length > 0;
     this.#isRanked = this.#hasWords || request.vector !== undefined;
-    this.#nextSlice = timeSlices(parts.clock, sliceMs);
+    const { clock, turns, holder } = parts;
+    this.#nextSlice = timeSlices(
+      { monotonicMs: () => clock.monotonicMs(), yield: () => turns.next(holder) },
+      sliceMs,
+    );
+    this.#time = new WorkTime(clock);
   }
 
   async answer(): Promise<SearchResult> {
@@ -147,14 +157,17 @@ export class SearchRun {
   /** Hits of earlier pages are found again, because later hits may only repeat them. */
   async #collect(candidates: Candidates, skipped: number, limit: number): Promise<Hit[]> {
     const hits: Hit[] = [];
-    for (let count = 0; count < skipped + limit && !this.#reader.hasReadEnough;) {
+    const checking = { holder: this.#parts.holder, pause: () => this.#pause(), time: this.#time };
+    for (let count = 0; count < skipped + limit && !this.#isSpent;) {
       const batch = await candidates.next(Math.min(lanesMax, skipped + limit - count), this.#signal);
       if (batch.length === 0) break;
       const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
       for (const [at, candidate] of batch.entries()) {
+        if (this.#time.isSpent) break;
+        candidates.pass();
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
-          await findInSteps(this.#matcher, read.entry, () => this.#pause());
+          await findInSteps(this.#matcher, read.entry, checking);
         const accepted = read && (await this.#accept(candidate, read));
         await this.#pause();
         if (accepted === undefined || (count += 1) <= skipped) continue;
@@ -173,16 +186,20 @@ export class SearchRun {
   ): Promise<{ readonly value: ReadEntry; readonly excerpt: string } | undefined> {
     const { entry } = read;
     const needsWord = this.#hasWords && !isByMeaning;
-    if (!(needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry))) return undefined;
+    const matches = (): boolean =>
+      needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry);
+    if (!this.#time.count(matches)) return undefined;
     // Without words, a split value is found by the entry that names it.
     if (!this.#isRanked && partsKeyOf(entry) !== undefined) return undefined;
     const value = await this.#reader.valueOf(contextId, read);
     const name = `${value?.entry.sequence} ${contextId}`;
     if (value === undefined || this.#taken.has(name)) return undefined;
     if (this.#request.newest && !(await this.#reader.isNewestOfKey(contextId, value))) return undefined;
-    const excerpt = this.#isRanked
-      ? this.#repeats.take(contextId, entry, limits.searchExcerptLengthMax)
-      : excerptOf(entry, undefined, limits.searchExcerptLengthMax);
+    const excerpt = this.#time.count(() =>
+      this.#isRanked
+        ? this.#repeats.take(contextId, entry, limits.searchExcerptLengthMax)
+        : excerptOf(entry, undefined, limits.searchExcerptLengthMax),
+    );
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
     return { value, excerpt };
@@ -191,7 +208,7 @@ export class SearchRun {
   async #withNeighbours(hit: Hit): Promise<Hit> {
     const { around } = this.#request;
     if (around === 0) return hit;
-    if (this.#reader.hasReadEnough) {
+    if (this.#isSpent) {
       this.#reader.gaps.add(neighboursCutText);
       return hit;
     }
@@ -201,7 +218,8 @@ export class SearchRun {
       for (const read of reads) {
         const { entry } = read;
         if (!isSearchable(entry) || partsKeyOf(entry) !== undefined) continue;
-        found.push(this.#room.fit(read, excerptOf(entry, undefined, limits.searchExcerptLengthMax)));
+        const excerpt = this.#time.count(() => excerptOf(entry, undefined, limits.searchExcerptLengthMax));
+        found.push(this.#room.fit(read, excerpt));
         await this.#pause();
       }
       return found;
@@ -210,6 +228,10 @@ export class SearchRun {
     this.#reader.release();
     await this.#pause();
     return { ...hit, before: before.toReversed(), after };
+  }
+
+  get #isSpent(): boolean {
+    return this.#reader.hasReadEnough || this.#time.isSpent;
   }
 
   #cutText(): string {

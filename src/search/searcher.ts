@@ -12,6 +12,7 @@ import { refused } from "../core/reasons.ts";
 import { SharedPool } from "../core/shared-pool.ts";
 import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
+import { Turns } from "../tasks/turns.ts";
 import { checkSelection } from "./documents/matcher.ts";
 import type { EntryIndex, Histogram, Periods } from "./index-port.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
@@ -28,9 +29,11 @@ export interface SearcherParts {
 export class Searcher {
   readonly #parts: SearcherParts;
   readonly #running = new SharedPool(limits.searchesMax);
+  readonly #turns: Turns;
 
   constructor(parts: SearcherParts) {
     this.#parts = parts;
+    this.#turns = new Turns(parts.clock);
   }
 
   /** Rejects with LedgerError. */
@@ -40,7 +43,7 @@ export class Searcher {
     checkAtMost("around", request.around, limits.searchAroundMax);
     checkVector(request);
     const contexts = readableParts(pass, request.selection.contexts);
-    const parts = { ...this.#parts, ledger: pass.ledger, contexts, holder: pass.caller };
+    const parts = { ...this.#parts, turns: this.#turns, ledger: pass.ledger, contexts, holder: pass.caller };
     return await this.#run(pass, signal, (ended) => new SearchRun(parts, request, ended).answer());
   }
 

@@ -3,6 +3,7 @@ import { refused } from "../core/reasons.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock, Zstd } from "../core/ports.ts";
+import type { Holder } from "../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
 import type { Reader } from "../ledger/reader.ts";
@@ -31,7 +32,7 @@ interface SnapshotsParts {
   readonly zstd: Zstd;
 }
 
-/** Copies contexts of any size in bounded memory, with a turn of the event loop after every page. */
+/** Copies contexts of any size in bounded memory, with a turn of the caller for every page. */
 export class Snapshots {
   readonly #parts: SnapshotsParts;
 
@@ -43,18 +44,18 @@ export class Snapshots {
    * Copies the entries that are committed now; later ones only if it needs the record of an erasure among them. Throws LedgerError: DATA_LOSS if an
    * entry is not what was appended.
    */
-  async *snapshot(contextId: string): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
+  async *snapshot(contextId: string, holder?: Holder): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
     const { contexts } = this.#parts;
     try {
       const state = await contexts.load(contextId);
       using _ = state.pin();
-      yield* this.#copy(state);
+      yield* this.#copy(state, holder);
     } catch (error) {
       throw fromStoreError(error);
     }
   }
 
-  async *#copy(state: ContextState): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
+  async *#copy(state: ContextState, holder?: Holder): AsyncGenerator<SnapshotPart<SnapshotSummary>, void> {
     const { clock, hasher, zstd } = this.#parts;
     const createdAtNs = clock.nowNs();
     const writer = new SnapshotWriter({ contextId: state.id, createdAtNs, hasher, damaged: entryDamaged });
@@ -79,7 +80,7 @@ export class Snapshots {
     }
 
     chunker.add(writer.begin());
-    for await (const page of this.#pages(state)) {
+    for await (const page of this.#pages(state, holder)) {
       compress(writer.add(page));
       await takeUntil(limits.snapshotBlocksCompressedMax - 1);
       for (const bytes of chunker.take(limits.snapshotChunkBytes)) yield { kind: "chunk", bytes };
@@ -92,18 +93,18 @@ export class Snapshots {
     yield { kind: "summary", summary, bytes: chunker.taken };
   }
 
-  async *#pages(state: ContextState): AsyncGenerator<readonly StoredEntry[], void> {
+  async *#pages(state: ContextState, holder?: Holder): AsyncGenerator<readonly StoredEntry[], void> {
     let through = state.head?.latest ?? 0;
     const erasures = new OpenErasures(this.#parts.hasher);
     const { cuts } = state;
     const bounds = { entriesMax: limits.snapshotTurnEntries, bytesMax: limits.readPageBytes };
     for (let after = 0; after < through;) {
+      await this.#parts.reader.turns.next(holder);
       const page = await this.#parts.reader.page(state, { after, through, ...bounds });
       // Other entries may have taken the places of lost ones already.
       if (state.cuts !== cuts && this.#parts.contexts.hasOtherWriters) throw historyReplaced(0);
       yield page;
       after += page.length;
-      await this.#parts.clock.yield();
       for (const row of page)
         if (isTombstone(row) || erasures.first !== undefined) erasures.add(entryOf(row));
       if (after < through || erasures.first === undefined) continue;

@@ -34,35 +34,33 @@ export class FairQueue {
   /** Settles like `work`. Rejects with OVERLOADED, or with the reason of `signal`. */
   async run<Result>(
     holder: Holder | undefined,
-    signal: AbortSignal,
+    signal: AbortSignal | undefined,
     work: () => Promise<Result>,
   ): Promise<Result> {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     if (this.#running < this.#options.runningMax) this.#running += 1;
     else await this.#wait(holder ?? noHolder, signal);
     // The place stays taken until the work has ended, also if its caller has gone.
-    return await orAborted(
-      work().finally(() => this.#passOn()),
-      signal,
-    );
+    const working = work().finally(() => this.#passOn());
+    return await (signal === undefined ? working : orAborted(working, signal));
   }
 
   /** Resolves with the place of a call that has ended. */
-  async #wait(holder: Holder, signal: AbortSignal): Promise<void> {
+  async #wait(holder: Holder, signal: AbortSignal | undefined): Promise<void> {
     const share = this.#pool.take(holder, 1);
     if (share === undefined) throw this.#tooMany();
     const waiter: Waiter = Promise.withResolvers();
     const leave = (reason: unknown): void => {
       if (this.#waiting.remove(holder, waiter)) waiter.reject(reason);
     };
-    const abort = (): void => leave(signal.reason);
+    const abort = (): void => leave(signal?.reason);
     this.#waiting.add(holder, waiter);
     share.onCut(() => leave(this.#tooMany()));
-    signal.addEventListener("abort", abort);
+    signal?.addEventListener("abort", abort);
     try {
       await waiter.promise;
     } finally {
-      signal.removeEventListener("abort", abort);
+      signal?.removeEventListener("abort", abort);
       share.close();
     }
   }

@@ -3,6 +3,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
+import type { Clock } from "../../src/core/ports.ts";
 import { excerptOf } from "../../src/search/documents/excerpt.ts";
 import { Matcher } from "../../src/search/documents/matcher.ts";
 import type { EntryIndex } from "../../src/search/index-port.ts";
@@ -13,6 +14,7 @@ import { scanEntries } from "../../src/search/scan/scan.ts";
 import type { SearchResult } from "../../src/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
 import { newWordCursor, visitWords, visitWordsUntil } from "../../src/search/text/words.ts";
+import { Turns } from "../../src/tasks/turns.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { entryWith, selectionOf } from "./documents/entries.ts";
 import { callOf } from "./scan/scanning.ts";
@@ -24,11 +26,11 @@ await append(world.ledger, "long", { payload: long.replace("green tea", "tea gre
 const selection = selectionOf({ text: '"green tea"' });
 
 /** Every time slice has ended when it is looked at. */
-function hurriedClock(): RunParts["clock"] & { yields: number } {
+function hurriedClock(stepMs = 2): Pick<Clock, "monotonicMs" | "yield"> & { yields: number } {
   let nowMs = 0;
   const clock = {
     yields: 0,
-    monotonicMs: (): number => (nowMs += 2),
+    monotonicMs: (): number => (nowMs += stepMs),
     async yield(): Promise<void> {
       clock.yields += 1;
     },
@@ -40,7 +42,7 @@ function search(
   contextId: string,
   sequences: readonly number[],
   around: number,
-  parts: Pick<RunParts, "clock" | "ledger">,
+  parts: Pick<RunParts, "ledger"> & { readonly clock: Pick<Clock, "monotonicMs" | "yield"> },
 ): Promise<SearchResult> {
   const candidates = sequences.map((sequence) => ({ contextId, sequence, timeMs: 1, score: 1 }));
   const index: EntryIndex = {
@@ -50,7 +52,11 @@ function search(
   };
   const request = { selection, limit: 100, around, newest: false, near: true, pageToken: "", hold() {} };
   const { signal } = new AbortController();
-  return new SearchRun({ ...parts, index, contexts: [selection.contexts] }, request, signal).answer();
+  return new SearchRun(
+    { ...parts, turns: new Turns(parts.clock), index, contexts: [selection.contexts] },
+    request,
+    signal,
+  ).answer();
 }
 
 test("a search gives way within an entry", async () => {
@@ -78,8 +84,11 @@ test("a count and an export give way within an entry", async () => {
 test("one entry at a time is in memory as passages, also if a check is ended", async () => {
   const pauses: string[] = [];
   const find = (name: string): Promise<void> =>
-    findInSteps(new Matcher(selection), entryWith(long), async () => {
-      if (pauses.push(name) === 3) throw new Error("cancelled");
+    findInSteps(new Matcher(selection), entryWith(long), {
+      holder: undefined,
+      async pause() {
+        if (pauses.push(name) === 3) throw new Error("cancelled");
+      },
     });
   const outcomes = await Promise.allSettled(["a", "b", "c"].map(find));
   expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "fulfilled", "fulfilled"]);
@@ -106,6 +115,21 @@ test("neighbours count towards the bytes that a search reads", async () => {
   expect([hits.length, hits[0]?.before.length, hits[99]?.before.length]).toEqual([100, 1, 0]);
   expect(gaps).toEqual([expect.stringContaining("lack their neighbours")]);
   expect(bytes).toBeLessThan(limits.searchReadBytesMax + 2 * limits.entryWireBytesMax);
+});
+
+test("a search ends at its limit of time, and says so", async () => {
+  const clock = hurriedClock(limits.searchWorkMsMax / 10);
+  const { hits, gaps } = await search("long", [1, 2], 0, { clock, ledger: world.ledger });
+  expect(hits).toHaveLength(1);
+  expect(gaps).toEqual([expect.stringContaining("there may be more hits")]);
+});
+
+test("a count ends a page at its limit of time, and the pages add up", async () => {
+  const call = callOf(world, { pool: new ScanPool(hurriedClock(limits.searchWorkMsMax)) });
+  const request = { selection, groupBy: [], sums: [], timeZone: "", allowGaps: false };
+  const first = await countEntries(call, { ...request, pageToken: "" });
+  const second = await countEntries(call, { ...request, pageToken: first.nextPageToken });
+  expect([first.tally.total.count, second.tally.total.count, second.nextPageToken]).toEqual([1, 0, ""]);
 });
 
 test("the excerpt of a long entry shows the passage with the most query words", () => {

@@ -1,4 +1,5 @@
 import { LedgerError } from "../../core/errors.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../ledger/order/follow-port.ts";
 import { follow } from "../../ledger/order/follow.ts";
@@ -31,8 +32,9 @@ export class ClusterFollowing {
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
     const { clock, local } = this.#parts;
-    const parts = { clock, leaders: this.#leaders, links: () => this.#links() };
-    return follow(local.order.parts, request, () => ClusterWalk.begin(parts, request), signal);
+    const parts = { clock, leaders: this.#leaders, links: () => this.#links(request.holder) };
+    const own = { ...local.order.parts, untaken: local.order.untaken };
+    return follow(own, request, () => ClusterWalk.begin(parts, request), signal);
   }
 
   /** Returns the lag in the order that has most entries left, and the oldest time in any. A node that does not answer is left out. */
@@ -80,21 +82,25 @@ export class ClusterFollowing {
     for (const wake of this.#waiting) wake();
   }
 
-  #links(): ReadonlyMap<string, NodeLink> {
+  #links(holder?: Holder): ReadonlyMap<string, NodeLink> {
     const { view, local } = this.#parts;
     if (!view.hasExchanged) throw notExchanged();
     const roster = view.roster();
     for (const nodeId of this.#remotes.keys()) if (!roster.includes(nodeId)) this.#remotes.delete(nodeId);
     const own: NodeLink = {
       name: view.nameOf(view.selfId),
-      order: this.own,
+      order: new OwnOrder(local.order, holder),
       onNews: (listener, prefix) => local.order.onNews(listener, prefix),
     };
     const links = new Map([[shortId(view.selfId), own]]);
     for (const nodeId of roster) {
       if (nodeId === view.selfId) continue;
-      const order = this.#remotes.getOrInsertComputed(nodeId, () => new RemoteOrder(this.#parts, nodeId));
-      links.set(shortId(nodeId), { name: view.nameOf(nodeId), order, onNews: (told) => order.onNews(told) });
+      const remote = this.#remotes.getOrInsertComputed(nodeId, () => new RemoteOrder(this.#parts, nodeId));
+      links.set(shortId(nodeId), {
+        name: view.nameOf(nodeId),
+        order: remote.of(holder),
+        onNews: (told) => remote.onNews(told),
+      });
     }
     return links;
   }

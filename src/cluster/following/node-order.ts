@@ -5,6 +5,7 @@
  */
 
 import { refused } from "../../core/reasons.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { Lag } from "../../ledger/order/follow-port.ts";
 import type { LocalOrder, OrderPage, OrderStart } from "../../ledger/order/local-order.ts";
 import { type OrderMark, shortId } from "../../ledger/order/order-cursor.ts";
@@ -32,9 +33,12 @@ export interface NodeOrder {
 /** The order of this node. */
 export class OwnOrder implements NodeOrder {
   readonly #order: LocalOrder;
+  readonly #holder: Holder | undefined;
 
-  constructor(order: LocalOrder) {
+  /** Reads take the turns of `holder`. */
+  constructor(order: LocalOrder, holder?: Holder) {
     this.#order = order;
+    this.#holder = holder;
   }
 
   start(from: StartPoint): Promise<OrderStart> {
@@ -42,11 +46,13 @@ export class OwnOrder implements NodeOrder {
   }
 
   page(place: OrderPlace, key: string): Promise<OrderPage> {
-    return this.#at(place, () => this.#order.page({ after: place.position, prefix: place.prefix, key }));
+    const request = { after: place.position, prefix: place.prefix, key, holder: this.#holder };
+    return this.#at(place, () => this.#order.page(request));
   }
 
   sizes(place: OrderPlace, contextIds: readonly string[]): Promise<readonly PassedSize[]> {
-    return this.#at(place, () => passedSizes(this.#order.parts, place, contextIds));
+    const { parts, turns } = this.#order;
+    return this.#at(place, () => turns.run(this.#holder, () => passedSizes(parts, place, contextIds)));
   }
 
   lag(place: OrderPlace, includes: (contextId: string) => boolean = () => true): Promise<Lag> {

@@ -1,13 +1,13 @@
-import type { Lag } from "../../ledger/order/follow-port.ts";
-import type { OrderPage, OrderStart } from "../../ledger/order/local-order.ts";
-import { assert } from "../../core/assert.ts";
+import type { OrderPage } from "../../ledger/order/local-order.ts";
+import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import type { Holder } from "../../core/shared-pool.ts";
+import { FairQueue } from "../../tasks/fair-queue.ts";
 import type { AskedCall } from "../forwarding/calls.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { delay } from "../replication/parts.ts";
 import { hasReason } from "../rules/failures.ts";
-import type { NodeOrder, OrderPlace, StartPoint } from "./node-order.ts";
+import type { NodeOrder, OrderPlace } from "./node-order.ts";
 import {
   forwardedOrderLag,
   forwardedOrderNews,
@@ -15,7 +15,6 @@ import {
   forwardedOrderSizes,
   forwardedOrderStart,
 } from "./order-calls.ts";
-import type { PassedSize } from "./passed-sizes.ts";
 
 /** A node answers a wait for news after so long without any. */
 export const newsWaitMs = 4000;
@@ -24,14 +23,17 @@ const newsRetryMs = 500;
 const callsMax = 16;
 
 /** The order of another node. All followers of this node share it, with one wait for its news. */
-export class RemoteOrder implements NodeOrder {
+export class RemoteOrder {
   readonly #parts: ClusterParts;
   readonly #nodeId: string;
-  readonly #lanes = Array.from({ length: callsMax }, () => new SerialQueue());
+  readonly #calls = new FairQueue({
+    runningMax: callsMax,
+    waitingMax: limits.watchersMax,
+    calls: "reads of followers",
+  });
   /** Pages that wait for their call, by their questions. */
   readonly #pages = new Map<string, Promise<OrderPage>>();
   readonly #listeners = new Set<() => void>();
-  #calls = 0;
   #isListening = false;
   /** True from a wait for news that failed to the next that succeeds. Calls fail at once so long. */
   #isSilent = false;
@@ -41,26 +43,14 @@ export class RemoteOrder implements NodeOrder {
     this.#nodeId = nodeId;
   }
 
-  start(from: StartPoint): Promise<OrderStart> {
-    return this.#inLane(() => this.#call(forwardedOrderStart, from));
-  }
-
-  page(place: OrderPlace, key: string): Promise<OrderPage> {
-    const name = JSON.stringify([place.orderId, place.position, place.prefix, key]);
-    return this.#pages.getOrInsertComputed(name, async () => {
-      await this.#parts.clock.yield();
-      // A later follower may have heard of a commit that this call does not see.
-      this.#pages.delete(name);
-      return await this.#inLane(() => this.#call(forwardedOrderPage, { ...place, key }));
-    });
-  }
-
-  sizes(place: OrderPlace, contextIds: readonly string[]): Promise<readonly PassedSize[]> {
-    return this.#inLane(() => this.#call(forwardedOrderSizes, { ...place, contextIds }));
-  }
-
-  lag(place: OrderPlace): Promise<Lag> {
-    return this.#inLane(() => this.#call(forwardedOrderLag, place));
+  /** Returns the order with calls that take the turns of `holder`. */
+  of(holder: Holder | undefined): NodeOrder {
+    return {
+      start: (from) => this.#callInTurn(holder, forwardedOrderStart, from),
+      page: (place, key) => this.#page(holder, place, key),
+      sizes: (place, contextIds) => this.#callInTurn(holder, forwardedOrderSizes, { ...place, contextIds }),
+      lag: (place) => this.#callInTurn(holder, forwardedOrderLag, place),
+    };
   }
 
   /** Calls `listener` when any context has changed on the node, until the returned function is called. */
@@ -88,11 +78,26 @@ export class RemoteOrder implements NodeOrder {
     this.#isSilent = false;
   }
 
-  #inLane<Output>(call: () => Promise<Output>): Promise<Output> {
-    this.#calls += 1;
-    const lane = this.#lanes.find(({ isIdle }) => isIdle) ?? this.#lanes[this.#calls % callsMax];
-    assert(lane !== undefined, "there are callsMax lanes");
-    return lane.run(call);
+  async #page(holder: Holder | undefined, place: OrderPlace, key: string): Promise<OrderPage> {
+    const { clock, local } = this.#parts;
+    const name = JSON.stringify([place.orderId, place.position, place.prefix, key]);
+    const page = await this.#pages.getOrInsertComputed(name, async () => {
+      await clock.yield();
+      // A later follower may have heard of a commit that this call does not see.
+      this.#pages.delete(name);
+      return await this.#callInTurn(holder, forwardedOrderPage, { ...place, key });
+    });
+    // All who share the page would otherwise pass it on in one turn of the event loop.
+    if (page.items.length > 0) await local.order.turns.share(holder);
+    return page;
+  }
+
+  #callInTurn<Input, Output>(
+    holder: Holder | undefined,
+    call: AskedCall<Input, Output>,
+    input: Input,
+  ): Promise<Output> {
+    return this.#calls.run(holder, undefined, () => this.#call(call, input));
   }
 
   async #call<Input, Output>(call: AskedCall<Input, Output>, input: Input, waitMs = 0): Promise<Output> {

@@ -10,6 +10,7 @@ import { decodeSnapshotPart, decodeVerifyStep, encodeStreamRequest } from "./str
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import { checkContextId } from "../../core/validate.ts";
 import type { VerifyStep } from "../../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
@@ -24,12 +25,12 @@ export class ClusterCopies {
   }
 
   /** Throws INVALID_ARGUMENT at once. */
-  snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
+  snapshot(contextId: string, holder?: Holder): AsyncGenerator<SnapshotPart, void> {
     checkContextId(contextId);
     return this.#stream(
       contextId,
       "snapshot",
-      () => this.#parts.local.snapshot(contextId),
+      () => this.#parts.local.snapshot(contextId, holder),
       decodeSnapshotPart,
     );
   }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Holder } from "../../core/shared-pool.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import {
   forwardedAppend,
@@ -71,6 +72,7 @@ import type { WatchSink } from "../../ledger/watcher.ts";
 import type { Inclusion, Integrity } from "../../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
 import type { SnapshotPart } from "../../snapshots/snapshots.ts";
+import type { Turns } from "../../tasks/turns.ts";
 
 export type Answer = (body: Uint8Array, terms: CallTerms) => Promise<Uint8Array>;
 
@@ -167,6 +169,10 @@ export class ClusterLedger implements LedgerApi {
     return this.#parts.local.onChange(listener);
   }
 
+  get turns(): Turns {
+    return this.#parts.local.turns;
+  }
+
   get hasOthers(): boolean {
     return this.#parts.view.roster().length > 1;
   }
@@ -179,8 +185,8 @@ export class ClusterLedger implements LedgerApi {
     return this.#reads.storedKeys(contextId, keys, { hops: 0 });
   }
 
-  snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
-    return this.#copies.snapshot(contextId);
+  snapshot(contextId: string, holder?: Holder): AsyncGenerator<SnapshotPart, void> {
+    return this.#copies.snapshot(contextId, holder);
   }
 
   load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {

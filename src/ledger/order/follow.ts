@@ -11,10 +11,12 @@ import { checkHeartbeat } from "../request-checks.ts";
 import { fromStoreError } from "../store-failure.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
 import type { FollowEvent, FollowRequest, OrderWalk } from "./follow-port.ts";
+import type { UntakenPages } from "./untaken-pages.ts";
 
 export interface FollowParts {
   readonly clock: Clock;
   readonly watches: Pick<WatchRegistry, "admit">;
+  readonly untaken: UntakenPages;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface FollowParts {
  * fires. Throws LedgerError.
  */
 export async function* follow(
-  { clock, watches }: FollowParts,
+  { clock, watches, untaken }: FollowParts,
   request: FollowRequest,
   begin: () => Promise<OrderWalk>,
   signal: AbortSignal,
@@ -50,7 +52,14 @@ export async function* follow(
     const walk = await begin();
     if (!held.disposed && !signal.aborted) {
       held.defer(walk.onNews(() => rest.interrupt()));
-      yield* walkEvents(walk, request, { clock, rest, isOver: () => held.disposed });
+      let release: (() => void) | undefined;
+      held.defer(() => release?.());
+      for await (const events of walkEvents(walk, request, { clock, rest, isOver: () => held.disposed })) {
+        if (held.disposed) break;
+        release = untaken.hold(request.holder, events);
+        yield events;
+        release?.();
+      }
     }
   } catch (error) {
     throw failure ?? fromStoreError(error);

@@ -1,5 +1,6 @@
 import type { Clock } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
+import { Turns } from "../../tasks/turns.ts";
 import type { ContextTable } from "../context-state.ts";
 import { decodeStored } from "../data-loss.ts";
 import { nodeLogId, type Store, type StoredEntry } from "../store-port.ts";
@@ -7,6 +8,7 @@ import type { WatchRegistry } from "../watch-registry.ts";
 import type { Lag } from "./follow-port.ts";
 import { hashPrefixBytes, noHashPrefix, type OrderMark, shortId } from "./order-cursor.ts";
 import { isBadPage, type ItemPage, type PageParts, type PageRequest, readItemPage } from "./order-pages.ts";
+import { UntakenPages } from "./untaken-pages.ts";
 
 export interface OrderPage extends ItemPage {
   /** {@link OrderMark.hashPrefix} at `searched`; undefined if that is where the page began. */
@@ -36,11 +38,15 @@ const lagPageChanges = 4096;
 /** The commit order of this node's store, as followers read it. Methods reject with StoreError. */
 export class LocalOrder {
   readonly parts: LocalOrderParts;
-  /** Pages that are being read, by their requests. */
-  readonly #reading = new Map<string, Promise<OrderPage>>();
+  /** A follower takes one for each page, so one that is slow or waits for another node delays nobody. */
+  readonly turns: Turns;
+  readonly untaken: UntakenPages = new UntakenPages();
+  /** Pages that followers wait for and whose reads have not begun, by their requests. */
+  readonly #wanted = new Map<string, { page?: Promise<OrderPage> }>();
 
   constructor(parts: LocalOrderParts) {
     this.parts = parts;
+    this.turns = new Turns(parts.clock);
   }
 
   async nodeId(): Promise<string> {
@@ -67,15 +73,16 @@ export class LocalOrder {
     return { mark: isOurs ? from : beginning, end, isReplaced: !isOurs && from.position > 0 };
   }
 
-  /** Followers that ask for the same page in one turn of the event loop share one read. */
+  /** Returns a page in a turn of the follower. Those that wait for the same page share one read. */
   page(request: PageRequest): Promise<OrderPage> {
-    if ((request.wantedFrom?.size ?? 0) > 0) return this.parts.clock.yield().then(() => this.#read(request));
-    const name = JSON.stringify([request.after, request.prefix, request.key]);
-    return this.#reading.getOrInsertComputed(name, async () => {
-      await this.parts.clock.yield();
+    const { after, prefix, key, wantedFrom, holder } = request;
+    if ((wantedFrom?.size ?? 0) > 0) return this.turns.run(holder, () => this.#read(request));
+    const name = JSON.stringify([after, prefix, key]);
+    const shared = this.#wanted.getOrInsert(name, {});
+    return this.turns.run(holder, () => {
       // A later follower may have heard of a commit that this read does not see.
-      this.#reading.delete(name);
-      return await this.#read(request);
+      if (shared.page === undefined) this.#wanted.delete(name);
+      return (shared.page ??= this.#read(request));
     });
   }
 
@@ -104,7 +111,7 @@ export class LocalOrder {
   }
 
   async #read(request: PageRequest): Promise<OrderPage> {
-    const { items, searched, end } = await readItemPage(this.parts, request);
+    const { items, searched, end } = await readItemPage(this.parts, request, this.untaken.pageSize);
     const last = items.at(-1);
     if (searched <= request.after) return { items, searched: request.after, end, hashPrefix: undefined };
     const hashPrefix =

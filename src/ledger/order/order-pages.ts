@@ -5,12 +5,13 @@
  */
 
 import type { LedgerError } from "../../core/errors.ts";
-import { limits } from "../../core/limits.ts";
+import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "../context-state.ts";
 import type { Reader } from "../reader.ts";
 import { fromStoreError, isHistoryReplaced } from "../store-failure.ts";
 import { type OrderedChange, type Store, type StoredEntry, StoreError } from "../store-port.ts";
 import type { EntryRange } from "./follow-port.ts";
+import type { PageSize } from "./untaken-pages.ts";
 
 export interface PageRequest {
   /** A position, exclusive. */
@@ -19,6 +20,8 @@ export interface PageRequest {
   /** Empty means all. */
   readonly key: string;
   readonly wantedFrom?: ReadonlyMap<string, number> | undefined;
+  /** The caller whose turn it takes. */
+  readonly holder?: Holder | undefined;
 }
 
 /** `position` is that of the item's last entry. */
@@ -49,26 +52,33 @@ export interface PageParts {
 }
 
 const changesPerPage = 256;
-const itemsPerPage = 512;
 /** Changes that are read at once from a database elsewhere. Reads of the file gain nothing from that. */
 const remoteReadsMax = 16;
 
-/** Returns about `watcherBufferBytes` of the entries after a position. Rejects with StoreError. */
-export async function readItemPage(parts: PageParts, request: PageRequest): Promise<ItemPage> {
+/** Returns about `size` of the entries after a position. Rejects with StoreError. */
+export async function readItemPage(
+  parts: PageParts,
+  request: PageRequest,
+  size: PageSize,
+): Promise<ItemPage> {
   const { after, prefix, key } = request;
-  const { changes, searched, end } = await parts.store.changes({ after, prefix, limit: changesPerPage });
+  const { changes, searched, end } = await parts.store.changes({
+    after,
+    prefix,
+    limit: Math.min(changesPerPage, size.items),
+  });
   const wanted = changes.flatMap((change) => wantedPart(change, request) ?? []);
   const width = parts.contexts.hasOtherWriters ? remoteReadsMax : 1;
   const items: OrderItem[] = [];
   let bytes = 0;
   for (let first = 0; first < wanted.length; first += width) {
-    const reading = wanted.slice(first, first + width).map((change) => readChange(parts, change, key));
+    const reading = wanted.slice(first, first + width).map((change) => readChange(parts, change, key, size));
     for (const read of await Promise.all(reading)) {
       for (const item of read.items) {
         items.push(item);
         if (item.kind === "entry") bytes += item.entry.wire.length;
       }
-      const isFull = bytes >= limits.watcherBufferBytes || items.length >= itemsPerPage;
+      const isFull = bytes >= size.bytes || items.length >= size.items;
       if (isFull || !read.isWhole) return { items, searched: read.searched, end };
     }
   }
@@ -91,7 +101,12 @@ interface ReadChange {
   readonly isWhole: boolean;
 }
 
-async function readChange(parts: PageParts, change: OrderedChange, key: string): Promise<ReadChange> {
+async function readChange(
+  parts: PageParts,
+  change: OrderedChange,
+  key: string,
+  size: PageSize,
+): Promise<ReadChange> {
   const { position, contextId, after, through } = change;
   if (through < after) {
     const isFork = (await parts.contexts.sharing?.hasForkAfter(contextId, through)) ?? false;
@@ -119,8 +134,8 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
       after,
       through: visible,
       key: key === "" ? undefined : key,
-      entriesMax: itemsPerPage,
-      bytesMax: limits.watcherBufferBytes,
+      entriesMax: size.items,
+      bytesMax: size.bytes,
     });
     const items = entries.map((entry): OrderItem => {
       return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
@@ -133,7 +148,7 @@ async function readChange(parts: PageParts, change: OrderedChange, key: string):
       // The store does not say which entry is on the damaged page, and those before it are intact.
       const half = Math.floor((after + visible) / 2);
       const first = { position: position - (through - half), contextId, after, through: half };
-      return { ...(await readChange(parts, first, key)), isWhole: false };
+      return { ...(await readChange(parts, first, key, size)), isWhole: false };
     }
     const error = fromStoreError(cause);
     const lost = lostRange(cause, error, { contextId, after, through: visible });

@@ -24,6 +24,7 @@ import type {
   IndexScope,
   WordStatistics,
 } from "../index-port.ts";
+import { outOfTime } from "../segments/pace.ts";
 import type { IndexEngine } from "./engine-port.ts";
 import { type FreshPlan, planFresh, type PlanParts, type StoredView } from "./fresh-plan.ts";
 import { FreshSegments } from "./fresh-segments.ts";
@@ -140,6 +141,7 @@ export class StoreIndex implements EntryIndex {
       } catch (error) {
         if (error instanceof LedgerError || error instanceof StoreError) throw fromStoreError(error);
         if (signal.aborted) throw error;
+        if (error instanceof Error && error.name === outOfTime) throw tooBroad();
         this.#fresh.clear();
         this.#index.parts.log.error("a search has failed in the index", { error });
         throw unavailable("the search index has failed", error);
@@ -196,6 +198,14 @@ export class StoreIndex implements EntryIndex {
     await this.#index.unreadable(error.segment);
     return undefined;
   }
+}
+
+function tooBroad(): LedgerError {
+  const limit = limits.searchIndexMsMax;
+  return refused("SEARCH_TOO_BROAD", `the search needs more than ${limit} ms in the index`, {
+    field: "text",
+    limit,
+  });
 }
 
 function unavailable(message: string, cause?: unknown): LedgerError {

@@ -143,7 +143,8 @@ class Count {
     const isFull = tally.size >= countGroupsMax || tally.valueLength >= limits.countValuesLengthMax;
     const bytes =
       (this.#bytes + this.#joiner.readBytes) * (this.#request.selection.text === "" ? 1 : textWork);
-    return isFull || this.#entries >= countEntriesMax || bytes >= countBytesMax;
+    const isLate = this.#entries > 0 && this.#slot.workMs >= limits.searchWorkMsMax;
+    return isFull || isLate || this.#entries >= countEntriesMax || bytes >= countBytesMax;
   }
 
   async #open(context: ContextInfo): Promise<Opened> {

@@ -11,12 +11,15 @@ import { shares } from "../../core/memory-shares.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
-import { Turns } from "../../ledger/answer-pages.ts";
+import { Turns } from "../../tasks/turns.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
 /** One running scan or count. */
 export interface ScanSlot extends Disposable {
+  readonly holder: Holder | undefined;
+  /** The length of its time slices so far, with their waits for the store. */
+  readonly workMs: number;
   /** True if its time slice is used up, or it has been ended: await `pause` then. */
   readonly mustPause: boolean;
   /** True if its client has been sent nothing for a second. */
@@ -87,7 +90,12 @@ export class ScanPool {
     const held = { contexts: 0, value: 0 };
     let sentMs = clock.monotonicMs();
     let sliceEndMs = sentMs + sliceMs;
+    let workMs = 0;
     return {
+      holder,
+      get workMs() {
+        return workMs;
+      },
       get mustPause() {
         return ended.signal.aborted || clock.monotonicMs() >= sliceEndMs;
       },
@@ -99,7 +107,8 @@ export class ScanPool {
       },
       async pause() {
         if (waiting.delete(end)) sentMs = clock.monotonicMs();
-        await turns.next();
+        workMs += clock.monotonicMs() - (sliceEndMs - sliceMs);
+        await turns.next(holder);
         ended.signal.throwIfAborted();
         sliceEndMs = clock.monotonicMs() + sliceMs;
       },

@@ -6,8 +6,11 @@ import type { ScanSlot } from "./scan-pool.ts";
 /** As `matcher.matches`, within the time slices of a scan. */
 export async function matchesInSlot(matcher: Matcher, entry: Entry, slot: ScanSlot): Promise<boolean> {
   if (needsSteps(matcher, entry))
-    await findInSteps(matcher, entry, async () => {
-      if (slot.mustPause) await slot.pause();
+    await findInSteps(matcher, entry, {
+      holder: slot.holder,
+      async pause() {
+        if (slot.mustPause) await slot.pause();
+      },
     });
   return matcher.matches(entry);
 }

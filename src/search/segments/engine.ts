@@ -6,6 +6,7 @@
 
 import { shares } from "../../core/memory-shares.ts";
 import { randomInt } from "node:crypto";
+import { limits } from "../../core/limits.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
 import type {
@@ -130,7 +131,7 @@ class SegmentEngine implements IndexEngine {
   statistics(set: SegmentSet, scope: IndexScope, words: readonly string[]): Promise<WordStatistics> {
     const open = this.#opener(set);
     return this.#searches.run(async () => {
-      const pace = new Pace();
+      const pace = new Pace(limits.searchIndexMsMax);
       const entries = await entriesInScope(await open(pace), scope, pace);
       const hashes = words.map((word) => termHash(set.seed, word));
       return (await countScope(entries, hashes, pace)).statistics;
@@ -143,7 +144,7 @@ class SegmentEngine implements IndexEngine {
     const filters = new Filters(set.seed, query);
     const open = this.#opener(ranking.kind === "words" ? set : withinTimes(set, filters));
     return this.#searches.run(async (scratch) => {
-      const pace = new Pace();
+      const pace = new Pace(limits.searchIndexMsMax);
       const scope = await entriesInScope(await open(pace), query, pace);
       const best = new BestEntries(query.limit);
       if (ranking.kind === "words") await rankWords(set.seed, scope, filters, ranking, best, scratch, pace);
