@@ -83,8 +83,8 @@ export class StoreWalk implements OrderWalk {
       this.#replacedCursor = undefined;
       return { events: [{ news: orderReplaced, cursor: this.cursor }], restMs: 0 };
     }
-    const { key, wantedFrom } = this.#request;
-    const request = { after: this.#mark.position, prefix: this.#prefix, key, wantedFrom };
+    const { key, wantedFrom, holder } = this.#request;
+    const request = { after: this.#mark.position, prefix: this.#prefix, key, wantedFrom, holder };
     const page = await this.#order.page(request).catch(failAtDamage);
     if (page.end < this.#mark.position) throw historyInDoubt();
     const events: FollowEvent[] = [];

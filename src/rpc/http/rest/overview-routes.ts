@@ -92,10 +92,11 @@ async function answerFolders({ query, ledger, scans, holder, request }: Asked): 
   return uncached(await listFolders(ledger, query.text("prefix") ?? "", () => slot.pause()));
 }
 
-async function answerPreview({ query, ledger, answers, request }: Asked): Promise<Response> {
+async function answerPreview({ query, ledger, answers, holder, request }: Asked): Promise<Response> {
   const contextId = query.text("context") ?? "";
   if (contextId === "") throw wrongParameter("context", "", "is missing", "give the id of a context");
   checkContextId(contextId);
+  await ledger.turns.next(holder);
   using account = answers.open();
   const reader = new HitReader(ledger, (bytes) => account.add(bytes), request.signal);
   return uncached({ text: await previewOf(reader, contextId), gaps: [...reader.gaps] });
