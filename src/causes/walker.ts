@@ -15,6 +15,7 @@ import { SharedPool } from "../core/shared-pool.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { EntryIndex } from "../search/index-port.ts";
 import { withShare } from "../search/with-share.ts";
+import { Turns } from "../tasks/turns.ts";
 import { WalkGraph } from "./walk-graph.ts";
 import type { WalkRequest, WalkResult } from "./walk-port.ts";
 import { WalkReader } from "./walk-reader.ts";
@@ -29,9 +30,11 @@ export interface WalkerParts {
 export class Walker {
   readonly #parts: WalkerParts;
   readonly #running = new SharedPool(shares.walks);
+  readonly #turns: Turns;
 
   constructor(parts: WalkerParts) {
     this.#parts = parts;
+    this.#turns = new Turns(parts.clock);
   }
 
   /** Rejects with LedgerError. */
@@ -45,7 +48,8 @@ export class Walker {
       { pool: this.#running, holder: pass.caller, overloaded },
       signal,
       async (ended) => {
-        const { index, clock } = this.#parts;
+        const { index } = this.#parts;
+        const clock = this.#turns.clockOf(pass.caller);
         const graph = new WalkGraph(depth, limit, request.hold);
         const reader = new WalkReader({ pass, clock, graph, hold: request.hold, signal: ended });
         const first = await reader.first(request);

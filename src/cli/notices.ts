@@ -114,6 +114,10 @@ export async function tellOfWatch(
       const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}${gap}`;
       return await notify(listener, "failure", message, { contextId });
     }
+    case "erased": {
+      const facts = { contextId: item.contextId, from: String(item.after + 1n), to: String(item.through) };
+      return await notify(listener, "erased", item.message, facts);
+    }
     case "replay":
       return await notify(listener, "replay", item.message, { reason: item.reason });
     case "caught-up":

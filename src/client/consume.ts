@@ -29,7 +29,7 @@ export interface ConsumeOptions {
   readonly saveAfterEntries?: number;
   /**
    * Takes the items of `watchAll` that are no entries, such as a reset, and is awaited like the handler. Without it, entries that cannot
-   * be read end the call, so that none is skipped unnoticed.
+   * be read end the call, so that none is skipped unnoticed, and erased entries that may have had the key are logged.
    */
   readonly onNotice?: (notice: ConsumeNotice) => unknown;
 }
@@ -81,6 +81,7 @@ export async function consume(
     for await (const item of ledger.watchAll({
       prefix,
       key,
+      reportErased: true,
       heartbeatMs,
       onProgress: position.moved,
       signal: ending.signal,
@@ -89,7 +90,7 @@ export async function consume(
       ending.signal.throwIfAborted();
       requireOrderCursor(item.cursor);
       if (item.kind === "entry") await handler({ contextId: item.contextId, entry: item.entry });
-      else await (options.onNotice ?? refuseGap)(item);
+      else await (options.onNotice ?? withoutOnNotice)(item);
       await position.advance(item.cursor);
       if (item.kind === "caught-up" && options.untilCaughtUp === true) break;
     }
@@ -131,7 +132,8 @@ function requireOrderCursor(cursor: string): void {
   throw new ConnectError(text, Code.Unimplemented);
 }
 
-function refuseGap(notice: ConsumeNotice): void {
+function withoutOnNotice(notice: ConsumeNotice): void {
+  if (notice.kind === "erased") console.warn(`converge-ledger: ${notice.message}`);
   if (notice.kind !== "failure" || notice.skipped === undefined) return;
   const { contextId, skipped, failure } = notice;
   const entries = `entries ${skipped.after + 1n} to ${skipped.through} of context ${quote(contextId)}`;

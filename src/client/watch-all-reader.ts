@@ -6,7 +6,9 @@
 
 import { Code, ConnectError } from "@connectrpc/connect";
 import { encodeResumeToken } from "../core/cursor.ts";
+import { quote } from "../core/errors.ts";
 import type {
+  ErasedEntries,
   FollowContextsResponse,
   FollowEvent,
   WatchContextsResponse,
@@ -34,6 +36,14 @@ export type WatchAllEvent =
       readonly contextId: string;
       readonly failure: Failure;
       readonly skipped?: { readonly after: bigint; readonly through: bigint };
+    }
+  /** Only with `key` and `reportErased`: the entries after `after`, up to `through`, are erased, and may have had the key. */
+  | {
+      readonly kind: "erased";
+      readonly contextId: string;
+      readonly after: bigint;
+      readonly through: bigint;
+      readonly message: string;
     }
   /** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
   | { readonly kind: "replay"; readonly reason: string; readonly message: string };
@@ -63,6 +73,7 @@ const newest = 2n ** 64n - 1n;
 /** Keeps a position for each context until the server sends its first cursor. */
 export class WatchAllReader {
   readonly #isFiltered: boolean;
+  readonly #reportsErased: boolean;
   readonly #onProgress: WatchAllProgress | undefined;
   #orderCursor = "";
   #positions = new ContextPositions();
@@ -70,9 +81,15 @@ export class WatchAllReader {
   #wasCaughtUp = false;
 
   /** Throws TypeError for what is no cursor. */
-  constructor(options: { after?: string; key?: string; onProgress?: WatchAllProgress }) {
+  constructor(options: {
+    after?: string;
+    key?: string;
+    reportErased?: boolean;
+    onProgress?: WatchAllProgress;
+  }) {
     const { after, key = "" } = options;
     this.#isFiltered = key !== "";
+    this.#reportsErased = options.reportErased === true;
     this.#onProgress = options.onProgress;
     if (after === undefined || after === "now") {
       this.#onlyNew = after === "now";
@@ -99,24 +116,25 @@ export class WatchAllReader {
       this.#checkOrder(message.event);
       return yield* this.#readByPositions(message.event);
     }
-    for (const { event, cursor } of message.events) {
+    for (const { event, cursor, erased } of message.events) {
+      const notice = this.#reportsErased && erased !== undefined ? erasedEvent(erased) : undefined;
       if (cursor === "") {
-        yield* this.#readByPositions(event);
+        yield* this.#readByPositions(event, notice);
         continue;
       }
       const hasMoved = cursor !== this.#orderCursor;
       if (this.#orderCursor === "") this.#positions = new ContextPositions();
       this.#orderCursor = cursor;
       this.#onlyNew = false;
-      const told = this.#told(event);
+      const told = notice ?? this.#told(event);
       if (told !== undefined) yield Object.defineProperty(told, "cursor", { value: cursor }) as WatchAllItem;
       else if (hasMoved) this.#onProgress?.(cursor);
     }
   }
 
-  *#readByPositions(event: ServerEvent): Generator<WatchAllItem, void> {
+  *#readByPositions(event: ServerEvent, notice?: WatchAllEvent): Generator<WatchAllItem, void> {
     this.#move(event);
-    const told = this.#told(event);
+    const told = notice ?? this.#told(event);
     if (told === undefined) return;
     const onlyNew = this.#onlyNew;
     const positions = this.#positions;
@@ -184,4 +202,15 @@ export class WatchAllReader {
     const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
     throw new ConnectError(what, Code.OutOfRange);
   }
+}
+
+function erasedEvent({
+  contextId,
+  afterSequence: after,
+  throughSequence: through,
+}: ErasedEntries): WatchAllEvent {
+  const [entries, were] =
+    through === after + 1n ? [`entry ${through}`, "was"] : [`entries ${after + 1n} to ${through}`, "were"];
+  const message = `${entries} of context ${quote(contextId)} may have had the key, and ${were} erased before being read`;
+  return { kind: "erased", contextId, after, through, message };
 }

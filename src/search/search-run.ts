@@ -8,7 +8,6 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import type { Turns } from "../tasks/turns.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { excerptOf } from "./documents/excerpt.ts";
@@ -31,9 +30,7 @@ import { WorkTime } from "./work-time.ts";
 export interface RunParts {
   readonly index: EntryIndex;
   readonly questions?: Pick<QuestionEmbedder, "embed"> | undefined;
-  readonly clock: Pick<Clock, "monotonicMs">;
-  /** Shared by all searches of the server. */
-  readonly turns: Turns;
+  readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get">;
   /** The selection's contexts that the caller may read. */
@@ -73,12 +70,8 @@ export class SearchRun {
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     this.#hasWords = this.#matcher.query.words.length > 0;
     this.#isRanked = this.#hasWords || request.vector !== undefined;
-    const { clock, turns, holder } = parts;
-    this.#nextSlice = timeSlices(
-      { monotonicMs: () => clock.monotonicMs(), yield: () => turns.next(holder) },
-      sliceMs,
-    );
-    this.#time = new WorkTime(clock);
+    this.#nextSlice = timeSlices(parts.clock, sliceMs);
+    this.#time = new WorkTime(parts.clock);
   }
 
   async answer(): Promise<SearchResult> {

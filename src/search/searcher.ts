@@ -43,7 +43,8 @@ export class Searcher {
     checkAtMost("around", request.around, limits.searchAroundMax);
     checkVector(request);
     const contexts = readableParts(pass, request.selection.contexts);
-    const parts = { ...this.#parts, turns: this.#turns, ledger: pass.ledger, contexts, holder: pass.caller };
+    const clock = this.#turns.clockOf(pass.caller);
+    const parts = { ...this.#parts, clock, ledger: pass.ledger, contexts, holder: pass.caller };
     return await this.#run(pass, signal, (ended) => new SearchRun(parts, request, ended).answer());
   }
 

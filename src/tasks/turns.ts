@@ -34,6 +34,11 @@ export class Turns {
     return new Promise((resolve) => this.#add(holder, resolve));
   }
 
+  /** Returns a clock whose `yield` is `next`. */
+  clockOf(holder: Holder | undefined): Pick<Clock, "yield" | "monotonicMs"> {
+    return { monotonicMs: () => this.#clock.monotonicMs(), yield: () => this.next(holder) };
+  }
+
   /** Resolves in a turn of the event loop that has time left, for a step that is usually short. */
   share(holder: Holder | undefined): Promise<void> {
     return this.run(holder, () => Promise.resolve());

@@ -1,6 +1,6 @@
 /** Workers, commands, plain HTTP and metrics on one server. */
 
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { consume, type ConsumeCalls } from "../../src/client/consume.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
@@ -253,6 +253,35 @@ test("tail --consumer prints what is new, and consumers lists, resets and delete
     "consumers ls t",
   ])
     expect([wrong, (await run(...wrong.split(" "))).code]).toEqual([wrong, 2]);
+});
+
+test("a consumer with a key is told of erased entries; other watches only move their cursors", async () => {
+  for (const payload of ["1", "2", "3"]) await ledger.append("gone/1", "k", payload);
+  await ledger.erase("gone/1", { from: 1, to: 2 });
+  const selection = { prefix: "gone/", key: "k" };
+  const notices: unknown[] = [];
+  expect(await drain(ledger, "gone/a", { ...selection, onNotice: (told) => notices.push(told) })).toEqual([
+    "3",
+  ]);
+  expect(notices).toMatchObject([
+    { kind: "erased", contextId: "gone/1", after: 0n, through: 2n },
+    { kind: "caught-up" },
+  ]);
+
+  const message =
+    'entries 1 to 2 of context "gone/1" may have had the key, and were erased before being read';
+  using warn = spyOn(console, "warn").mockImplementation(() => {});
+  for (const expected of [["3"], []]) expect(await drain(ledger, "gone/b", selection)).toEqual(expected);
+  expect(warn.mock.calls).toEqual([[`converge-ledger: ${message}`]]);
+
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: server.url } });
+  expect(await runCli(["tail", "gone/*", "--key", "k", "--consumer", "gone/c"], io, clientTools)).toBe(0);
+  expect(io.written.err()).toBe(`${message}\n`);
+
+  for await (const item of ledger.watchAll(selection)) {
+    expect(item.kind).toBe("entry");
+    break;
+  }
 });
 
 test("plain HTTP saves, reads, lists in pages and deletes; /metrics has the lag", async () => {

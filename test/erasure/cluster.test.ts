@@ -50,6 +50,11 @@ test("reaches every copy, one that was away and a new one too, and stays when a 
   await until("all have erased", async () => (await b.client.erase("c", 1)).pending.length === 0);
   expect([a, b, c].flatMap(({ data }) => filesWith(data, "first-"))).toEqual([]);
 
+  const notices: unknown[] = [];
+  const keyed = { prefix: "c", key: "k", untilCaughtUp: true };
+  await c.client.consume("worker", { ...keyed, onNotice: (told) => notices.push(told) }, () => {});
+  expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }, { kind: "caught-up" }]);
+
   await c.kill();
   expect((await a.client.erase("c", 2)).pending.map(({ node }) => node)).toContain("c");
   const told = await runExecutable(["erase", "c@2", "--url", a.url]);

@@ -30,6 +30,10 @@ describePostgres("erasure on one database", (database) => {
     });
     await watching.return(undefined as never);
     await until("both are off the list", async () => (await Array.fromAsync(b.list())).length === 0);
+    const notices: unknown[] = [];
+    const keyed = { prefix: "traces/", key: "k", untilCaughtUp: true };
+    await a.consume("worker", { ...keyed, onNotice: (told) => notices.push(told) }, () => {});
+    expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }, { kind: "caught-up" }]);
 
     for (const server of [one, two]) server.signal("SIGTERM");
     await Promise.all([one.exited, two.exited]);

@@ -3,7 +3,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
-import type { Clock } from "../../src/core/ports.ts";
 import { excerptOf } from "../../src/search/documents/excerpt.ts";
 import { Matcher } from "../../src/search/documents/matcher.ts";
 import type { EntryIndex } from "../../src/search/index-port.ts";
@@ -14,7 +13,6 @@ import { scanEntries } from "../../src/search/scan/scan.ts";
 import type { SearchResult } from "../../src/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
 import { newWordCursor, visitWords, visitWordsUntil } from "../../src/search/text/words.ts";
-import { Turns } from "../../src/tasks/turns.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { entryWith, selectionOf } from "./documents/entries.ts";
 import { callOf } from "./scan/scanning.ts";
@@ -26,7 +24,7 @@ await append(world.ledger, "long", { payload: long.replace("green tea", "tea gre
 const selection = selectionOf({ text: '"green tea"' });
 
 /** Every time slice has ended when it is looked at. */
-function hurriedClock(stepMs = 2): Pick<Clock, "monotonicMs" | "yield"> & { yields: number } {
+function hurriedClock(stepMs = 2): RunParts["clock"] & { yields: number } {
   let nowMs = 0;
   const clock = {
     yields: 0,
@@ -42,7 +40,7 @@ function search(
   contextId: string,
   sequences: readonly number[],
   around: number,
-  parts: Pick<RunParts, "ledger"> & { readonly clock: Pick<Clock, "monotonicMs" | "yield"> },
+  parts: Pick<RunParts, "clock" | "ledger">,
 ): Promise<SearchResult> {
   const candidates = sequences.map((sequence) => ({ contextId, sequence, timeMs: 1, score: 1 }));
   const index: EntryIndex = {
@@ -52,11 +50,7 @@ function search(
   };
   const request = { selection, limit: 100, around, newest: false, near: true, pageToken: "", hold() {} };
   const { signal } = new AbortController();
-  return new SearchRun(
-    { ...parts, turns: new Turns(parts.clock), index, contexts: [selection.contexts] },
-    request,
-    signal,
-  ).answer();
+  return new SearchRun({ ...parts, index, contexts: [selection.contexts] }, request, signal).answer();
 }
 
 test("a search gives way within an entry", async () => {

@@ -8,7 +8,6 @@ import type { SearchRequest } from "../../src/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
 import { Searcher } from "../../src/search/searcher.ts";
 import { outOfTime, Pace } from "../../src/search/segments/pace.ts";
-import { Turns } from "../../src/tasks/turns.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";
 
@@ -52,11 +51,7 @@ function run(
   request: SearchRequest,
   reads: RunParts["ledger"] = ledger,
 ): ReturnType<SearchRun["answer"]> {
-  return new SearchRun(
-    { index, clock, turns: new Turns(clock), ledger: reads, contexts: [all] },
-    request,
-    never,
-  ).answer();
+  return new SearchRun({ index, clock, ledger: reads, contexts: [all] }, request, never).answer();
 }
 
 test("the index ends a task that has used up its time", async () => {

@@ -61,6 +61,8 @@ export function eventText({ news }: FollowEvent): string {
       return `reset ${news.contextId}:${news.sequence}`;
     case "failure":
       return `${news.error.facts.reason} ${news.contextId}:${news.after}-${news.through}`;
+    case "erased":
+      return `erased ${news.contextId}:${news.after}-${news.through}`;
     case "replay":
       return news.reason;
     case "caughtUp":

@@ -1,14 +1,17 @@
+import { isTombstone } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../ledger/order/follow-port.ts";
 import { follow } from "../../ledger/order/follow.ts";
+import type { OrderPage } from "../../ledger/order/local-order.ts";
 import { OrderCursors, shortId } from "../../ledger/order/order-cursor.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { ClusterWalk } from "./cluster-walk.ts";
 import type { NodeLink } from "./followed-node.ts";
 import { type NodeOrder, OwnOrder } from "./node-order.ts";
+import type { PageQuestion } from "./order-calls.ts";
 import { newsWaitMs, RemoteOrder } from "./remote-order.ts";
 
 /** Serves the followers that are connected to this node, and gives other nodes its order. */
@@ -28,6 +31,13 @@ export class ClusterFollowing {
 
   get own(): NodeOrder {
     return new OwnOrder(this.#parts.local.order);
+  }
+
+  /** Answers another node's question for a page of this node's order. */
+  async pageForNode({ key, withErased, ...place }: PageQuestion): Promise<OrderPage> {
+    const page = await this.own.page(place, key);
+    if (key === "" || withErased) return page;
+    return { ...page, items: page.items.filter((item) => item.kind !== "entry" || !isTombstone(item.entry)) };
   }
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {

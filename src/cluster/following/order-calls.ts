@@ -52,14 +52,19 @@ export const forwardedOrderStart: ForwardedCall<StartPoint, OrderStart> = messag
   },
 );
 
-type PageQuestion = OrderPlace & { readonly key: string };
+/** Nodes of version 0.3.0 do not ask for tombstones, and would pass them on as entries with the key. */
+export type PageQuestion = OrderPlace & { readonly key: string; readonly withErased: boolean };
 
 export const forwardedOrderPage: ForwardedCall<PageQuestion, OrderPage> = messageCall(
   "orderPage",
   { question: OrderQuestionSchema, answer: OrderPageSchema },
   {
     toQuestion: (question: PageQuestion) => ({ ...question, position: BigInt(question.position) }),
-    toInput: (question): PageQuestion => ({ ...placeOf(question), key: question.key }),
+    toInput: (question): PageQuestion => ({
+      ...placeOf(question),
+      key: question.key,
+      withErased: question.withErased,
+    }),
     toAnswer: ({ items, searched, end, hashPrefix }: OrderPage) => ({
       items: items.map(itemMessage),
       searched: BigInt(searched),

@@ -8,6 +8,7 @@
  */
 
 import { assert } from "../../core/assert.ts";
+import { entryOf, isTombstone } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
@@ -147,7 +148,7 @@ export class PagePasser {
       const timeNs = timeOfStored(entry);
       const isNew = this.#admit(contextId, entry, timeNs);
       moveTo(entry.sequence, msOf(timeNs));
-      if (isNew) this.#parts.emit({ kind: "entry", contextId, entry });
+      if (isNew) this.#emitFetched(contextId, entry);
     }
     if (fetched.more) return "unfinished";
     if (fetched.latestSequence < through) {
@@ -227,7 +228,7 @@ export class PagePasser {
     if (fork !== begun) this.#replay("failover", `node ${node.name} has lost a fork`);
     if (fork !== begun || delivered.through > fork.resent)
       this.#parts.emit({ kind: "reset", contextId, sequence: fork.resent });
-    for (const entry of fetched.entries) this.#parts.emit({ kind: "entry", contextId, entry });
+    for (const entry of fetched.entries) this.#emitFetched(contextId, entry);
     const last = fetched.entries.at(-1);
     fork.resent = last?.sequence ?? fork.resent;
     delivered.through = fork.resent;
@@ -236,6 +237,13 @@ export class PagePasser {
     if (fetched.more) return "unfinished";
     node.moveTo(position, noHashPrefix);
     return "passed";
+  }
+
+  /** Leaders are asked for all keys, because a read by key leaves out tombstones. */
+  #emitFetched(contextId: string, entry: StoredEntry): void {
+    const { key } = this.#parts.request;
+    if (key === "" || isTombstone(entry) || (entryOf(entry)?.key ?? key) === key)
+      this.#parts.emit({ kind: "entry", contextId, entry });
   }
 
   get #isSpent(): boolean {
@@ -252,7 +260,7 @@ export class PagePasser {
     try {
       const fetched = await leaders.get({
         contextId,
-        key: request.key,
+        key: "",
         afterSequence: BigInt(after),
         beforeSequence: through === undefined ? 0n : BigInt(through + 1),
         limit: 0,

@@ -85,7 +85,7 @@ export class RemoteOrder {
       await clock.yield();
       // A later follower may have heard of a commit that this call does not see.
       this.#pages.delete(name);
-      return await this.#callInTurn(holder, forwardedOrderPage, { ...place, key });
+      return await this.#callInTurn(holder, forwardedOrderPage, { ...place, key, withErased: true });
     });
     // All who share the page would otherwise pass it on in one turn of the event loop.
     if (page.items.length > 0) await local.order.turns.share(holder);

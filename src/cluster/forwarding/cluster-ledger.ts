@@ -269,7 +269,7 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedChangedContexts, (range) => this.#parts.local.changedContexts(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
       on(forwardedOrderStart, (from) => this.#following.own.start(from)),
-      on(forwardedOrderPage, (place) => this.#following.own.page(place, place.key)),
+      on(forwardedOrderPage, (place) => this.#following.pageForNode(place)),
       on(forwardedOrderSizes, (place) => this.#following.own.sizes(place, place.contextIds)),
       on(forwardedOrderLag, (place) => this.#following.own.lag(place)),
       on(forwardedOrderNews, (known) => this.#following.news(known)),

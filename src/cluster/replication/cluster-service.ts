@@ -43,15 +43,19 @@ export function createClusterService(view: ReplicationView): ServiceImpl<typeof 
       checkListLimit(asked);
       const limit = asked === 0 ? limits.listContextsDefault : asked;
       const range = { prefix, startAfter, limit };
-      const { contexts, more } = await listReadable(passOf(context), range, (part) => view.list(part));
+      const pass = passOf(context);
+      await pass.ledger.turns.next(pass.caller);
+      const { contexts, more } = await listReadable(pass, range, (part) => view.list(part));
       return { contexts: [...contexts], more };
     },
 
-    async listForks({ contextId, limit: asked, pageToken, hashes }) {
+    async listForks({ contextId, limit: asked, pageToken, hashes }, context) {
       if (contextId !== "") checkContextId(contextId);
       checkForksLimit(asked);
       const from = offsetOf(pageToken);
       const limit = asked === 0 ? limits.listForksDefault : asked;
+      const { ledger, caller } = passOf(context);
+      await ledger.turns.next(caller);
       // New forks are always last, so that a place in the list stays what it is.
       const known = await view.forks(contextId === "" ? undefined : contextId, from + limit + 1);
       const forks = [];

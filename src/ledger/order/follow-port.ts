@@ -53,6 +53,8 @@ export type FollowNews =
   | { readonly kind: "reset"; readonly contextId: string; readonly sequence: number }
   /** These entries cannot be read, and are left out. With an empty range the context is only delayed. */
   | ({ readonly kind: "failure"; readonly error: LedgerError } & EntryRange)
+  /** Only with a key: these entries are erased, and nobody knows if they had it. */
+  | ({ readonly kind: "erased" } & EntryRange)
   | { readonly kind: "replay"; readonly reason: ReplayReason; readonly message: string }
   | { readonly kind: "caughtUp" }
   /** The first event, and a sign of life. */
@@ -85,7 +87,7 @@ export interface OrderWalk {
   readonly cursor: string;
   /** True once `step` has returned every entry that existed at the beginning. */
   readonly hasCaughtUp: boolean;
-  /** Returns the next events, with bounded work. Rejects with LedgerError or StoreError. */
+  /** Returns the next events, with bounded work; tombstones also with a key. Rejects with LedgerError or StoreError. */
   step(): Promise<WalkStep>;
   /** Calls `listener` when there may be new events, until the returned function is called. */
   onNews(listener: () => void): () => void;

@@ -10,6 +10,7 @@ import { checkKeyFilter, checkText } from "../../core/validate.ts";
 import { checkHeartbeat } from "../request-checks.ts";
 import { fromStoreError } from "../store-failure.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
+import { withErasedRanges } from "./erased-ranges.ts";
 import type { FollowEvent, FollowRequest, OrderWalk } from "./follow-port.ts";
 import type { UntakenPages } from "./untaken-pages.ts";
 
@@ -69,20 +70,22 @@ export async function* follow(
 
 async function* walkEvents(
   walk: OrderWalk,
-  { readable, heartbeatMs }: FollowRequest,
+  { key, readable, heartbeatMs }: FollowRequest,
   { clock, rest, isOver }: { readonly clock: Clock; readonly rest: Rest; readonly isOver: () => boolean },
 ): AsyncGenerator<readonly FollowEvent[], void> {
   const silenceMs = heartbeatMs === 0 ? Number.POSITIVE_INFINITY : heartbeatMs;
   const isReadable = ({ news }: FollowEvent): boolean =>
     readable === undefined || !("contextId" in news) || readable.includes(news.contextId);
-  yield [{ news: { kind: "heartbeat" }, cursor: walk.cursor }];
+  let { cursor } = walk;
+  yield [{ news: { kind: "heartbeat" }, cursor }];
   let heartbeatAtMs = clock.monotonicMs() + silenceMs;
   let wasCaughtUp = false;
   while (!isOver()) {
     rest.forgetInterrupts();
     const step = await walk.step();
     if (isOver()) return;
-    const events = step.events.filter(isReadable);
+    const allowed = step.events.filter(isReadable);
+    const events = key === "" ? allowed : withErasedRanges(allowed, cursor);
     if (!wasCaughtUp && walk.hasCaughtUp) {
       wasCaughtUp = true;
       events.push({ news: { kind: "caughtUp" }, cursor: walk.cursor });
@@ -90,6 +93,7 @@ async function* walkEvents(
     if (events.length === 0 && clock.monotonicMs() >= heartbeatAtMs)
       events.push({ news: { kind: "heartbeat" }, cursor: walk.cursor });
     if (events.length > 0) {
+      cursor = events.at(-1)?.cursor ?? cursor;
       yield events;
       heartbeatAtMs = clock.monotonicMs() + silenceMs;
     }

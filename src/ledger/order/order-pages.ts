@@ -4,12 +4,19 @@
  * @module
  */
 
+import { isTombstone, tombstoneKey } from "../../core/erasure.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextState, ContextTable } from "../context-state.ts";
 import type { Reader } from "../reader.ts";
 import { fromStoreError, isHistoryReplaced } from "../store-failure.ts";
-import { type OrderedChange, type Store, type StoredEntry, StoreError } from "../store-port.ts";
+import {
+  type OrderedChange,
+  type ReadRange,
+  type Store,
+  type StoredEntry,
+  StoreError,
+} from "../store-port.ts";
 import type { EntryRange } from "./follow-port.ts";
 import type { PageSize } from "./untaken-pages.ts";
 
@@ -17,7 +24,7 @@ export interface PageRequest {
   /** A position, exclusive. */
   readonly after: number;
   readonly prefix: string;
-  /** Empty means all. */
+  /** Empty means all. Tombstones come with any key. */
   readonly key: string;
   readonly wantedFrom?: ReadonlyMap<string, number> | undefined;
   /** The caller whose turn it takes. */
@@ -130,29 +137,25 @@ async function readChange(
       return upTo(unseen === "coming" ? visible : through, [...items, item]);
     };
     if (visible === after) return allVisible([]);
-    const entries = await parts.reader.page(state, {
-      after,
-      through: visible,
-      key: key === "" ? undefined : key,
-      entriesMax: size.items,
-      bytesMax: size.bytes,
-    });
+    const range = { after, through: visible, entriesMax: size.items, bytesMax: size.bytes };
+    const { entries, last } = await readEntries(parts.reader, state, range, key);
     const items = entries.map((entry): OrderItem => {
       return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
     });
-    const last = entries.at(-1)?.sequence ?? visible;
     return last === visible ? allVisible(items) : upTo(last, items);
   } catch (cause) {
     if (isHistoryReplaced(cause)) return upTo(after, []);
-    if (isBadPage(cause) && visible > after + 1) {
-      // The store does not say which entry is on the damaged page, and those before it are intact.
-      const half = Math.floor((after + visible) / 2);
-      const first = { position: position - (through - half), contextId, after, through: half };
+    const firstPart = async (last: number): Promise<ReadChange> => {
+      const first = { position: position - (through - last), contextId, after, through: last };
       return { ...(await readChange(parts, first, key, size)), isWhole: false };
-    }
+    };
+    // The store does not say which entry is on the damaged page, and those before it are intact.
+    if (isBadPage(cause) && visible > after + 1) return await firstPart(Math.floor((after + visible) / 2));
     const error = fromStoreError(cause);
     const lost = lostRange(cause, error, { contextId, after, through: visible });
     if (lost === undefined) throw cause;
+    // One of the two reads for a key may have entries before the damage.
+    if (lost.after > after) return await firstPart(lost.after);
     const item = {
       kind: "unreadable",
       position: position - (through - lost.through),
@@ -161,6 +164,25 @@ async function readChange(
     } as const;
     return upTo(lost.through, [item]);
   }
+}
+
+/** Returns the first entries of a range that have the key or are erased, and the sequence up to which those are all. */
+async function readEntries(
+  reader: PageParts["reader"],
+  state: ContextState,
+  range: Omit<ReadRange, "log" | "key">,
+  key: string,
+): Promise<{ readonly entries: readonly StoredEntry[]; readonly last: number }> {
+  const found = await reader.page(state, { ...range, key: key === "" ? undefined : key });
+  const through = found.at(-1)?.sequence ?? range.through;
+  if (key === "" || found.length === through - range.after) return { entries: found, last: through };
+  // In this order, an entry that is erased between the two reads is in both, and not in neither.
+  const keyless = await reader.page(state, { ...range, through, key: tombstoneKey });
+  const end = keyless.at(-1)?.sequence ?? through;
+  const last = found.filter(({ sequence }) => sequence > end).length === through - end ? through : end;
+  const bySequence = new Map([...found, ...keyless.filter(isTombstone)].map((row) => [row.sequence, row]));
+  const entries = [...bySequence.values()].filter(({ sequence }) => sequence <= last);
+  return { entries: entries.sort((a, b) => a.sequence - b.sequence), last };
 }
 
 async function unseenState(

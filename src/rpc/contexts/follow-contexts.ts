@@ -4,6 +4,7 @@ import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { checkText } from "../../core/validate.ts";
 import {
+  type ErasedEntriesSchema,
   type FollowContextsRequest,
   type FollowContextsResponse,
   FollowContextsResponseSchema,
@@ -11,7 +12,7 @@ import {
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { entryDamaged } from "../../ledger/data-loss.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import type { FollowEvent, FollowNews, FollowRequest } from "../../ledger/order/follow-port.ts";
+import type { EntryRange, FollowEvent, FollowNews, FollowRequest } from "../../ledger/order/follow-port.ts";
 import { entryMessage, statusMessage } from "../messages.ts";
 import { throwReason } from "../shutdown.ts";
 import type { ContextsWatched } from "./contexts-watched.ts";
@@ -91,8 +92,16 @@ async function* followFromPositions(
 
 function response(events: readonly FollowEvent[]): FollowContextsResponse {
   return create(FollowContextsResponseSchema, {
-    events: events.map(({ news, cursor }) => ({ event: eventOf(news), cursor })),
+    events: events.map(({ news, cursor }) =>
+      news.kind === "erased"
+        ? { event: eventOf(news), cursor, erased: erasedOf(news) }
+        : { event: eventOf(news), cursor },
+    ),
   });
+}
+
+function erasedOf({ contextId, after, through }: EntryRange): MessageInitShape<typeof ErasedEntriesSchema> {
+  return { contextId, afterSequence: BigInt(after), throughSequence: BigInt(through) };
 }
 
 type EventInit = NonNullable<MessageInitShape<typeof FollowEventSchema>["event"]>;
@@ -121,6 +130,8 @@ export function eventOf(news: FollowNews): EventInit {
       return { case: "replay", value: { reason: news.reason, message: news.message } };
     case "caughtUp":
       return { case: "caughtUp", value: {} };
+    // Clients that do not know the field `erased` only move their cursor.
+    case "erased":
     case "heartbeat":
       return { case: "heartbeat", value: {} };
   }

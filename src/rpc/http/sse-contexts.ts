@@ -157,6 +157,11 @@ class EventTexts {
         return eventText("replay", JSON.stringify({ reason: news.reason, message: news.message }));
       case "caughtUp":
         return eventText("caught-up", "{}");
+      case "erased": {
+        const { contextId, after, through } = news;
+        const erased = { contextId, afterSequence: String(after), throughSequence: String(through) };
+        return eventText("cursor", JSON.stringify({ erased }));
+      }
       case "heartbeat":
         return eventText("cursor", "{}");
     }

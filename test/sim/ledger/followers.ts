@@ -137,7 +137,7 @@ class RecordingFollower {
     if (news.kind === "replay") this.replays += 1;
     if (news.kind === "replay" && news.reason === "order-replaced")
       this.#violated("was told of another order");
-    if (!("contextId" in news)) return;
+    if (!("contextId" in news) || news.kind === "erased") return;
     const { contextId } = news;
     const seen = this.#seen.getOrInsert(contextId, []);
     if (news.kind === "failure") {

@@ -13,7 +13,7 @@ from .._wire.retry import logger
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    kind: Literal["caught-up", "reset", "gap", "failure", "replay"]
+    kind: Literal["caught-up", "reset", "gap", "failure", "replay", "erased"]
     message: str
     context: str | None = None
     sequence: int | None = None
@@ -23,6 +23,8 @@ class Notice:
     error: LedgerError | None = None
     cursor: str = ""
     """Of `watch_all`: pass it as `after` to continue behind this notice."""
+    erased: range = range(0)
+    """With a `key`: the sequences of erased entries, which may have had it."""
 
 
 OnNotice: TypeAlias = Callable[[Notice], object]

@@ -76,6 +76,13 @@ def _read(event: Message, cursor: str) -> FollowedEntry | Notice | None:
         entries = f"entries {skipped.start} to {skipped.stop - 1}" if skipped else "entries"
         message = f"{entries} of {context!r} cannot be read: {error}"
         return Notice("failure", message, context, skipped=skipped, error=error, cursor=cursor)
+    if "erased" in event:
+        told = event["erased"]
+        context = told["contextId"]
+        erased = range(int(told.get("afterSequence", 0)) + 1, int(told["throughSequence"]) + 1)
+        entries, were = (f"entries {erased[0]} to {erased[-1]}", "were") if erased[1:] else (f"entry {erased[0]}", "was")
+        message = f"{entries} of {context!r} may have had the key, and {were} erased before being read"
+        return Notice("erased", message, context, cursor=cursor, erased=erased)
     if "replay" in event:
         return Notice("replay", event["replay"].get("message", "entries may come again"), cursor=cursor)
     return Notice("caught-up", CAUGHT_UP, cursor=cursor) if "caughtUp" in event else None
