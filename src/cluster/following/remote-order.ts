@@ -89,7 +89,7 @@ export class RemoteOrder {
     });
     // All who share the page would otherwise pass it on in one turn of the event loop.
     if (page.items.length > 0) await local.order.turns.share(holder);
-    return page;
+    return local.order.fitted(page);
   }
 
   #callInTurn<Input, Output>(

@@ -55,12 +55,11 @@ export async function* follow(
       held.defer(walk.onNews(() => rest.interrupt()));
       let release: (() => void) | undefined;
       held.defer(() => release?.());
-      for await (const events of walkEvents(walk, request, { clock, rest, isOver: () => held.disposed })) {
-        if (held.disposed) break;
-        release = untaken.hold(request.holder, events);
-        yield events;
+      const count = (events: readonly FollowEvent[]): void => {
         release?.();
-      }
+        release = untaken.hold(request.holder, events);
+      };
+      yield* walkEvents(walk, request, { clock, rest, count, isOver: () => held.disposed });
     }
   } catch (error) {
     throw failure ?? fromStoreError(error);
@@ -68,10 +67,18 @@ export async function* follow(
   if (failure !== undefined) throw failure;
 }
 
+interface Walking {
+  readonly clock: Clock;
+  readonly rest: Rest;
+  /** Counts the memory of a page in place of the one before, which suspended generators keep until the next. */
+  readonly count: (events: readonly FollowEvent[]) => void;
+  readonly isOver: () => boolean;
+}
+
 async function* walkEvents(
   walk: OrderWalk,
   { key, readable, heartbeatMs }: FollowRequest,
-  { clock, rest, isOver }: { readonly clock: Clock; readonly rest: Rest; readonly isOver: () => boolean },
+  { clock, rest, count, isOver }: Walking,
 ): AsyncGenerator<readonly FollowEvent[], void> {
   const silenceMs = heartbeatMs === 0 ? Number.POSITIVE_INFINITY : heartbeatMs;
   const isReadable = ({ news }: FollowEvent): boolean =>
@@ -94,10 +101,13 @@ async function* walkEvents(
       events.push({ news: { kind: "heartbeat" }, cursor: walk.cursor });
     if (events.length > 0) {
       cursor = events.at(-1)?.cursor ?? cursor;
+      count(events);
       yield events;
       heartbeatAtMs = clock.monotonicMs() + silenceMs;
     }
-    if (step.restMs > 0) await rest.take(Math.min(step.restMs, heartbeatAtMs - clock.monotonicMs()));
+    if (step.restMs === 0) continue;
+    count([]);
+    await rest.take(Math.min(step.restMs, heartbeatAtMs - clock.monotonicMs()));
   }
 }
 

@@ -79,11 +79,25 @@ export class LocalOrder {
     if ((wantedFrom?.size ?? 0) > 0) return this.turns.run(holder, () => this.#read(request));
     const name = JSON.stringify([after, prefix, key]);
     const shared = this.#wanted.getOrInsert(name, {});
-    return this.turns.run(holder, () => {
+    return this.turns.run(holder, async () => {
       // A later follower may have heard of a commit that this read does not see.
       if (shared.page === undefined) this.#wanted.delete(name);
-      return (shared.page ??= this.#read(request));
+      return this.fitted(await (shared.page ??= this.#read(request)));
     });
+  }
+
+  /** Returns the beginning of a page that was read when pages could be longer, or by another node. */
+  fitted(page: OrderPage): OrderPage {
+    const size = this.untaken.pageSize;
+    let bytes = 0;
+    for (const [index, item] of page.items.slice(0, -1).entries()) {
+      if (item.kind !== "entry") continue;
+      bytes += item.entry.wire.length;
+      if (index + 1 < size.items && bytes < size.bytes) continue;
+      const hashPrefix = item.entry.contentHash.slice(0, hashPrefixBytes);
+      return { items: page.items.slice(0, index + 1), searched: item.position, end: page.end, hashPrefix };
+    }
+    return page;
   }
 
   /** Counts the entries after a position in the contexts that `includes` accepts. */

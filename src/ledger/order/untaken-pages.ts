@@ -15,7 +15,7 @@ const eventBytes = 1024;
 /** A page of this size is never refused. */
 const uncountedBytes = 64 * 1024;
 
-/** The memory of pages that followers were given, and whose clients have not taken them yet. */
+/** The memory of pages that followers were given, until their clients have taken them and the next page is there. */
 export class UntakenPages {
   readonly #pool: SharedPool;
 

@@ -20,6 +20,8 @@ import {
 } from "../../../src/cluster/replication/cluster-service.ts";
 import { observeCalls, operationNames } from "../../../src/rpc/router.ts";
 import { passKey } from "../../../src/rpc/guard.ts";
+import { Turns } from "../../../src/tasks/turns.ts";
+import { LedgerClock } from "../../support/ledger-clock.ts";
 import { openPass } from "../../support/open-pass.ts";
 
 const epoch = (counter: number, nodeId = "a"): Epoch => ({ counter, nodeId });
@@ -71,7 +73,7 @@ function clientOf(view: Partial<ReplicationView>) {
     ...view,
   };
   const admit: Interceptor = (next) => (request) => {
-    request.contextValues.set(passKey, openPass({} as never));
+    request.contextValues.set(passKey, openPass({ turns: new Turns(new LedgerClock()) } as never));
     return next(request);
   };
   const transport = createRouterTransport(

@@ -87,6 +87,24 @@ test("followers that do not read make pages short, and delay nobody", async () =
   expect(ledger.order.untaken.pageSize).not.toBe(shortPage);
 });
 
+test("followers that begin together share a read, and the later ones get only its beginning", async () => {
+  const { ledger, store } = ledgerWorld();
+  await appendMany(ledger, "a", 512);
+  const read = spyOn(store, "read");
+  using over = new DisposableStack();
+  const { signal } = over.adopt(new AbortController(), (each) => each.abort());
+  const lengths = Array.from({ length: 60 }, async () => {
+    const pages = ledger.follow(
+      { prefix: "", key: "", after: "", afterField: "after", heartbeatMs: 0 },
+      signal,
+    );
+    await pages.next();
+    return (await pages.next()).value?.length;
+  });
+  expect((await Promise.all(lengths)).at(-1)).toBe(shortPage.items);
+  expect(read).toHaveBeenCalledTimes(1);
+});
+
 test("large entries that are not taken have a bound, which refuses the largest caller", () => {
   const entry = { sequence: 1, contentHash: new Uint8Array(32), wire: new Uint8Array(100_000) };
   const page: FollowEvent[] = [{ news: { kind: "entry", contextId: "a", entry }, cursor: "" }];
