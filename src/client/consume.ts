@@ -133,6 +133,7 @@ function requireOrderCursor(cursor: string): void {
 }
 
 function withoutOnNotice(notice: ConsumeNotice): void {
+  // oxlint-disable-next-line no-console -- nobody else would learn of the loss
   if (notice.kind === "erased") console.warn(`converge-ledger: ${notice.message}`);
   if (notice.kind !== "failure" || notice.skipped === undefined) return;
   const { contextId, skipped, failure } = notice;

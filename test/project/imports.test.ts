@@ -32,7 +32,7 @@ const rules: Readonly<Record<string, Rule>> = {
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
   system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "bun:jsc", "node:"] },
-  ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure"], packages: none },
+  ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure", "tasks/turns.ts"], packages: none },
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
   snapshots: { mayUse: ["core", "ledger", "proofs", "damage", "tasks"], packages: none },
@@ -64,7 +64,10 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: ["bun:sqlite", "node:"],
   },
-  access: { mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots"], packages: ["node:"] },
+  access: {
+    mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots", "tasks/turns.ts"],
+    packages: ["node:"],
+  },
   backup: {
     mayUse: [
       "core",
@@ -109,7 +112,15 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["node:"],
   },
   causes: {
-    mayUse: ["core", "access", "ledger", "search", "derived/time-slices.ts", "system/in-lanes.ts"],
+    mayUse: [
+      "core",
+      "access",
+      "ledger",
+      "search",
+      "derived/time-slices.ts",
+      "system/in-lanes.ts",
+      "tasks/turns.ts",
+    ],
     packages: none,
   },
   consumers: { mayUse: ["core", "access", "ledger", "tasks/fair-queue.ts"], packages: none },

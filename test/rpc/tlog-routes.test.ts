@@ -3,6 +3,8 @@ import { requestBudget } from "../../src/rpc/byte-budget.ts";
 import { createHttpApp } from "../../src/rpc/http/app.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { fakeIntegrity, note, tileBytes } from "./fake-integrity.ts";
+import { Turns } from "../../src/tasks/turns.ts";
+import { LedgerClock } from "../support/ledger-clock.ts";
 import { openPass } from "../support/open-pass.ts";
 
 const context = { kind: "context", contextId: "c" } as const;
@@ -11,7 +13,7 @@ const node = { kind: "node" } as const;
 /** Returns the general path of HTTP over a ledger that can do nothing but prove. */
 function appOver(corsOrigins: readonly string[] = []) {
   const integrity = fakeIntegrity();
-  const pass = openPass({ integrity } as unknown as Ledger);
+  const pass = openPass({ integrity, turns: new Turns(new LedgerClock()) } as unknown as Ledger);
   const app = createHttpApp({
     metrics: {} as never,
     budget: requestBudget(),

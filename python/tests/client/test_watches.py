@@ -111,7 +111,9 @@ def test_a_worker_continues_with_the_entry_that_failed(ledger: Ledger, prefix: s
     assert [ledger.delete_consumer(prefix) for _ in range(2)] == [True, False]
 
 
-def test_a_worker_with_a_key_is_told_of_erased_entries(ledger: Ledger, prefix: str, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_worker_with_a_key_is_told_of_erased_entries(
+    ledger: Ledger, prefix: str, caplog: pytest.LogCaptureFixture
+) -> None:
     ledger.append_batch(prefix, [NewEntry("k", number) for number in range(3)])
     ledger.erase(prefix, range(1, 3))
     seen: list[FollowedEntry] = []

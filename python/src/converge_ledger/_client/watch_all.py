@@ -80,7 +80,9 @@ def _read(event: Message, cursor: str) -> FollowedEntry | Notice | None:
         told = event["erased"]
         context = told["contextId"]
         erased = range(int(told.get("afterSequence", 0)) + 1, int(told["throughSequence"]) + 1)
-        entries, were = (f"entries {erased[0]} to {erased[-1]}", "were") if erased[1:] else (f"entry {erased[0]}", "was")
+        entries, were = (
+            (f"entries {erased[0]} to {erased[-1]}", "were") if erased[1:] else (f"entry {erased[0]}", "was")
+        )
         message = f"{entries} of {context!r} may have had the key, and {were} erased before being read"
         return Notice("erased", message, context, cursor=cursor, erased=erased)
     if "replay" in event:
