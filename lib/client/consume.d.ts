@@ -21,7 +21,7 @@ export interface ConsumeOptions {
     readonly saveAfterEntries?: number;
     /**
      * Takes the items of `watchAll` that are no entries, such as a reset, and is awaited like the handler. Without it, entries that cannot
-     * be read end the call, so that none is skipped unnoticed.
+     * be read end the call, so that none is skipped unnoticed, and erased entries that may have had the key are logged.
      */
     readonly onNotice?: (notice: ConsumeNotice) => unknown;
 }

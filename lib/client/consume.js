@@ -28,6 +28,7 @@ export async function consume(ledger, name, options, handler) {
         for await (const item of ledger.watchAll({
             prefix,
             key,
+            reportErased: true,
             heartbeatMs,
             onProgress: position.moved,
             signal: ending.signal,
@@ -38,7 +39,7 @@ export async function consume(ledger, name, options, handler) {
             if (item.kind === "entry")
                 await handler({ contextId: item.contextId, entry: item.entry });
             else
-                await (options.onNotice ?? refuseGap)(item);
+                await (options.onNotice ?? withoutOnNotice)(item);
             await position.advance(item.cursor);
             if (item.kind === "caught-up" && options.untilCaughtUp === true)
                 break;
@@ -74,7 +75,10 @@ function requireOrderCursor(cursor) {
     const text = "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
     throw new ConnectError(text, Code.Unimplemented);
 }
-function refuseGap(notice) {
+function withoutOnNotice(notice) {
+    // oxlint-disable-next-line no-console -- nobody else would learn of the loss
+    if (notice.kind === "erased")
+        console.warn(`converge-ledger: ${notice.message}`);
     if (notice.kind !== "failure" || notice.skipped === undefined)
         return;
     const { contextId, skipped, failure } = notice;

@@ -32,6 +32,14 @@ export type WatchAllEvent = {
         readonly through: bigint;
     };
 }
+/** Only with `key` and `reportErased`: the entries after `after`, up to `through`, are erased, and may have had the key. */
+ | {
+    readonly kind: "erased";
+    readonly contextId: string;
+    readonly after: bigint;
+    readonly through: bigint;
+    readonly message: string;
+}
 /** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
  | {
     readonly kind: "replay";
@@ -59,6 +67,7 @@ export declare class WatchAllReader {
     constructor(options: {
         after?: string;
         key?: string;
+        reportErased?: boolean;
         onProgress?: WatchAllProgress;
     });
     /** Asks for what follows. */

@@ -1,5 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { encodeResumeToken } from "../core/cursor.js";
+import { quote } from "../core/errors.js";
 import { ContextPositions, formatContextsCursor, isOrderCursor, parseContextsCursor, } from "./context-positions.js";
 import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
@@ -7,6 +8,7 @@ import { statusError } from "./response-error.js";
 const newest = 2n ** 64n - 1n;
 export class WatchAllReader {
     #isFiltered;
+    #reportsErased;
     #onProgress;
     #orderCursor = "";
     #positions = new ContextPositions();
@@ -15,6 +17,7 @@ export class WatchAllReader {
     constructor(options) {
         const { after, key = "" } = options;
         this.#isFiltered = key !== "";
+        this.#reportsErased = options.reportErased === true;
         this.#onProgress = options.onProgress;
         if (after === undefined || after === "now") {
             this.#onlyNew = after === "now";
@@ -37,9 +40,10 @@ export class WatchAllReader {
             this.#checkOrder(message.event);
             return yield* this.#readByPositions(message.event);
         }
-        for (const { event, cursor } of message.events) {
+        for (const { event, cursor, erased } of message.events) {
+            const notice = this.#reportsErased && erased !== undefined ? erasedEvent(erased) : undefined;
             if (cursor === "") {
-                yield* this.#readByPositions(event);
+                yield* this.#readByPositions(event, notice);
                 continue;
             }
             const hasMoved = cursor !== this.#orderCursor;
@@ -47,16 +51,16 @@ export class WatchAllReader {
                 this.#positions = new ContextPositions();
             this.#orderCursor = cursor;
             this.#onlyNew = false;
-            const told = this.#told(event);
+            const told = notice ?? this.#told(event);
             if (told !== undefined)
                 yield Object.defineProperty(told, "cursor", { value: cursor });
             else if (hasMoved)
                 this.#onProgress?.(cursor);
         }
     }
-    *#readByPositions(event) {
+    *#readByPositions(event, notice) {
         this.#move(event);
-        const told = this.#told(event);
+        const told = notice ?? this.#told(event);
         if (told === undefined)
             return;
         const onlyNew = this.#onlyNew;
@@ -127,4 +131,9 @@ export class WatchAllReader {
         const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
         throw new ConnectError(what, Code.OutOfRange);
     }
+}
+function erasedEvent({ contextId, afterSequence: after, throughSequence: through, }) {
+    const [entries, were] = through === after + 1n ? [`entry ${through}`, "was"] : [`entries ${after + 1n} to ${through}`, "were"];
+    const message = `${entries} of context ${quote(contextId)} may have had the key, and ${were} erased before being read`;
+    return { kind: "erased", contextId, after, through, message };
 }

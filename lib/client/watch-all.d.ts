@@ -14,6 +14,8 @@ export interface WatchAllOptions {
     readonly prefix?: string;
     /** Only entries with this key. */
     readonly key?: string;
+    /** With `key`: deliver `erased` items for entries that have lost their keys by erasure. */
+    readonly reportErased?: boolean;
     /** The cursor of an item of an earlier watch of the same prefix, or "now" for only new entries; the beginning unless given. */
     readonly after?: string;
     /** How often a quiet server sends a sign of life. After three times this long without one the client reconnects. */

@@ -244,6 +244,8 @@ export const limits = {
     searchAroundMax: 5,
     searchCandidatesMax: 5000,
     searchReadBytesMax: 64 * MiB,
+    searchWorkMsMax: 3000,
+    searchIndexMsMax: 10_000,
     searchEntryBytesMax: 64 * KiB,
     searchAnswerBytesMax: 1 * MiB,
     searchExcerptLengthMax: 500,

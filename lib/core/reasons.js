@@ -170,6 +170,7 @@ export const reasons = {
         QUOTA_EXCEEDED: "waiting does not help: ask the operator for a higher limit",
         RATE_LIMITED: null,
         ROSTER_FULL: "forget members that will not return",
+        SEARCH_TOO_BROAD: "use fewer or rarer words, or search fewer contexts",
         SNAPSHOT_TOO_LARGE: "use converge.ledger.v1.LedgerService/SnapshotStream",
         TOKENS_TOO_MANY: "revoke those that are not used",
         TOO_MANY_WATCHERS: [null, 1000],

@@ -964,12 +964,43 @@ export type FollowEvent = Message<"converge.ledger.v1.FollowEvent"> & {
      * @generated from field: string cursor = 7;
      */
     cursor: string;
+    /**
+     * Only with a heartbeat, in a call with a key. Servers up to version 0.3.0 never set it.
+     *
+     * @generated from field: converge.ledger.v1.ErasedEntries erased = 8;
+     */
+    erased?: ErasedEntries | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.FollowEvent.
  * Use `create(FollowEventSchema)` to create a new message.
  */
 export declare const FollowEventSchema: GenMessage<FollowEvent>;
+/**
+ * The entries after after_sequence, up to through_sequence, were erased before the call reached them. Erased entries have no keys,
+ * so any of them may have had the key of the call.
+ *
+ * @generated from message converge.ledger.v1.ErasedEntries
+ */
+export type ErasedEntries = Message<"converge.ledger.v1.ErasedEntries"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 after_sequence = 2;
+     */
+    afterSequence: bigint;
+    /**
+     * @generated from field: uint64 through_sequence = 3;
+     */
+    throughSequence: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.ErasedEntries.
+ * Use `create(ErasedEntriesSchema)` to create a new message.
+ */
+export declare const ErasedEntriesSchema: GenMessage<ErasedEntries>;
 /**
  * @generated from message converge.ledger.v1.Replay
  */
