@@ -63,8 +63,5 @@ export class Forgetter {
 
 /** The erasure itself cannot go on either, and is repeated. */
 function isOutage(error: unknown): boolean {
-  return (
-    error instanceof DatabaseError ||
-    (error instanceof StoreError && (error.failure === "closed" || error.failure === "unknown"))
-  );
+  return error instanceof DatabaseError || (error instanceof StoreError && error.failure !== "io");
 }

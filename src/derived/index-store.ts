@@ -16,6 +16,12 @@ export interface RowAddress {
   readonly number: number;
 }
 
+/**
+ * Decides how much of a nearly full disk a segment may take. One that is `new` leaves room for entries. One that an erasure has
+ * `rewritten` may use the reserve, and one that is `replacing` rows that were just dropped takes what is there.
+ */
+export type StagePurpose = "new" | "rewritten" | "replacing";
+
 export interface IndexState {
   /** 0 for an index that was never published. Every `publish` adds 1. */
   readonly version: number;
@@ -32,7 +38,13 @@ export interface IndexStore {
    * Adds rows to a segment, in as many transactions as their size needs. Returns false if the index has another version; no row is
    * written after the `publish` that ended `version` has resolved, on any server.
    */
-  stage(index: string, version: number, segment: number, rows: readonly SegmentRow[]): Promise<boolean>;
+  stage(
+    index: string,
+    version: number,
+    segment: number,
+    rows: readonly SegmentRow[],
+    purpose?: StagePurpose,
+  ): Promise<boolean>;
   /** Replaces the manifest. Returns false, and writes nothing, if the index has another version. */
   publish(index: string, version: number, manifest: Uint8Array): Promise<boolean>;
   /** Returns the segments that have rows, whether a manifest names them or not. */

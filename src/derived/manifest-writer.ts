@@ -5,8 +5,10 @@
  * @module
  */
 
+import { NoRoomError } from "../ledger/store-port.ts";
 import { SerialQueue } from "../tasks/serial.ts";
 import type { IndexParts } from "./index-parts.ts";
+import type { StagePurpose } from "./index-store.ts";
 import { decodeManifest, encodeManifest, type Manifest, randomId, type StoredSegment } from "./manifest.ts";
 import type { BuiltSegment } from "./segments.ts";
 
@@ -95,11 +97,27 @@ export class IndexEdit {
   async stage(
     { rows, entries, bytes, firstMs, lastMs }: BuiltSegment,
     after: number,
+    purpose: StagePurpose = "new",
   ): Promise<StoredSegment> {
     const { indexStore, name, random } = this.parts;
     const id = randomId(random);
-    if (!(await indexStore.stage(name, this.#version, id, rows))) throw new VersionConflict();
+    if (!(await indexStore.stage(name, this.#version, id, rows, purpose))) throw new VersionConflict();
     return { id, after, entries, bytes, firstMs, lastMs };
+  }
+
+  /**
+   * Stages what an erasure leaves of `source`. If the disk has no room for both, the rows of `source` go first: a crash before the next
+   * `publish` then leaves a damaged segment.
+   */
+  async stageInstead(source: StoredSegment, built: BuiltSegment): Promise<StoredSegment> {
+    try {
+      return await this.stage(built, source.after, "rewritten");
+    } catch (error) {
+      if (!(error instanceof NoRoomError)) throw error;
+    }
+    await this.sweep();
+    await this.#drop([source.id]);
+    return await this.stage(built, source.after, "replacing");
   }
 
   /** Replaces the manifest, and drops the segments that it leaves out. */

@@ -22,11 +22,15 @@ export async function rewrite(
   const { name, engine, clock } = edit.parts;
   const manifest = manifestOf(edit);
   const first = manifest.segments.findIndex(({ id }) => id === sources[0]?.id);
-  const after = manifest.segments[first]?.after;
-  assert(after !== undefined, "the manifest names the segments that are rewritten");
+  const source = manifest.segments[first];
+  assert(source !== undefined, "the manifest names the segments that are rewritten");
   const set = segmentSet(name, { seed: manifest.seed, segments: sources });
   const built = await inTime(clock, engine.merge(set, without));
-  const staged = built === undefined ? [] : [await edit.stage(built, after)];
+  const isErasure = sources.length === 1 && without.length > 0;
+  const staged =
+    built === undefined
+      ? []
+      : [await (isErasure ? edit.stageInstead(source, built) : edit.stage(built, source.after))];
   await edit.publish({
     ...manifest,
     segments: manifest.segments.toSpliced(first, sources.length, ...staged),

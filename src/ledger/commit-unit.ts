@@ -1,6 +1,15 @@
+import { erasureKey } from "../core/erasure.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { ContextState } from "./context-state.ts";
-import type { Commit, CommitExtras, Head, HeadChange, NewRow, StoredEntry } from "./store-port.ts";
+import {
+  type Commit,
+  type CommitExtras,
+  type Head,
+  type HeadChange,
+  type NewRow,
+  nodeLogId,
+  type StoredEntry,
+} from "./store-port.ts";
 
 /** Something that is written whole or not at all, in the order of the queue. */
 export interface Unit {
@@ -70,6 +79,12 @@ export function moveHead(
   const { planned } = state;
   if (planned?.log !== base?.log || planned?.latest !== base?.latest) throw refuse(planned);
   state.planned = to;
+}
+
+/** Returns whether a disk that is too full for appends may take a unit: it has no entries but erasure records or leaves of the log of logs. */
+export function mayUseReserve(unit: Unit): boolean {
+  const { state } = unit;
+  return state?.id === nodeLogId || unit.rows().every(({ key }) => state !== undefined && key === erasureKey);
 }
 
 /** What one commit does to one context. */

@@ -15,6 +15,7 @@ import {
   gather,
   headsAfter,
   isEmpty,
+  mayUseReserve,
   type Planned,
   stagedRows,
   type Unit,
@@ -29,6 +30,7 @@ import {
   type Commit,
   type Head,
   type NewRow,
+  NoRoomError,
   type OtherWriters,
   type Store,
   StoreError,
@@ -39,7 +41,13 @@ import { completedSubtrees, completesSubtrees } from "../proofs/completed-subtre
 export interface CommitObserver extends HeadObserver {
   /** The newest entry that this node has of a context is of `appendedAtNs`. */
   dated?(contextId: string, appendedAtNs: bigint): void;
-  measured(commit: { entries: number; bytes: number; syncSeconds: number; totalSeconds: number }): void;
+  measured(commit: {
+    entries: number;
+    bytes: number;
+    syncSeconds: number;
+    totalSeconds: number;
+    usedReserve?: boolean;
+  }): void;
   /** The disk has not taken a commit. */
   refused?(error: LedgerError): void;
 }
@@ -49,6 +57,9 @@ const overlapEntriesMin = 256;
 
 /** How long a failed commit counts if none follows: without load nobody learns that there is space again. */
 const troubleMs = 30_000;
+
+/** Units of a commit that may go to the reserve of a full disk, of which little may be left. */
+const reserveUnitsMax = 32;
 
 const diskReasons: ReadonlySet<string | undefined> = new Set(["DISK_FULL", "STORAGE_FAILED"]);
 
@@ -78,6 +89,8 @@ export class Committer {
   #queuedBytes = 0;
   #refused: LedgerError | undefined;
   #refusedMs = Number.NEGATIVE_INFINITY;
+  /** True from a refusal for lack of room until a commit needs no reserve. Units that may use it get commits of their own. */
+  #isShortOfRoom = false;
   #running: Promise<void> | undefined;
   /**
    * Entries of the next commit, at most: about as many as can be written in the time of one fsync. Two commits of
@@ -85,6 +98,8 @@ export class Committer {
    * wait for fsyncs.
    */
   #commitEntriesMax: number = limits.commitEntriesMin;
+  /** Falls when the disk has no room for a large commit, and rises again with each that it takes. */
+  #commitBytesMax: number = shares.commitBytes;
   /** Contexts whose committed head may be another than they know. */
   readonly #unsure = new Set<ContextState>();
 
@@ -159,7 +174,7 @@ export class Committer {
   }
 
   /**
-   * Why the last commit failed, until one succeeds or `troubleMs` have passed since. Only what lies in the disk counts:
+   * Why the last commit failed, until one succeeds without the reserve or `troubleMs` have passed since. Only what lies in the disk counts:
    * a storage that restarts speaks for itself.
    */
   get trouble(): LedgerError | undefined {
@@ -199,8 +214,12 @@ export class Committer {
         answer = outcome.answer ?? nothing;
         refused = outcome.refused;
       }
-      if (refused === undefined) this.#refused = undefined;
-      else {
+      if (refused === undefined) {
+        if (!this.#isShortOfRoom) this.#refused = undefined;
+      } else if (refused.cause instanceof NoRoomError && this.#splits(batch, refused.cause)) {
+        this.#queue = batch.concat(this.#queue);
+        this.#planAgain();
+      } else {
         // A place that cannot be written says nothing of the others.
         if (batch[0]?.isAlone !== true) {
           this.#refused = refused;
@@ -217,15 +236,30 @@ export class Committer {
     this.#running = this.#queue.length > 0 ? this.#run() : undefined;
   }
 
+  /** Returns whether a part of a batch that had no room may fit, and has the next batches cut for that. */
+  #splits(batch: readonly Unit[], { fittingBytes }: NoRoomError): boolean {
+    const wasShortOfRoom = this.#isShortOfRoom;
+    this.#isShortOfRoom = true;
+    if (batch.length < 2) return false;
+    const bytes = batch.reduce((sum, unit) => sum + unit.bytes, 0);
+    if (bytes === 0 || batch.every((unit) => unit.bytes >= fittingBytes))
+      return !wasShortOfRoom && batch.some(mayUseReserve);
+    this.#commitBytesMax = Math.min(fittingBytes, bytes / 2);
+    return true;
+  }
+
   #takeBatch(): Unit[] {
     let entries = 0;
     let bytes = 0;
     let count = 0;
     const isFirstAlone = this.#queue[0]?.isAlone === true;
+    const usesReserve = this.#isShortOfRoom && this.#queue.slice(0, 1).some(mayUseReserve);
     for (const unit of this.#queue) {
+      if (this.#isShortOfRoom && mayUseReserve(unit) !== usesReserve) break;
+      if (usesReserve && count === reserveUnitsMax) break;
       entries += unit.entries;
       bytes += unit.bytes;
-      if (count > 0 && (entries > this.#commitEntriesMax || bytes > shares.commitBytes)) break;
+      if (count > 0 && (entries > this.#commitEntriesMax || bytes > this.#commitBytesMax)) break;
       if (count > 0 && (isFirstAlone || unit.isAlone === true)) break;
       count += 1;
     }
@@ -264,6 +298,8 @@ export class Committer {
           written = this.#rebaser.take(batch, moved);
           this.#queue = this.#rebaser.take(this.#queue, moved);
         }
+        this.#isShortOfRoom = outcome.usedReserve === true;
+        this.#commitBytesMax = Math.min(shares.commitBytes, 1.25 * this.#commitBytesMax);
         this.#measure(moved === undefined ? commit : gather(written).commit, outcome.syncMicros, startMs);
       } catch (cause) {
         const isUnknown = cause instanceof StoreError && cause.failure === "unknown";
@@ -295,7 +331,13 @@ export class Committer {
     let bytes = 0;
     for (const row of rows) bytes += row.wire.length;
     const totalSeconds = (this.#clock.monotonicMs() - startMs) / 1000;
-    this.#observer.measured({ entries: rows.length, bytes, syncSeconds: syncMicros / 1e6, totalSeconds });
+    this.#observer.measured({
+      entries: rows.length,
+      bytes,
+      syncSeconds: syncMicros / 1e6,
+      totalSeconds,
+      ...(this.#isShortOfRoom && { usedReserve: true }),
+    });
     this.#commitEntriesMax = Math.min(limits.commitEntriesMax, Math.max(limits.commitEntriesMin, syncMicros));
   }
 

@@ -8,6 +8,8 @@ export interface LedgerObserver {
     readonly bytes: number;
     readonly syncSeconds: number;
     readonly totalSeconds: number;
+    /** True if the disk took it only into its reserve, so that appends are still refused. */
+    readonly usedReserve?: boolean;
   }): void;
   /** The disk has not taken a commit. */
   refused?(error: LedgerError): void;

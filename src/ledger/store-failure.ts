@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.ts";
 import { LedgerError } from "../core/errors.ts";
 import { shares } from "../core/memory-shares.ts";
-import { DatabaseError, StoreError } from "./store-port.ts";
+import { DatabaseError, NoRoomError, StoreError } from "./store-port.ts";
 
 /** Returns what a client is told when the store fails; anything but a StoreError is INTERNAL. */
 export function fromStoreError(cause: unknown): LedgerError {
@@ -12,8 +12,10 @@ export function fromStoreError(cause: unknown): LedgerError {
   const said = (usually: string): string => (cause instanceof DatabaseError ? cause.message : usually);
   const unwritten = (usually: string): string => `${said(usually)}; nothing was written`;
   switch (cause.failure) {
-    case "full":
-      return refused("DISK_FULL", unwritten("the server's disk is full"), {}, { cause });
+    case "full": {
+      const shortage = cause instanceof NoRoomError ? `; ${cause.shortage}` : "";
+      return refused("DISK_FULL", unwritten("the server's disk is full") + shortage, {}, { cause });
+    }
     case "io":
       return refused("STORAGE_FAILED", `the server's storage failed: ${cause.message}`, {}, { cause });
     case "closed":

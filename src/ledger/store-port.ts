@@ -139,7 +139,13 @@ export type CommitOutcome =
    * Everything is on disk, but for the contexts in `moved`, where {@link OtherWriters} came first: their heads, rows and subtrees
    * were left out, and `logged` if the log of logs is among them.
    */
-  | { readonly kind: "committed"; readonly syncMicros: number; readonly moved?: readonly string[] }
+  | {
+      readonly kind: "committed";
+      readonly syncMicros: number;
+      readonly moved?: readonly string[];
+      /** True if it was written to the reserve of a disk that takes no appends. */
+      readonly usedReserve?: boolean;
+    }
   /** Nothing was written: `contextId` has another head than the change was based on. */
   | { readonly kind: "head-moved"; readonly contextId: string };
 
@@ -161,6 +167,18 @@ export class StoreError extends Error {
     options?: ErrorOptions,
   ) {
     super(message, options);
+  }
+}
+
+/** A full disk, with the `shortage` that clients are told: how much is free, and what to do. */
+export class NoRoomError extends StoreError {
+  constructor(
+    readonly action: string,
+    readonly shortage: string,
+    /** About the size of a smaller commit that there is room for. */
+    readonly fittingBytes = 0,
+  ) {
+    super("full", `Cannot ${action}: ${shortage}`);
   }
 }
 
@@ -360,7 +378,7 @@ export interface Store {
   commit(commit: Commit): Promise<CommitOutcome>;
   /** Deletes rows of one log that neither a head nor an archive covers, a bounded number; returns true while more are left. */
   discard(log: number, after: number): Promise<boolean>;
-  /** One durable transaction, which changes no head. May be called while commits are under way. */
+  /** One durable transaction, or several on a disk that is nearly full. Changes no head. May be called while commits are under way. */
   erase(steps: readonly ErasureStep[]): Promise<void>;
   /** Returns those that a head covers, ascending by log and sequence; `after` is exclusive. */
   pendingErasures(after: Pick<PendingErasure, "log" | "sequence">, limit: number): Promise<PendingErasure[]>;

@@ -32,7 +32,7 @@ import type { PackedCommit, PackedHeadChange } from "./packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, toStoreError } from "./sqlite-failure.ts";
 import { StagedRows, type StagingPlan } from "./staged-rows.ts";
 import { TotalsWriter } from "./totals.ts";
-import { preciseCode, requireRoomForStaging } from "./write-hindrance.ts";
+import { preciseCode } from "./write-hindrance.ts";
 
 /**
  * Log numbers that a store reserves ahead of use. A number given out before a crash is
@@ -109,7 +109,6 @@ export class CommitWriter {
     const { removals = [], logged = [], also = [] } = extras;
     const { entries: entriesBefore } = this.heap.view.tail;
     try {
-      if (heads.length === 0 && blocks.length > 0) requireRoomForStaging(this.#db.filename, blocks);
       this.#sql.begin.run();
       const runs = new Map(runsOf(blocks).map((run) => [run[0]?.log, run]));
       const moved =

@@ -6,7 +6,7 @@
  */
 
 import type { Notices } from "../core/log.ts";
-import { StoreError } from "../ledger/store-port.ts";
+import { NoRoomError, StoreError } from "../ledger/store-port.ts";
 import { type DataPaths, dataPaths, directoryError, fileBytes, prepareDirectory } from "./data-directory.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { damagedPointerOf } from "./heap/pointers.ts";
@@ -38,15 +38,16 @@ const noticeName = "disk";
 
 /** What those are told who want to write meanwhile. */
 const refusals = {
-  full: {
-    failure: "full",
-    text: "no space is left on the file system of the data directory, or no inode, or a quota is used up; free some",
-  },
-  readOnly: {
-    failure: "io",
-    text: "the file system of the data directory is read-only; mount it writable",
-  },
+  full: "no space is left on the file system of the data directory, or no inode, or a quota is used up; free some, because erasure needs room too",
+  readOnly: "Cannot write: the file system of the data directory is read-only; mount it writable",
 } as const;
+
+interface WriterTroubles {
+  /** What fails in the background. */
+  readonly problem?: string | undefined;
+  /** Why appends are refused. */
+  readonly shortage?: string | undefined;
+}
 
 export class StoreAccess {
   /** Resolves with the reason if nothing can be written any more before the store was opened again. */
@@ -61,6 +62,7 @@ export class StoreAccess {
   #writer: WriterClient | undefined;
   /** Why there is no writer. */
   #refusal = new StoreError("closed", "The store is not open");
+  #troubles: WriterTroubles = {};
   #nextLog = 0;
   #hasLookedForLoss = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -139,7 +141,7 @@ export class StoreAccess {
   async #open(): Promise<void> {
     try {
       await this.#openToWrite();
-      this.#options.notices?.clear(noticeName);
+      this.#tell({});
     } catch (cause) {
       const error = toOpenError(this.#paths, cause);
       try {
@@ -162,7 +164,11 @@ export class StoreAccess {
     const hindrance = openingHindrance(this.#paths);
     if (hindrance !== undefined) throw directoryError(directory, undefined, hindrance);
     this.#reportLostCommits();
-    const writer = new WriterClient(workerUrl, (problem) => this.#tell(problem));
+    const writer = new WriterClient(
+      workerUrl,
+      (problem) => this.#tell({ problem }),
+      (shortage) => this.#tell({ shortage }),
+    );
     let reader: SqliteReader | undefined;
     try {
       const expectExisting = lock.marked || this.#options.expectExisting;
@@ -201,13 +207,15 @@ export class StoreAccess {
     const hindrance = openingHindrance(this.#paths);
     // Whoever lacks the right to write is told at once.
     if (error.kind === "read-only" && hindrance !== "EROFS") throw error;
-    const refusal = error.kind === "read-only" ? refusals.readOnly : refusals.full;
     this.#reportLostCommits();
     makeLogDurable(this.#paths);
     const { reader, nextLog } = openLoneReader(this.#paths);
     this.#reader = reader;
     this.#nextLog = Math.max(this.#nextLog, nextLog);
-    this.#refusal = new StoreError(refusal.failure, `Cannot write: ${refusal.text}`);
+    this.#refusal =
+      error.kind === "read-only"
+        ? new StoreError("io", refusals.readOnly)
+        : new NoRoomError("write", refusals.full);
     this.#lookLater(hindrance === undefined ? retryMs : lookMs);
   }
 
@@ -233,11 +241,17 @@ export class StoreAccess {
     await this.#open().catch((error: StoreOpenError) => this.#reportCrash(error));
   }
 
-  #tell(problem: string | undefined): void {
+  #tell(news: WriterTroubles): void {
     const { notices, onProblem } = this.#options;
+    const { problem, shortage } = (this.#troubles = { ...this.#troubles, ...news });
     if (notices === undefined) {
-      if (problem !== undefined) onProblem(problem);
-    } else if (problem === undefined) notices.clear(noticeName);
+      if (news.problem !== undefined) onProblem(news.problem);
+    } else if (shortage !== undefined)
+      notices.raise(noticeName, {
+        ok: false,
+        detail: `appends are refused, because the disk is full: ${shortage}`,
+      });
+    else if (problem === undefined) notices.clear(noticeName);
     else notices.raise(noticeName, { ok: true, detail: problem });
   }
 }

@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { appendFileSync, rmSync, statfsSync, truncateSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { StoreError } from "../ledger/store-port.ts";
+import { appendFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { type DataPaths, fileBytes } from "./data-directory.ts";
 import { sqliteCode } from "./sqlite-failure.ts";
 
@@ -57,24 +56,4 @@ export function preciseCode(error: unknown, directory: string): string {
   const code = sqliteCode(error);
   const isVague = vagueCodes.some((vague) => code.startsWith(vague));
   return (isVague ? writeHindrance(directory) : undefined) ?? code;
-}
-
-/**
- * Throws StoreError if rows that no head covers yet would take the last space of the disk: they could not even be deleted then,
- * because that needs room in the write-ahead log, and what waits there needs room in the ledger file.
- */
-export function requireRoomForStaging(
-  ledgerPath: string,
-  blocks: readonly { readonly wires: Uint8Array }[],
-): void {
-  let bytes = 0;
-  for (const { wires } of blocks) bytes += wires.length;
-  const { bavail, bsize } = statfsSync(dirname(ledgerPath));
-  // They are written twice, into the log and from there into the ledger file.
-  const needed = (fileBytes(`${ledgerPath}-wal`) ?? 0) + 2 * bytes;
-  if (bavail * bsize >= needed) return;
-  throw new StoreError(
-    "full",
-    `Cannot write ${bytes} bytes that belong to no context yet: it would leave the disk too full to delete them; free space on the file system of the data directory`,
-  );
 }

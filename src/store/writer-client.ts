@@ -10,6 +10,7 @@ import {
   type CommitOutcome,
   type Compacted,
   type ErasureStep,
+  NoRoomError,
   StoreError,
 } from "../ledger/store-port.ts";
 import type { DataPaths } from "./data-directory.ts";
@@ -35,6 +36,7 @@ export class WriterClient {
   readonly crashed: Promise<Error>;
   readonly #worker: Worker;
   readonly #onProblem: (problem: string | undefined) => void;
+  readonly #onShortage: (shortage: string | undefined) => void;
   readonly #calls = new Map<number, Call>();
   /** Resolves when the Worker is gone. */
   readonly #gone: Promise<void>;
@@ -51,7 +53,12 @@ export class WriterClient {
   /** The last call whose commit was put into the shared memory. */
   #sharing = Number.NaN;
 
-  constructor(url: URL | string, onProblem: (problem: string | undefined) => void) {
+  constructor(
+    url: URL | string,
+    onProblem: (problem: string | undefined) => void,
+    onShortage: (shortage: string | undefined) => void,
+  ) {
+    this.#onShortage = onShortage;
     this.#onProblem = onProblem;
     this.crashed = new Promise((resolve) => (this.#reportCrash = resolve));
     const worker = new Worker(url);
@@ -188,6 +195,12 @@ export class WriterClient {
     switch (reply.kind) {
       case "problem":
         this.#onProblem(reply.message);
+        break;
+      case "shortage":
+        this.#onShortage(reply.shortage);
+        break;
+      case "no-room":
+        this.#settle(reply.call)?.reject(new NoRoomError(reply.action, reply.shortage, reply.fittingBytes));
         break;
       case "failed":
         this.#settle(reply.call)?.reject(new StoreError(reply.failure, reply.message));

@@ -58,6 +58,15 @@ export type WriterReply =
       readonly failure: StoreFailure;
       readonly message: string;
     }
+  | {
+      readonly kind: "no-room";
+      readonly call: number;
+      readonly action: string;
+      readonly fittingBytes: number;
+      readonly shortage: string;
+    }
+  /** Why the disk takes no appends; undefined once it does again. */
+  | { readonly kind: "shortage"; readonly shortage: string | undefined }
   /** A failure that no call is waiting for; undefined once it is over. */
   | { readonly kind: "problem"; readonly message: string | undefined }
   | { readonly kind: "closed" };

@@ -34,12 +34,13 @@ const retryMs = 1000;
 
 /**
  * Starts the upkeep of one writer. `onProblem` learns of failures, again after each further attempt, and gets undefined once
- * all has been done.
+ * all has been done. `room` says how long the WAL may get on this disk.
  */
 export function startUpkeep(
   writer: CommitWriter,
   wal: WriteAheadLog,
   onProblem: (problem: string | undefined) => void,
+  room: { readonly walBytesMax: number } = limits,
 ): Upkeep {
   let commits = 0;
   let checkpointTimer: ReturnType<typeof setTimeout> | undefined;
@@ -111,7 +112,7 @@ export function startUpkeep(
     pendingBytes = wal.pendingBytes();
     if (hasMerged) mergedBytes += Math.max(0, pendingBytes - before);
     return (
-      pendingBytes >= limits.walBytesMax || (writer.heap.passes.load.isLight && mergedBytes >= mergedBytesMax)
+      pendingBytes >= room.walBytesMax || (writer.heap.passes.load.isLight && mergedBytes >= mergedBytesMax)
     );
   }
 

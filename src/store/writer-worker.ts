@@ -9,12 +9,13 @@ import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
 import { limits } from "../core/limits.ts";
 import { gauge } from "../core/memory-gauge.ts";
-import type { StoreError } from "../ledger/store-port.ts";
+import { NoRoomError, type StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { nodesMerged } from "./heap/log-merger.ts";
 import { IndexWriter } from "./indexes/index-writer.ts";
 import { openLedger, toOpenError } from "./open-ledger.ts";
 import { unpackCommit } from "./packed-commit.ts";
+import { DiskRoom } from "./room/disk-room.ts";
 import { Signal, type SignalHandler, signalSender } from "./shared-commit.ts";
 import { toStoreError } from "./sqlite-failure.ts";
 import { StepQueue, type Steps } from "./wipe/step-queue.ts";
@@ -25,13 +26,16 @@ import { startUpkeep, type Upkeep } from "./writer-upkeep.ts";
 
 declare const self: Worker;
 
-/** How often the writer looks whether its file still is the one in the directory. */
+/** How often the writer looks whether its file still is the one in the directory, and how full the disk is. */
 const fileCheckMs = 1000;
+/** How often the figures of a full disk are reported again. */
+const shortageMs = 60_000;
 
 interface OpenWriter {
   readonly db: Database;
   readonly writer: CommitWriter;
   readonly wal: WriteAheadLog;
+  readonly room: DiskRoom;
   readonly upkeep: Upkeep;
   readonly wiper: Wiper;
   readonly indexes: IndexWriter;
@@ -66,11 +70,15 @@ function open(
     db = openLedger(paths, options);
     const writer = new CommitWriter(db, createTables);
     const wal = new WriteAheadLog(db);
-    const upkeep = startUpkeep(writer, wal, (message) => reply({ kind: "problem", message }));
+    const room = new DiskRoom(db, wal, writer.heap);
+    const reportRoom = roomReporter(room);
+    const upkeep = startUpkeep(writer, wal, (message) => reply({ kind: "problem", message }), room);
+    reportRoom();
     reply({ kind: "opened", nextLog: writer.nextLog });
     const present = createFilePresence(paths.ledger);
     const fileWatch = setInterval(() => {
       present.check();
+      reportRoom();
       new Float64Array(shared.nodesMerged)[0] = nodesMerged();
     }, fileCheckMs);
     const jobs = new StepQueue(() => upkeep.committed());
@@ -82,6 +90,7 @@ function open(
       db,
       writer,
       wal,
+      room,
       upkeep,
       wiper: new Wiper({ db, writer, wal }),
       indexes: new IndexWriter(db, wal),
@@ -101,14 +110,32 @@ function open(
   }
 }
 
+/** Returns a function that tells the store when the disk stops or begins to take appends. */
+function roomReporter(room: DiskRoom): () => void {
+  let reportedMs: number | undefined;
+  return () => {
+    try {
+      const shortage = room.look();
+      const nowMs = performance.now();
+      const isKnown =
+        shortage === undefined ? reportedMs === undefined : nowMs - (reportedMs ?? -Infinity) < shortageMs;
+      if (isKnown) return;
+      reportedMs = shortage === undefined ? undefined : nowMs;
+      reply({ kind: "shortage", shortage });
+    } catch {
+      // The next write meets the same failure, and reports it.
+    }
+  };
+}
+
 function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open" }>): void {
-  const { writer, wal, upkeep } = parts;
+  const { writer, wal, room, upkeep } = parts;
   switch (request.kind) {
     case "commit":
       commit(parts, request);
       break;
     case "discard":
-      answering(request.call, () => {
+      answering(room, "write", request.call, () => {
         wal.beforeDeletion();
         const more = writer.discard(request.log, request.after);
         reply({ kind: "discarded", call: request.call, more });
@@ -116,16 +143,17 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       });
       break;
     case "erase":
-      answering(request.call, () => {
-        wal.beforeDeletion();
-        writer.erase(request.steps);
+      answering(room, "write", request.call, () => {
+        room.erase(request.steps, (piece) => writer.erase(piece));
         reply({ kind: "done", call: request.call });
         upkeep.committed();
       });
       break;
     case "write-index":
-      answering(request.call, () => {
-        reply({ kind: "index-written", call: request.call, answer: parts.indexes.write(request.write) });
+      answering(room, "write", request.call, () => {
+        const { write } = request;
+        if (write.kind === "stage") room.admitIndexRows(write.rows.bytes.length, write.purpose ?? "new");
+        reply({ kind: "index-written", call: request.call, answer: parts.indexes.write(write) });
         upkeep.committed();
       });
       break;
@@ -146,9 +174,13 @@ function commit(
   parts: OpenWriter,
   { call, packed, extras, nextLog }: WriterRequest & { kind: "commit" },
 ): void {
-  answering(call, () => {
-    const outcome = parts.writer.commit(unpackCommit(packed ?? parts.packed), extras, nextLog);
-    if (packed === undefined && outcome.kind === "committed")
+  answering(parts.room, "commit", call, () => {
+    const unpacked = unpackCommit(packed ?? parts.packed);
+    const usedReserve = parts.room.admitCommit(unpacked);
+    const outcome = parts.writer.commit(unpacked, extras, nextLog);
+    if (usedReserve && outcome.kind === "committed")
+      reply({ kind: "committed", call, outcome: { ...outcome, usedReserve } });
+    else if (packed === undefined && outcome.kind === "committed")
       parts.signalCommitted(call, outcome.syncMicros, 0);
     else reply({ kind: "committed", call, outcome });
     parts.upkeep.committed();
@@ -167,27 +199,30 @@ function* job(wiper: Wiper, request: WriterRequest & { kind: "wipe" | "compact" 
   }
 }
 
-function answering(call: number, work: () => void): void {
+function answering(room: DiskRoom, action: string, call: number, work: () => void): void {
   try {
     work();
   } catch (error) {
-    fail(call, toStoreError("write", error));
+    fail(call, room.explained(action, toStoreError(action, error)));
   }
 }
 
 /** The failure of a call is its reply, unless nobody can know the outcome before this thread is gone. */
 function fail(call: number, error: StoreError): void {
   if (error.failure === "unknown") throw error;
-  reply({ kind: "failed", call, failure: error.failure, message: error.message });
+  if (error instanceof NoRoomError) {
+    const { action, shortage, fittingBytes } = error;
+    reply({ kind: "no-room", call, action, shortage, fittingBytes });
+  } else reply({ kind: "failed", call, failure: error.failure, message: error.message });
 }
 
-function close({ db, writer, wal, upkeep, indexes, jobs, fileWatch, requests }: OpenWriter): void {
+function close({ db, writer, wal, room, upkeep, indexes, jobs, fileWatch, requests }: OpenWriter): void {
   requests.stop();
   jobs.stop();
   clearInterval(fileWatch);
   upkeep.stop();
   try {
-    while (writer.heap.passes.step()) if (wal.pendingBytes() >= limits.walBytesMax) wal.checkpoint();
+    while (writer.heap.passes.step()) if (wal.pendingBytes() >= room.walBytesMax) wal.checkpoint();
   } catch {
     // Nothing is lost: the digests stay, and the next start reads them.
   }

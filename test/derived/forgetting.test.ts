@@ -1,7 +1,7 @@
 /** An erasure leaves nothing of its entries in an index, whatever the index is doing. */
 
 import { expect, spyOn, test } from "bun:test";
-import { StoreError } from "../../src/ledger/store-port.ts";
+import { NoRoomError, StoreError } from "../../src/ledger/store-port.ts";
 import { searchIndexName } from "../../src/search/index/word-index.ts";
 import { erase, request } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
@@ -36,6 +36,26 @@ test("the index forgets before the wipe, and keeps the other entries", async () 
   expect((await erase(server.ledger, "c", 1)).pending).toEqual([]);
   expect([atWipe, await holders("harmless")]).toEqual([[0], 1]);
   await server.expectPlainAnswers("secret harmless");
+});
+
+test("a segment that the disk has no room to copy is rewritten in its own place", async () => {
+  const { world, server, holders } = await indexed();
+  const { indexStore } = world;
+  const stage = indexStore.stage.bind(indexStore);
+  spyOn(indexStore, "stage").mockImplementation(async (...given) => {
+    if ((await indexStore.segments(searchIndexName)).length > 0) throw new NoRoomError("write", "no room");
+    return await stage(...given);
+  });
+  expect((await erase(server.ledger, "c", 1)).pending).toEqual([]);
+  expect([await holders("secret"), await holders("harmless"), server.logged]).toEqual([0, 1, []]);
+});
+
+test("a disk without any room keeps the erasure pending, and the index", async () => {
+  const { world, server, holders } = await indexed();
+  spyOn(world.indexStore, "stage").mockRejectedValueOnce(new StoreError("full", "no room"));
+  expect((await erase(server.ledger, "c", 1)).pending).toHaveLength(1);
+  await server.ledger.erasures.finishPending();
+  expect([await holders("secret"), await holders("harmless"), server.logged]).toEqual([0, 1, []]);
 });
 
 test.each([false, true])(

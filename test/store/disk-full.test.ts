@@ -14,8 +14,9 @@ import { StoreError } from "../../src/ledger/store-port.ts";
 import { migrations } from "../../src/store/migrations.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { preciseCode } from "../../src/store/write-hindrance.ts";
+import { openWriter } from "./open-writer.ts";
 import { RecordedNotices } from "./recorded-notices.ts";
-import { append, sequencesOf, workerUrl } from "./sample-rows.ts";
+import { append, sampleHead, sampleRows, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { canMount, fillWith, mountTmpfs, type Tmpfs } from "./tmpfs.ts";
 
 /** Of the write-ahead log, before the file that is its index has to grow: so many frames, each a page and what is told of it. */
@@ -143,25 +144,26 @@ describe("a full disk", () => {
       using tmpfs = mountTmpfs(32 * 1024);
       const directory = join(tmpfs?.path ?? "", "ledger");
       const ballast = join(tmpfs?.path ?? "", "ballast");
-      const store = await openSqliteStore({ directory, workerUrl });
-      await append(store, "c", 1);
-      // Somebody who reads keeps the log from beginning anew.
-      const reader = new Database(join(directory, "ledger.db"), { readonly: true });
-      reader.run("BEGIN");
-      reader.query("SELECT total(count) FROM heap").get();
-      const logBytes = () => statSync(join(directory, "ledger.db-wal")).size;
-      while (logBytes() < indexedBytes - 200_000) await append(store, "c", 10, { wireBytes: 10_000 });
-      const before = (await store.head("c"))?.latest ?? 0;
+      let before = 0;
+      {
+        // It neither checks for room nor copies the log.
+        using open = openWriter(directory);
+        const add = async (count: number): Promise<void> => {
+          const from = before === 0 ? undefined : sampleHead(1, before);
+          const rows = sampleRows(1, before + 1, before + count, { wireBytes: 10_000 });
+          open.commit({ rows, heads: [{ contextId: "c", from, to: sampleHead(1, before + count) }] });
+          before += count;
+        };
+        while (statSync(open.paths.wal).size < indexedBytes - 200_000) await add(10);
 
-      fillWith(ballast);
-      let failure: unknown;
-      do {
-        truncateSync(ballast, statSync(ballast).size - 8 * 1024);
-        failure = await failureOf(append(store, "c", 30, { wireBytes: 10_000 }));
-      } while (failure instanceof StoreError && failure.failure === "full");
-      expect(failure).toMatchObject({ failure: "unknown" });
-      reader.close();
-      await store.close();
+        fillWith(ballast);
+        let failure: unknown;
+        do {
+          truncateSync(ballast, statSync(ballast).size - 8 * 1024);
+          failure = await failureOf(add(30));
+        } while (failure instanceof StoreError && failure.failure === "full");
+        expect(failure).toMatchObject({ failure: "unknown" });
+      }
 
       const again = await openSqliteStore({ directory, workerUrl });
       expect((await again.head("c"))?.latest).toBe(before + 30);

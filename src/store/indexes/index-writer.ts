@@ -5,9 +5,8 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
-import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { limits } from "../../core/limits.ts";
+import type { StagePurpose } from "../../derived/index-store.ts";
 import { StoreError } from "../../ledger/store-port.ts";
 import { queryOnce, sqliteCode, toStoreError } from "../sqlite-failure.ts";
 import type { WriteAheadLog } from "../write-ahead-log.ts";
@@ -17,16 +16,19 @@ import { type RowBatch, rowOverheadBytes } from "./row-batches.ts";
 
 /** One transaction. `stage` and `publish` answer false if the index has another version; `drop` answers true while rows are left. */
 export type IndexWrite = { readonly index: string } & (
-  | { readonly kind: "stage"; readonly version: number; readonly segment: number; readonly rows: RowBatch }
+  | {
+      readonly kind: "stage";
+      readonly version: number;
+      readonly segment: number;
+      readonly rows: RowBatch;
+      readonly purpose?: StagePurpose;
+    }
   | { readonly kind: "publish"; readonly version: number; readonly manifest: Uint8Array }
   | { readonly kind: "drop"; readonly segment: number }
 );
 
 /** A commit waits for one transaction of about this size at most, and its sync has that much more to write. */
 export const transactionBytes: number = 64 * 1024;
-
-/** New rows leave this much of the disk to entries: a full write-ahead log, and the largest commit in it and in the file. */
-const reservedBytes = limits.walBytesMax + 2 * limits.commitBytesMax;
 
 export class IndexWriter {
   readonly #db: Database;
@@ -45,7 +47,6 @@ export class IndexWriter {
   /** Throws StoreError. */
   write(write: IndexWrite): boolean {
     try {
-      if (write.kind === "stage") this.#requireRoom(write.rows.bytes.length);
       if (write.kind === "drop") this.#wal.beforeDeletion();
       return this.#unsynced(() => this.#apply(write));
     } catch (error) {
@@ -104,16 +105,6 @@ export class IndexWriter {
     } catch (cause) {
       throw new StoreError("unknown", "Cannot end a transaction of an index", { cause });
     }
-  }
-
-  #requireRoom(bytes: number): void {
-    const { bavail, bsize } = statfsSync(this.#db.filename);
-    if (bavail * bsize >= reservedBytes + 2 * bytes) return;
-    throw new StoreError(
-      "full",
-      `Cannot add to the index: the last ${reservedBytes / 2 ** 20} MiB of the disk are kept for entries; ` +
-        "free space on the file system of the data directory",
-    );
   }
 }
 

@@ -5,7 +5,13 @@
  */
 
 import type { SQLQueryBindings } from "bun:sqlite";
-import type { IndexState, IndexStore, RowAddress, SegmentRow } from "../../derived/index-store.ts";
+import type {
+  IndexState,
+  IndexStore,
+  RowAddress,
+  SegmentRow,
+  StagePurpose,
+} from "../../derived/index-store.ts";
 import { StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { sqliteCode } from "../sqlite-failure.ts";
@@ -42,12 +48,14 @@ export class SqliteIndexes implements IndexStore {
     version: number,
     segment: number,
     rows: readonly SegmentRow[],
+    purpose: StagePurpose = "new",
   ): Promise<boolean> {
     let isFirst = true;
     for (const batch of rowBatches(rows, transactionBytes)) {
       if (!isFirst) await Bun.sleep(restMs);
       isFirst = false;
-      if (!(await this.#write({ kind: "stage", index, version, segment, rows: batch }))) return false;
+      if (!(await this.#write({ kind: "stage", index, version, segment, rows: batch, purpose })))
+        return false;
     }
     return true;
   }

@@ -7,7 +7,7 @@
 import { type Database, SQLiteError } from "bun:sqlite";
 import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { StoreError } from "../../ledger/store-port.ts";
+import { NoRoomError, StoreError } from "../../ledger/store-port.ts";
 import { queryOnce } from "../sqlite-failure.ts";
 
 const mebibyte = 1024 * 1024;
@@ -57,9 +57,9 @@ function requireRoom(db: Database, directory: string): void {
   const needed = 2.05 * (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
   const { bavail, bsize } = statfsSync(directory);
   if (bavail * bsize >= needed) return;
-  throw new StoreError(
-    "full",
-    `Cannot compact the ledger file: that needs ${Math.ceil(needed / mebibyte)} MiB of free space while it runs, and the ` +
-      `file system of the data directory has ${Math.floor((bavail * bsize) / mebibyte)} MiB; free some`,
+  throw new NoRoomError(
+    "compact the ledger file",
+    `compacting needs ${Math.ceil(needed / mebibyte)} MiB of free space while it runs, and the ` +
+      `file system of the data directory has ${Math.floor((bavail * bsize) / mebibyte)} MiB; free some, or do without: appends reuse erased space`,
   );
 }

@@ -1,0 +1,53 @@
+/**
+ * What a commit asks of the disk.
+ *
+ * @module
+ */
+
+import { erasureKey } from "../../core/erasure.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import { encodeUtf8 } from "../../core/utf8.ts";
+import type { Block } from "../entries/frame.ts";
+import { Compressor } from "../heap/heap-rows.ts";
+import type { PackedCommit } from "../packed-commit.ts";
+
+const recordKey = encodeUtf8(erasureKey);
+/** About what a block and a head take beside the bytes of their entries. */
+const overheadBytes = { block: 64, head: 256 };
+/** The erasure of a context of this size frees far more than its record takes. */
+const largeContextBytes = 128 * 1024;
+
+/**
+ * - `entries`: appended or copied; `staged`: of a load, which must be able to delete them again. Both leave the reserve.
+ * - `records`: of erasures, or leaves of the log of logs. They take a part of it.
+ * - `urgent`: the erasure of a large context, or a commit without entries. It takes what is there.
+ */
+export type ClaimKind = "entries" | "staged" | "records" | "urgent";
+
+/** Agrees with `mayUseReserve` of the committer, which keeps such rows apart from others while the disk is full. */
+export function claimKind({ blocks, heads }: PackedCommit): ClaimKind {
+  if (blocks.length === 0) return "urgent";
+  if (heads.length === 0) return "staged";
+  const nodeLog = heads.find(({ id }) => id.length === 0)?.to.log;
+  const isRecord = ({ log, key }: Block): boolean =>
+    log === nodeLog || (key !== null && sameBytes(key, recordKey));
+  if (!blocks.every(isRecord)) return "entries";
+  return heads.some(({ to }) => to.log !== nodeLog && to.bytes >= largeContextBytes) ? "urgent" : "records";
+}
+
+export interface CommitSize {
+  readonly bytes: number;
+  readonly largestBlock: number;
+}
+
+/** Returns about how much a commit adds to the file: at most, unless `compresses`, which takes as long as the commit. */
+export function commitSize({ blocks, heads }: PackedCommit, compresses = false): CommitSize {
+  let bytes = heads.length * overheadBytes.head;
+  let largestBlock = 0;
+  for (const { wires, hashes, frame } of blocks) {
+    const stored = (compresses ? new Compressor().compress(wires) : undefined) ?? wires;
+    bytes += stored.length + hashes.length + frame.length + overheadBytes.block;
+    largestBlock = Math.max(largestBlock, stored.length);
+  }
+  return { bytes, largestBlock };
+}

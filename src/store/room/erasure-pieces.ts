@@ -1,0 +1,40 @@
+import type { ErasureStep, Tombstone } from "../../ledger/store-port.ts";
+
+/** About what a step and a tombstone write to the write-ahead log, beside the zeros over the entry. */
+const overheadBytes = { step: 16 * 1024, tombstone: 512 };
+
+/** About what a tombstone takes in the file. */
+const tombstoneBytes = 256;
+
+/** Returns about how much a step adds to the file; 0 if it frees more than it takes. */
+export function growthOf({ tombstones }: ErasureStep): number {
+  const freed = tombstones.reduce((sum, { freedBytes }) => sum + freedBytes, 0);
+  return Math.max(0, tombstones.length * tombstoneBytes - freed);
+}
+
+/**
+ * Cuts steps into transactions that write about `bytesMax` each, or one tombstone. What a step marks comes with its last tombstones,
+ * so the pieces have the effect of the steps, and may end anywhere.
+ */
+export function* erasurePieces(steps: readonly ErasureStep[], bytesMax: number): Generator<ErasureStep[]> {
+  let piece: ErasureStep[] = [];
+  let bytes = 0;
+  for (const step of steps) {
+    let tombstones: Tombstone[] = [];
+    bytes += overheadBytes.step;
+    for (const tombstone of step.tombstones) {
+      const own = tombstone.freedBytes + overheadBytes.tombstone;
+      if (bytes + own > bytesMax && piece.length + tombstones.length > 0) {
+        yield tombstones.length === 0 ? piece : [...piece, { log: step.log, tombstones }];
+        [piece, tombstones, bytes] = [[], [], overheadBytes.step];
+      }
+      tombstones.push(tombstone);
+      bytes += own;
+    }
+    piece.push({ ...step, tombstones });
+    if (bytes < bytesMax) continue;
+    yield piece;
+    [piece, bytes] = [[], 0];
+  }
+  if (piece.length > 0) yield piece;
+}

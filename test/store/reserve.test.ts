@@ -1,0 +1,208 @@
+/** Appends leave a reserve on the disk, in which erasure makes room for them again. */
+
+import { describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import fc from "fast-check";
+import { randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { LedgerError } from "../../src/core/errors.ts";
+import type { RetentionRule } from "../../src/core/retention.ts";
+import { Ledger } from "../../src/ledger/ledger.ts";
+import { SqliteIndexes } from "../../src/store/indexes/sqlite-indexes.ts";
+import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
+import { DiskRoom } from "../../src/store/room/disk-room.ts";
+import { erasurePieces } from "../../src/store/room/erasure-pieces.ts";
+import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { erase, never } from "../erasure/erasing.ts";
+import { append, failureOf, ledgerWorld } from "../support/ledger-world.ts";
+import { patienceMs } from "../support/until.ts";
+import { openWriter } from "./open-writer.ts";
+import { RecordedNotices } from "./recorded-notices.ts";
+import { sampleAppend, sampleTombstone, workerUrl } from "./sample-rows.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
+import { canMount, fillWith, mountTmpfs } from "./tmpfs.ts";
+
+setDefaultTimeout(2 * patienceMs);
+
+async function ledgerIn(directory: string) {
+  const notices = new RecordedNotices();
+  const store = await openSqliteStore({ directory, workerUrl, notices });
+  const { ledger, clock } = ledgerWorld({}, (parts) => new Ledger({ ...parts, store }));
+  return { ledger, clock, store, notices, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** Appends entries of each size until the disk refuses them, `together` at a time. Returns the bytes that it took. */
+async function fill(
+  ledger: Ledger,
+  sizes: readonly number[],
+  contexts: number,
+  together = 1,
+): Promise<number> {
+  let [count, bytes] = [0, 0];
+  for (const size of sizes) {
+    const one = async (): Promise<void> => {
+      await append(ledger, `c/${(count += 1) % contexts}`, { payload: randomBytes(size) });
+      bytes += size;
+    };
+    for (let isFull = false; !isFull;) {
+      for (const outcome of await Promise.allSettled(Array.from({ length: together }, one))) {
+        if (outcome.status === "fulfilled") continue;
+        expect(outcome.reason).toMatchObject({ facts: { reason: "DISK_FULL" } });
+        isFull = true;
+      }
+    }
+  }
+  return bytes;
+}
+
+/** Runs rounds of retention an hour later, until one has recorded all that is due. */
+async function expireAll(
+  { ledger, clock }: Awaited<ReturnType<typeof ledgerIn>>,
+  isIdle: boolean,
+): Promise<void> {
+  const rule: RetentionRule = { pattern: "c/*", age: "1m", ageMs: 60_000, isIdle };
+  clock.wallNs += 3_600_000_000_000n;
+  for (let rounds = 0; rounds < 10; rounds += 1) {
+    const failure = await ledger.erasures
+      .expire(rule, [rule], ledger.erasures, never)
+      .catch((error: unknown) => error);
+    await ledger.erasures.finishPending();
+    if (!(failure instanceof LedgerError)) return;
+  }
+  expect.unreachable("retention does not end");
+}
+
+describe.skipIf(!canMount)("a disk that appends have filled (needs the right to mount)", () => {
+  test.each([
+    { name: "entries of all sizes", kiB: 8192, sizes: [300_000, 20_000, 1000], contexts: 8, share: 0.75 },
+    { name: "one large entry", kiB: 10_240, sizes: [4_000_000, 100_000, 2000], contexts: 1, share: 0.45 },
+    { name: "many contexts", kiB: 2048, sizes: [3000], contexts: 10_000, together: 50, share: 0.3 },
+    { name: "a tiny disk", kiB: 768, sizes: [5000], contexts: 2, share: 0.3 },
+  ])("is freed by retention after a restart: $name", async ({ kiB, sizes, contexts, together, share }) => {
+    using disk = mountTmpfs(kiB) ?? expect.unreachable();
+    {
+      await using first = await ledgerIn(disk.path);
+      expect(await fill(first.ledger, sizes, contexts, together)).toBeGreaterThan(share * 1024 * kiB);
+    }
+    await using again = await ledgerIn(disk.path);
+    await expireAll(again, contexts > 8);
+    expect(await fill(again.ledger, sizes, 1, together)).toBeGreaterThan((share * 1024 * kiB) / 2);
+  });
+
+  test("tells why, and takes an erasure that waits among refused appends, and a compaction", async () => {
+    using disk = mountTmpfs(8192) ?? expect.unreachable();
+    await using world = await ledgerIn(disk.path);
+    const { ledger, notices } = world;
+    await fill(ledger, [200_000, 10_000, 500], 1);
+    const payload = randomBytes(300_000);
+    expect((await failureOf(append(ledger, "d", { payload }))).message).toMatch(
+      /^the server's disk is full; nothing was written; \d+ bytes are free, .* reserve for erasure is \d+ bytes; free space .*at least 1 MiB/,
+    );
+    expect((await failureOf(ledger.erasures.compact())).message).toMatch(/compacting needs \d+ MiB/);
+
+    let isErased = false;
+    const appending = async (): Promise<void> => {
+      for (;;) {
+        await append(ledger, "d", { payload }).catch(() => {});
+        if (isErased) return;
+      }
+    };
+    const others = [appending(), appending(), appending()];
+    const recorded = await ledger.erasures
+      .record({ contextId: "c/0", from: undefined, to: undefined, by: "", reason: "", idempotencyKey: "" })
+      .finally(() => (isErased = true));
+    await Promise.all(others);
+    expect(ledger.appendTrouble?.facts.reason).toBe("DISK_FULL");
+    await ledger.erasures.finish("c/0", recorded.recordSequence, never);
+    expect((await ledger.erasures.compact()).bytesAfter).toBeLessThan(500_000);
+    await append(ledger, "d", { payload });
+    expect(ledger.appendTrouble).toBeUndefined();
+    if (notices.raised.has("disk")) await notices.cleared("disk");
+  });
+
+  test("keeps room for a large erasure when those of tiny contexts have freed nothing", async () => {
+    using disk = mountTmpfs(1536) ?? expect.unreachable();
+    await using world = await ledgerIn(disk.path);
+    const { ledger, clock } = world;
+    await append(ledger, "large", { payload: randomBytes(400_000) });
+    await fill(ledger, [10], 100_000, 40);
+    const rule: RetentionRule = { pattern: "c/*", age: "1m", ageMs: 60_000 };
+    clock.wallNs += 3_600_000_000_000n;
+    await ledger.erasures.expire(rule, [rule], ledger.erasures, never).catch(() => {});
+    await ledger.erasures.finishPending().catch(() => {});
+    expect((await erase(ledger, "large")).pending).toEqual([]);
+  });
+
+  test("is reported at the start, and erased in the little that another program has left", async () => {
+    using disk = mountTmpfs(8192) ?? expect.unreachable();
+    const [directory, ballast] = [join(disk.path, "ledger"), join(disk.path, "ballast")];
+    {
+      await using first = await ledgerIn(directory);
+      for (let count = 0; count < 100; count += 1)
+        await append(first.ledger, `c/${count % 4}`, { payload: randomBytes(30_000) });
+    }
+    fillWith(ballast);
+    fs.truncateSync(ballast, fs.statSync(ballast).size - 256 * 1024);
+    await using again = await ledgerIn(directory);
+    expect(again.notices.raised.get("disk")).toMatchObject({
+      ok: false,
+      detail: expect.stringContaining("reserve"),
+    });
+    await expireAll(again, false);
+    expect(await fill(again.ledger, [30_000], 1)).toBeGreaterThan(2_000_000);
+  });
+
+  test("takes the segment that an erasure has rewritten, and no new one", async () => {
+    using disk = mountTmpfs(8192) ?? expect.unreachable();
+    await using world = await ledgerIn(disk.path);
+    const indexes = new SqliteIndexes(world.store);
+    const rows = (count: number) =>
+      Array.from({ length: count }, (_, number) => ({ number, bytes: randomBytes(50_000) }));
+    await indexes.stage("words", 0, 1, rows(40), "rewritten");
+    await fill(world.ledger, [100_000], 1);
+    for (const [purpose, count] of [
+      ["new", 1],
+      ["rewritten", 39],
+    ] as const) {
+      const failure = await indexes
+        .stage("words", 0, 2, rows(count), purpose)
+        .catch((error: unknown) => error);
+      expect(failure).toMatchObject({ failure: "full" });
+    }
+    for (const segment of [2, 1]) await indexes.drop("words", segment);
+    expect(await indexes.stage("words", 0, 3, rows(39), "replacing")).toBe(true);
+  });
+});
+
+test("appends to a disk with room do not ask the file system", () => {
+  using directory = temporaryDirectory();
+  using open = openWriter(directory.path, "OFF");
+  const room = new DiskRoom(open.db, open.wal, open.writer.heap);
+  const commit = unpackCommit(packCommit(sampleAppend("c", undefined, 1, 1)));
+  using statfs = spyOn(fs, "statfsSync");
+  for (let count = 0; count < 200; count += 1) room.admitCommit(commit);
+  expect(statfs).toHaveBeenCalledTimes(1);
+});
+
+test("the pieces of an erasure have each tombstone once, and each mark after the tombstones of its step", () => {
+  const sizes = fc.array(fc.array(fc.nat(100_000), { maxLength: 6 }), { maxLength: 6 });
+  const property = fc.property(sizes, fc.nat(300_000), (all, bytesMax) => {
+    const steps = all.map((own, log) => ({
+      log,
+      done: 9,
+      tombstones: own.map((freedBytes, at) => ({ ...sampleTombstone(log, at + 1), freedBytes })),
+    }));
+    const pieces = [...erasurePieces(steps, bytesMax)];
+    const effects = (some: (typeof pieces)[number]): string[] =>
+      some.flatMap(({ log, tombstones, done }) => [
+        ...tombstones.map(({ sequence }) => `${log}@${sequence}`),
+        ...(done === undefined ? [] : [`${log} done`]),
+      ]);
+    expect(effects(pieces.flat())).toEqual(effects(steps));
+    for (const piece of pieces) {
+      const freed = piece.flatMap(({ tombstones }) => tombstones.map(({ freedBytes }) => freedBytes));
+      if (freed.length > 1) expect(freed.reduce((sum, bytes) => sum + bytes)).toBeLessThanOrEqual(bytesMax);
+    }
+  });
+  fc.assert(property, { seed: 1 });
+});
