@@ -100,8 +100,10 @@ export async function createFoundation(options: FoundationOptions, links: Server
     inflate,
     observer: {
       commit(commit) {
-        ability.committed();
-        refusals.committed();
+        if (commit.usedReserve !== true) {
+          ability.committed();
+          refusals.committed();
+        }
         nursery.committed(commit.entries);
         links.onCommit(commit);
       },
