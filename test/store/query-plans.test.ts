@@ -7,9 +7,11 @@ import { clusterCommit } from "../cluster/store/cluster-commit.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { recordColumns } from "../../src/store/heap/tail-loader.ts";
 import { migrate, migrations } from "../../src/store/migrations.ts";
 import { openOfflineStore } from "../../src/store/offline-store.ts";
+import { DiskRoom } from "../../src/store/room/disk-room.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { readSources } from "../support/source-files.ts";
 import { openWriter } from "./open-writer.ts";
@@ -56,6 +58,7 @@ const mayScan = new Map<string, string>([
   ["SELECT log FROM erased CROSS JOIN head", "compacts the whole file"],
   ["SELECT log, stretch FROM block_key", "compacts the whole file"],
   ["SELECT rowid AS rowId, last", "a stretch has at most 64 blocks"],
+  ["SELECT max(bytes) FROM (SELECT max(length(wires))", "only where ledger and free space are under 70 MiB"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -104,6 +107,11 @@ async function useEverything(): Promise<void> {
     Array.from(open.writer.heap.repack());
     open.writer.heap.planRepair({ log: 1, sequence: 1 });
     while (open.writer.heap.step());
+    {
+      const smallDisk = { ...fs.statfsSync(directory.path), bavail: 100 };
+      using _ = spyOn(fs, "statfsSync").mockReturnValue(smallDisk as never);
+      new DiskRoom(open.db, open.wal, open.writer.heap).look();
+    }
     const reader = new SqliteReader(open.paths.ledger);
     readEveryWay(open.db);
     const cluster = kept(reader);
