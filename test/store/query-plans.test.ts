@@ -58,7 +58,7 @@ const mayScan = new Map<string, string>([
   ["SELECT log FROM erased CROSS JOIN head", "compacts the whole file"],
   ["SELECT log, stretch FROM block_key", "compacts the whole file"],
   ["SELECT rowid AS rowId, last", "a stretch has at most 64 blocks"],
-  ["SELECT max(bytes) FROM (SELECT max(length(wires))", "only where ledger and free space are under 70 MiB"],
+  ["SELECT max(bytes) FROM (SELECT length(wires)", "only where ledger and free space are under 70 MiB"],
   ["DELETE FROM fork", "a context has at most forksPerContextMax of them"],
   ["SELECT context, after, count, winner_counter", "a context has at most forksPerContextMax of them"],
 ]);
@@ -108,8 +108,8 @@ async function useEverything(): Promise<void> {
     open.writer.heap.planRepair({ log: 1, sequence: 1 });
     while (open.writer.heap.step());
     {
-      const smallDisk = { ...fs.statfsSync(directory.path), bavail: 100 };
-      using _ = spyOn(fs, "statfsSync").mockReturnValue(smallDisk as never);
+      const smallDisk = { blocks: 1000, bavail: 100, bsize: 4096 } as fs.StatsFs;
+      using _ = spyOn(fs, "statfsSync").mockReturnValue(smallDisk);
       new DiskRoom(open.db, open.wal, open.writer.heap).look();
     }
     const reader = new SqliteReader(open.paths.ledger);

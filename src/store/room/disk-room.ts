@@ -43,8 +43,8 @@ const resumingBytesMax = 256 * 1024;
 /** The reads of the server are short, and without room the write would fail. */
 const readerWaitMs = 250;
 
-const largestBlockSql = `SELECT max(bytes) FROM (SELECT max(length(wires)) AS bytes FROM heap
-  UNION ALL SELECT max(length(wires)) FROM block UNION ALL SELECT max(length(wire)) FROM entry)`;
+const largestBlockSql = `SELECT max(bytes) FROM (SELECT length(wires) AS bytes FROM heap
+  UNION ALL SELECT length(wires) FROM block UNION ALL SELECT length(wire) FROM entry)`;
 
 /** Call its methods between transactions. They throw NoRoomError, and what SQLite and the system throw. */
 export class DiskRoom {
