@@ -5,7 +5,8 @@
  * @module
  */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { uptime } from "node:os";
 import { type DataPaths, fileBytes } from "./data-directory.ts";
 
 const header = { bytes: 32, pageBytes: 8, salt: 16, checksum: 24 };
@@ -27,7 +28,11 @@ interface WalScan {
  * file releases all locks that the process has on it. Throws what the file system throws.
  */
 export function lostCommits({ ledger, wal }: DataPaths): string | undefined {
-  const known = withFile(`${ledger}-shm`, readIndex);
+  const indexPath = `${ledger}-shm`;
+  if ((fileBytes(ledger) ?? 0) === 0) return undefined;
+  // The index is never synced, so after a power failure it may still count the frames of a WAL that a checkpoint has emptied.
+  if (fileBytes(wal) === 0 && isFromBeforeBoot(indexPath)) return undefined;
+  const known = withFile(indexPath, readIndex);
   const scan = withFile(wal, scanWal);
   const isShort =
     known !== undefined &&
@@ -40,6 +45,10 @@ export function lostCommits({ ledger, wal }: DataPaths): string | undefined {
     `${wal} is damaged, cut short or missing, and its newest commits are lost; unless the machine has lost power, which also takes ` +
     "commits that nobody was told of, acknowledged entries may be missing: compare with your clients or a backup, and check the disk"
   );
+}
+
+function isFromBeforeBoot(path: string): boolean {
+  return (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - 1000 * uptime();
 }
 
 function withFile<T>(path: string, read: (descriptor: number) => T): T | undefined {

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { verifyData } from "../../src/damage/verify-data.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
 import { lostCommits } from "../../src/store/lost-commits.ts";
@@ -74,6 +74,21 @@ test("a WAL that is cut short or gone is reported, and damage before further com
   expect(isReported(crashed.wal.subarray(0, crashed.ends[1]), crashed.shm)).toBe(true);
   expect(isReported(undefined, crashed.shm)).toBe(true);
   expect(isReported(flipped(8 * (crashed.ends[0] + 100)), undefined)).toBe(true);
+});
+
+test("an empty WAL is reported, unless the index is from before the machine started", () => {
+  using directory = left(new Uint8Array(0), crashed.shm);
+  const paths = dataPaths(directory.path);
+  expect(lostCommits(paths)).toBeDefined();
+  utimesSync(`${paths.ledger}-shm`, 1, 1);
+  expect(lostCommits(paths)).toBeUndefined();
+});
+
+test("the index of a ledger that was deleted says nothing about a new one", () => {
+  using directory = left(undefined, crashed.shm);
+  const paths = dataPaths(directory.path);
+  rmSync(paths.ledger);
+  expect(lostCommits(paths)).toBeUndefined();
 });
 
 test("verify --data and the next start report it", async () => {
