@@ -47,10 +47,10 @@ export class OrderReader {
         `SELECT position, context, after, through FROM change
          WHERE position > ? AND position <= ? AND context >= ? AND context < ? ORDER BY position LIMIT CAST(? AS INTEGER)`,
       ),
-      // One flipped bit leaves one half of the prefix as it was, or makes the id a text, which sorts before all blobs.
+      // Only ids that may have had the prefix are looked up. One flipped bit can also make an id a text, which sorts before all blobs.
       sums: prepare(
         `SELECT total(through - after), total((through - after) * (2 * position - ?1 - through + after)), count(*) FILTER (
-           WHERE (context < ?5 AND (context >= ?4 OR context < x'') OR substr(context, ?6, ?7) = ?8) AND ${lacksContext})
+           WHERE (context < x'' OR ${sharesSide(4)} AND ${sharesSide(9)}) AND ${lacksContext})
          FROM change WHERE position > ?2 AND position <= ?3`,
       ),
       walk: prepare(
@@ -86,9 +86,9 @@ export class OrderReader {
    */
   #addsUp(start: number, page: Record<"after" | "searched" | "end", number>, prefix: Uint8Array): boolean {
     const { after, searched, end } = page;
-    const [front, back] = [prefix.subarray(0, prefix.length >> 1), prefix.subarray(prefix.length >> 1)];
-    const halves = [front, endOfPrefix(front), front.length + 1, back.length, back];
-    const [sums] = this.#sql.sums.values(2 * start, after, searched, ...halves);
+    // The second cut tells apart prefixes that differ only in their last part, such as those of tenants.
+    const cuts = [prefix.length >> 1, Math.max(0, prefix.length - 2)].flatMap((at) => sidesOf(prefix, at));
+    const [sums] = this.#sql.sums.values(2 * start, after, searched, ...cuts);
     const [spans, squares, withoutContext] = sums as [number, number, number];
     const length = searched - start;
     return spans === length && squares === length ** 2 && (withoutContext === 0 || this.#hasRemovals(end));
@@ -119,6 +119,17 @@ export class OrderReader {
   finalize(): void {
     for (const statement of Object.values(this.#sql)) statement.finalize();
   }
+}
+
+/** One flipped bit leaves one side of any cut through the prefix as it was. The parameters from `first` on are those of `sidesOf`. */
+function sharesSide(first: number): string {
+  const [low, high, at, length, back] = [0, 1, 2, 3, 4].map((index) => `?${first + index}`);
+  return `(context >= ${low} AND context < ${high} OR substr(context, ${at}, ${length}) = ${back})`;
+}
+
+function sidesOf(prefix: Uint8Array, at: number): (Uint8Array | number)[] {
+  const [front, back] = [prefix.subarray(0, at), prefix.subarray(at)];
+  return [front, endOfPrefix(front), at + 1, back.length, back];
 }
 
 function toChange([position, context, after, through]: ChangeRow): OrderedChange {
