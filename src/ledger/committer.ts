@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { LedgerError } from "../core/errors.ts";
+import { type LedgerError, quote } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
@@ -285,6 +285,7 @@ export class Committer {
           completesSubtrees(rows) ? await this.#withSubtrees(commit, rows) : commit,
         );
         if (outcome.kind === "head-moved") {
+          if (outcome.isDamaged === true) return this.#refuseContext(batch, outcome.contextId);
           moved = ownAmong(headsAfter(gathered).keys(), [outcome.contextId]);
           if (moved.size > 0 && commit.removals === undefined) {
             this.#queue = this.#rebaser.take([...batch, ...this.#queue], moved);
@@ -319,6 +320,19 @@ export class Committer {
         for (const unit of written) answerUnit(this.#leave(unit));
       },
     };
+  }
+
+  /** Fails all that waits for a context whose head is damaged, and puts the rest of the batch back. */
+  #refuseContext(batch: readonly Unit[], contextId: string): { refused?: LedgerError } {
+    const text = `the head of ${quote(contextId)} is damaged; stop the server, and run "verify --data"`;
+    const refused = fromStoreError(new StoreError("io", text));
+    const waiting = [...batch, ...this.#queue];
+    const own = waiting.filter(({ state }) => state?.id === contextId);
+    if (own.length === 0) return { refused };
+    this.#queue = waiting.filter(({ state }) => state?.id !== contextId);
+    this.#observer.refused?.(refused);
+    for (const unit of own) this.#leave(unit).failed(refused);
+    return {};
   }
 
   async #withSubtrees(commit: Commit, rows: readonly NewRow[]): Promise<Commit> {

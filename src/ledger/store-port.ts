@@ -146,8 +146,8 @@ export type CommitOutcome =
       /** True if it was written to the reserve of a disk that takes no appends. */
       readonly usedReserve?: boolean;
     }
-  /** Nothing was written: `contextId` has another head than the change was based on. */
-  | { readonly kind: "head-moved"; readonly contextId: string };
+  /** Nothing was written: `contextId` has another head than the change was based on, or a damaged one. */
+  | { readonly kind: "head-moved"; readonly contextId: string; readonly isDamaged?: boolean };
 
 /**
  * Why a store could not do what it was asked.

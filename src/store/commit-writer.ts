@@ -24,7 +24,7 @@ import type { Block } from "./entries/frame.ts";
 import { ErasureWriter } from "./erasure-tables.ts";
 import { FactsWriter } from "./facts.ts";
 import { HeadReader } from "./heads/head-reader.ts";
-import { HeadWriter } from "./heads/head-writer.ts";
+import { HeadDamage, HeadWriter } from "./heads/head-writer.ts";
 import { tailEntriesDefault } from "./heap/merge-passes.ts";
 import { isPlainAppend } from "./heap/plain-append.ts";
 import { WritableHeap } from "./heap/writable-heap.ts";
@@ -144,6 +144,8 @@ export class CommitWriter {
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();
+      if (error instanceof HeadDamage)
+        return { kind: "head-moved", contextId: error.contextId, isDamaged: true };
       throw this.#failure("commit", error);
     }
   }

@@ -149,14 +149,20 @@ describe("retention erases nothing", () => {
 test.each([
   ["latest", 0],
   ["merged", 14],
-])("an append to a head with a damaged column %s is refused", async (column, bit) => {
-  using db = openImage(image);
-  flip(db, { table: "head", column, where: headOf("orders/1"), bit });
-  expect(await findingsIn(db)).not.toEqual([]);
-  const { ledger } = worldOn(db);
-  await expect(append(ledger, "orders/1")).rejects.toThrow("is damaged");
-  await append(ledger, "orders/2");
-});
+])(
+  "an append to a head with a damaged column %s is refused, and those of its commit are not",
+  async (column, bit) => {
+    using db = openImage(image);
+    flip(db, { table: "head", column, where: headOf("orders/1"), bit });
+    expect(await findingsIn(db)).not.toEqual([]);
+    const { ledger } = worldOn(db);
+    const ids = ["orders/0", "orders/1", "orders/2", "orders/1", "orders/2"];
+    const outcomes = ids.map((id) => append(ledger, id).then(() => "stored", String));
+    const refusal = expect.stringContaining("is damaged");
+    expect(await Promise.all(outcomes)).toEqual(["stored", refusal, "stored", refusal, "stored"]);
+    await expect(append(ledger, "orders/1")).rejects.toThrow("is damaged");
+  },
+);
 
 test("verify --data finds a malformed digest with a right checksum, a low next log, and a damaged consumer", async () => {
   using db = openImage(image);

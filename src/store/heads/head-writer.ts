@@ -6,6 +6,7 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
+import { decodeUtf8 } from "../../core/utf8.ts";
 import type { Head } from "../../ledger/store-port.ts";
 import { hasSeal } from "../checksum.ts";
 import type { HeapView } from "../heap/heap-view.ts";
@@ -14,6 +15,12 @@ import { placeOf } from "../heap/pointers.ts";
 import type { PackedHeadChange } from "../packed-commit.ts";
 import { DamageError } from "../sqlite-failure.ts";
 import { KnownHeads } from "./known-heads.ts";
+
+export class HeadDamage extends DamageError {
+  constructor(readonly contextId: string) {
+    super(`the head of ${JSON.stringify(contextId)} is damaged`);
+  }
+}
 
 /** Works within the caller's transaction. Throws what SQLite throws, and DamageError. */
 export class HeadWriter {
@@ -50,7 +57,7 @@ export class HeadWriter {
     const { tail } = this.#heap;
     // A commit on such a head would not be seen, or would take the place of entries.
     if (!isReplaced && (merged > tail.end || isSealedForOtherSize(pointers ?? frontier, log, stored)))
-      throw new DamageError(`the head of log ${log} is damaged`);
+      throw new HeadDamage(decodeUtf8(id));
     const newest = tail.newestOf(log, merged);
     return latest === (newest === undefined ? stored : tail.lastOf(newest));
   }
