@@ -1,6 +1,8 @@
 /** Random changes, merges and crashes of a file, against arrays. */
 
 import { expect, test } from "bun:test";
+import { auditedStore, orderFault } from "../../src/damage/order-audit.ts";
+import { readsOf } from "../../src/store/sqlite-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { headOf, HeapModel, type ModelContext } from "./heap-model.ts";
 import { sampleHead } from "./sample-rows.ts";
@@ -158,7 +160,7 @@ class Trial {
 
 const seeds = Array.from({ length: isLong ? 100 : 3 }, (_, index) => index + 1);
 
-test.each(seeds)("a file has what the model has through merges and crashes, seed %d", (seed) => {
+test.each(seeds)("a file has what the model has through merges and crashes, seed %d", async (seed) => {
   using model = new HeapModel([8, 100, 600][seed % 3] ?? 0);
   const trial = new Trial(model, seed);
   for (let step = 0; step < 150; step += 1) trial.step();
@@ -169,6 +171,7 @@ test.each(seeds)("a file has what the model has through merges and crashes, seed
   for (const context of model.contexts.values()) model.expectContext(context);
   model.expectLists();
   model.expectOrder();
+  expect(await orderFault(auditedStore(readsOf(async (work) => work(model.reader))))).toBeUndefined();
   model.expectSound();
   const entries = model.reader.totals().entries;
   expect(model.number("SELECT (SELECT total(count) FROM heap) + (SELECT total(count) FROM block)")).toBe(
