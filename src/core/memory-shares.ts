@@ -8,58 +8,65 @@ import { limits } from "./limits.ts";
 
 const MiB = 1024 * 1024;
 
-/** 256 MB. With less, the pools keep the sizes that they have here, because the largest batch must fit. */
+/** 256 MB, the least that is supported. */
 export const memoryBytesMin = 244 * MiB;
-/** From here on every pool has its full size. */
+/** Up to here every pool has its smallest size, in which the largest batch still fits. */
+const smallestBytes = 256 * MiB;
+/** From here on every pool has its full size. A machine with 1 GB reports a little more. */
+const fullBytes = 896 * MiB;
+/** From here on the process does not measure its memory. */
 export const ampleMemoryBytes = 4096 * MiB;
 
 /**
- * Returns the sizes for a limit. Each grows in proportion to the limit, up to its full size. They leave room for the runtime, for
- * copies and for garbage. Pools are rarely full at once; the `MemoryGauge` refuses calls when they are.
+ * Returns the sizes for a limit. Each grows geometrically from its full size divided by `divisor` to its full size. Pools are
+ * rarely full at once; the `MemoryGauge` refuses calls when they are.
  */
 export function sharesOf(limitBytes: number) {
-  const share = (full: number, fullFromMib: number): number =>
-    Math.floor(full * Math.min(1, Math.max(limitBytes, memoryBytesMin) / (fullFromMib * MiB)));
+  const bytes = Math.min(Math.max(limitBytes, smallestBytes), fullBytes);
+  const scarcity = Math.log(fullBytes / bytes) / Math.log(fullBytes / smallestBytes);
+  const share = (full: number, divisor: number): number => Math.floor(full / divisor ** scarcity);
   return {
     // Requests
-    bodiesBytes: share(limits.bodiesBytesMax, 4096),
+    bodiesBytes: share(limits.bodiesBytesMax, 16),
     /** Bodies that one reader takes in one go, by their announced lengths. */
-    announcedBytes: share(32 * MiB, 2048),
+    announcedBytes: share(32 * MiB, 8),
     /** Of all OpenTelemetry requests, as a part of what `otlp-request-mib` allows them. */
-    otlpPercent: share(100, 2048),
-    mcpBytes: share(limits.mcpHeldBytesMax, 2048),
-    decompressions: share(4, 960),
+    otlpPercent: share(100, 8),
+    mcpBytes: share(limits.mcpHeldBytesMax, 8),
+    decompressions: share(4, 4),
     /** One Load message. It is in memory twice, and four times if it is JSON. */
-    loadBytes: Math.max(share(limits.loadRequestBytesMax, 512), limits.answerBytesMax + MiB),
-    jsonLoadBytes: share(limits.loadRequestBytesMax, 768),
-    streamWindowBytes: share(limits.grpcStreamWindowBytes, 1024),
+    loadBytes: Math.max(share(limits.loadRequestBytesMax, 2), limits.answerBytesMax + MiB),
+    jsonLoadBytes: share(limits.loadRequestBytesMax, 3),
+    /** The gauge cannot bound them: it does not see the kernel's sockets, and a burst is accepted before any of it is read. */
+    grpcConnections: scarcity > 0 ? share(64_000, 16) : Number.POSITIVE_INFINITY,
+    streamWindowBytes: share(limits.grpcStreamWindowBytes, 4),
 
     // Appends
-    queuedBytes: share(limits.queuedBytesMax, 2048),
-    queuedEntries: share(limits.queuedEntriesMax, 1024),
-    commitBytes: share(limits.commitBytesMax, 1024),
-    lookUpBytes: share(limits.lookUpBytesMax, 2048),
+    queuedBytes: share(limits.queuedBytesMax, 8),
+    queuedEntries: share(limits.queuedEntriesMax, 4),
+    commitBytes: share(limits.commitBytesMax, 4),
+    lookUpBytes: share(limits.lookUpBytesMax, 8),
 
     // Reads
-    answersBytes: share(limits.answersBytesMax, 4096),
-    scansBytes: share(limits.scansBytesMax, 2048),
-    scanTableBytes: share(limits.scanTableBytesMax, 4096),
-    scanBufferBytes: share(limits.scanBufferBytesMax, 2048),
-    walks: share(limits.walksMax, 2048),
-    watchers: share(limits.watchersMax, 4096),
-    watchedContexts: share(limits.allWatchedContextsMax, 4096),
+    answersBytes: share(limits.answersBytesMax, 16),
+    scansBytes: share(limits.scansBytesMax, 8),
+    scanTableBytes: share(limits.scanTableBytesMax, 16),
+    scanBufferBytes: share(limits.scanBufferBytesMax, 8),
+    walks: share(limits.walksMax, 8),
+    watchers: share(limits.watchersMax, 16),
+    watchedContexts: share(limits.allWatchedContextsMax, 16),
 
     // Caches
-    tailBytes: share(limits.tailBytesMax, 1024),
-    contextsCached: share(limits.contextsCachedMax, 2048),
-    writerCacheBytes: share(16 * MiB, 1024),
-    segmentCacheBytes: share(24 * MiB, 1024),
-    freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 960),
+    tailBytes: share(limits.tailBytesMax, 4),
+    contextsCached: share(limits.contextsCachedMax, 8),
+    writerCacheBytes: share(16 * MiB, 4),
+    segmentCacheBytes: share(24 * MiB, 4),
+    freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 4),
     /** In full, 100,000 vectors of 384 dimensions. */
-    vectorCacheBytes: share(40 * MiB, 2048),
+    vectorCacheBytes: share(40 * MiB, 8),
 
     /** What the thread of the search index allocates between two collections. */
-    indexGarbageBytes: share(16 * MiB, 512),
+    indexGarbageBytes: share(16 * MiB, 2),
   } as const;
 }
 

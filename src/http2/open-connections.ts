@@ -1,4 +1,6 @@
 import type { Server, Socket } from "node:net";
+import { gauge, overheadBytes } from "../core/memory-gauge.ts";
+import { shares } from "../core/memory-shares.ts";
 import { Connection } from "./connection.ts";
 import { errorCode } from "./frames.ts";
 import { type KeepaliveFailure, keepaliveMs } from "./keepalive.ts";
@@ -35,7 +37,12 @@ export class OpenConnections {
   constructor(server: Server, isSecure: boolean, service: Service) {
     this.#server = server;
     this.#service = service;
-    server.on("connection", (socket) => (isSecure ? this.#accept(socket) : this.#serve(socket, socket)));
+    server.on("connection", (socket) => {
+      const isFull = this.#connections.size + this.#accepted.size >= shares.grpcConnections;
+      if (isFull || !gauge.hasRoom(overheadBytes, "connection")) socket.destroy();
+      else if (isSecure) this.#accept(socket);
+      else this.#serve(socket, socket);
+    });
     server.on("secureConnection", (socket: Socket) => {
       const ends = endsOf(socket);
       const tcp = this.#accepted.get(ends);

@@ -11,7 +11,7 @@ export interface Stream {
   /** The socket, which all streams of a connection share. */
   readonly connection: object;
   readonly head: RequestHead;
-  readonly body: Pick<RequestBody, "read" | "pause">;
+  readonly body: Pick<RequestBody, "read" | "pause" | "isComplete">;
   readonly hasResponded: boolean;
   /** Neither side has ended the answer. */
   readonly isWritable: boolean;

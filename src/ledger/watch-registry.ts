@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.ts";
 import { asError, type LedgerError } from "../core/errors.ts";
 import type { Frontier, Hasher } from "../core/hasher.ts";
-import { limits } from "../core/limits.ts";
+import { gauge, overheadBytes } from "../core/memory-gauge.ts";
 import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
 import { type Holder, type Share, SharedPool } from "../core/shared-pool.ts";
@@ -88,8 +88,7 @@ export class WatchRegistry {
     holder?: Holder | undefined;
     rebase?: ((sequence: number) => Promise<void>) | undefined;
   }): Watcher {
-    const share = this.#pool.take(parts.holder, 1);
-    if (share === undefined) throw tooManyWatchers();
+    const share = this.#takePlace(parts.holder);
     const { state } = parts;
     const group = this.#groups.get(state) ?? { state, watchers: new Set(), tail: new Tail() };
     this.#groups.set(state, group);
@@ -118,8 +117,7 @@ export class WatchRegistry {
     contexts: FollowedContexts,
     end: (error: LedgerError) => void,
   ): () => void {
-    const share = this.#pool.take(holder, 1);
-    if (share === undefined) throw tooManyWatchers();
+    const share = this.#takePlace(holder);
     share.onCut(() => end(tooManyWatchers()));
     this.#followers.set(end, contexts);
     return () => {
@@ -194,6 +192,13 @@ export class WatchRegistry {
     this.#dirty.delete(group);
   }
 
+  #takePlace(holder: Holder | undefined): Share {
+    if (!gauge.hasRoom(overheadBytes, "watcher")) throw gauge.exceeded();
+    const share = this.#pool.take(holder, 1);
+    if (share === undefined) throw tooManyWatchers();
+    return share;
+  }
+
   #dropOldTails(): void {
     for (const { tail } of this.#groups.values()) {
       if (this.#tailBytes <= shares.tailBytes) return;
@@ -223,7 +228,7 @@ export class WatchRegistry {
 }
 
 function tooManyWatchers(): LedgerError {
-  const { watchersMax: limit } = limits;
+  const limit = shares.watchers;
   return refused("TOO_MANY_WATCHERS", `the server has ${limit} watchers`, {
     value: limit,
     limit,

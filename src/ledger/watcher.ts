@@ -74,6 +74,8 @@ export class Watcher {
   #resetTo: number | undefined;
   #blocked = false;
   #reading = false;
+  /** The size of the next page for which the gauge has found room already. */
+  #grantedBytes = 0;
   #over = false;
   #sentMs: number;
   #cancelHeartbeat: (() => void) | undefined;
@@ -197,7 +199,9 @@ export class Watcher {
   #hasRoomFor(entries: readonly StoredEntry[]): boolean {
     let bytes = 0;
     for (const { wire } of entries) bytes += wire.length;
-    if (gauge.hasRoomForPage(bytes)) return true;
+    const grantedBytes = this.#grantedBytes;
+    this.#grantedBytes = 0;
+    if (bytes <= grantedBytes || gauge.hasRoomForPage(bytes)) return true;
     this.#reading = true;
     this.#awaitRoom(bytes);
     return false;
@@ -207,6 +211,8 @@ export class Watcher {
     this.#world.clock.after(roomRetryMs, () => {
       if (this.#over) return;
       if (!gauge.hasRoomForPage(bytes)) return this.#awaitRoom(bytes);
+      // The page may have grown by the time it is read again.
+      this.#grantedBytes = bytes + limits.watcherBufferBytes;
       this.#reading = false;
       this.wake();
     });

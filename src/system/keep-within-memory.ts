@@ -6,6 +6,8 @@ import { readText } from "./memory-limit.ts";
 const limitKey = "memory limit";
 /** Finds the garbage of work that does not report to the gauge. */
 const checkIntervalMs = 50;
+/** A process may try to start its server many times. */
+let checking: Timer | undefined;
 
 /** Sizes the pools of this thread, and of Workers that start later, for a limit. Starts the gauge unless the limit is ample. */
 export function keepWithinMemory(limitBytes: number): void {
@@ -13,7 +15,7 @@ export function keepWithinMemory(limitBytes: number): void {
   divideMemory(limitBytes);
   if (limitBytes >= ampleMemoryBytes) return;
   gauge.watch(limitBytes, { usedBytes, collect: () => Bun.gc(true), monotonicMs: () => performance.now() });
-  setInterval(() => gauge.check(), checkIntervalMs).unref();
+  checking ??= setInterval(() => gauge.check(), checkIntervalMs).unref();
 }
 
 /** Applies the limit of the thread that started this Worker, if that has one. */

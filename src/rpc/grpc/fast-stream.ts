@@ -8,6 +8,7 @@
 
 import type { ConnectError } from "@connectrpc/connect";
 import { parseTimeout } from "@connectrpc/connect/protocol-grpc";
+import { gauge } from "../../core/memory-gauge.ts";
 import type { Metrics, Operation } from "../../core/metrics.ts";
 import type { WatchRequest } from "../../gen/converge/context/v1/context_pb.ts";
 import type { BodyReader } from "../../http2/request-body.ts";
@@ -126,7 +127,10 @@ class GrpcCall implements BodyReader, DirectCall {
     if (this.#length > plainBytesMax) {
       this.#stream.body.pause(true);
       this.#general(this.#takeBody());
-    } else if (this.#length > uncountedBytesMax) {
+    } else if (
+      this.#length > uncountedBytesMax ||
+      !(this.#stream.body.isComplete || gauge.hasRoom(piece.length, "watch"))
+    ) {
       this.#account ??= countedAccount(this.#parts.budget, this.#stream);
       try {
         this.#account.set(this.#length);

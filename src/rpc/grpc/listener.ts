@@ -9,6 +9,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { createServer as createSecureServer } from "node:tls";
 import { limits } from "../../core/limits.ts";
 import type { Log, Notices } from "../../core/log.ts";
+import { gauge, overheadBytes } from "../../core/memory-gauge.ts";
 import type { ByteBudget } from "../byte-budget.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import { createFastGrpc, type FastGrpcParts } from "./fast-stream.ts";
@@ -111,6 +112,7 @@ function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => voi
     // Proxies may send the one in the place of the other.
     const host = stream.head.authority ?? stream.header("host");
     if (!options.isHostAllowed(host)) return refuse(stream, 421, hostRefused(":authority", host ?? ""));
+    if (!gauge.hasRoom(overheadBytes, "connection")) return refuse(stream, 503, gauge.exceeded());
     const path = pathOf(stream.head.path);
     const handler = handlers.get(path);
     if (handler === undefined) return refuse(stream, 404, pathUnknown(path));

@@ -35,7 +35,7 @@ import {
 } from "../fast/direct-calls.ts";
 import { framed, writeAppendAnswer, writeGetAnswer, writeWatchFrames } from "../fast/plain-answers.ts";
 import type { Acknowledged } from "../acknowledged.ts";
-import { plainBytesMax, readAppendMany, uncountedBytesMax } from "../fast/plain-requests.ts";
+import { plainBytesMax, readAppendMany } from "../fast/plain-requests.ts";
 import { encodedFor, OutgoingAnswer, streamOf, TakenBody } from "../large/in-pieces.ts";
 import { largeGet } from "../large/large-message.ts";
 import { watchRequest } from "../messages.ts";
@@ -83,11 +83,7 @@ export function createFastFetch(
       const { promise, resolve } = Promise.withResolvers<Response>();
       return method(message, new ConnectCall(parts, pass, request, timeoutMs, resolve)) ? promise : undefined;
     };
-    if (length !== undefined && length <= uncountedBytesMax)
-      return request
-        .bytes()
-        .then((bytes) => take(bytes) ?? general(request, pass, { bytes, rest: undefined }));
-    // Where there is no room for a body that is long, or of unknown length, the general path says so.
+    // Where there is no room for a body, the general path says so.
     const read = (): Promise<Response> =>
       bodies
         .read(request, length, plainBytesMax, pass.caller)

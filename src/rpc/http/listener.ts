@@ -12,10 +12,11 @@ import type { Searcher } from "../../search/searcher.ts";
 import type { ScanPool } from "../../search/scan/scan-pool.ts";
 import type { Log, Notices } from "../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
+import { gauge } from "../../core/memory-gauge.ts";
 import type { MethodHandler } from "../router.ts";
 import { createHttpApp, createRefusingApp, type HttpAppParts, serveRpc, watchPath } from "./app.ts";
 import { rawPath, refusal, refuseHost, refusePath } from "./refusals.ts";
-import { afterBody } from "./received-body.ts";
+import { afterBody, hasRoomForBody } from "./received-body.ts";
 import type { FromFront } from "./tls-front.ts";
 import { onceEnded } from "./event-stream.ts";
 import { createRest } from "./rest/routes.ts";
@@ -84,6 +85,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     if (!options.isHostAllowed(request.headers.get("host") ?? undefined)) {
       return afterBody(request, refuseHost(request), refusedStreamMs);
     }
+    if (!hasRoomForBody(request)) return refuse(request, refuseCaller(request, gauge.exceeded()));
     const path = rawPath(request.url);
     const right = options.handlers.get(path)?.right ?? rightOfRoute(path);
     const enter = (pass: Pass): Response | Promise<Response> => {
@@ -140,7 +142,11 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     }
     request.signal.addEventListener("abort", close);
     const response = await answer(request, path, pass);
-    onceEnded(response, close);
+    onceEnded(response, (how) => {
+      close();
+      // Only a timeout makes the runtime drop what it has buffered for a client that does not read.
+      if (how === "cut") servers.first.timeout(request, 1);
+    });
     return response;
   }
 

@@ -1,9 +1,12 @@
 import { limits } from "../../core/limits.ts";
-import { gauge } from "../../core/memory-gauge.ts";
+import { gauge, overheadBytes } from "../../core/memory-gauge.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { uncountedBytesMax } from "../fast/plain-requests.ts";
+
+/** Such a body is read however short memory is. It may ask for a read or an erasure. */
+const shortBodyBytesMax = 1024;
 
 /** What has been read of a request's body. */
 export interface ReceivedBody {
@@ -57,9 +60,10 @@ export class BodyReader {
     bytesMax: number,
     holder: Holder = noHolder,
   ): Promise<ReceivedBody> {
-    if (length !== undefined && length <= uncountedBytesMax)
-      return { bytes: await request.bytes(), rest: undefined };
-    if (length === undefined || length > bytesMax || !this.#mayReadAtOnce(length))
+    if (length !== undefined && length <= uncountedBytesMax) {
+      if (this.#announcedBytes + length > shares.announcedBytes)
+        return await this.#small(request, length, holder);
+    } else if (length === undefined || length > bytesMax || !this.#mayReadAtOnce(length))
       return await this.#inPieces(request, bytesMax, holder);
     this.#announcedBytes += length;
     try {
@@ -71,6 +75,13 @@ export class BodyReader {
 
   #mayReadAtOnce(length: number): boolean {
     return this.#announcedBytes + length <= shares.announcedBytes && gauge.hasRoom(length, "shared");
+  }
+
+  /** A small body counts in the budget only while it is unfinished and memory is short. */
+  async #small(request: Request, length: number, holder: Holder): Promise<ReceivedBody> {
+    using account = this.#budget.of(holder).open();
+    const isFree = (read: number): boolean => read === 0 || read === length || gauge.hasRoom(read, "watch");
+    return await readWhile(request, (read) => isFree(read) || hasRoom(account, read));
   }
 
   async #inPieces(request: Request, bytesMax: number, holder: Holder): Promise<ReceivedBody> {
@@ -96,6 +107,12 @@ function hasRoom(account: ByteAccount, bytes: number): boolean {
   } catch {
     return false;
   }
+}
+
+/** Tells whether a request may be read. Its body is in memory before a budget counts it, and for a while after a refusal. */
+export function hasRoomForBody(request: Request): boolean {
+  if (request.method !== "POST" || gauge.hasRoom(overheadBytes, "alone")) return true;
+  return (announcedLength(request) ?? Number.POSITIVE_INFINITY) <= shortBodyBytesMax;
 }
 
 /** Returns the length that a request announces; undefined if it does not, or not as a number. */
