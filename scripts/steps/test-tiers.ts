@@ -174,6 +174,7 @@ const longFiles = [
   "store/merge-full-disk",
   "store/open-errors",
   "store/power-loss",
+  "store/reserve",
   "store/sqlite-store",
   "store/wipe",
   "store/writer-death",

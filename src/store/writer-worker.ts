@@ -7,7 +7,6 @@
 
 import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
-import { limits } from "../core/limits.ts";
 import { gauge } from "../core/memory-gauge.ts";
 import { NoRoomError, type StoreError } from "../ledger/store-port.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
