@@ -188,37 +188,15 @@ class LogVerification {
     signal: AbortSignal | undefined,
     isCurrent: () => Promise<boolean>,
   ): AsyncGenerator<MeasuredStep, boolean> {
-    const { store, clock, hasher, damage } = this.#parts;
+    const { clock, damage } = this.#parts;
     const { log, latest } = this.#head ?? { log: 0, latest: 0 };
     let after = 0;
     while (after < latest) {
       if (signal?.aborted === true) return true;
-      const page = await readRawPage(store, { log, after, through: latest });
-      const rowVerdicts = judgePage(this.#contextId, page, after, hasher);
-      const keys = await checkKeys(store, log, rowVerdicts);
-      // The rows of a replaced log are deleted only after the head has moved.
-      if (!(await isCurrent())) return false;
-      const verdicts = rowVerdicts.map((verdict) => ({
-        ...verdict,
-        problem: verdict.problem ?? keys.misplaced.get(verdict.sequence),
-      }));
-      const damaged = verdicts.flatMap(({ sequence, problem }) =>
-        problem === undefined ? [] : [{ sequence, detail: problem }],
-      );
-      const intact = verdicts.filter(({ problem }) => problem === undefined).map(({ sequence }) => sequence);
-      await damage.verified(this.#contextId, log, { damaged, intact });
-      for (const each of damaged) yield this.#found(each.sequence, each.detail);
-      if (keys.unreadable !== undefined) yield this.#found(0, keys.unreadable);
-      this.#countUnreadable(verdicts, page.unreadable);
-      const treeProblems = await this.#treeProblems(this.#grow(verdicts), log);
-      const unrecorded = await this.#records?.firstUnrecorded(verdicts);
-      if (unrecorded !== undefined)
-        treeProblems.push(`entry ${unrecorded} is erased, and no entry records that`);
-      if (treeProblems.length > 0 && !(await isCurrent())) return false;
-      for (const detail of treeProblems) yield this.#found(0, detail);
-      const cost = pageCost(page, after, keys);
+      const page = await this.#verifyPage({ log, after, through: latest }, isCurrent);
+      if (page === undefined) return false;
       after = page.through;
-      yield { kind: "progress", verified: after, total: latest, cost };
+      yield* page.steps;
       await clock.yield();
     }
     const headProblems = this.#headProblems();
@@ -230,6 +208,41 @@ class LogVerification {
     const root = (this.#actual ?? this.#tree).root();
     yield { kind: "result", head: { size: latest, root }, damaged: this.#damaged };
     return true;
+  }
+
+  /** Returns undefined if the log is no longer current. Not a generator, which would keep the rows while its caller waits. */
+  async #verifyPage(
+    range: { readonly log: number; readonly after: number; readonly through: number },
+    isCurrent: () => Promise<boolean>,
+  ): Promise<{ readonly through: number; readonly steps: readonly MeasuredStep[] } | undefined> {
+    const { store, hasher, damage } = this.#parts;
+    const { log, after } = range;
+    const page = await readRawPage(store, range);
+    const rowVerdicts = judgePage(this.#contextId, page, after, hasher);
+    const keys = await checkKeys(store, log, rowVerdicts);
+    // The rows of a replaced log are deleted only after the head has moved.
+    if (!(await isCurrent())) return undefined;
+    const verdicts = rowVerdicts.map((verdict) => ({
+      ...verdict,
+      problem: verdict.problem ?? keys.misplaced.get(verdict.sequence),
+    }));
+    const damaged = verdicts.flatMap(({ sequence, problem }) =>
+      problem === undefined ? [] : [{ sequence, detail: problem }],
+    );
+    const intact = verdicts.filter(({ problem }) => problem === undefined).map(({ sequence }) => sequence);
+    await damage.verified(this.#contextId, log, { damaged, intact });
+    const steps = damaged.map((each) => this.#found(each.sequence, each.detail));
+    if (keys.unreadable !== undefined) steps.push(this.#found(0, keys.unreadable));
+    this.#countUnreadable(verdicts, page.unreadable);
+    const treeProblems = await this.#treeProblems(this.#grow(verdicts), log);
+    const unrecorded = await this.#records?.firstUnrecorded(verdicts);
+    if (unrecorded !== undefined)
+      treeProblems.push(`entry ${unrecorded} is erased, and no entry records that`);
+    if (treeProblems.length > 0 && !(await isCurrent())) return undefined;
+    for (const detail of treeProblems) steps.push(this.#found(0, detail));
+    const cost = pageCost(page, after, keys);
+    steps.push({ kind: "progress", verified: page.through, total: range.through, cost });
+    return { through: page.through, steps };
   }
 
   #found(sequence: number, detail: string): MeasuredStep {
