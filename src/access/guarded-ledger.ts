@@ -14,7 +14,7 @@ import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../ledger/orde
 import type { GetResult } from "../ledger/reader.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";
-import type { Integrity, LogName, VerifyStep } from "../proofs/integrity.ts";
+import type { Integrity, LogName } from "../proofs/integrity.ts";
 import type { LoadInput, LoadResult } from "../snapshots/loader.ts";
 import type { SnapshotPart } from "../snapshots/snapshots.ts";
 import type { Turns } from "../tasks/turns.ts";
@@ -174,13 +174,6 @@ function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrit
     pass.demand(need);
     return integrity;
   };
-  async function* inTurns(steps: AsyncIterable<VerifyStep>): AsyncGenerator<VerifyStep, void> {
-    await turns.next(pass.caller);
-    for await (const step of steps) {
-      yield step;
-      if (step.kind === "progress") await turns.next(pass.caller);
-    }
-  }
   return {
     inclusion: async (id, sequence, size, profile) =>
       given(onContext("read", id)).inclusion(id, sequence, size, profile, pass.caller),
@@ -198,6 +191,6 @@ function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrit
       await turns.next(pass.caller);
       return await given(needOfLog(log, "records")).entryBundle(log, bundle);
     },
-    verify: (log, signal) => inTurns(given(needOfLog(log, "records")).verify(log, signal)),
+    verify: (log, signal) => given(needOfLog(log, "records")).verify(log, signal, pass.caller),
   };
 }

@@ -108,7 +108,7 @@ export interface Integrity {
     holder?: Holder,
   ): Promise<CosignedEvidence>;
   /** Hashes everything anew, at most one page in memory. Ends early when `signal` fires. */
-  verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void>;
+  verify(log: LogName, signal: AbortSignal | undefined, holder?: Holder): AsyncGenerator<VerifyStep, void>;
   /** The origin of a log and every key that ever signed, newest first, as signed-note verifier keys. */
   verifierKeys(log: LogName): Promise<{ readonly origin: string; readonly keys: readonly string[] }>;
   /**

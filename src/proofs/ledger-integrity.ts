@@ -150,11 +150,21 @@ export class LedgerIntegrity implements Integrity {
     return this.#with({ kind: "context", contextId }, () => this.#parts.nodeLog.prove(contextId));
   }
 
-  async *verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
+  async *verify(
+    log: LogName,
+    signal: AbortSignal | undefined,
+    holder?: Holder,
+  ): AsyncGenerator<VerifyStep, void> {
     const state = await this.#load(log);
     if (state.head === undefined && log.kind === "context") throw contextNotFound(log.contextId);
     using _ = state.pin();
-    yield* this.#parts.verification.verify(state.id, signal);
+    const { verification, reader } = this.#parts;
+    await using steps = verification.verify(state.id, signal);
+    for (;;) {
+      const step = await reader.turns.run(holder, () => steps.next());
+      if (step.done === true) return;
+      yield step.value;
+    }
   }
 
   async verifierKeys(log: LogName): Promise<{ readonly origin: string; readonly keys: readonly string[] }> {

@@ -35,9 +35,13 @@ export class ClusterCopies {
     );
   }
 
-  verify(contextId: string, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
+  verify(
+    contextId: string,
+    signal: AbortSignal | undefined,
+    holder?: Holder,
+  ): AsyncGenerator<VerifyStep, void> {
     const local = (): AsyncGenerator<VerifyStep, void> =>
-      this.#parts.local.integrity.verify({ kind: "context", contextId }, signal);
+      this.#parts.local.integrity.verify({ kind: "context", contextId }, signal, holder);
     return this.#stream(contextId, "verify", local, decodeVerifyStep, signal);
   }
 

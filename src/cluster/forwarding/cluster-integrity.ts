@@ -118,8 +118,10 @@ export class ClusterIntegrity implements Integrity {
     return this.#ask(context(contextId), call, asked, local, sequence);
   }
 
-  verify(log: LogName, signal: AbortSignal | undefined): AsyncGenerator<VerifyStep, void> {
-    return log.kind === "node" ? this.#local.verify(log, signal) : this.#copies.verify(log.contextId, signal);
+  verify(log: LogName, signal: AbortSignal | undefined, holder?: Holder): AsyncGenerator<VerifyStep, void> {
+    return log.kind === "node"
+      ? this.#local.verify(log, signal, holder)
+      : this.#copies.verify(log.contextId, signal, holder);
   }
 
   verifierKeys(log: LogName): Promise<LogKeys> {
