@@ -12,6 +12,7 @@ import {
   type VerifyContextResponseSchema,
 } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import type { Integrity, LogName, TreeHead, VerifyStep } from "../proofs/integrity.ts";
+import { passKey } from "./guard.ts";
 import { inclusionMessage } from "./messages.ts";
 import { throwReason } from "./shutdown.ts";
 
@@ -71,8 +72,10 @@ export function createIntegrityService(integrity: Integrity): ServiceImpl<typeof
       );
     },
 
-    async *verifyContext(request, { signal }) {
-      for await (const step of integrity.verify(logName(request), signal)) yield verifyMessage(step);
+    async *verifyContext(request, context) {
+      const { signal } = context;
+      const steps = integrity.verify(logName(request), signal, context.values.get(passKey)?.caller);
+      for await (const step of steps) yield verifyMessage(step);
       throwReason(signal);
     },
 
