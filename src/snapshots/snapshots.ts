@@ -12,6 +12,7 @@ import type { StoredEntry } from "../ledger/store-port.ts";
 import { OpenErasures } from "./format/open-erasures.ts";
 import type { SnapshotSummary } from "./format/snapshot-format.ts";
 import { SnapshotWriter } from "./format/snapshot-writer.ts";
+import { SnapshotRoom } from "./snapshot-room.ts";
 
 /** What clients are told of a snapshot. */
 export type SnapshotFacts = Pick<
@@ -35,6 +36,7 @@ interface SnapshotsParts {
 /** Copies contexts of any size in bounded memory, with a turn of the caller for every page. */
 export class Snapshots {
   readonly #parts: SnapshotsParts;
+  readonly #room = new SnapshotRoom();
 
   constructor(parts: SnapshotsParts) {
     this.#parts = parts;
@@ -79,8 +81,10 @@ export class Snapshots {
       }
     }
 
+    using share = this.#room.open(holder);
     chunker.add(writer.begin());
     for await (const page of this.#pages(state, holder)) {
+      share.count(page);
       compress(writer.add(page));
       await takeUntil(limits.snapshotBlocksCompressedMax - 1);
       for (const bytes of chunker.take(limits.snapshotChunkBytes)) yield { kind: "chunk", bytes };

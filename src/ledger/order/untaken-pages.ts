@@ -1,4 +1,5 @@
 import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, SharedPool } from "../../core/shared-pool.ts";
 import type { FollowEvent } from "./follow-port.ts";
@@ -19,7 +20,7 @@ const uncountedBytes = 64 * 1024;
 export class UntakenPages {
   readonly #pool: SharedPool;
 
-  constructor(bytesMax: number = limits.answersBytesMax) {
+  constructor(bytesMax: number = shares.answersBytes) {
     this.#pool = new SharedPool(bytesMax);
   }
 

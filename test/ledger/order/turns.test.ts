@@ -1,13 +1,14 @@
 /** Calls that read much take turns, and a flood of one caller does not hold up another. */
 
 import { expect, spyOn, test } from "bun:test";
+import { ampleMemoryBytes, divideMemory } from "../../../src/core/memory-shares.ts";
 import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
 import type { FollowEvent } from "../../../src/ledger/order/follow-port.ts";
 import { shortPage, UntakenPages } from "../../../src/ledger/order/untaken-pages.ts";
 import { stepsRunningMax, Turns } from "../../../src/tasks/turns.ts";
 import { callerWith, passOf } from "../../access/token-world.ts";
 import { LedgerClock, nextTurn } from "../../support/ledger-clock.ts";
-import { appendMany, ledgerWorld } from "../../support/ledger-world.ts";
+import { append, appendMany, ledgerWorld } from "../../support/ledger-world.ts";
 import { caughtUp, OrderReader } from "../../support/order-reader.ts";
 
 const whole = { key: "", afterSequence: 0n, minSequence: 0n, resumeToken: new Uint8Array(0) };
@@ -114,4 +115,34 @@ test("large entries that are not taken have a bound, which refuses the largest c
   untaken.hold({ id: "b" }, page)?.();
   release?.();
   expect(untaken.hold({ id: "a" }, page)).toBeDefined();
+});
+
+test("verifications take turns whichever way they are called", async () => {
+  const { ledger } = ledgerWorld();
+  await appendMany(ledger, "a", 256);
+  let steps = 0;
+  const all = Array.from({ length: 30 }, async () => {
+    for await (const _ of ledger.integrity.verify({ kind: "context", contextId: "a" }, never)) steps += 1;
+  });
+  using _ = spyOn(ledger.order.parts.clock, "monotonicMs").mockReturnValue(Number.POSITIVE_INFINITY);
+  for (let turns = 0; turns < 4; turns += 1) await nextTurn();
+  expect(steps).toBeLessThanOrEqual(4);
+  await Promise.all(all);
+});
+
+test("with little memory, few followers and snapshots may hold large entries; those that end make room", async () => {
+  using held = new DisposableStack();
+  held.defer(() => divideMemory(ampleMemoryBytes));
+  divideMemory(256 * 2 ** 20);
+  const { ledger } = ledgerWorld();
+  await append(ledger, "a", { payload: crypto.getRandomValues(new Uint8Array(3 * 2 ** 20)) });
+  for (let count = 0; count < 5; count += 1) await held.use(new OrderReader(ledger)).until("a:1");
+  await expect(caughtUp(ledger)).rejects.toThrow("followers have not taken");
+
+  const stalled = Array.from({ length: 5 }, () => ledger.snapshot("a"));
+  for (const snapshot of stalled) await snapshot.next();
+  await expect(Array.fromAsync(ledger.snapshot("a"))).rejects.toThrow("running snapshots");
+  await Array.fromAsync(ledger.snapshot("a", { id: "another caller" }));
+  for (const snapshot of stalled) await snapshot.return();
+  await Array.fromAsync(ledger.snapshot("a"));
 });
