@@ -433,9 +433,9 @@ export const limits = {
   /** Entries that one search reads and checks, and their bytes. */
   searchCandidatesMax: 5000,
   searchReadBytesMax: 64 * MiB,
-  /** The time that one search, or one page of a count, works on entries. */
+  /** The processor time that one search, or one page of a count, works on entries. */
   searchWorkMsMax: 3000,
-  /** The time that the index works on one question of a search. */
+  /** The processor time that the index works on one question of a search. */
   searchIndexMsMax: 10_000,
   /** An answer has an entry whole up to this size, and so many bytes of whole entries. */
   searchEntryBytesMax: 64 * KiB,

@@ -59,7 +59,7 @@ export class SearchRun {
   /** The entries of hits so far: several parts lead to one split value. */
   readonly #taken = new Set<string>();
   readonly #nextSlice: ReturnType<typeof timeSlices>;
-  readonly #time: WorkTime;
+  readonly #time = new WorkTime();
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
@@ -71,7 +71,6 @@ export class SearchRun {
     this.#hasWords = this.#matcher.query.words.length > 0;
     this.#isRanked = this.#hasWords || request.vector !== undefined;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
-    this.#time = new WorkTime(parts.clock);
   }
 
   async answer(): Promise<SearchResult> {

@@ -1,6 +1,6 @@
 /** Large entries take the main thread for short steps only, and are found like small ones. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
 import { excerptOf } from "../../src/search/documents/excerpt.ts";
@@ -13,6 +13,7 @@ import { scanEntries } from "../../src/search/scan/scan.ts";
 import type { SearchResult } from "../../src/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
 import { newWordCursor, visitWords, visitWordsUntil } from "../../src/search/text/words.ts";
+import { threadTime } from "../../src/search/work-time.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { entryWith, selectionOf } from "./documents/entries.ts";
 import { callOf } from "./scan/scanning.ts";
@@ -111,15 +112,29 @@ test("neighbours count towards the bytes that a search reads", async () => {
   expect(bytes).toBeLessThan(limits.searchReadBytesMax + 2 * limits.entryWireBytesMax);
 });
 
+/** Every look at the processor time finds `stepMs` more. */
+function slowProcessor(stepMs: number): Disposable {
+  let nowMs = 0;
+  return spyOn(threadTime, "nowMs").mockImplementation(() => (nowMs += stepMs));
+}
+
+test("waits on a busy machine cut neither a search nor a count", async () => {
+  const clock = hurriedClock(limits.searchWorkMsMax);
+  expect((await search("long", [1, 2], 0, { clock, ledger: world.ledger })).gaps).toEqual([]);
+  const request = { selection, groupBy: [], sums: [], timeZone: "", allowGaps: false, pageToken: "" };
+  expect((await countEntries(callOf(world, { pool: new ScanPool(clock) }), request)).nextPageToken).toBe("");
+});
+
 test("a search ends at its limit of time, and says so", async () => {
-  const clock = hurriedClock(limits.searchWorkMsMax / 10);
-  const { hits, gaps } = await search("long", [1, 2], 0, { clock, ledger: world.ledger });
+  using _ = slowProcessor(limits.searchWorkMsMax / 10);
+  const { hits, gaps } = await search("long", [1, 2], 0, { clock: hurriedClock(), ledger: world.ledger });
   expect(hits).toHaveLength(1);
   expect(gaps).toEqual([expect.stringContaining("there may be more hits")]);
 });
 
 test("a count ends a page at its limit of time, and the pages add up", async () => {
-  const call = callOf(world, { pool: new ScanPool(hurriedClock(limits.searchWorkMsMax)) });
+  using _ = slowProcessor(limits.searchWorkMsMax);
+  const call = callOf(world, { pool: new ScanPool(hurriedClock()) });
   const request = { selection, groupBy: [], sums: [], timeZone: "", allowGaps: false };
   const first = await countEntries(call, { ...request, pageToken: "" });
   const second = await countEntries(call, { ...request, pageToken: first.nextPageToken });

@@ -7,7 +7,6 @@ import type { Candidate, EntryIndex } from "../../src/search/index-port.ts";
 import type { SearchRequest } from "../../src/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
 import { Searcher } from "../../src/search/searcher.ts";
-import { outOfTime, Pace } from "../../src/search/segments/pace.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";
 
@@ -53,11 +52,6 @@ function run(
 ): ReturnType<SearchRun["answer"]> {
   return new SearchRun({ index, clock, ledger: reads, contexts: [all] }, request, never).answer();
 }
-
-test("the index ends a task that has used up its time", async () => {
-  await new Pace().pause();
-  await expect(new Pace(-1).pause()).rejects.toMatchObject({ name: outOfTime });
-});
 
 test("candidates that the ledger does not confirm are no hits, and all bytes are given back", async () => {
   let held = 0;

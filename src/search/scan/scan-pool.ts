@@ -12,13 +12,14 @@ import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../tasks/turns.ts";
+import { threadTime } from "../work-time.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
 /** One running scan or count. */
 export interface ScanSlot extends Disposable {
   readonly holder: Holder | undefined;
-  /** The length of its time slices so far, with their waits for the store. */
+  /** The processor time of the thread during its time slices so far. */
   readonly workMs: number;
   /** True if its time slice is used up, or it has been ended: await `pause` then. */
   readonly mustPause: boolean;
@@ -91,6 +92,7 @@ export class ScanPool {
     let sentMs = clock.monotonicMs();
     let sliceEndMs = sentMs + sliceMs;
     let workMs = 0;
+    let workStartMs = threadTime.nowMs();
     return {
       holder,
       get workMs() {
@@ -107,10 +109,11 @@ export class ScanPool {
       },
       async pause() {
         if (waiting.delete(end)) sentMs = clock.monotonicMs();
-        workMs += clock.monotonicMs() - (sliceEndMs - sliceMs);
+        workMs += threadTime.nowMs() - workStartMs;
         await turns.next(holder);
         ended.signal.throwIfAborted();
         sliceEndMs = clock.monotonicMs() + sliceMs;
+        workStartMs = threadTime.nowMs();
       },
       hold: (use, bytes) => {
         held[use] = bytes;

@@ -1,3 +1,5 @@
+import { threadTime } from "../work-time.ts";
+
 /** The longest time that one task computes before others get a turn. */
 const turnMs = 2;
 
@@ -7,9 +9,10 @@ export const outOfTime = "OutOfTimeError";
 /** Divides a long task into turns of the event loop. */
 export class Pace {
   #turnStart = performance.now();
+  #workStartMs = threadTime.nowMs();
   #leftMs: number;
 
-  /** The turns of the task may take `workMsMax` together. */
+  /** The turns of the task may take `workMsMax` of processor time together. */
   constructor(workMsMax: number = Number.POSITIVE_INFINITY) {
     this.#leftMs = workMsMax;
   }
@@ -20,10 +23,11 @@ export class Pace {
 
   /** Rejects with {@link outOfTime} if the task has no time left. */
   async pause(): Promise<void> {
-    this.#leftMs -= performance.now() - this.#turnStart;
+    this.#leftMs -= threadTime.nowMs() - this.#workStartMs;
     if (this.#leftMs < 0)
       throw Object.assign(new Error("the task has used up its time"), { name: outOfTime });
     await new Promise<void>((resolve) => setImmediate(resolve));
     this.#turnStart = performance.now();
+    this.#workStartMs = threadTime.nowMs();
   }
 }

@@ -1,6 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
 import { searchIndexName } from "../../../src/search/index/word-index.ts";
+import { Pace } from "../../../src/search/segments/pace.ts";
+import { threadTime } from "../../../src/search/work-time.ts";
 import { holdCall, IndexWorld } from "../../derived/index-world.ts";
 import { erase } from "../../erasure/erasing.ts";
 import { append, appendMany, factsOf } from "../../support/ledger-world.ts";
@@ -24,6 +26,22 @@ test("a flood leaves a gap in its own scope, and changes nothing in another", as
   });
   const aroundFlood = [...below("a/"), ...context("b/2")];
   expect((await server.find("needle", aroundFlood)).gaps).toEqual([]);
+});
+
+test("a search that uses up its time in the index is too broad, and the next one works", async () => {
+  const server = new IndexWorld().start();
+  await append(server.ledger, "c", { payload: "needle" });
+  await server.catchUp();
+  {
+    let nowMs = 0;
+    using _ = spyOn(threadTime, "nowMs").mockImplementation(() => (nowMs += limits.searchIndexMsMax + 1));
+    using held = new DisposableStack();
+    const isDue = Object.getOwnPropertyDescriptor(Pace.prototype, "isDue");
+    held.defer(() => void Object.defineProperty(Pace.prototype, "isDue", { ...isDue }));
+    Object.defineProperty(Pace.prototype, "isDue", { get: () => true });
+    await expect(server.find("needle")).rejects.toMatchObject({ facts: { reason: "SEARCH_TOO_BROAD" } });
+  }
+  expect((await server.find("needle")).candidates).toHaveLength(1);
 });
 
 test("of large entries a search reads the newest, and names the gap", async () => {
