@@ -5,7 +5,7 @@
  */
 import type { ConsumerCalls } from "./consumer-calls.js";
 import type { LedgerEntry } from "./entry.js";
-import type { WatchAllItem, WatchAllOptions } from "./watch-all.js";
+import type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js";
 export interface ConsumeOptions {
     /** Only contexts whose ids begin with it; all unless given. A consumer keeps its prefix and its key. */
     readonly prefix?: string;
@@ -21,9 +21,11 @@ export interface ConsumeOptions {
     readonly saveAfterEntries?: number;
     /**
      * Takes the items of `watchAll` that are no entries, such as a reset, and is awaited like the handler. Without it, entries that cannot
-     * be read end the call, so that none is skipped unnoticed, and erased entries that may have had the key are logged.
+     * be read end the call, so that none is skipped unnoticed.
      */
     readonly onNotice?: (notice: ConsumeNotice) => unknown;
+    /** With `key`: takes erased entries that may have had it, and is awaited like the handler. Without it, a warning is logged. */
+    readonly onErased?: (notice: ErasedNotice) => unknown;
 }
 export type ConsumeNotice = Exclude<WatchAllItem, {
     kind: "entry";
@@ -40,3 +42,5 @@ export interface ConsumeCalls {
 }
 /** See `LedgerClient.consume`. */
 export declare function consume(ledger: ConsumeCalls, name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
+/** An old history can have erased entries in every context, so warnings of them are rationed. */
+export declare function oncePerMinute(warn: (notice: ErasedNotice) => unknown): (notice: ErasedNotice) => unknown;

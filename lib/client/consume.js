@@ -28,7 +28,7 @@ export async function consume(ledger, name, options, handler) {
         for await (const item of ledger.watchAll({
             prefix,
             key,
-            reportErased: true,
+            onErased: options.onErased ?? oncePerMinute(warnOfErased),
             heartbeatMs,
             onProgress: position.moved,
             signal: ending.signal,
@@ -39,7 +39,7 @@ export async function consume(ledger, name, options, handler) {
             if (item.kind === "entry")
                 await handler({ contextId: item.contextId, entry: item.entry });
             else
-                await (options.onNotice ?? withoutOnNotice)(item);
+                await (options.onNotice ?? refuseGap)(item);
             await position.advance(item.cursor);
             if (item.kind === "caught-up" && options.untilCaughtUp === true)
                 break;
@@ -75,10 +75,20 @@ function requireOrderCursor(cursor) {
     const text = "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
     throw new ConnectError(text, Code.Unimplemented);
 }
-function withoutOnNotice(notice) {
+export function oncePerMinute(warn) {
+    let nextMs = 0;
+    return (notice) => {
+        if (Date.now() < nextMs)
+            return undefined;
+        nextMs = Date.now() + 60_000;
+        return warn(notice);
+    };
+}
+function warnOfErased({ message }) {
     // oxlint-disable-next-line no-console -- nobody else would learn of the loss
-    if (notice.kind === "erased")
-        console.warn(`converge-ledger: ${notice.message}`);
+    console.warn(`converge-ledger: ${message} (at most one warning a minute; onErased gets all)`);
+}
+function refuseGap(notice) {
     if (notice.kind !== "failure" || notice.skipped === undefined)
         return;
     const { contextId, skipped, failure } = notice;

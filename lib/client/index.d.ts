@@ -10,7 +10,7 @@ export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.js
 export { type Failure, readFailure } from "./failure.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
-export type { WatchAllItem, WatchAllOptions } from "./watch-all.js";
+export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js";
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.js";
 export type { SavedPosition } from "./consumer-calls.js";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";

@@ -32,14 +32,6 @@ export type WatchAllEvent = {
         readonly through: bigint;
     };
 }
-/** Only with `key` and `reportErased`: the entries after `after`, up to `through`, are erased, and may have had the key. */
- | {
-    readonly kind: "erased";
-    readonly contextId: string;
-    readonly after: bigint;
-    readonly through: bigint;
-    readonly message: string;
-}
 /** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
  | {
     readonly kind: "replay";
@@ -54,6 +46,17 @@ export type WatchAllItem = WatchAllEvent & {
      */
     readonly cursor: string;
 };
+/** The entries after `after`, up to `through`, are erased, and may have had the key of the watch. */
+export interface ErasedNotice {
+    readonly kind: "erased";
+    readonly contextId: string;
+    readonly after: bigint;
+    readonly through: bigint;
+    readonly message: string;
+}
+export type ReadItem = WatchAllItem | (ErasedNotice & {
+    readonly cursor: string;
+});
 export type WatchAllProgress = (cursor: string) => void;
 interface RequestedPosition {
     readonly contextId: string;
@@ -67,7 +70,7 @@ export declare class WatchAllReader {
     constructor(options: {
         after?: string;
         key?: string;
-        reportErased?: boolean;
+        onErased?: unknown;
         onProgress?: WatchAllProgress;
     });
     /** Asks for what follows. */
@@ -77,6 +80,6 @@ export declare class WatchAllReader {
         onlyNew: boolean;
     };
     /** Yields the items of a message. The reader's position moves as they are taken. */
-    read(message: FollowContextsResponse | WatchContextsResponse): Generator<WatchAllItem, void>;
+    read(message: FollowContextsResponse | WatchContextsResponse): Generator<ReadItem, void>;
 }
 export {};

@@ -17,7 +17,7 @@ export class WatchAllReader {
     constructor(options) {
         const { after, key = "" } = options;
         this.#isFiltered = key !== "";
-        this.#reportsErased = options.reportErased === true;
+        this.#reportsErased = options.onErased !== undefined;
         this.#onProgress = options.onProgress;
         if (after === undefined || after === "now") {
             this.#onlyNew = after === "now";

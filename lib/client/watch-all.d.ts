@@ -7,15 +7,15 @@
 import { type Client } from "@connectrpc/connect";
 import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { RetryPolicy } from "./retry.js";
-import { type WatchAllItem, type WatchAllProgress } from "./watch-all-reader.js";
-export type { WatchAllEvent, WatchAllItem, WatchAllProgress } from "./watch-all-reader.js";
+import { type ErasedNotice, type WatchAllItem, type WatchAllProgress } from "./watch-all-reader.js";
+export type { ErasedNotice, WatchAllEvent, WatchAllItem, WatchAllProgress } from "./watch-all-reader.js";
 export interface WatchAllOptions {
     /** Only contexts whose ids begin with it; all unless given. */
     readonly prefix?: string;
     /** Only entries with this key. */
     readonly key?: string;
-    /** With `key`: deliver `erased` items for entries that have lost their keys by erasure. */
-    readonly reportErased?: boolean;
+    /** With `key`: is called and awaited for entries that have lost their keys by erasure. */
+    readonly onErased?: (notice: ErasedNotice) => unknown;
     /** The cursor of an item of an earlier watch of the same prefix, or "now" for only new entries; the beginning unless given. */
     readonly after?: string;
     /** How often a quiet server sends a sign of life. After three times this long without one the client reconnects. */

@@ -1,8 +1,23 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { reconnecting } from "./lively-stream.js";
-import { WatchAllReader } from "./watch-all-reader.js";
+import { WatchAllReader, } from "./watch-all-reader.js";
 export function watchAll(calls, options, policy, servers) {
-    return follow(calls, options, policy, servers, new WatchAllReader(options));
+    const items = follow(calls, options, policy, servers, new WatchAllReader(options));
+    // Without the callback, the reader returns no such items.
+    return options.onErased === undefined
+        ? items
+        : withoutErased(items, options);
+}
+async function* withoutErased(items, { onErased, onProgress }) {
+    for await (const item of items) {
+        if (item.kind === "erased") {
+            await onErased?.(item);
+            onProgress?.(item.cursor);
+        }
+        else
+            yield item;
+    }
+    throw new Error("a watch ends only by throwing");
 }
 async function* follow(calls, { prefix = "", key = "", heartbeatMs = 15_000, signal }, policy, servers, reader) {
     const watching = {

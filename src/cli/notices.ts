@@ -1,6 +1,8 @@
 import type { ConsumeNotice } from "../client/consume.ts";
 import type { Failure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
+import { oncePerMinute } from "../client/once-per-minute.ts";
+import type { ErasedNotice } from "../client/watch-all.ts";
 import { patternHint } from "../core/context-pattern.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { EntryPrinter } from "./print.ts";
@@ -35,6 +37,16 @@ export function tellRateLimit(listener: Listener): (failure: Failure) => void {
     // A notice that cannot be written is no reason to fail.
     notify(listener, "rate-limited", `waiting: ${escapeText(message)}`).catch(() => {});
   };
+}
+
+/** Returns what tells of erased entries: programs of all, people once a minute. */
+export function tellErased(listener: Listener): (notice: ErasedNotice) => unknown {
+  if (!listener.json)
+    return oncePerMinute(({ message }) =>
+      notify(listener, "erased", `${message} (at most one warning a minute; --json shows all)`),
+    );
+  return ({ contextId, after, through, message }) =>
+    notify(listener, "erased", message, { contextId, from: String(after + 1n), to: String(through) });
 }
 
 /** What was asked for and brought nothing. */
@@ -113,10 +125,6 @@ export async function tellOfWatch(
         skipped === undefined ? "" : `; entries ${skipped.after + 1n} to ${skipped.through} are left out`;
       const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}${gap}`;
       return await notify(listener, "failure", message, { contextId });
-    }
-    case "erased": {
-      const facts = { contextId: item.contextId, from: String(item.after + 1n), to: String(item.through) };
-      return await notify(listener, "erased", item.message, facts);
     }
     case "replay":
       return await notify(listener, "replay", item.message, { reason: item.reason });

@@ -5,7 +5,7 @@
  */
 
 import { Ended, UsageError } from "./errors.ts";
-import { tellOfWatch } from "./notices.ts";
+import { tellErased, tellOfWatch } from "./notices.ts";
 import { chosenFormat, type EntryOptions, EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
 
@@ -39,6 +39,7 @@ export async function tailConsumer(
       signal,
       untilCaughtUp: options.follow !== true,
       onNotice: (notice) => tellOfWatch(session, printer, notice),
+      onErased: tellErased(session),
     },
     async ({ contextId, entry }) => {
       await printer.print(entry, contextId);

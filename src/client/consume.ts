@@ -12,7 +12,8 @@ import { ConsumerPosition } from "./consumer-position.ts";
 import { isOrderCursor } from "./context-positions.ts";
 import type { LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
-import type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
+import { oncePerMinute } from "./once-per-minute.ts";
+import type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts";
 
 export interface ConsumeOptions {
   /** Only contexts whose ids begin with it; all unless given. A consumer keeps its prefix and its key. */
@@ -29,9 +30,11 @@ export interface ConsumeOptions {
   readonly saveAfterEntries?: number;
   /**
    * Takes the items of `watchAll` that are no entries, such as a reset, and is awaited like the handler. Without it, entries that cannot
-   * be read end the call, so that none is skipped unnoticed, and erased entries that may have had the key are logged.
+   * be read end the call, so that none is skipped unnoticed.
    */
   readonly onNotice?: (notice: ConsumeNotice) => unknown;
+  /** With `key`: takes erased entries that may have had it, and is awaited like the handler. Without it, a warning is logged. */
+  readonly onErased?: (notice: ErasedNotice) => unknown;
 }
 
 export type ConsumeNotice = Exclude<WatchAllItem, { kind: "entry" }>;
@@ -81,7 +84,7 @@ export async function consume(
     for await (const item of ledger.watchAll({
       prefix,
       key,
-      reportErased: true,
+      onErased: options.onErased ?? oncePerMinute(warnOfErased),
       heartbeatMs,
       onProgress: position.moved,
       signal: ending.signal,
@@ -90,7 +93,7 @@ export async function consume(
       ending.signal.throwIfAborted();
       requireOrderCursor(item.cursor);
       if (item.kind === "entry") await handler({ contextId: item.contextId, entry: item.entry });
-      else await (options.onNotice ?? withoutOnNotice)(item);
+      else await (options.onNotice ?? refuseGap)(item);
       await position.advance(item.cursor);
       if (item.kind === "caught-up" && options.untilCaughtUp === true) break;
     }
@@ -132,9 +135,12 @@ function requireOrderCursor(cursor: string): void {
   throw new ConnectError(text, Code.Unimplemented);
 }
 
-function withoutOnNotice(notice: ConsumeNotice): void {
+function warnOfErased({ message }: ErasedNotice): void {
   // oxlint-disable-next-line no-console -- nobody else would learn of the loss
-  if (notice.kind === "erased") console.warn(`converge-ledger: ${notice.message}`);
+  console.warn(`converge-ledger: ${message} (at most one warning a minute; onErased gets all)`);
+}
+
+function refuseGap(notice: ConsumeNotice): void {
   if (notice.kind !== "failure" || notice.skipped === undefined) return;
   const { contextId, skipped, failure } = notice;
   const entries = `entries ${skipped.after + 1n} to ${skipped.through} of context ${quote(contextId)}`;

@@ -24,7 +24,7 @@ export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.ts
 export { type Failure, readFailure } from "./failure.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
-export type { WatchAllItem, WatchAllOptions } from "./watch-all.ts";
+export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts";
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.ts";
 export type { SavedPosition } from "./consumer-calls.ts";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";

@@ -37,14 +37,6 @@ export type WatchAllEvent =
       readonly failure: Failure;
       readonly skipped?: { readonly after: bigint; readonly through: bigint };
     }
-  /** Only with `key` and `reportErased`: the entries after `after`, up to `through`, are erased, and may have had the key. */
-  | {
-      readonly kind: "erased";
-      readonly contextId: string;
-      readonly after: bigint;
-      readonly through: bigint;
-      readonly message: string;
-    }
   /** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
   | { readonly kind: "replay"; readonly reason: string; readonly message: string };
 
@@ -56,6 +48,17 @@ export type WatchAllItem = WatchAllEvent & {
    */
   readonly cursor: string;
 };
+
+/** The entries after `after`, up to `through`, are erased, and may have had the key of the watch. */
+export interface ErasedNotice {
+  readonly kind: "erased";
+  readonly contextId: string;
+  readonly after: bigint;
+  readonly through: bigint;
+  readonly message: string;
+}
+
+export type ReadItem = WatchAllItem | (ErasedNotice & { readonly cursor: string });
 
 export type WatchAllProgress = (cursor: string) => void;
 
@@ -81,15 +84,10 @@ export class WatchAllReader {
   #wasCaughtUp = false;
 
   /** Throws TypeError for what is no cursor. */
-  constructor(options: {
-    after?: string;
-    key?: string;
-    reportErased?: boolean;
-    onProgress?: WatchAllProgress;
-  }) {
+  constructor(options: { after?: string; key?: string; onErased?: unknown; onProgress?: WatchAllProgress }) {
     const { after, key = "" } = options;
     this.#isFiltered = key !== "";
-    this.#reportsErased = options.reportErased === true;
+    this.#reportsErased = options.onErased !== undefined;
     this.#onProgress = options.onProgress;
     if (after === undefined || after === "now") {
       this.#onlyNew = after === "now";
@@ -111,7 +109,7 @@ export class WatchAllReader {
   }
 
   /** Yields the items of a message. The reader's position moves as they are taken. */
-  *read(message: FollowContextsResponse | WatchContextsResponse): Generator<WatchAllItem, void> {
+  *read(message: FollowContextsResponse | WatchContextsResponse): Generator<ReadItem, void> {
     if (!("events" in message)) {
       this.#checkOrder(message.event);
       return yield* this.#readByPositions(message.event);
@@ -127,12 +125,12 @@ export class WatchAllReader {
       this.#orderCursor = cursor;
       this.#onlyNew = false;
       const told = notice ?? this.#told(event);
-      if (told !== undefined) yield Object.defineProperty(told, "cursor", { value: cursor }) as WatchAllItem;
+      if (told !== undefined) yield Object.defineProperty(told, "cursor", { value: cursor }) as ReadItem;
       else if (hasMoved) this.#onProgress?.(cursor);
     }
   }
 
-  *#readByPositions(event: ServerEvent, notice?: WatchAllEvent): Generator<WatchAllItem, void> {
+  *#readByPositions(event: ServerEvent, notice?: ErasedNotice): Generator<ReadItem, void> {
     this.#move(event);
     const told = notice ?? this.#told(event);
     if (told === undefined) return;
@@ -141,7 +139,7 @@ export class WatchAllReader {
     const { version } = positions;
     yield Object.defineProperty(told, "cursor", {
       get: () => formatContextsCursor({ positions: positions.at(version), onlyNew }),
-    }) as WatchAllItem;
+    }) as ReadItem;
   }
 
   #move(event: ServerEvent): void {
@@ -208,7 +206,7 @@ function erasedEvent({
   contextId,
   afterSequence: after,
   throughSequence: through,
-}: ErasedEntries): WatchAllEvent {
+}: ErasedEntries): ErasedNotice {
   const [entries, were] =
     through === after + 1n ? [`entry ${through}`, "was"] : [`entries ${after + 1n} to ${through}`, "were"];
   const message = `${entries} of context ${quote(contextId)} may have had the key, and ${were} erased before being read`;

@@ -13,17 +13,23 @@ import type {
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { reconnecting, type Watching } from "./lively-stream.ts";
 import type { RetryPolicy } from "./retry.ts";
-import { type WatchAllItem, type WatchAllProgress, WatchAllReader } from "./watch-all-reader.ts";
+import {
+  type ErasedNotice,
+  type ReadItem,
+  type WatchAllItem,
+  type WatchAllProgress,
+  WatchAllReader,
+} from "./watch-all-reader.ts";
 
-export type { WatchAllEvent, WatchAllItem, WatchAllProgress } from "./watch-all-reader.ts";
+export type { ErasedNotice, WatchAllEvent, WatchAllItem, WatchAllProgress } from "./watch-all-reader.ts";
 
 export interface WatchAllOptions {
   /** Only contexts whose ids begin with it; all unless given. */
   readonly prefix?: string;
   /** Only entries with this key. */
   readonly key?: string;
-  /** With `key`: deliver `erased` items for entries that have lost their keys by erasure. */
-  readonly reportErased?: boolean;
+  /** With `key`: is called and awaited for entries that have lost their keys by erasure. */
+  readonly onErased?: (notice: ErasedNotice) => unknown;
   /** The cursor of an item of an earlier watch of the same prefix, or "now" for only new entries; the beginning unless given. */
   readonly after?: string;
   /** How often a quiet server sends a sign of life. After three times this long without one the client reconnects. */
@@ -52,7 +58,24 @@ export function watchAll(
   policy: RetryPolicy,
   servers: number,
 ): AsyncGenerator<WatchAllItem, never> {
-  return follow(calls, options, policy, servers, new WatchAllReader(options));
+  const items = follow(calls, options, policy, servers, new WatchAllReader(options));
+  // Without the callback, the reader returns no such items.
+  return options.onErased === undefined
+    ? (items as AsyncGenerator<WatchAllItem, never>)
+    : withoutErased(items, options);
+}
+
+async function* withoutErased(
+  items: AsyncGenerator<ReadItem, never>,
+  { onErased, onProgress }: WatchAllOptions,
+): AsyncGenerator<WatchAllItem, never> {
+  for await (const item of items) {
+    if (item.kind === "erased") {
+      await onErased?.(item);
+      onProgress?.(item.cursor);
+    } else yield item;
+  }
+  throw new Error("a watch ends only by throwing");
 }
 
 async function* follow(
@@ -61,8 +84,8 @@ async function* follow(
   policy: RetryPolicy,
   servers: number,
   reader: WatchAllReader,
-): AsyncGenerator<WatchAllItem, never> {
-  const watching: Watching<Message, WatchAllItem> = {
+): AsyncGenerator<ReadItem, never> {
+  const watching: Watching<Message, ReadItem> = {
     open: (both) => open(calls, { prefix, key, heartbeatMs, ...reader.request }, servers, both),
     *read(message) {
       for (const item of reader.read(message)) {

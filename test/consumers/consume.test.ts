@@ -258,25 +258,38 @@ test("tail --consumer prints what is new, and consumers lists, resets and delete
 test("a consumer with a key is told of erased entries; other watches only move their cursors", async () => {
   for (const payload of ["1", "2", "3"]) await ledger.append("gone/1", "k", payload);
   await ledger.erase("gone/1", { from: 1, to: 2 });
+  await ledger.append("gone/2", "k", "4");
+  await ledger.erase("gone/2", "all");
   const selection = { prefix: "gone/", key: "k" };
+  const stop = (): never => {
+    throw new Error("stop");
+  };
+  await expect(drain(ledger, "gone/a", { ...selection, onErased: stop })).rejects.toThrow("stop");
   const notices: unknown[] = [];
-  expect(await drain(ledger, "gone/a", { ...selection, onNotice: (told) => notices.push(told) })).toEqual([
+  expect(await drain(ledger, "gone/a", { ...selection, onErased: (told) => notices.push(told) })).toEqual([
     "3",
   ]);
   expect(notices).toMatchObject([
-    { kind: "erased", contextId: "gone/1", after: 0n, through: 2n },
-    { kind: "caught-up" },
+    { contextId: "gone/1", after: 0n, through: 2n },
+    { contextId: "gone/2", after: 0n, through: 1n },
   ]);
 
   const message =
     'entries 1 to 2 of context "gone/1" may have had the key, and were erased before being read';
   using warn = spyOn(console, "warn").mockImplementation(() => {});
-  for (const expected of [["3"], []]) expect(await drain(ledger, "gone/b", selection)).toEqual(expected);
-  expect(warn.mock.calls).toEqual([[`converge-ledger: ${message}`]]);
+  const onNotice = ({ kind }: { kind: string }): unknown => kind === "caught-up" || stop();
+  for (const expected of [["3"], []])
+    expect(await drain(ledger, "gone/b", { ...selection, onNotice })).toEqual(expected);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(message)]]);
 
-  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: server.url } });
-  expect(await runCli(["tail", "gone/*", "--key", "k", "--consumer", "gone/c"], io, clientTools)).toBe(0);
-  expect(io.written.err()).toBe(`${message}\n`);
+  for (const [lines, ...flags] of [
+    [1, "gone/c"],
+    [2, "gone/d", "--json"],
+  ] as const) {
+    const io = memoryIo({ env: { CONVERGE_LEDGER_URL: server.url } });
+    expect(await runCli(["tail", "gone/*", "--key", "k", "--consumer", ...flags], io, clientTools)).toBe(0);
+    expect(io.written.err().match(/may have had the key/g)).toHaveLength(lines);
+  }
 
   for await (const item of ledger.watchAll(selection)) {
     expect(item.kind).toBe("entry");

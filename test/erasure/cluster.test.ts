@@ -52,8 +52,8 @@ test("reaches every copy, one that was away and a new one too, and stays when a 
 
   const notices: unknown[] = [];
   const keyed = { prefix: "c", key: "k", untilCaughtUp: true };
-  await c.client.consume("worker", { ...keyed, onNotice: (told) => notices.push(told) }, () => {});
-  expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }, { kind: "caught-up" }]);
+  await c.client.consume("worker", { ...keyed, onErased: (told) => notices.push(told) }, () => {});
+  expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }]);
 
   await c.kill();
   expect((await a.client.erase("c", 2)).pending.map(({ node }) => node)).toContain("c");

@@ -32,8 +32,8 @@ describePostgres("erasure on one database", (database) => {
     await until("both are off the list", async () => (await Array.fromAsync(b.list())).length === 0);
     const notices: unknown[] = [];
     const keyed = { prefix: "traces/", key: "k", untilCaughtUp: true };
-    await a.consume("worker", { ...keyed, onNotice: (told) => notices.push(told) }, () => {});
-    expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }, { kind: "caught-up" }]);
+    await a.consume("worker", { ...keyed, onErased: (told) => notices.push(told) }, () => {});
+    expect(notices).toMatchObject([{ kind: "erased", after: 0n, through: 1n }]);
 
     for (const server of [one, two]) server.signal("SIGTERM");
     await Promise.all([one.exited, two.exited]);

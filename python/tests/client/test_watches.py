@@ -114,15 +114,19 @@ def test_a_worker_continues_with_the_entry_that_failed(ledger: Ledger, prefix: s
 def test_a_worker_with_a_key_is_told_of_erased_entries(
     ledger: Ledger, prefix: str, caplog: pytest.LogCaptureFixture
 ) -> None:
-    ledger.append_batch(prefix, [NewEntry("k", number) for number in range(3)])
+    ledger.append_batch(prefix, [NewEntry("k", number) for number in range(4)])
     ledger.erase(prefix, range(1, 3))
+    ledger.erase(prefix, range(4, 5))
     seen: list[FollowedEntry] = []
     notices: list[Notice] = []
-    ledger.consume(prefix, seen.append, prefix=prefix, key="k", until_caught_up=True, on_notice=notices.append)
-    assert [(each.kind, each.erased) for each in notices] == [("erased", range(1, 3)), ("caught-up", range(0))]
-    ledger.consume(prefix + "2", seen.append, prefix=prefix, key="k", until_caught_up=True)
+    ledger.consume(prefix, seen.append, prefix=prefix, key="k", until_caught_up=True, on_erased=notices.append)
+    assert [each.erased for each in notices] == [range(1, 3), range(4, 5)]
+    notices.clear()
+    ledger.consume(prefix + "2", seen.append, prefix=prefix, key="k", until_caught_up=True, on_notice=notices.append)
+    assert [each.kind for each in notices] == ["caught-up"]
     assert [entry.sequence for entry in seen] == [3, 3]
     assert "entries 1 to 2" in caplog.text
+    assert caplog.text.count("may have had the key") == 1
 
 
 def test_a_worker_saves_after_so_many_entries(ledger: Ledger, prefix: str) -> None:

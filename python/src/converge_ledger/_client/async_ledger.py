@@ -26,7 +26,7 @@ from .entry import Entry, FollowedEntry, Receipt
 from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
-from .notice import OnNotice
+from .notice import OnNotice, erasure_warnings
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
@@ -306,11 +306,19 @@ class AsyncLedger:
         return watch(self._transport, self._transport.lifetime, self._acknowledged, position, on_notice)
 
     def watch_all(
-        self, prefix: str = "", *, key: str | None = None, after: str | None = None, on_notice: OnNotice | None = None
+        self,
+        prefix: str = "",
+        *,
+        key: str | None = None,
+        after: str | None = None,
+        on_notice: OnNotice | None = None,
+        on_erased: OnNotice | None = None,
     ) -> AsyncGenerator[FollowedEntry, None]:
         """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
         position = PrefixPosition(prefix, key, after, len(self._transport.settings.servers))
-        return watch_all(self._transport, self._transport.lifetime, position, on_notice)
+        return watch_all(
+            self._transport, self._transport.lifetime, position, on_notice, on_erased or erasure_warnings()
+        )
 
     async def consume(
         self,
@@ -323,6 +331,7 @@ class AsyncLedger:
         save_after: float = 1.0,
         save_after_entries: int = 1000,
         on_notice: OnNotice | None = None,
+        on_erased: OnNotice | None = None,
     ) -> None:
         """Like `watch_all`, but the ledger keeps the position under `name`, so a later call continues there.
 
@@ -331,7 +340,9 @@ class AsyncLedger:
         """
         seconds = checked_seconds("save_after", save_after)
         entries = checked_number("save_after_entries", save_after_entries, least=1)
-        await consume(self._transport, Worker(name, handler, prefix, key, until_caught_up, seconds, entries, on_notice))
+        on_erased = on_erased or erasure_warnings()
+        worker = Worker(name, handler, prefix, key, until_caught_up, seconds, entries, on_notice, on_erased)
+        await consume(self._transport, worker)
 
     def list_consumers(self) -> AsyncGenerator[consumers.Consumer, None]:
         """Yields consumers and their lags in the byte order of their names."""

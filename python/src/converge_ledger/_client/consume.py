@@ -30,6 +30,7 @@ class Worker:
     save_after: float
     save_after_entries: int
     on_notice: OnNotice | None
+    on_erased: OnNotice
 
 
 class _Progress:
@@ -89,7 +90,7 @@ async def consume(transport: Transport, worker: Worker) -> None:
         async with contextlib.aclosing(follow(transport, lifetime, position, heartbeat)) as items:
             async for item in items:
                 if isinstance(item, Notice):
-                    await deliver(item, worker.on_notice)
+                    await deliver(item, worker.on_erased if item.kind == "erased" else worker.on_notice)
                 elif item is not None:
                     await resolved(worker.handler(item))
                 await progress.advance(position.cursor, 0 if item is None else 1)

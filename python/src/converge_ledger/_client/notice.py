@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
@@ -24,7 +25,7 @@ class Notice:
     cursor: str = ""
     """Of `watch_all`: pass it as `after` to continue behind this notice."""
     erased: range = range(0)
-    """With a `key`: the sequences of erased entries, which may have had it."""
+    """Only for `on_erased`: the sequences of erased entries, which may have had the key."""
 
 
 OnNotice: TypeAlias = Callable[[Notice], object]
@@ -35,6 +36,19 @@ CAUGHT_UP = "every entry that existed at the beginning was delivered"
 def reset_notice(context: str, sequence: int, cursor: str = "") -> Notice:
     message = f"the history of {context!r} was replaced: the entries after {sequence} follow again"
     return Notice("reset", message, context, sequence, cursor=cursor)
+
+
+def erasure_warnings() -> OnNotice:
+    """An old history can have erased entries in every context, so warnings of them are rationed."""
+    next_at = time.monotonic()
+
+    def warn(notice: Notice) -> None:
+        nonlocal next_at
+        if time.monotonic() >= next_at:
+            next_at = time.monotonic() + 60
+            logger.warning("converge-ledger: %s (at most one warning a minute; on_erased gets all)", notice.message)
+
+    return warn
 
 
 async def deliver(notice: Notice, on_notice: OnNotice | None) -> None:

@@ -52,12 +52,16 @@ async def follow(
 
 
 async def watch_all(
-    transport: Transport, lifetime: Lifetime, position: PrefixPosition, on_notice: OnNotice | None
+    transport: Transport,
+    lifetime: Lifetime,
+    position: PrefixPosition,
+    on_notice: OnNotice | None,
+    on_erased: OnNotice,
 ) -> AsyncGenerator[FollowedEntry, None]:
     async with aclosing(follow(transport, lifetime, position, HEARTBEAT_SECONDS)) as items:
         async for item in items:
             if isinstance(item, Notice):
-                await deliver(item, on_notice)
+                await deliver(item, on_erased if item.kind == "erased" else on_notice)
             elif item is not None:
                 yield item
 
