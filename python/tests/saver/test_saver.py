@@ -4,8 +4,9 @@ import asyncio
 import copy
 import dataclasses
 import os
+import pickle
 import uuid
-from collections import Counter
+from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -15,6 +16,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from langchain_core.documents import Document
 from langchain_core.messages import AIMessage, ToolMessage
+from langgraph.checkpoint.base import empty_checkpoint
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
 from langgraph.graph import START, StateGraph
@@ -310,6 +312,23 @@ def test_a_serializer_that_encrypts_gets_every_value(new_saver: NewSaver, ledger
     # Two of the three checkpoints of a turn have new messages.
     chat(new_saver(serde=serde)).invoke(said("secret"), on("t"))
     assert sum(entry.key.startswith("value::messages") for entry in ledger.get(prefix + "t")) == 4
+
+
+class PickleSerializer:
+    def dumps_typed(self, value: Any) -> tuple[str, bytes]:
+        return "pickle", pickle.dumps(value)
+
+    def loads_typed(self, data: tuple[str, bytes]) -> Any:
+        return pickle.loads(data[1])
+
+
+def test_a_serializer_may_keep_the_classes_of_dicts(new_saver: NewSaver) -> None:
+    seen: Any = defaultdict(dict, a={"x": 1})
+    saver = new_saver(serde=PickleSerializer())
+    metadata: Any = {"user": OrderedDict(name="ann")}
+    config = saver.put(on("t", checkpoint_ns=""), {**empty_checkpoint(), "versions_seen": seen}, metadata, {})
+    [found] = saver.list(config, filter={"user": {"name": "ann"}})
+    assert found.checkpoint["versions_seen"] == seen
 
 
 def test_odd_ids_are_threads_of_their_own(new_saver: NewSaver) -> None:

@@ -3,7 +3,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ._plain import is_plain
+from ._plain import is_dict, is_plain
 
 
 def matches_filter(value: Any, wanted: object) -> bool:
@@ -13,7 +13,9 @@ def matches_filter(value: Any, wanted: object) -> bool:
     """
     cls = type(value)
     if isinstance(wanted, Mapping):
-        return cls is dict and all(name in value and matches_filter(value[name], each) for name, each in wanted.items())
+        return is_dict(value) and all(
+            name in value and matches_filter(value[name], each) for name, each in wanted.items()
+        )
     if isinstance(wanted, (list, tuple)):
         if not issubclass(cls, (list, tuple)):
             return False

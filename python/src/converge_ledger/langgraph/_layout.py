@@ -14,7 +14,7 @@ from converge_ledger import AsyncLedger, Entry, NewEntry
 from converge_ledger._adapters.names import name_of
 
 from ._pieces import PIECES_MAX
-from ._plain import is_plain, is_text
+from ._plain import is_dict, is_plain, is_text
 
 CHECKPOINT_KEY_PREFIX = "checkpoint:"
 Serialized = tuple[str, bytes]
@@ -119,10 +119,10 @@ def _is_stored(stored: Any) -> TypeGuard[Stored]:
     if type(stored) is not dict or "thread_id" not in stored:
         return False
     checkpoint, metadata, values = (stored.get(name) for name in ("checkpoint", "metadata", "values"))
-    if type(checkpoint) is not dict or type(metadata) is not dict or type(values) is not dict:
+    if not (is_dict(checkpoint) and is_dict(metadata) and is_dict(values)):
         return False
     small, seen = checkpoint.get("channel_values"), checkpoint.get("versions_seen", {})
-    if type(small) is not dict or type(seen) is not dict:
+    if not (is_dict(small) and is_dict(seen)):
         return False
     bookkeeping = [
         *(stored.get(name) for name in ("thread_id", "text_versions")),
@@ -131,7 +131,7 @@ def _is_stored(stored: Any) -> TypeGuard[Stored]:
     ]
     return (
         all(map(is_text, [stored.get("checkpoint_ns"), checkpoint.get("id"), *small, *values]))
-        and all(type(versions) is dict for versions in [checkpoint.get("channel_versions"), *seen.values()])
+        and all(map(is_dict, [checkpoint.get("channel_versions"), *seen.values()]))
         and is_plain(bookkeeping)
         and _are_keys_of_pieces(values.values())
     )

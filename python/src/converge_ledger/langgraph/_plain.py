@@ -5,7 +5,8 @@ methods of the object that stored data has put there.
 
 from __future__ import annotations
 
-from typing import Any
+from collections import OrderedDict, defaultdict
+from typing import Any, TypeGuard
 
 from ._serde.allowed import PARSING_CLASSES
 
@@ -13,6 +14,11 @@ from ._serde.allowed import PARSING_CLASSES
 def is_text(value: Any) -> bool:
     """Nodes and channels can be named by the members of an enum."""
     return issubclass(type(value), str)
+
+
+def is_dict(value: Any) -> TypeGuard[dict[Any, Any]]:
+    """Another serializer, such as pickle, keeps the class of a dict."""
+    return type(value) in (dict, OrderedDict, defaultdict)
 
 
 def is_scalar(value: Any) -> bool:
@@ -25,7 +31,7 @@ def is_plain(value: Any) -> bool:
     waiting = [value]
     while waiting:
         item = waiting.pop()
-        if type(item) is dict:
+        if is_dict(item):
             waiting += [*item, *item.values()]
         elif type(item) in (list, tuple, set, frozenset):
             waiting += item
