@@ -6,9 +6,9 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
-import { statfsSync } from "node:fs";
 import { limits } from "../core/limits.ts";
 import { fileBytes } from "./data-directory.ts";
+import { freeBytes } from "./room/free-bytes.ts";
 import { queryOnce } from "./sqlite-failure.ts";
 import { isVersionFrom, sqliteVersion } from "./open-ledger.ts";
 
@@ -70,8 +70,7 @@ export class WriteAheadLog {
    * the room that the ledger file needs for a checkpoint. Throws what SQLite throws.
    */
   beforeDeletion(): void {
-    const { bavail, bsize } = statfsSync(this.#db.filename);
-    if (bavail * bsize < this.pendingBytes() + 2 * limits.commitBytesMax) this.checkpoint();
+    if (freeBytes(this.#db.filename) < this.pendingBytes() + 2 * limits.commitBytesMax) this.checkpoint();
   }
 
   /** True if the file is longer than commits alone make it, or if little of it was in use last. */

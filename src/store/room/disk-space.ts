@@ -5,9 +5,9 @@
  */
 
 import type { Database } from "bun:sqlite";
-import { statfsSync } from "node:fs";
 import { fileBytes } from "../data-directory.ts";
 import { queryOnce } from "../sqlite-failure.ts";
+import { freeBytes } from "./free-bytes.ts";
 
 const mebibyte = 1024 * 1024;
 
@@ -35,10 +35,7 @@ export function measureSpace(db: Database): DiskSpace {
   const pragma = (name: string): number => Number(queryOnce(db, `PRAGMA ${name}`)[0]?.[0]);
   const pageBytes = pragma("page_size");
   const [pages, freePages] = [pragma("page_count") * pageBytes, pragma("freelist_count") * pageBytes];
-  const { blocks, bavail, bsize } = statfsSync(db.filename);
-  // Some file systems report no size.
-  const free = blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;
-  const unclaimed = free - Math.max(0, pages - (fileBytes(db.filename) ?? 0));
+  const unclaimed = freeBytes(db.filename) - Math.max(0, pages - (fileBytes(db.filename) ?? 0));
   const outside = unclaimed < 0 ? unclaimed : unclaimed + (fileBytes(`${db.filename}-wal`) ?? 0);
   const share = Math.min(half.bytesMax, Math.ceil(half.share * (pages + outside)));
   const forLog = Math.max(share, 2 * transactionBytesMin);

@@ -5,9 +5,9 @@
  */
 
 import { type Database, SQLiteError } from "bun:sqlite";
-import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
 import { NoRoomError, StoreError } from "../../ledger/store-port.ts";
+import { freeBytes } from "../room/free-bytes.ts";
 import { queryOnce } from "../sqlite-failure.ts";
 
 const mebibyte = 1024 * 1024;
@@ -55,11 +55,11 @@ export function rebuildFile(db: Database): void {
 function requireRoom(db: Database, directory: string): void {
   const pragma = (name: string): number => Number(queryOnce(db, `PRAGMA ${name}`)[0]?.[0]);
   const needed = 2.05 * (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
-  const { bavail, bsize } = statfsSync(directory);
-  if (bavail * bsize >= needed) return;
+  const free = freeBytes(directory);
+  if (free >= needed) return;
   throw new NoRoomError(
     "compact the ledger file",
     `compacting needs ${Math.ceil(needed / mebibyte)} MiB of free space while it runs, and the ` +
-      `file system of the data directory has ${Math.floor((bavail * bsize) / mebibyte)} MiB; free some, or do without: appends reuse erased space`,
+      `file system of the data directory has ${Math.floor(free / mebibyte)} MiB; free some, or do without: appends reuse erased space`,
   );
 }
