@@ -1,4 +1,4 @@
-import { erasureKey } from "../core/erasure.ts";
+import { erasureIn, erasureKey } from "../core/erasure.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { ContextState } from "./context-state.ts";
 import {
@@ -84,7 +84,9 @@ export function moveHead(
 /** Returns whether a disk that is too full for appends may take a unit: it has no entries but erasure records or leaves of the log of logs. */
 export function mayUseReserve(unit: Unit): boolean {
   const { state } = unit;
-  return state?.id === nodeLogId || unit.rows().every(({ key }) => state !== undefined && key === erasureKey);
+  const isRecord = (row: NewRow): boolean =>
+    state !== undefined && row.key === erasureKey && erasureIn(row) !== undefined;
+  return state?.id === nodeLogId || unit.rows().every(isRecord);
 }
 
 /** What one commit does to one context. */

@@ -150,9 +150,8 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       break;
     case "write-index":
       answering(room, "write", request.call, () => {
-        const { write } = request;
-        if (write.kind === "stage") room.admitIndexRows(write.rows.bytes.length, write.purpose ?? "new");
-        reply({ kind: "index-written", call: request.call, answer: parts.indexes.write(write) });
+        room.admitIndexWrite(request.write);
+        reply({ kind: "index-written", call: request.call, answer: parts.indexes.write(request.write) });
         upkeep.committed();
       });
       break;

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { erasureKey } from "../../src/core/erasure.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import type { RetentionRule } from "../../src/core/retention.ts";
 import { Ledger } from "../../src/ledger/ledger.ts";
@@ -170,7 +171,20 @@ describe.skipIf(!canMount)("a disk that appends have filled (needs the right to 
       expect(failure).toMatchObject({ failure: "full" });
     }
     for (const segment of [2, 1]) await indexes.drop("words", segment);
-    expect(await indexes.stage("words", 0, 3, rows(39), "replacing")).toBe(true);
+    const waiting = () => append(world.ledger, "d", { payload: randomBytes(1000) });
+    expect((await failureOf(waiting())).message).toContain("rewrite the search index");
+    expect(await indexes.stage("words", 0, 3, rows(25), "replacing")).toBe(true);
+    await indexes.publish("words", 0, randomBytes(8));
+    await waiting();
+  });
+
+  test("refuses ordinary entries that have the key of erasure records", async () => {
+    using disk = mountTmpfs(4096) ?? expect.unreachable();
+    await using world = await ledgerIn(disk.path);
+    await fill(world.ledger, [100_000, 10_000], 1);
+    const alike = append(world.ledger, "c/0", { key: erasureKey, payload: randomBytes(50_000) });
+    expect((await failureOf(alike)).facts.reason).toBe("DISK_FULL");
+    expect((await erase(world.ledger, "c/0")).pending).toEqual([]);
   });
 });
 

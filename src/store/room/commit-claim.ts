@@ -4,10 +4,9 @@
  * @module
  */
 
-import { erasureKey } from "../../core/erasure.ts";
-import { sameBytes } from "../../core/same-bytes.ts";
+import { erasureIn, erasureKey } from "../../core/erasure.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
-import type { Block } from "../entries/frame.ts";
+import { type Block, FrameCursor } from "../entries/frame.ts";
 import { Compressor } from "../heap/heap-rows.ts";
 import type { PackedCommit } from "../packed-commit.ts";
 
@@ -29,10 +28,15 @@ export function claimKind({ blocks, heads }: PackedCommit): ClaimKind {
   if (blocks.length === 0) return "urgent";
   if (heads.length === 0) return "staged";
   const nodeLog = heads.find(({ id }) => id.length === 0)?.to.log;
-  const isRecord = ({ log, key }: Block): boolean =>
-    log === nodeLog || (key !== null && sameBytes(key, recordKey));
-  if (!blocks.every(isRecord)) return "entries";
+  if (!blocks.every((block) => block.log === nodeLog || hasOnlyRecords(block))) return "entries";
   return heads.some(({ to }) => to.log !== nodeLog && to.bytes >= largeContextBytes) ? "urgent" : "records";
+}
+
+/** The key alone does not tell: clients may use it too. */
+function hasOnlyRecords(block: Block): boolean {
+  for (const cursor = new FrameCursor(block); cursor.next();)
+    if (!cursor.hasKey(recordKey) || erasureIn({ wire: cursor.wire() }) === undefined) return false;
+  return true;
 }
 
 export interface CommitSize {

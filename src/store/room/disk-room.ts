@@ -7,9 +7,9 @@
 
 import type { Database } from "bun:sqlite";
 import { limits } from "../../core/limits.ts";
-import type { StagePurpose } from "../../derived/index-store.ts";
 import { type ErasureStep, NoRoomError, type StoreError } from "../../ledger/store-port.ts";
 import type { WritableHeap } from "../heap/writable-heap.ts";
+import type { IndexWrite } from "../indexes/index-writer.ts";
 import type { PackedCommit } from "../packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, unlessDamaged } from "../sqlite-failure.ts";
 import type { WriteAheadLog } from "../write-ahead-log.ts";
@@ -24,6 +24,7 @@ import {
   transactionBytesMin,
 } from "./disk-space.ts";
 import { erasurePieces, growthOf } from "./erasure-pieces.ts";
+import { SegmentHold } from "./segment-hold.ts";
 
 /** New rows of an index leave this much to entries: a full write-ahead log, and the largest commit in it and in the file. */
 const leftByIndexBytes = limits.walBytesMax + 2 * limits.commitBytesMax;
@@ -53,6 +54,7 @@ export class DiskRoom {
   readonly #db: Database;
   readonly #wal: WriteAheadLog;
   readonly #heap: WritableHeap;
+  readonly #hold = new SegmentHold();
   /** What commits may write before the disk is measured again. */
   #allowance = 0;
   /** The stored size of the largest block. Undefined until it matters, which is on a small disk. */
@@ -77,12 +79,15 @@ export class DiskRoom {
     else if (commit.blocks.length === 0) this.#stagedBytes = 0;
     // It is written twice, to the write-ahead log and to the file.
     this.#allowance -= 2 * bytes + commit.heads.length * mergeBytes.log + transactionBytesMin;
-    const usesReserve = this.#allowance < 0 && this.#admitMeasured(commit, bytes);
+    const usesReserve = (this.#allowance < 0 || this.#hold.isHeld) && this.#admitMeasured(commit, bytes);
     if (largestBlock > (this.#largestBlock ?? Infinity)) this.#largestBlock = undefined;
     return usesReserve;
   }
 
-  admitIndexRows(bytes: number, purpose: StagePurpose): void {
+  admitIndexWrite(write: IndexWrite): void {
+    this.#hold.note(write);
+    if (write.kind !== "stage") return;
+    const [bytes, purpose] = [write.rows.bytes.length, write.purpose ?? "new"];
     const space = this.#measure();
     const left = space.outside + space.freePages - 2 * bytes;
     if (purpose === "new" && (left < leftByIndexBytes || spare(space) < bytes + limits.walBytesMax)) {
@@ -92,8 +97,10 @@ export class DiskRoom {
         `the last ${Math.ceil(kept / 2 ** 20)} MiB of the disk are kept for entries; free space on the file system of the data directory`,
       );
     }
-    if ((purpose === "rewritten" && growable(space) < 2 * bytes) || !this.#fits(space, bytes))
+    if ((purpose === "rewritten" && growable(space) < 2 * bytes) || !this.#fits(space, bytes)) {
+      if (purpose === "rewritten") this.#hold.begin();
       throw new NoRoomError("write the index", shortageText(space, bytes));
+    }
   }
 
   /** Calls `write` with all steps, or with one piece after the other if the write-ahead log has no room for them all. */
@@ -144,6 +151,13 @@ export class DiskRoom {
       if (isAllowed && (this.#fits(space, plainBytes) || commit.blocks.length === 0))
         return spare(space) < plainBytes + appendBytesMin;
       throw new NoRoomError("commit", shortageText(space, plainBytes));
+    }
+    if (this.#hold.isHeld) {
+      if (kind === "staged") this.#stagedBytes -= plainBytes;
+      throw new NoRoomError(
+        "commit",
+        "an erasure needs the free space to rewrite the search index; try again shortly",
+      );
     }
     const compresses = kind === "entries" && spare(space) > 0 && spare(space) < 2 * plainBytes;
     const { bytes, largestBlock } = commitSize(commit, compresses);
