@@ -50,6 +50,16 @@ test("a segment that the disk has no room to copy is rewritten in its own place"
   expect([await holders("secret"), await holders("harmless"), server.logged]).toEqual([0, 1, []]);
 });
 
+test("a rewrite in place that ends after the old segment is gone leaves no erased word, and the others come back", async () => {
+  const { world, server, holders } = await indexed();
+  const noRoom = new NoRoomError("write", "no room");
+  spyOn(world.indexStore, "stage").mockRejectedValueOnce(noRoom).mockRejectedValueOnce(noRoom);
+  expect((await erase(server.ledger, "c", 1)).pending).toHaveLength(1);
+  await server.ledger.erasures.finishPending();
+  await server.catchUp();
+  expect([await holders("secret"), await holders("harmless")]).toEqual([0, 1]);
+});
+
 test("a disk without any room keeps the erasure pending, and the index", async () => {
   const { world, server, holders } = await indexed();
   spyOn(world.indexStore, "stage").mockRejectedValueOnce(new StoreError("full", "no room"));
