@@ -42,5 +42,3 @@ export interface ConsumeCalls {
 }
 /** See `LedgerClient.consume`. */
 export declare function consume(ledger: ConsumeCalls, name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
-/** An old history can have erased entries in every context, so warnings of them are rationed. */
-export declare function oncePerMinute(warn: (notice: ErasedNotice) => unknown): (notice: ErasedNotice) => unknown;

@@ -4,6 +4,7 @@ import { quote } from "../core/errors.js";
 import { ConsumerPosition } from "./consumer-position.js";
 import { isOrderCursor } from "./context-positions.js";
 import { readFailure } from "./failure.js";
+import { oncePerMinute } from "./once-per-minute.js";
 const heartbeatMs = 5000;
 export async function consume(ledger, name, options, handler) {
     checkArguments(options, handler);
@@ -74,15 +75,6 @@ function requireOrderCursor(cursor) {
         return;
     const text = "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
     throw new ConnectError(text, Code.Unimplemented);
-}
-export function oncePerMinute(warn) {
-    let nextMs = 0;
-    return (notice) => {
-        if (Date.now() < nextMs)
-            return undefined;
-        nextMs = Date.now() + 60_000;
-        return warn(notice);
-    };
 }
 function warnOfErased({ message }) {
     // oxlint-disable-next-line no-console -- nobody else would learn of the loss

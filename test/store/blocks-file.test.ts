@@ -187,6 +187,7 @@ test.each([1, 2 ** 32 - 200, 2 ** 50])(
         expect(() => open.commit({ rows: [row], heads, also: [{ kind: "repair" }] })).toThrow();
       open.commit({ rows: [row], heads });
     }
+    open.db.run("UPDATE totals SET next_log = max(next_log, ?)", [log + 1]);
     const stored = rows.map(({ sequence, contentHash, wire }) => ({ sequence, contentHash, wire }));
     for (const isMerged of [false, true]) {
       if (isMerged) while (open.writer.heap.step());
