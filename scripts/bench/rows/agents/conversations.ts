@@ -26,7 +26,7 @@ export async function generatedConversations(count: number): Promise<readonly Co
   const random = new SeededRandom(1);
   const hex = (digits: number): string =>
     Array.from({ length: digits }, () => random.below(16).toString(16)).join("");
-  const source: Source = { hex, number: (below) => random.below(below) };
+  const source: Source = { hex, number: (below) => Math.floor(random.between(0, below)) };
   return Array.from({ length: count }, (_, index) => {
     const format = (messageFormats[index % messageFormats.length] ?? messageFormats[0])(source);
     return Array.from({ length: conversationLength }, (_, position) => {
