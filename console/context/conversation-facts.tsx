@@ -7,7 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
-import { totalsOf } from "../conversation/turns.ts";
+import { totalsOf } from "../../src/conversations/turns.ts";
 import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { contextLink, tracesLink } from "../shell/router.ts";

@@ -10,7 +10,7 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { OfAgent } from "../conversation/messages.tsx";
 import { TurnView } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { Payload, Summary } from "../payload/payload.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
 import { weaker } from "../proof/state.ts";

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { sizeOf } from "../../src/conversations/entry-size.ts";
 import { readFailure } from "../../src/client/failure.ts";
 import type { PageRange } from "../../src/client/read-pages.ts";
 import { SearchedText, spellingsOf } from "../../src/core/text-search.ts";
@@ -98,11 +99,6 @@ export function copyOf(entry: Entry): Entry {
   if (erased)
     copy.erased = { ...erased, checksum: erased.checksum.slice(), retryHash: erased.retryHash.slice() };
   return copy;
-}
-
-/** Metadata can outweigh the payload. */
-export function sizeOf({ payload, key, metadata }: Entry): number {
-  return payload.length + key.length + Object.entries(metadata).join().length;
 }
 
 function sequenceOf(item: Entry | bigint): bigint {

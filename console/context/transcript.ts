@@ -8,7 +8,10 @@ import { signal } from "@preact/signals";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Conversation, ConversationReader as Reader } from "../conversation/read/conversation-reader.ts";
+import type {
+  Conversation,
+  ConversationReader as Reader,
+} from "../../src/conversations/formats/conversation-reader.ts";
 import { type Bound, type Get, type Range, readStretch, walk } from "./stretch.ts";
 
 export interface TranscriptSource {

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { type Format, formatOf } from "../conversation/read/recognise.ts";
+import { type Format, formatOf } from "../../src/conversations/formats/recognise.ts";
 import { isTrace } from "../payload/reading.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";

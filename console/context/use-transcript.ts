@@ -1,8 +1,8 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
-import { readLimits } from "../conversation/read/conversation-reader.ts";
-import { openReader } from "../conversation/read/open-reader.ts";
-import type { Format } from "../conversation/read/recognise.ts";
+import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
+import { openReader } from "../../src/conversations/formats/open-reader.ts";
+import type { Format } from "../../src/conversations/formats/recognise.ts";
 import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
 import { explain, ledger } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";

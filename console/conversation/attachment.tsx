@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Picture } from "../payload/binary.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { imageFormatOf } from "../payload/reading.ts";
 import { size } from "../shell/format.ts";
 import { Badge, Text } from "../shell/parts.tsx";
-import type { Attachment } from "./message.ts";
+import type { Attachment } from "../../src/conversations/message.ts";
 
 /** An image is shown only if the message holds its bytes. */
 export function Attached({

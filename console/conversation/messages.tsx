@@ -1,11 +1,11 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Paged } from "../payload/bounded.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
-import type { Message } from "./message.ts";
+import type { Message } from "../../src/conversations/message.ts";
 import { TurnView } from "./turn.tsx";
-import { turnsOf } from "./turns.ts";
+import { turnsOf } from "../../src/conversations/turns.ts";
 
 /** Messages in their order, oldest first, `step` at a time. */
 export function Messages({

@@ -8,13 +8,13 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { hasMarkdown, Markdown } from "../markdown/markdown.tsx";
 import { Fold, Paged, PlainText } from "../payload/bounded.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { Branch } from "../payload/tree.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Attached } from "./attachment.tsx";
-import type { Message, Part, ToolCall, ToolResult } from "./message.ts";
-import type { Turn } from "./turns.ts";
+import type { Message, Part, ToolCall, ToolResult } from "../../src/conversations/message.ts";
+import type { Turn } from "../../src/conversations/turns.ts";
 import { Value } from "./value.tsx";
 
 /** Returns the links and the proof state of the entry that a message came from. */

@@ -1,7 +1,15 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { isJson } from "../payload/is-json.ts";
-import { hasMembers, isString, type Json, lineOf, membersOf, textOf, trimmed } from "../payload/json.ts";
+import {
+  hasMembers,
+  isString,
+  type Json,
+  lineOf,
+  membersOf,
+  textOf,
+  trimmed,
+} from "../../src/core/json-view.ts";
 import { Branch, Tree } from "../payload/tree.tsx";
 
 /** A value with more members or bytes begins folded. */

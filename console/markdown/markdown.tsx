@@ -8,7 +8,7 @@ import { signal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { PlainText } from "../payload/bounded.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { Text } from "../shell/parts.tsx";
 import type { Link, Node, treeOf } from "./tree.ts";
 

@@ -8,7 +8,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { count } from "../shell/format.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
-import { partOf } from "./json.ts";
+import { partOf } from "../../src/core/json-view.ts";
 
 interface PagedProps {
   /** `show` is called again only for another part, or if this changes. */

@@ -7,11 +7,11 @@
 import { hex } from "../../src/core/hex.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Part } from "../conversation/message.ts";
-import { messagesIn } from "../conversation/read/plain.ts";
+import type { Part } from "../../src/conversations/message.ts";
+import { messagesIn } from "../../src/conversations/formats/plain.ts";
 import { count, size } from "../shell/format.ts";
 import { isJson } from "./is-json.ts";
-import { isAmbiguous, lineOf, shortened, trimmed } from "./json.ts";
+import { isAmbiguous, lineOf, shortened, trimmed } from "../../src/core/json-view.ts";
 import { duration, spansOf } from "./spans.ts";
 
 export type View = "Conversation" | "Trace" | "JSON" | "Text" | "Image" | "Hex";

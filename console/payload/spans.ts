@@ -5,7 +5,7 @@
  */
 
 import { roughly } from "../shell/format.ts";
-import { fieldsOf, itemsOf, type Json, lineOf } from "./json.ts";
+import { fieldsOf, itemsOf, type Json, lineOf } from "../../src/core/json-view.ts";
 
 export interface Span {
   readonly json: Json;

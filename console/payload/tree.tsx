@@ -1,7 +1,15 @@
 import type { JSX } from "preact";
 import { Badge, Text } from "../shell/parts.tsx";
 import { Fold, LongText, Paged } from "./bounded.tsx";
-import { hasMembers, isString, type Json, lineLengthMax, lineOf, membersOf, textOf } from "./json.ts";
+import {
+  hasMembers,
+  isString,
+  type Json,
+  lineLengthMax,
+  lineOf,
+  membersOf,
+  textOf,
+} from "../../src/core/json-view.ts";
 
 /** The members of a value, each folded to a line. */
 export function Tree({ of, step = 100 }: { readonly of: Json; readonly step?: number }): JSX.Element {

@@ -7,7 +7,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { Fold, Paged } from "../payload/bounded.tsx";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { Payload, Summary } from "../payload/payload.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
 import { dateOf } from "../shell/format.ts";

@@ -8,8 +8,8 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
 import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
 import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
-import { asObject, parseJson } from "../conversation/read/values.ts";
-import { shortened, trimmed } from "../payload/json.ts";
+import { asObject, parseJson } from "../../src/conversations/formats/values.ts";
+import { shortened, trimmed } from "../../src/core/json-view.ts";
 import { readingOf } from "../payload/reading.ts";
 import { type Span, spansOf } from "../payload/spans.ts";
 

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { jsonOf } from "../conversation/message.ts";
+import { jsonOf } from "../../src/conversations/message.ts";
 import { Messages } from "../conversation/messages.tsx";
 import { Fold, LongText } from "../payload/bounded.tsx";
 import { duration } from "../payload/spans.ts";

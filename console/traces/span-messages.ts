@@ -7,9 +7,9 @@
 
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../src/search/documents/payload.ts";
-import { jsonOf, type Message, type Part } from "../conversation/message.ts";
-import * as provider from "../conversation/read/parts.ts";
-import { asObject, firstText, parseJson } from "../conversation/read/values.ts";
+import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import * as provider from "../../src/conversations/formats/parts.ts";
+import { asObject, firstText, parseJson } from "../../src/conversations/formats/values.ts";
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {

@@ -6,7 +6,7 @@
 
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { CountGroup } from "../../src/core/counts.ts";
-import { shortened } from "../payload/json.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { nanosecondsOf } from "./records.ts";
 
 export interface TraceSummary {

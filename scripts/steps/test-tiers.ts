@@ -14,6 +14,7 @@ export const timingsFile = "test/timings.json";
 
 const longFolders = [
   "console",
+  "conversations/servers",
   "demo",
   "deploy",
   "docs",

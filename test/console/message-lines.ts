@@ -1,7 +1,7 @@
-import type { Conversation } from "../../console/conversation/read/conversation-reader.ts";
-import { openReader } from "../../console/conversation/read/open-reader.ts";
-import { type Format, formatOf } from "../../console/conversation/read/recognise.ts";
-import type { Message, Part } from "../../console/conversation/message.ts";
+import type { Conversation } from "../../src/conversations/formats/conversation-reader.ts";
+import { openReader } from "../../src/conversations/formats/open-reader.ts";
+import { type Format, formatOf } from "../../src/conversations/formats/recognise.ts";
+import type { Message, Part } from "../../src/conversations/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 
 export async function conversationOf(

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import fc from "fast-check";
 import { isJson } from "../../console/payload/is-json.ts";
-import { hasMembers, type Json, lineOf, membersOf, partOf, textOf } from "../../console/payload/json.ts";
+import { hasMembers, type Json, lineOf, membersOf, partOf, textOf } from "../../src/core/json-view.ts";
 import { type Reading, readingOf } from "../../console/payload/reading.ts";
 import { rowsOf, spansMax, spansOf } from "../../console/payload/spans.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";

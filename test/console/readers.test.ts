@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { formatOf } from "../../console/conversation/read/recognise.ts";
-import { openReader } from "../../console/conversation/read/open-reader.ts";
-import type { Message } from "../../console/conversation/message.ts";
+import { formatOf } from "../../src/conversations/formats/recognise.ts";
+import { openReader } from "../../src/conversations/formats/open-reader.ts";
+import type { Message } from "../../src/conversations/message.ts";
 import { conversationOf, linesOf } from "./message-lines.ts";
 import { allRecordings, readRecording } from "./recording.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import type { Get } from "../../console/context/stretch.ts";
-import { jsonOf, type Message, type Part } from "../../console/conversation/message.ts";
-import { textOf } from "../../console/payload/json.ts";
+import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import { textOf } from "../../src/core/json-view.ts";
 import { recordOf, spansIn } from "../../console/traces/records.ts";
 import { contentsOf, type SpanContents } from "../../console/traces/span-contents.ts";
 import { TraceReader } from "../../console/traces/trace-reader.ts";

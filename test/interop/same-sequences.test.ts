@@ -133,7 +133,8 @@ describe.each(clientKinds.map((kind) => [kind.name, kind] as const))("%s", (name
       })) as { context: Json };
       expect(context).toMatchObject({ contextId: own, latestSequence: "3", entryCount: "3", lamport: "3" });
       const listed = await answerOf(client, "converge.ledger.v1.LedgerService/ListContexts", { prefix: own });
-      expect(listed["contexts"]).toEqual([context]);
+      // The name of one client is a prefix of another's.
+      expect((listed["contexts"] as Json[])[0]).toEqual(context);
     },
   );
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { JsonObject } from "../../../src/search/documents/payload.ts";
+import type { JsonObject } from "../../search/documents/payload.ts";
 import type { Message, Part, Tokens } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
 import { asList, asObject, firstText, timeNsOf } from "./values.ts";

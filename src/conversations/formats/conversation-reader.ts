@@ -4,11 +4,11 @@
  * @module
  */
 
-import { erasureKey } from "../../../src/adapters/erase.ts";
-import { joinBytes, partListType, partsKeyPrefix } from "../../../src/client/split-value.ts";
-import { typeName } from "../../../src/core/readable-payload.ts";
-import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
-import { sizeOf } from "../../context/stretch.ts";
+import { erasureKey } from "../../adapters/erase.ts";
+import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { sizeOf } from "../entry-size.ts";
 import type { FormatReader, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
 import { asObject, firstText, parseJson } from "./values.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 import { type Attachment, jsonOf, type Part, type ToolCall } from "../message.ts";
 import { dataPart } from "./format-reader.ts";
 import { asList, asObject, firstText } from "./values.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { piecesMax } from "../../../src/adapters/langgraph/pieces.ts";
-import { idOf } from "../../../src/adapters/names.ts";
-import { isJsonObject } from "../../../src/search/documents/payload.ts";
+import { piecesMax } from "../../adapters/langgraph/pieces.ts";
+import { idOf } from "../../adapters/names.ts";
+import { isJsonObject } from "../../search/documents/payload.ts";
 import {
   type Dropped,
   type FormatReader,

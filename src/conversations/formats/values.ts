@@ -4,10 +4,10 @@
  * @module
  */
 
-import { parseExactJson } from "../../../src/core/exact-json.ts";
-import { scanJson } from "../../../src/core/json-scan.ts";
-import { utf8Of } from "../../../src/core/readable-payload.ts";
-import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import { parseExactJson } from "../../core/exact-json.ts";
+import { scanJson } from "../../core/json-scan.ts";
+import { utf8Of } from "../../core/readable-payload.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 
 const depthMax = 512;
 const valuesMax = 1_000_000;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Json } from "../payload/json.ts";
+import type { Json } from "../core/json-view.ts";
 
 export interface Message {
   /** `user`, `assistant`, `system` or `tool`. Any other role is shown as it is written. */
@@ -16,6 +16,10 @@ export interface Message {
   readonly alsoIn?: readonly bigint[] | undefined;
   readonly timeNs?: bigint | undefined;
   readonly tokens?: Tokens | undefined;
+  /** The provider's id of a model's answer. */
+  readonly responseId?: string | undefined;
+  /** Only as the source reports it. */
+  readonly cost?: number | undefined;
   readonly model?: string | undefined;
   /** The subgraph or subagent that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
@@ -26,6 +30,8 @@ export interface Message {
 export interface Tokens {
   readonly input: number;
   readonly output: number;
+  /** The part of `input` that was read from the provider's cache. */
+  readonly cached?: number | undefined;
 }
 
 export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;

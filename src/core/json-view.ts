@@ -5,7 +5,7 @@
  * @module
  */
 
-import { decodeUtf8 } from "../../src/core/utf8.ts";
+import { decodeUtf8 } from "./utf8.ts";
 
 /** The bytes of one valid JSON value, without white space around them. */
 export type Json = Uint8Array;

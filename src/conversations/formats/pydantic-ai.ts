@@ -5,8 +5,8 @@
  * @module
  */
 
-import { idOf } from "../../../src/adapters/names.ts";
-import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import { idOf } from "../../adapters/names.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 import type { Message, Part } from "../message.ts";
 import {
   dataPart,

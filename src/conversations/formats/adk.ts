@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 import type { Part } from "../message.ts";
 import {
   dataPart,

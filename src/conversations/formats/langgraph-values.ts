@@ -4,9 +4,9 @@
  * @module
  */
 
-import { unpacked } from "../../../src/search/documents/formats/langgraph-msgpack.ts";
-import { recordValue } from "../../../src/search/documents/formats/langgraph.ts";
-import { isJsonObject, type JsonObject } from "../../../src/search/documents/payload.ts";
+import { unpacked } from "../../search/documents/formats/langgraph-msgpack.ts";
+import { recordValue } from "../../search/documents/formats/langgraph.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 import type { Message } from "../message.ts";
 import { noticeOf, type StoredValue } from "./format-reader.ts";
 import { fieldsOf, messageOf } from "./message-of.ts";

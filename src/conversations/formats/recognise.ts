@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { messagesIn } from "./plain.ts";
 
 export type Format = "langgraph" | "openai-agents" | "claude" | "pydantic-ai" | "adk" | "ai-sdk" | "plain";
