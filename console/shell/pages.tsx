@@ -28,6 +28,7 @@ export function Page(): JSX.Element {
     case "search":
       return <SearchPage />;
     case "context":
+    case "member":
       return <ContextOrTrace contextId={now.contextId} />;
     case "traces":
       return <TracesPage />;

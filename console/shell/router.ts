@@ -11,7 +11,7 @@ const namedPages = ["search", "traces", "verify", "cluster", "health"] as const;
 
 export type Route =
   | { readonly page: "contexts" | (typeof namedPages)[number] | "unknown" }
-  | { readonly page: "context"; readonly contextId: string }
+  | { readonly page: "context" | "member"; readonly contextId: string }
   | { readonly page: "entry" | "why"; readonly contextId: string; readonly sequence: bigint };
 
 /** A parameter with a list is repeated. */
@@ -33,12 +33,12 @@ function routeOf(rest: string): Route {
   const named = namedPages.find((page) => page === rest);
   if (named !== undefined) return { page: named };
   // The id comes last, because proxies and people turn %2F into a slash.
-  const [, kind, sequence, id] = /^(?:c|(e|why)\/([1-9]\d{0,15}))\/(.+)$/.exec(rest) ?? [];
+  const [, list, kind, sequence, id] = /^(?:(c|in)|(e|why)\/([1-9]\d{0,15}))\/(.+)$/.exec(rest) ?? [];
   if (id === undefined) return { page: "unknown" };
   try {
     const contextId = decodeURIComponent(id);
     return sequence === undefined
-      ? { page: "context", contextId }
+      ? { page: list === "in" ? "member" : "context", contextId }
       : { page: kind === "why" ? "why" : "entry", contextId, sequence: BigInt(sequence) };
   } catch {
     return { page: "unknown" };
@@ -60,6 +60,14 @@ export function pageLink(page: string, query: Query = {}): string {
 
 export function contextLink(contextId: string, at?: bigint, query: Query = {}): string {
   return pageLink(`c/${encodeURIComponent(contextId)}`, query) + (at === undefined ? "" : `#${at}`);
+}
+
+/**
+ * Leads from any context, such as a trace or a subgraph, to the message of an entry in its conversation; to the context itself if
+ * it belongs to none. The parameter `words` chooses among the messages of one entry.
+ */
+export function conversationLink(contextId: string, at?: bigint, query: Query = {}): string {
+  return pageLink(`in/${encodeURIComponent(contextId)}`, query) + (at === undefined ? "" : `#${at}`);
 }
 
 export function entryLink(contextId: string, sequence: bigint): string {
