@@ -5,10 +5,10 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
+import { scalarText } from "../../src/search/documents/payload.ts";
 import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
 import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
-import { asObject, parseJson } from "../../src/conversations/formats/values.ts";
+import { nanosecondsOf, recordOf, storedRecordOf } from "../../src/conversations/formats/otel/records.ts";
 import { shortened, trimmed } from "../../src/core/json-view.ts";
 import { readingOf } from "../payload/reading.ts";
 import { type Span, spansOf } from "../payload/spans.ts";
@@ -40,7 +40,7 @@ const severities = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const errorSeverity = 17;
 
 export function spansIn(entry: Entry): TraceSpan[] {
-  const stored = entry.key === "span" ? storedRecordOf(entry) : undefined;
+  const stored = entry.key === "span" ? storedRecordOf(entry.payload) : undefined;
   if (stored === undefined) {
     if (readingOf(entry).views[0] !== "Trace") return [];
     return spansOf(trimmed(entry.payload)).map((span) => withFields(span, entry, recordOf(span.json)));
@@ -81,7 +81,7 @@ function withFields(span: Span, entry: Entry, record: TelemetryRecord): TraceSpa
 }
 
 export function logIn(entry: Entry): TraceLog | undefined {
-  const stored = entry.key === "log" ? storedRecordOf(entry) : undefined;
+  const stored = entry.key === "log" ? storedRecordOf(entry.payload) : undefined;
   if (stored === undefined) return undefined;
   const { record, attributes } = stored;
   const text = (name: string): string => scalarText(record[name]) ?? "";
@@ -99,35 +99,4 @@ export function logIn(entry: Entry): TraceLog | undefined {
     isError: level >= errorSeverity,
     line: shortened(`${event} ${body}`.trim()),
   };
-}
-
-function storedRecordOf({ payload }: Entry): TelemetryRecord | undefined {
-  const found = recordOf(payload);
-  return isJsonObject(found.record["resource"]) && isJsonObject(found.record["scope"]) ? found : undefined;
-}
-
-/** The record is empty if the bytes are no JSON object, or are nested too deeply. */
-export function recordOf(json: Uint8Array): TelemetryRecord {
-  const record = asObject(parseJson(json));
-  return {
-    record,
-    attributes: attributesOf(record),
-    resourceAttributes: attributesOf(objectAt(record, "resource")),
-  };
-}
-
-/** OTLP JSON has a list of keys and typed values where the ledger stores a plain object. */
-export function attributesOf(owner: JsonObject): JsonObject {
-  const pairs = owner["attributes"];
-  if (!Array.isArray(pairs)) return objectAt(owner, "attributes");
-  return Object.fromEntries(
-    pairs.filter(isJsonObject).map((pair) => {
-      const [typed] = Object.values(objectAt(pair, "value"));
-      return [scalarText(pair["key"]) ?? "", typed ?? pair["value"] ?? null];
-    }),
-  );
-}
-
-export function nanosecondsOf(digits: string | undefined): bigint | undefined {
-  return digits !== undefined && /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
 }

@@ -12,8 +12,9 @@ import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { entryLink, whyLink } from "../shell/router.ts";
 import { Logs } from "./entry-lists.tsx";
-import { recordOf, type TraceLog, type TraceSpan } from "./records.ts";
-import { contentsOf, type Side } from "./span-contents.ts";
+import type { TraceLog, TraceSpan } from "./records.ts";
+import { recordOf } from "../../src/conversations/formats/otel/records.ts";
+import { contentsOf, type Side } from "../../src/conversations/formats/otel/span-contents.ts";
 
 interface DetailProps {
   readonly contextId: string;

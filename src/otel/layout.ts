@@ -7,7 +7,8 @@
 import { createHash } from "node:crypto";
 import { quote } from "../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../core/span-conversation.ts";
-import { encodeUtf8, utf8Length } from "../core/utf8.ts";
+import { segmentOf, serviceSegmentOf } from "../core/trace-contexts.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
 import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Signal } from "./schema.ts";
@@ -45,8 +46,6 @@ interface Source {
   /** The last fields of each payload, and its closing brace. */
   readonly ending: string;
 }
-
-const segmentBytesMax = 256;
 
 /** Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. */
 export function* layOut(
@@ -113,9 +112,7 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
     const filled = having(ofResource[scopes], records);
     if (filled.length === 0) continue;
     const { attributes } = (ofResource["resource"] ?? {}) as Decoded;
-    const name = segmentOf(attributes?.["service.name"]) ?? "unknown_service";
-    // Its conversations would be among the traces.
-    const service = name === "traces" ? "%74races" : name;
+    const service = serviceSegmentOf(attributes?.["service.name"], sha256);
     const resource = fieldWithSchema(ofResource, "resource");
     for (const ofScope of filled) {
       const source = { service, attributes, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
@@ -129,10 +126,10 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
  * of every version. So only `gen_ai.conversation.id` counts for such a record.
  */
 function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
-  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes));
+  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes), sha256);
   return (
-    segmentOf(record.attributes?.[genAiConversationAttribute]) ??
-    segmentOf(source.attributes?.[genAiConversationAttribute])
+    segmentOf(record.attributes?.[genAiConversationAttribute], sha256) ??
+    segmentOf(source.attributes?.[genAiConversationAttribute], sha256)
   );
 }
 
@@ -158,14 +155,7 @@ function stampOf(record: Decoded, { key }: Signal): string {
     : "";
 }
 
-/** Returns a name as a part of a context id. Different names never give the same part. */
-function segmentOf(value: unknown): string | undefined {
-  const name = typeof value === "number" ? String(value) : value;
-  if (typeof name !== "string" || name === "") return undefined;
-  const escaped = name
-    .slice(0, segmentBytesMax + 1)
-    .replace(/[%/\p{Cc}]/gu, encodeURIComponent)
-    .replaceAll("*", "%2A");
-  if (utf8Length(escaped) <= segmentBytesMax) return escaped;
-  return `${escaped.slice(0, 48).toWellFormed()}%~${createHash("sha256").update(name).digest("hex")}`;
+/** The portable hash would be too slow for a name of megabytes. */
+function sha256(name: string): string {
+  return createHash("sha256").update(name).digest("hex");
 }

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { encodeUtf8 } from "../../src/core/utf8.ts";
-import { isJsonObject, type JsonObject, scalarText } from "../../src/search/documents/payload.ts";
-import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
-import * as provider from "../../src/conversations/formats/parts.ts";
-import { asObject, firstText, parseJson } from "../../src/conversations/formats/values.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
+import { isJsonObject, type JsonObject, scalarText } from "../../../search/documents/payload.ts";
+import { jsonOf, type Message, type Part } from "../../message.ts";
+import * as provider from "../parts.ts";
+import { asObject, firstText, parseJson } from "../values.ts";
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {

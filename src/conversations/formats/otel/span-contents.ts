@@ -4,9 +4,9 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
-import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
-import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
+import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import { jsonOf, type Message, type Part } from "../../message.ts";
 import { attributesOf } from "./records.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
 

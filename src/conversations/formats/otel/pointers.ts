@@ -1,0 +1,27 @@
+/**
+ * Pointers from a conversation's context to its traces. Any writer of the context can append one, so a pointer counts only if the
+ * trace's `conversations` confirm it.
+ *
+ * @module
+ */
+
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import { asObject, firstText, parseJson } from "../values.ts";
+
+/** Returns the context of a trace if the entry is a pointer as the server writes it to `PREFIX + SERVICE/CONVERSATION`. */
+export function pointedTrace(
+  contextId: string,
+  { key, payload }: Pick<Entry, "key" | "payload">,
+): string | undefined {
+  const { context, traceId } = asObject(key === "trace" ? parseJson(payload) : undefined);
+  const trace = firstText(context) ?? "";
+  const prefix = tracePrefixOf(trace);
+  if (prefix === undefined || traceId !== trace.slice(-32) || !contextId.startsWith(prefix)) return undefined;
+  return /^(?!traces\/)[^/]+\/[^/]+$/.test(contextId.slice(prefix.length)) ? trace : undefined;
+}
+
+/** Is equal for the contexts that the services of one trace have for one conversation. */
+export function conversationSegmentOf(contextId: string): string {
+  return contextId.slice(contextId.lastIndexOf("/") + 1);
+}

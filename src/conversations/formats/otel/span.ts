@@ -1,0 +1,108 @@
+/**
+ * The facts of a span, whichever instrumentation wrote it.
+ *
+ * @module
+ */
+
+import { type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
+import { fieldsOfSpan } from "../../../search/documents/span-fields.ts";
+import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import type { Tokens } from "../../message.ts";
+import { asObject, firstText } from "../values.ts";
+import { nanosecondsOf } from "./records.ts";
+import { decoded } from "./span-messages.ts";
+
+/** Without contents, so a scan can keep those of a whole trace. */
+export interface SpanFacts {
+  readonly traceId: string;
+  readonly id: string;
+  readonly parentId: string;
+  /** The name of the instrumentation. */
+  readonly scope: string;
+  /** As in `span.kind`. */
+  readonly kind: string;
+  readonly startNs: bigint;
+  readonly endNs: bigint;
+  readonly isError: boolean;
+  readonly tool: string | undefined;
+  readonly model: string | undefined;
+  readonly tokens: Tokens | undefined;
+  readonly cost: number | undefined;
+  /** The response id of a model call, or the id of a tool call. */
+  readonly callId: string | undefined;
+}
+
+const cachedTokenNames = [
+  "gen_ai.usage.cache_read.input_tokens",
+  "gen_ai.usage.cache_read_input_tokens",
+  "gen_ai.usage.details.cache_read_tokens",
+  "llm.token_count.prompt_details.cache_read",
+  "ai.usage.inputTokenDetails.cacheReadTokens",
+  "ai.usage.cachedInputTokens",
+];
+const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost"];
+const responseIdNames = ["gen_ai.response.id", "ai.response.id"];
+const toolCallIdNames = ["gen_ai.tool.call.id", "ai.toolCall.id", "tool.id"];
+const userNames = [
+  "user.id",
+  "enduser.id",
+  ...["traceloop.association.properties.", "ai.telemetry.metadata.", "ai.settings.context."].flatMap(
+    (prefix) => [`${prefix}user_id`, `${prefix}userId`],
+  ),
+  "langfuse.user.id",
+  "langsmith.metadata.user_id",
+  "enduser.pseudo.id",
+];
+
+/** `timeNs` stands in for times that the span lacks. */
+export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
+  const { record, attributes } = span;
+  const fields = new Map(fieldsOfSpan(span));
+  const kind = fields.get("span.kind") ?? "";
+  const [input, output] = [fields.get("span.input_tokens"), fields.get("span.output_tokens")];
+  const cached = amountOf(attributes, cachedTokenNames);
+  const endNs = nanosecondsOf(scalarText(record["endTimeUnixNano"]));
+  const startNs = nanosecondsOf(scalarText(record["startTimeUnixNano"])) ?? endNs ?? timeNs;
+  return {
+    traceId: firstText(record["traceId"]) ?? "",
+    id: firstText(record["spanId"]) ?? "",
+    parentId: firstText(record["parentSpanId"]) ?? "",
+    scope: firstText(objectAt(record, "scope")["name"]) ?? "",
+    kind,
+    startNs,
+    endNs: endNs ?? startNs,
+    isError: fields.get("span.status") === "error",
+    tool: fields.get("span.tool"),
+    model: fields.get("span.model"),
+    tokens:
+      (input ?? output) === undefined
+        ? undefined
+        : { input: Number(input ?? 0), output: Number(output ?? 0), cached },
+    cost: amountOf(attributes, costNames),
+    callId: callIdOf(kind, attributes),
+  };
+}
+
+export function userOf({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
+  return textOf(attributes, userNames) ?? textOf(resourceAttributes, userNames);
+}
+
+/** OpenInference has these ids only within the output. */
+function callIdOf(kind: string, attributes: JsonObject): string | undefined {
+  if (kind !== "tool" && kind !== "llm") return undefined;
+  const named = textOf(attributes, kind === "tool" ? toolCallIdNames : responseIdNames);
+  if (named !== undefined) return named;
+  const output = asObject(decoded(attributes["output.value"]));
+  return kind === "tool"
+    ? firstText(objectAt(output, "data")["tool_call_id"])
+    : firstText(output["id"], objectAt(output, "llm_output")["id"]);
+}
+
+function textOf(attributes: JsonObject, names: readonly string[]): string | undefined {
+  return firstText(...names.map((name) => scalarText(attributes[name] ?? undefined)));
+}
+
+function amountOf(attributes: JsonObject, names: readonly string[]): number | undefined {
+  const amount = Number(textOf(attributes, names));
+  return amount >= 0 && amount < 1e15 ? amount : undefined;
+}
