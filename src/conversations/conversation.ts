@@ -6,22 +6,37 @@
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { StoredMessage } from "./formats/format-reader.ts";
+import type { MemberRole } from "./formats/format.ts";
 import type { Format } from "./formats/recognise.ts";
 
 export type ConversationSource = Format | "otel";
 
 /** The entries that a caller may read: those of a server, of a client or of an evidence file. */
 export interface ConversationPort {
-  /** Yields the entries after a sequence in order, erased ones too; none if the context does not exist. */
-  entries(contextId: string, after: bigint): AsyncIterable<Entry>;
+  /**
+   * Yields the entries after a sequence in order, erased ones too; none if the context does not exist. `isProbe` is true if no
+   * entry or list says that the context exists.
+   */
+  entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry>;
   /** Yields the ids of the contexts with a prefix, in byte order. */
   contexts(prefix: string): AsyncIterable<string>;
 }
 
+export interface PortOptions {
+  readonly signal?: AbortSignal;
+  /** Called with the nodes of a cluster that have not answered a list. Contexts that only they store are not listed. */
+  readonly onUnanswered?: (nodes: readonly string[]) => void;
+}
+
+/** The entries that tell the format of a context. A port's first page has no more. */
+export const sampleEntries = 32;
+
 /** A context that belongs to a conversation. */
 export interface Member {
   readonly contextId: string;
-  readonly role: "main" | "subgraph" | "subagent" | "trace";
+  readonly role: MemberRole;
+  /** True if the caller may not read it, so that it is not known to belong to the conversation. */
+  readonly isWithheld?: boolean;
   /** Of a trace: the ids of the other conversations that its records name. */
   readonly sharedWith: readonly string[];
 }

@@ -126,8 +126,8 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: none,
   },
   conversations: {
-    mayUse: ["core", "gen", "access", "ledger", "tasks", "client", "adapters", "search/documents"],
-    packages: none,
+    mayUse: ["core", "gen", "access", "ledger", "tasks", "client", "proofs", "adapters", "search/documents"],
+    packages: ["@bufbuild/protobuf"],
   },
   consumers: { mayUse: ["core", "access", "ledger", "tasks/fair-queue.ts"], packages: none },
   identity: { mayUse: ["core", "access"], packages: ["jose", "jose/", "node:"] },
@@ -322,6 +322,7 @@ describe("pure folders", () => {
   test.each([
     ...["src/core", "src/proofs/merkle", "src/proofs/tlog", "src/snapshots/format", "src/groups/groups.ts"],
     ...["src/cluster/rules", "src/cluster/swim", "src/search/text", "src/search/documents"],
+    "src/conversations/formats",
   ])("%s is synchronous and takes its world as arguments", (folder) => {
     const found = sources.filter(
       // Where it is said what the world offers.

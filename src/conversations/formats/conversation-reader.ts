@@ -4,8 +4,8 @@
  * @module
  */
 
-import { erasureKey } from "../../adapters/erase.ts";
 import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
+import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { sizeOf } from "../entry-size.ts";
@@ -15,6 +15,7 @@ import { asObject, firstText, parseJson } from "./values.ts";
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */
   readonly messages: readonly StoredMessage[];
+  readonly user: string | undefined;
   /** The number of erased entries. */
   readonly erased: number;
   /** The sequences of the framework's entries that cannot be decoded, such as encrypted ones. */
@@ -69,8 +70,7 @@ export class ConversationReader {
     this.#conversation = undefined;
     this.#entries += 1;
     this.#bytes += sizeOf(entry);
-    if (entry.key === erasureKey && entry.metadata["converge-ledger/erases"] !== undefined)
-      this.#erase(entry);
+    if (entry.key === erasureKey && entry.metadata[erasesMetadataName] !== undefined) this.#erase(entry);
     else if (this.#isFull()) return;
     else if (entry.erased !== undefined || this.#erasedLater.has(entry.sequence)) this.#erased += 1;
     else {
@@ -82,9 +82,10 @@ export class ConversationReader {
 
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
-    const { messages, lacksBeginning = false } = this.#format.history();
+    const { messages, user, lacksBeginning = false } = this.#format.history();
     this.#conversation = {
       messages: this.#isStale ? [] : messages,
+      user: this.#isStale ? undefined : user,
       erased: this.#erased,
       unreadable: [...this.#skipped.unreadable],
       foreign: [...this.#skipped.foreign],

@@ -30,6 +30,8 @@ export type Outcome = "read" | "foreign" | "unreadable";
 
 export interface History {
   readonly messages: readonly StoredMessage[];
+  /** The id of the person, where the framework stores one. */
+  readonly user?: string | undefined;
   /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */
   readonly lacksBeginning?: boolean;
 }

@@ -1,16 +1,17 @@
 /**
- * Tells from a few entries which framework has written a context.
+ * Tells from a few entries which framework has written a context, and gives its reader.
  *
  * @module
  */
 
-import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import { messagesIn } from "./plain.ts";
+import { ConversationReader, type ReadLimits } from "./conversation-reader.ts";
+import type { Sample } from "./format.ts";
+import { type Framework, frameworks } from "./formats.ts";
+import { messagesIn, PlainReader } from "./plain.ts";
 
-export type Format = "langgraph" | "openai-agents" | "claude" | "pydantic-ai" | "adk" | "ai-sdk" | "plain";
+export type Format = Framework | "plain";
 
-type Sample = Pick<Entry, "key" | "metadata" | "payload">;
-
+const names = Object.keys(frameworks) as Framework[];
 /** Bounds the payloads that are parsed to find a plain message. */
 const parsedBytesMax = 8 * 2 ** 20;
 
@@ -18,6 +19,7 @@ const parsedBytesMax = 8 * 2 ** 20;
 export function formatOf(entries: readonly Sample[]): Format | undefined {
   const format = entries.map(frameworkOf).find((each) => each !== undefined);
   if (format !== undefined) return format;
+  if (entries.some((entry) => names.some((name) => frameworks[name].isShared?.(entry)))) return undefined;
   let bytes = 0;
   const isPlain = entries.some(
     ({ payload }) => (bytes += payload.length) <= parsedBytesMax && messagesIn(payload).length > 0,
@@ -25,17 +27,11 @@ export function formatOf(entries: readonly Sample[]): Format | undefined {
   return isPlain ? "plain" : undefined;
 }
 
-function frameworkOf({ key, metadata, payload }: Sample): Format | undefined {
-  const has = (name: string): boolean => metadata[name] !== undefined;
-  if ((key.startsWith("checkpoint:") && has("id")) || (key.startsWith("write:") && has("call")))
-    return "langgraph";
-  if (key.startsWith("item:") && has("sdk")) return "openai-agents";
-  if (/^line:(?:user|assistant|attachment|queue-operation)$/.test(key)) return "claude";
-  if (
-    /^message:[\da-f-]{36,64}$/.test(key) &&
-    new TextDecoder().decode(payload.subarray(0, 9)) === '{"parent"'
-  )
-    return "pydantic-ai";
-  if (/^(?:events?|created)$/.test(key) && has("follows")) return "adk";
-  return key === "chunks" && has("producer") && has("batch") ? "ai-sdk" : undefined;
+export function frameworkOf(entry: Sample): Framework | undefined {
+  return names.find((name) => frameworks[name].recognises(entry));
+}
+
+export function readerOf(format: Format, limits?: ReadLimits): ConversationReader {
+  const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
+  return new ConversationReader(() => new Reader(), limits);
 }

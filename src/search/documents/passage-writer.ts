@@ -6,8 +6,8 @@
 
 import { wordsOf } from "../text/words.ts";
 import { documentLimits } from "./document-limits.ts";
-import type { Content, FrameworkEntry } from "./formats/format.ts";
-import { recordValue } from "./formats/langgraph.ts";
+import type { Content, FrameworkEntry } from "../../conversations/formats/words.ts";
+import { recordValue } from "../../conversations/formats/langgraph/words.ts";
 import { embeddedJson, isJsonObject, type JsonObject, readableText, scalarText } from "./payload.ts";
 
 export interface Passage {

@@ -6,8 +6,8 @@
 
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
-import type { FrameworkEntry } from "./formats/format.ts";
-import { frameworkEntryOf } from "./formats/formats.ts";
+import { frameworkEntryOf } from "../../conversations/formats/formats.ts";
+import type { FrameworkEntry } from "../../conversations/formats/words.ts";
 import { type Passage, PassageWriter, plainMessage } from "./passage-writer.ts";
 import { decodedPayload } from "./payload.ts";
 import { isPart } from "./split-values.ts";

@@ -8,7 +8,7 @@ import type { Entry } from "../../core/entry.ts";
 import type { QueryText } from "../text/query-text.ts";
 import { excerptOf, excerptOfPassages } from "./excerpt.ts";
 import { type Findings, findingsOf } from "./findings.ts";
-import type { FrameworkEntry } from "./formats/format.ts";
+import type { FrameworkEntry } from "../../conversations/formats/words.ts";
 import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { ShownMessages } from "./shown-messages.ts";

@@ -9,7 +9,7 @@ import { conversationOf } from "../../../core/span-conversation.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText, unquoted } from "../payload.ts";
 import { spanKindOf } from "../span-fields.ts";
 import { telemetryRecordOf } from "../telemetry-record.ts";
-import type { Content, FrameworkEntry } from "./format.ts";
+import type { Content, FrameworkEntry } from "../../../conversations/formats/words.ts";
 
 /** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
 const settings = new RegExp(

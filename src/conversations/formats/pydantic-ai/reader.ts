@@ -5,9 +5,9 @@
  * @module
  */
 
-import { idOf } from "../../adapters/names.ts";
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Message, Part } from "../message.ts";
+import { idOf } from "../../../adapters/names.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Message, Part } from "../../message.ts";
 import {
   dataPart,
   type FormatReader,
@@ -16,11 +16,11 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { contentKeyOf, interleaved, marked } from "./history-order.ts";
-import { tokensOf } from "./message-of.ts";
-import { callOf, fileOf, prose, resultParts } from "./parts.ts";
-import { asList, asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+} from "../format-reader.ts";
+import { contentKeyOf, interleaved, marked } from "../history-order.ts";
+import { tokensOf } from "../message-of.ts";
+import { callOf, fileOf, prose, resultParts } from "../parts.ts";
+import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
 
 interface Link {
   readonly parent: Link | undefined;

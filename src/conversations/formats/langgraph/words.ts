@@ -5,9 +5,9 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject, objectAt } from "../payload.ts";
-import { type Content, type FrameworkEntry, metadataValue } from "./format.ts";
-import { unpacked } from "./langgraph-msgpack.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../../../search/documents/payload.ts";
+import { type Content, type FrameworkEntry, metadataValue } from "../words.ts";
+import { unpacked } from "./msgpack.ts";
 
 const valueKey = /^value:[^:]*:([^:]+):[\da-z]{8,13}$/;
 const packedKey = /^(?:checkpoint|write|value):/;

@@ -6,8 +6,8 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, objectAt } from "../payload.ts";
-import { type Content, type FrameworkEntry, hasOnlyMetadata } from "./format.ts";
+import { isJsonObject, objectAt } from "../../../search/documents/payload.ts";
+import { type Content, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
 
 const bookkeeping: ReadonlySet<string> = new Set(
   `type subtype operation timestamp createdAt cwd version gitBranch userType entrypoint slug permissionMode level

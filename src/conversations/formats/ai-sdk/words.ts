@@ -5,8 +5,8 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, scalarText } from "../payload.ts";
-import { type Content, type FrameworkEntry, metadataValue } from "./format.ts";
+import { isJsonObject, scalarText } from "../../../search/documents/payload.ts";
+import { type Content, type FrameworkEntry, metadataValue } from "../words.ts";
 
 export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   if (entry.key === "chunks" && Array.isArray(json)) {

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Message, Part } from "../message.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Message, Part } from "../../message.ts";
 import {
   dataPart,
   type FormatReader,
@@ -14,10 +14,10 @@ import {
   type Outcome,
   type StoredMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { tokensOf } from "./message-of.ts";
-import { callOf, deniedParts, partsOf, resultParts } from "./parts.ts";
-import { asList, asObject, firstText, parseJson } from "./values.ts";
+} from "../format-reader.ts";
+import { tokensOf } from "../message-of.ts";
+import { callOf, deniedParts, partsOf, resultParts } from "../parts.ts";
+import { asList, asObject, firstText, parseJson } from "../values.ts";
 
 interface Step {
   /** By the kind and id of the part. */

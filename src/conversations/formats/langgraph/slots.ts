@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Message } from "../message.ts";
-import { type Source, type StoredMessage, storedMessage } from "./format-reader.ts";
-import { asObject, firstText } from "./values.ts";
+import type { Message } from "../../message.ts";
+import { type Source, type StoredMessage, storedMessage } from "../format-reader.ts";
+import { asObject, firstText } from "../values.ts";
 
 /** One message with all its edits. */
 export interface Slot {

@@ -5,8 +5,8 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject } from "../payload.ts";
-import { type Content, type FrameworkEntry, hasMembers, hasOnlyMetadata, metadataValue } from "./format.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { type Content, type FrameworkEntry, hasMembers, hasOnlyMetadata, metadataValue } from "../words.ts";
 
 const itemType =
   /^(?:message|reasoning|compaction|item_reference|tool_search_output|mcp_\w+|\w+_call(?:_output|_result)?)$/;

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { piecesMax } from "../../adapters/langgraph/pieces.ts";
-import { idOf } from "../../adapters/names.ts";
-import { isJsonObject } from "../../search/documents/payload.ts";
+import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
+import { idOf } from "../../../adapters/names.ts";
+import { isJsonObject } from "../../../search/documents/payload.ts";
 import {
   type Dropped,
   type FormatReader,
@@ -17,18 +17,11 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { contentKeyOf, interleaved, marked } from "./history-order.ts";
-import { type Place, type Slot, Slots, type Version, versionOf } from "./langgraph-slots.ts";
-import {
-  type ChannelItem,
-  decoded,
-  itemsIn,
-  mainChannel,
-  noticeIn,
-  removeAllId,
-} from "./langgraph-values.ts";
-import { asList, asObject, firstText, timeNsOf } from "./values.ts";
+} from "../format-reader.ts";
+import { contentKeyOf, interleaved, marked } from "../history-order.ts";
+import { type Place, type Slot, Slots, type Version, versionOf } from "./slots.ts";
+import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
+import { asList, asObject, firstText, timeNsOf } from "../values.ts";
 
 interface Piece {
   readonly source: Source;

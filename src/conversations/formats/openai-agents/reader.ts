@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Message } from "../message.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Message } from "../../message.ts";
 import {
   dataPart,
   type FormatReader,
@@ -15,10 +15,10 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { contentKeyOf, interleaved, marked } from "./history-order.ts";
-import { messageOf } from "./message-of.ts";
-import { asList, firstText, parseJson } from "./values.ts";
+} from "../format-reader.ts";
+import { contentKeyOf, interleaved, marked } from "../history-order.ts";
+import { messageOf } from "../message-of.ts";
+import { asList, firstText, parseJson } from "../values.ts";
 
 interface Item {
   readonly sequence: number;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Message } from "../message.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Message } from "../../message.ts";
 import {
   type Dropped,
   type FormatReader,
@@ -15,10 +15,10 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { marked } from "./history-order.ts";
-import { messageOf } from "./message-of.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+} from "../format-reader.ts";
+import { marked } from "../history-order.ts";
+import { messageOf } from "../message-of.ts";
+import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
 
 interface Line {
   readonly parent: Line | undefined;

@@ -6,9 +6,9 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { type FrameworkEntry, metadataValue } from "./format.ts";
+import { type FrameworkEntry, metadataValue } from "../words.ts";
 
-const versionKinds: ReadonlySet<string> = new Set(["indexeditem", "plainitem", "indexedtext"]);
+export const versionKinds: ReadonlySet<string> = new Set(["indexeditem", "plainitem", "indexedtext"]);
 
 export function langGraphStoreEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const [kind = "", version] = [metadataValue(entry, "kind"), metadataValue(entry, "version")];

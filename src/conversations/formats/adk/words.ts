@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject, objectAt } from "../payload.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../../../search/documents/payload.ts";
 import {
   type Content,
   type FrameworkEntry,
@@ -13,9 +13,9 @@ import {
   hasOnlyMetadata,
   metadataValue,
   objectsIn,
-} from "./format.ts";
+} from "../words.ts";
 
-const memoryKey = /^[\da-f]{32}$/;
+export const memoryKey = /^[\da-f]{32}$/;
 
 export function adkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const contents = memoryKey.test(entry.key) ? memoryContents(entry, json) : sessionContents(entry, json);

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { unpacked } from "../../search/documents/formats/langgraph-msgpack.ts";
-import { recordValue } from "../../search/documents/formats/langgraph.ts";
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Message } from "../message.ts";
-import { noticeOf, type StoredValue } from "./format-reader.ts";
-import { fieldsOf, messageOf } from "./message-of.ts";
-import { asList, asObject, firstText, parseJson } from "./values.ts";
+import { unpacked } from "./msgpack.ts";
+import { recordValue } from "./words.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Message } from "../../message.ts";
+import { noticeOf, type StoredValue } from "../format-reader.ts";
+import { fieldsOf, messageOf } from "../message-of.ts";
+import { asList, asObject, firstText, parseJson } from "../values.ts";
 
 export const mainChannel = "messages";
 /** The id of a `RemoveMessage` that empties the list. */

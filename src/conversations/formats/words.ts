@@ -4,9 +4,10 @@
  * @module
  */
 
-import { type Entry, reservedMetadataPrefix } from "../../../core/entry.ts";
-import { typeName } from "../../../core/readable-payload.ts";
-import { isJsonObject, type JsonObject } from "../payload.ts";
+import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import type { Framework } from "./formats.ts";
+import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
 
 /** One value of the payload. */
 export interface Content {
@@ -19,15 +20,7 @@ export interface Content {
 }
 
 export interface FrameworkEntry {
-  readonly framework:
-    | "langgraph"
-    | "langgraph-store"
-    | "ai-sdk"
-    | "claude"
-    | "openai-agents"
-    | "pydantic-ai"
-    | "adk"
-    | "telemetry";
+  readonly framework: Framework | "langgraph-store" | "telemetry";
   readonly contents: readonly Content[];
   /** The texts that have words in place of the key and the metadata, where these are the adapter's. */
   readonly header?: readonly string[];
@@ -40,6 +33,9 @@ export interface FrameworkEntry {
   /** Of chunks of the AI SDK: the sequence at which their producer began. */
   readonly stream?: number;
 }
+
+/** Returns undefined for an entry of another format. `json` is the decoded payload. */
+export type WordsOf = (entry: Entry, json: unknown) => FrameworkEntry | undefined;
 
 export function metadataValue({ metadata }: Entry, wanted: string): string | undefined {
   return metadata.find(([name]) => name === wanted)?.[1];

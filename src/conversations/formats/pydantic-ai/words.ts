@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
 import {
   type Content,
   type FrameworkEntry,
@@ -13,7 +13,7 @@ import {
   hasOnlyMetadata,
   metadataValue,
   objectsIn,
-} from "./format.ts";
+} from "../words.ts";
 
 const ownKey = /^(?:(message|effect):|(save|record|run|event|snapshot|head)$)/;
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;

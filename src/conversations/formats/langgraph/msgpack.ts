@@ -4,8 +4,8 @@
  * @module
  */
 
-import { documentLimits } from "../document-limits.ts";
-import { scalarText } from "../payload.ts";
+import { documentLimits } from "../../../search/documents/document-limits.ts";
+import { scalarText } from "../../../search/documents/payload.ts";
 
 const [numpyArrayCode, deltaSnapshotCode] = [6, 7];
 const utf8 = new TextDecoder();

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import type { Part } from "../message.ts";
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import type { Part } from "../../message.ts";
 import {
   dataPart,
   type FormatReader,
@@ -14,11 +14,11 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { marked } from "./history-order.ts";
-import { tokensOf } from "./message-of.ts";
-import { partsOf, prose } from "./parts.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+} from "../format-reader.ts";
+import { marked } from "../history-order.ts";
+import { tokensOf } from "../message-of.ts";
+import { partsOf, prose } from "../parts.ts";
+import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
 
 export class AdkReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];

@@ -1,0 +1,48 @@
+/**
+ * All that the ledger knows about the entries of one framework.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import type { FormatReader } from "./format-reader.ts";
+import type { WordsOf } from "./words.ts";
+
+export type Sample = Pick<Entry, "key" | "metadata" | "payload">;
+
+export interface FrameworkFormat {
+  /** Tells if the entry shows that its context is a conversation of this framework. */
+  readonly recognises: (entry: Sample) => boolean;
+  /** Tells if the entry is state or memory that conversations share, whose values may look like messages. */
+  readonly isShared?: (entry: Sample) => boolean;
+  readonly Reader: new () => FormatReader;
+  readonly wordsOf: WordsOf;
+  /** Missing if a conversation is one context. */
+  readonly layout?: Layout;
+}
+
+/** `history` and `run` are of Pydantic AI's step store. `service` lists the traces of the same conversation at another service. */
+export type MemberRole = "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service";
+
+/** The context `prefix`, followed by the name of `id` if there is one. */
+export interface Owner {
+  readonly prefix: string;
+  readonly id?: string;
+}
+
+/** A context that may belong to another. It does only if `ownerOf` says so too, because any writer can append a pointer. */
+export interface Candidate {
+  readonly contextId: string;
+  readonly role: MemberRole;
+  /** True to stand for all contexts that begin like this. */
+  readonly isPrefix?: boolean;
+}
+
+export interface Layout {
+  /** Returns the context that this one is a part of, if that exists and has this format. Owners never form a cycle. */
+  readonly ownerOf: (contextId: string, first: Sample) => Owner | undefined;
+  /** Returns the candidates that follow from the id alone. */
+  readonly candidatesOf: (contextId: string) => Candidate[];
+  /** Returns the candidate that an entry of the context points to. */
+  readonly pointerIn: (contextId: string, entry: Sample) => Candidate | undefined;
+}

@@ -1,0 +1,44 @@
+/**
+ * The registry of frameworks. A new one is a folder beside this file, and a line here.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { telemetryEntry } from "../../search/documents/formats/telemetry.ts";
+import { adk } from "./adk/format.ts";
+import { aiSdk } from "./ai-sdk/format.ts";
+import { claude } from "./claude/format.ts";
+import type { FrameworkFormat } from "./format.ts";
+import { langGraph } from "./langgraph/format.ts";
+import { langGraphStoreEntry } from "./langgraph/store-words.ts";
+import { openAiAgents } from "./openai-agents/format.ts";
+import { pydanticAi } from "./pydantic-ai/format.ts";
+import type { FrameworkEntry } from "./words.ts";
+
+export const frameworks = {
+  langgraph: langGraph,
+  "ai-sdk": aiSdk,
+  claude,
+  "openai-agents": openAiAgents,
+  "pydantic-ai": pydanticAi,
+  adk,
+} satisfies Record<string, FrameworkFormat>;
+
+export type Framework = keyof typeof frameworks;
+
+/** The store is first: the key of its item is the user's, and may look like that of any other format. */
+const wordReaders = [
+  langGraphStoreEntry,
+  telemetryEntry,
+  ...Object.values(frameworks).map(({ wordsOf }) => wordsOf),
+];
+
+/** Returns undefined for a plain entry. `json` is the decoded payload. */
+export function frameworkEntryOf(entry: Entry, json: unknown): FrameworkEntry | undefined {
+  for (const wordsOf of wordReaders) {
+    const found = wordsOf(entry, json);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,231 @@
+/**
+ * Finds the contexts of a conversation. A member must name its owner itself, so a forged pointer adds nothing.
+ *
+ * @module
+ */
+
+import { nameOf } from "../adapters/names.ts";
+import { readFailure } from "../client/failure.ts";
+import { partsKeyPrefix } from "../client/split-value.ts";
+import { erasesMetadataName } from "../core/erasure.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import {
+  type ConversationPort,
+  type ConversationSource,
+  type Member,
+  sampleEntries,
+} from "./conversation.ts";
+import { sizeOf } from "./entry-size.ts";
+import type { Candidate, Layout } from "./formats/format.ts";
+import { type Framework, frameworks } from "./formats/formats.ts";
+import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
+import { type Trace, traceOf } from "./formats/otel/trace.ts";
+import { formatOf, frameworkOf } from "./formats/recognise.ts";
+
+export interface MemberOptions {
+  /** True to return a member that the caller may not read with `isWithheld`. Otherwise the port's refusal is thrown. */
+  readonly marksWithheld?: boolean;
+}
+
+export interface Identity {
+  /** The main context. */
+  readonly id: string;
+  readonly source: ConversationSource;
+}
+
+interface Found extends Candidate {
+  readonly isProbe?: boolean;
+}
+
+const denied = Symbol("denied");
+/** A trace may have several owners, which only all its records tell. */
+const tracePointers: Layout = {
+  ownerOf: () => undefined,
+  candidatesOf: () => [],
+  pointerIn(contextId, entry) {
+    const trace = pointedTrace(contextId, entry);
+    return trace === undefined ? undefined : { contextId: trace, role: "trace" };
+  },
+};
+const sampleBytes = 2 ** 20;
+const layouts = (Object.keys(frameworks) as Framework[]).flatMap((source) => {
+  const { layout } = frameworks[source];
+  return layout === undefined ? [] : [{ source, layout }];
+});
+
+/** Returns the conversation that a context belongs to. Of other contexts than traces it reads only the first entries. */
+export async function identify(port: ConversationPort, contextId: string): Promise<Identity | undefined> {
+  return await identityOf(port, contextId, await sampleOf(port, contextId));
+}
+
+export async function conversationIdOf(
+  port: ConversationPort,
+  contextId: string,
+): Promise<string | undefined> {
+  return (await identify(port, contextId))?.id;
+}
+
+/** Each member comes after the one that points to it, the main context first. Returns none unless `id` is a main context. */
+export async function membersOf(
+  port: ConversationPort,
+  id: string,
+  options: MemberOptions = {},
+): Promise<Member[]> {
+  const identity = await identify(port, id);
+  return identity?.id === id ? await membersOfKnown(port, identity, options) : [];
+}
+
+/** `onTrace` gets each member that is a trace. */
+export async function membersOfKnown(
+  port: ConversationPort,
+  { id, source }: Identity,
+  { marksWithheld = false }: MemberOptions,
+  onTrace?: (trace: Trace) => void,
+): Promise<Member[]> {
+  const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
+  const layout = source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
+  if (layout === undefined) return members;
+  const seen = new Set([id]);
+  const add = (member: Member): void => {
+    if (!seen.has(member.contextId)) members.push(member);
+    seen.add(member.contextId);
+  };
+  const confirm = async (ownerId: string, { contextId, role, isProbe }: Found): Promise<void> => {
+    if (role !== "trace") {
+      const [first] = await sampleOf(port, contextId, isProbe);
+      const isOwned = first !== undefined && (await ownerIdOf(layout, contextId, first)) === ownerId;
+      if (isOwned) add({ contextId, role, sharedWith: [] });
+      return;
+    }
+    const entries = await Array.fromAsync(port.entries(contextId, 0n));
+    const trace = traceOf(contextId, entries);
+    // An erased trace names no conversation any more, but is a gap in this one.
+    if (!trace.conversations.includes(ownerId) && (entries.length === 0 || entries.some(hasContents))) return;
+    const { own = [], other = [] } = Object.groupBy(trace.conversations, (named) =>
+      isSameConversation(named, id) ? "own" : "other",
+    );
+    add({ contextId, role, sharedWith: other });
+    onTrace?.(trace);
+    for (const service of own) add({ contextId: service, role: "service", sharedWith: [] });
+  };
+  // Members that are added on the way are visited too.
+  for (const [at, owner] of members.entries()) {
+    if (owner.isWithheld === true || !["main", "history", "service"].includes(owner.role)) continue;
+    const candidates = await unlessDenied(candidatesIn(port, layout, owner.contextId), marksWithheld);
+    if (candidates === denied) members[at] = { ...owner, isWithheld: true };
+    for (const found of candidates === denied ? [] : candidates) {
+      const { contextId, role } = found;
+      if (
+        !seen.has(contextId) &&
+        (await unlessDenied(confirm(owner.contextId, found), marksWithheld)) === denied
+      )
+        add({ contextId, role, sharedWith: [], isWithheld: true });
+    }
+  }
+  return members;
+}
+
+async function identityOf(
+  port: ConversationPort,
+  contextId: string,
+  sample: readonly Entry[],
+): Promise<Identity | undefined> {
+  const [first] = sample;
+  if (first === undefined) return undefined;
+  for (const { source, layout } of layouts) {
+    const ownerId = await ownerIdOf(layout, contextId, first);
+    if (ownerId === undefined) continue;
+    const owner = await identityOf(port, ownerId, await readableSampleOf(port, ownerId));
+    if (owner?.source === source) return owner;
+  }
+  if (tracePrefixOf(contextId) !== undefined && sample.some(({ key }) => key === "span" || key === "log")) {
+    const [named] = (await readTrace(port, contextId)).conversations;
+    return { id: (named && (await tracedMainOf(port, named))) ?? contextId, source: "otel" };
+  }
+  const source = formatOf(sample);
+  if (source !== undefined) return { id: contextId, source };
+  const isTraced = sample.some((entry) => pointedTrace(contextId, entry) !== undefined);
+  return isTraced ? { id: (await tracedMainOf(port, contextId)) ?? contextId, source: "otel" } : undefined;
+}
+
+/** Of the services that took part in a conversation, the outermost in its first trace has the main context. */
+async function tracedMainOf(
+  port: ConversationPort,
+  contextId: string,
+  path: readonly string[] = [],
+): Promise<string | undefined> {
+  if (path.includes(contextId)) return path.slice(path.indexOf(contextId)).toSorted()[0];
+  const sample = await readableSampleOf(port, contextId);
+  const traceId = sample.map((entry) => pointedTrace(contextId, entry)).find(Boolean);
+  if (traceId === undefined) return undefined;
+  const trace = await unlessDenied(readTrace(port, traceId));
+  const named = trace !== denied && trace.conversations.includes(contextId) ? trace.conversations : [];
+  const outermost = named.find((each) => isSameConversation(each, contextId)) ?? contextId;
+  if (outermost === contextId) return contextId;
+  return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
+}
+
+export async function readTrace(port: ConversationPort, contextId: string): Promise<Trace> {
+  return traceOf(contextId, await Array.fromAsync(port.entries(contextId, 0n)));
+}
+
+function isSameConversation(one: string, other: string): boolean {
+  return conversationSegmentOf(one) === conversationSegmentOf(other);
+}
+
+async function ownerIdOf(layout: Layout, contextId: string, first: Entry): Promise<string | undefined> {
+  const owner = layout.ownerOf(contextId, first);
+  return owner && owner.prefix + (await nameOf(owner.id ?? ""));
+}
+
+async function candidatesIn(port: ConversationPort, layout: Layout, ownerId: string): Promise<Found[]> {
+  const found = new Map<string, Found>();
+  for (const candidate of layout.candidatesOf(ownerId)) {
+    if (candidate.isPrefix !== true) found.set(candidate.contextId, { ...candidate, isProbe: true });
+    else
+      for await (const contextId of port.contexts(candidate.contextId))
+        found.set(contextId, { ...candidate, contextId });
+  }
+  for await (const entry of port.entries(ownerId, 0n)) {
+    const candidate = layout.pointerIn(ownerId, entry);
+    if (candidate !== undefined) found.set(candidate.contextId, candidate);
+  }
+  return [...found.values()];
+}
+
+/** Returns the first entries that are not erased, up to one that tells the framework. */
+async function sampleOf(port: ConversationPort, contextId: string, isProbe = false): Promise<Entry[]> {
+  const sample: Entry[] = [];
+  let bytes = 0;
+  for await (const entry of port.entries(contextId, 0n, isProbe)) {
+    // The parts of a large value stand before the entry that has its key.
+    if (!hasContents(entry) || entry.key.startsWith(partsKeyPrefix)) continue;
+    bytes += sizeOf(entry);
+    if (sample.push(entry) === sampleEntries || bytes > sampleBytes || frameworkOf(entry) !== undefined)
+      break;
+  }
+  return sample;
+}
+
+/** For a caller who may not read its owner, a member is a conversation of its own. */
+async function readableSampleOf(port: ConversationPort, contextId: string): Promise<Entry[]> {
+  const sample = await unlessDenied(sampleOf(port, contextId, true));
+  return sample === denied ? [] : sample;
+}
+
+function hasContents({ erased, metadata }: Entry): boolean {
+  return erased === undefined && !(erasesMetadataName in metadata);
+}
+
+async function unlessDenied<Result>(
+  read: Promise<Result>,
+  isTolerated = true,
+): Promise<Result | typeof denied> {
+  try {
+    return await read;
+  } catch (error) {
+    if (isTolerated && readFailure(error).code === "PERMISSION_DENIED") return denied;
+    throw error;
+  }
+}

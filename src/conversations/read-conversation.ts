@@ -1,0 +1,142 @@
+/**
+ * Reads all contexts of a conversation into one list of messages.
+ *
+ * @module
+ */
+
+import { LedgerError, quote } from "../core/errors.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
+import { sizeOf } from "./entry-size.ts";
+import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
+import { contentKeyOf } from "./formats/history-order.ts";
+import { messagesOfSpans, spansOfConversation } from "./formats/otel/messages.ts";
+import { type Trace, userOfSpans } from "./formats/otel/trace.ts";
+import { type Format, readerOf } from "./formats/recognise.ts";
+import { identify, type Identity, type MemberOptions, membersOfKnown, readTrace } from "./members.ts";
+
+/** The limits are for all members together. */
+export type ReadOptions = Partial<ReadLimits> & MemberOptions;
+
+interface MemberContents extends Contents {
+  readonly member: ReadMember;
+}
+
+const unlimited: ReadLimits = { entries: Infinity, bytes: Infinity };
+
+/** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
+export async function readConversation(
+  source: ConversationPort,
+  id: string,
+  options: ReadOptions = {},
+): Promise<Conversation | undefined> {
+  const port = boundedPort(source, id, { ...readLimits, ...options });
+  const identity = await identify(port, id);
+  if (identity?.id !== id) return undefined;
+  if (identity.source === "otel") return await readTraced(port, identity, options);
+  const read: MemberContents[] = [];
+  for (const member of await membersOfKnown(port, identity, options))
+    read.push(await readMember(port, member, identity.source));
+  return {
+    ...identity,
+    user: read.find(({ user }) => user !== undefined)?.user,
+    members: read.map(({ member }) => member),
+    messages: merged(read),
+    lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
+  };
+}
+
+async function readTraced(
+  port: ConversationPort,
+  identity: Identity,
+  options: MemberOptions,
+): Promise<Conversation> {
+  const { id } = identity;
+  const traces = new Map<string, Trace>();
+  if (tracePrefixOf(id) !== undefined) traces.set(id, await readTrace(port, id));
+  const members: ReadMember[] = [];
+  for (const member of await membersOfKnown(port, identity, options, (trace) =>
+    traces.set(trace.contextId, trace),
+  )) {
+    const entries = await entriesOf(port, member);
+    const erased = entries.filter((entry) => entry.erased !== undefined).length;
+    const { unreadable = [] } = traces.get(member.contextId) ?? {};
+    members.push({ ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable });
+  }
+  const spans = spansOfConversation(id, [...traces.values()]);
+  const [first] = traces.values();
+  const lacksBeginning = first?.spans.length === 0 && first.erased > 0;
+  return { ...identity, user: userOfSpans(spans), members, messages: messagesOfSpans(spans), lacksBeginning };
+}
+
+async function entriesOf(port: ConversationPort, { contextId, isWithheld }: Member): Promise<Entry[]> {
+  return isWithheld === true ? [] : await Array.fromAsync(port.entries(contextId, 0n));
+}
+
+/** Keeps each context that was read to its end, so that members and messages come from the same entries. */
+function boundedPort(port: ConversationPort, id: string, limits: ReadLimits): ConversationPort {
+  const complete = new Map<string, readonly Entry[]>();
+  const used = { entries: 0, bytes: 0 };
+  const counted = new Map<string, bigint>();
+  return {
+    contexts: (prefix) => port.contexts(prefix),
+    async *entries(contextId, after, isProbe) {
+      const known = complete.get(contextId);
+      if (known !== undefined) return yield* known;
+      const entries: Entry[] = [];
+      for await (const entry of port.entries(contextId, after, isProbe)) {
+        if (entry.sequence > (counted.get(contextId) ?? 0n)) {
+          counted.set(contextId, entry.sequence);
+          if ((used.entries += 1) > limits.entries) throw tooLarge(id, limits.entries, "entries");
+          if ((used.bytes += sizeOf(entry)) > limits.bytes) throw tooLarge(id, limits.bytes, "bytes");
+        }
+        entries.push(entry);
+        yield entry;
+      }
+      complete.set(contextId, entries);
+    },
+  };
+}
+
+function tooLarge(id: string, limit: number, unit: string): LedgerError {
+  return new LedgerError(
+    "RESOURCE_EXHAUSTED",
+    `the conversation ${quote(id)} has more than ${limit} ${unit}`,
+    {
+      reason: "CONVERSATION_TOO_LARGE",
+      limit,
+      remedy: "read its entries with get or export",
+    },
+  );
+}
+
+async function readMember(port: ConversationPort, member: Member, format: Format): Promise<MemberContents> {
+  const entries = await entriesOf(port, member);
+  let reader = readerOf(format, unlimited);
+  for (const entry of entries) reader.add(entry);
+  if (reader.conversation().isStale) {
+    reader = reader.restarted();
+    for (const entry of entries) reader.add(entry);
+  }
+  const contents = reader.conversation();
+  const { erased, unreadable } = contents;
+  return { ...contents, member: { ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable } };
+}
+
+/** Orders by time, but keeps the order of each member, and a subagent's messages together. A history repeats the main context. */
+function merged(read: readonly MemberContents[]): PlacedMessage[] {
+  const keyOf = (message: PlacedMessage): string =>
+    `${message.role === "system" ? "" : message.timeNs} ${contentKeyOf(message)}`;
+  const timed: { readonly at: bigint; readonly message: PlacedMessage }[] = [];
+  for (const { member, messages } of read) {
+    const known = member.role === "history" ? new Set(timed.map(({ message }) => keyOf(message))) : undefined;
+    let at = messages[0]?.timeNs ?? 0n;
+    for (const stored of messages) {
+      const message = { ...stored, contextId: member.contextId };
+      if (member.role !== "subagent" && (stored.timeNs ?? 0n) > at) at = stored.timeNs ?? at;
+      if (known?.has(keyOf(message)) !== true) timed.push({ at, message });
+    }
+  }
+  return timed.toSorted((a, b) => Number(a.at - b.at)).map(({ message }) => message);
+}
