@@ -108,6 +108,10 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListConsumers: anyCaller,
     DeleteConsumer: anyCaller,
   },
+  "converge.ledger.v1.ConversationService": {
+    ListConversations: onEach("read"),
+    ReadConversation: on("read"),
+  },
   "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
   "converge.ledger.v1.BackupService": {
     BeginBackup: operate,

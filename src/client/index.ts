@@ -18,6 +18,14 @@ export {
   type LoadOptions,
   type NewEntry,
 } from "./ledger-client.ts";
+export type {
+  ConversationPage,
+  ConversationsOptions,
+  ConversationSummary,
+  Transcript,
+  TranscriptMessage,
+  TranscriptPart,
+} from "./conversations.ts";
 export type { EntryPlace, EntryReference } from "./causes.ts";
 export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.ts";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.ts";

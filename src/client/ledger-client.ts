@@ -27,6 +27,7 @@ import {
 } from "../gen/converge/context/v1/context_pb.ts";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.ts";
 import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
+import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
@@ -45,6 +46,7 @@ import { checkedAppendOptions, type EntryReference, explainedAppend } from "./ca
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
+import { conversationCalls, type ConversationCalls } from "./conversations.ts";
 import { count, type CountOptions } from "./count.ts";
 import { contextProperty, ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
@@ -158,7 +160,7 @@ export interface LoadOptions extends CallOptions {
   readonly allowUnverified?: boolean;
 }
 
-export interface LedgerClient extends ErasureCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ErasureCalls, ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -360,6 +362,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       acknowledged.note(contextId, answer.latestSequence);
       return answer;
     },
+    ...conversationCalls(createClient(ConversationService, transport), call),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),

@@ -66,7 +66,7 @@ function valueText(field: string, value: unknown): string {
     : String(value);
 }
 
-function boundOf(name: string, time: PointInTime | undefined): bigint {
+export function boundOf(name: string, time: PointInTime | undefined): bigint {
   if (time === undefined) return 0n;
   const ns = typeof time === "string" ? parseTime(time, Date.now()) : nanosecondsOf(time);
   if (ns === undefined)

@@ -126,6 +126,9 @@ export const limits = {
   /** Answer of one Get, of one Snapshot or Load message, and a snapshot of the first implementation, packed or not. */
   answerBytesMax: 64 * MiB,
   listContextsMax: 1000,
+  /** Conversations in one page of a list. */
+  conversationsDefault: 20,
+  conversationsMax: 1000,
   listContextsDefault: 100,
   /** Contexts, erased ones included, that one page of a list by last change looks at. */
   listRecentSearchedMax: 50_000,

@@ -12,6 +12,7 @@ import backup from "../../../proto/converge/ledger/v1/backup.proto" with { type:
 import access from "../../../proto/converge/ledger/v1/access.proto" with { type: "text" };
 import cluster from "../../../proto/converge/ledger/v1/cluster.proto" with { type: "text" };
 import consumer from "../../../proto/converge/ledger/v1/consumer.proto" with { type: "text" };
+import conversations from "../../../proto/converge/ledger/v1/conversations.proto" with { type: "text" };
 import discovery from "../../../proto/converge/ledger/v1/discovery.proto" with { type: "text" };
 import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { type: "text" };
 import integrity from "../../../proto/converge/ledger/v1/integrity.proto" with { type: "text" };
@@ -29,6 +30,7 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/ledger/v1/access.proto": access,
   "converge/ledger/v1/cluster.proto": cluster,
   "converge/ledger/v1/consumer.proto": consumer,
+  "converge/ledger/v1/conversations.proto": conversations,
   "converge/ledger/v1/discovery.proto": discovery,
   "converge/ledger/v1/erasure.proto": erasure,
   "converge/ledger/v1/integrity.proto": integrity,

@@ -1,0 +1,66 @@
+/**
+ * The line of a conversation in a list.
+ *
+ * @module
+ */
+
+import { shortened } from "../core/json-view.ts";
+import type { Conversation } from "./conversation.ts";
+import type { Message } from "./message.ts";
+import { totalsOf } from "./turns.ts";
+
+export interface Summary extends Pick<Conversation, "id" | "source"> {
+  /** Empty if the source names none. */
+  readonly user: string;
+  /** On one line, and shortened. */
+  readonly firstQuestion: string;
+  /** The number of the user's messages. */
+  readonly turns: number;
+  readonly toolCalls: number;
+  readonly failures: number;
+  readonly inputTokens: bigint;
+  readonly outputTokens: bigint;
+  readonly cost: number | undefined;
+  readonly startedAtNs: bigint;
+  readonly erasedEntries: number;
+  /** Why the other fields may be incomplete; usually empty. */
+  readonly problem: string;
+}
+
+export function summaryOf({ id, source, user = "", members, messages }: Conversation): Summary {
+  const { calls, failures, input, output } = totalsOf(messages);
+  const questions = messages.filter(isQuestion);
+  const costs = messages.flatMap(({ cost }) => cost ?? []);
+  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
+  const question = questions
+    .values()
+    .flatMap(({ parts }) => parts)
+    .find(({ kind }) => kind === "text");
+  return {
+    id,
+    source,
+    user,
+    firstQuestion: question?.kind === "text" ? shortened(question.text.trim()).replaceAll(/\s+/g, " ") : "",
+    turns: questions.length,
+    toolCalls: calls,
+    failures: failures.length,
+    inputTokens: unsigned(input),
+    outputTokens: unsigned(output),
+    cost: costs.length === 0 ? undefined : costs.reduce((sum, cost) => sum + cost),
+    startedAtNs: unsigned(messages[0]?.timeNs),
+    erasedEntries: members.reduce((sum, { erased }) => sum + erased, 0),
+    problem: unreadable === 0 ? "" : `${unreadable} of its entries cannot be decoded`,
+  };
+}
+
+/** Returns 0 for a stored number that is no count or time. */
+export function unsigned(value: number | bigint = 0): bigint {
+  return value > 0 && value < 2 ** 63 ? BigInt(typeof value === "number" ? Math.round(value) : value) : 0n;
+}
+
+/** Some frameworks send a tool's result, or the task of a subagent, in the user's role. */
+function isQuestion({ role, agent, parts }: Message): boolean {
+  return (
+    role === "user" && agent === undefined && parts.some(({ kind }) => kind !== "result" && kind !== "notice")
+  );
+}
