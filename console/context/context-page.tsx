@@ -3,15 +3,17 @@ import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { TrustedKey } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
-import { address, go, parameter } from "../shell/router.ts";
+import { address, contextLink, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
+import { tracePrefixOf } from "../traces/links.ts";
 import { TraceListLink } from "../traces/trace-list-link.tsx";
 import { Omissions, Totals, TracesLink } from "./conversation-facts.tsx";
 import { ConversationView } from "./conversation-view.tsx";
 import { EntryList, type Folds, toggled } from "./entry-list.tsx";
 import type { FeedState } from "./feed.ts";
 import { parseSequence } from "./jump.ts";
-import { Actions, Finder, linkTo } from "./tools.tsx";
+import { MemberLinks, useMembers } from "./member-links.tsx";
+import { Actions, Finder, linkTo, MessageFinder } from "./tools.tsx";
 import { useFeed, type Wanted } from "./use-feed.ts";
 import { useShape } from "./use-shape.ts";
 import { useTranscript } from "./use-transcript.ts";
@@ -29,6 +31,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     at,
     key: parameter("key"),
     search: parameter("search"),
+    trace: parameter("trace"),
     view: parameter("view"),
   };
   const list = useRef<HTMLDivElement>(null);
@@ -53,10 +56,13 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     isReading,
   );
   // A graph may keep a state without messages.
-  const isSilent = wanted.view === "" && transcript.state?.conversation.messages.length === 0;
+  const isSilent =
+    wanted.view === "" && format !== "otel" && transcript.state?.conversation.messages.length === 0;
   const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
   useLayoutEffect(() => (known === "trace" ? onSpans() : undefined), [known, feed]);
   const isChat = (showsChat.current = shape === "conversation");
+  const isTraced = isChat && format === "otel";
+  const members = useMembers(contextId, transcript.state);
   const state: FeedState = isChat
     ? {
         ...feed.state.value,
@@ -85,7 +91,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   };
   const onLive = (): void => {
     if (problem !== "") open({});
-    else if (isPaused) open({ at: undefined });
+    else if (isPaused) open({ at: undefined, trace: "" });
     else setReading((isHeld.current = true));
   };
   // So that Back returns to the entry that was opened.
@@ -93,7 +99,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     const link = (target as Element).closest(".feed a:not([target])")?.getAttribute("href");
     const opened = /\/(?:e|why)\/(\d+)\/[^/]+$/.exec(link ?? "")?.[1];
     const view = shape ?? (known ? "table" : wanted.view);
-    if (opened) history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view }));
+    if (opened && !isTraced) history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view }));
   };
   const status = problem || outage.value ? "not live" : !isOpen ? "loading" : isPaused ? "paused" : "live";
   return (
@@ -119,6 +125,11 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
               Show as {shape ? "table" : known}
             </a>
           )}
+          {isTraced && tracePrefixOf(contextId) !== undefined && (
+            <a class="button" href={contextLink(contextId)}>
+              Show as trace
+            </a>
+          )}
           <TraceListLink contextId={contextId} entries={state.entries} />
           {!shape && (
             <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
@@ -126,20 +137,25 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
             </button>
           )}
         </Heading>
-        <Finder wanted={wanted} state={state} open={open} isChat={isChat} />
+        {isTraced ? (
+          <MessageFinder wanted={wanted} open={open} />
+        ) : (
+          <Finder wanted={wanted} state={state} open={open} isChat={isChat} />
+        )}
         <div class="feed-actions">
           {chat && <Totals of={chat} wanted={wanted} />}
-          {isOpen && (
+          {isOpen && !isTraced && (
             <span class="muted">
               {count(latest)} {latest === 1n ? "entry" : "entries"}
             </span>
           )}
-          {known === "conversation" && <TracesLink contextId={contextId} />}
-          <Actions wanted={wanted} state={state} open={open} />
+          <MemberLinks contextId={contextId} of={members} />
+          {known === "conversation" && format !== "otel" && <TracesLink contextId={contextId} />}
+          {!isTraced && <Actions wanted={wanted} state={state} open={open} />}
           <TrustedKey contextId={contextId} />
         </div>
         <Problem text={problem} />
-        <Notices state={state} at={at} />
+        <Notices state={state} at={isTraced ? undefined : at} />
         {chat && <Omissions of={chat} />}
       </div>
       <div class="page" onClick={keepPlace}>

@@ -8,15 +8,18 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
 import { totalsOf } from "../../src/conversations/turns.ts";
+import { shortened } from "../../src/core/json-view.ts";
 import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
+import { Text } from "../shell/parts.tsx";
 import { contextLink, tracesLink } from "../shell/router.ts";
 import { findTraces } from "./find-traces.ts";
-import type { TranscriptState } from "./transcript.ts";
+import { traceOf } from "./rows.ts";
+import type { Traced, TranscriptState } from "./transcript.ts";
 import type { Wanted } from "./use-feed.ts";
 
 export function Totals({
-  of: { conversation },
+  of: { conversation, traced },
   wanted,
 }: {
   readonly of: TranscriptState;
@@ -26,17 +29,31 @@ export function Totals({
     () => totalsOf(conversation.messages),
     [conversation],
   );
+  const failed = useMemo(
+    () => conversation.messages.filter((message) => totalsOf([message]).failures.length > 0),
+    [conversation],
+  );
   const facts = [
+    conversation.user !== undefined && `User ${shortened(conversation.user)}`,
     counted(messages, "message"),
     calls > 0 && counted(calls, "tool call"),
     input + output > 0 && tokensText(input, output),
   ];
-  const next = failures.find((sequence) => sequence > (wanted.at ?? 0n)) ?? failures[0];
+  const { contextId, at = 0n, trace } = wanted;
+  const passed = failed.findLastIndex((message) => traceOf(message) === trace && message.sequence <= at);
+  const next = failed[(passed + 1) % failed.length];
   return (
     <span>
-      {facts.filter(Boolean).join(" · ")}{" "}
+      <Text of={facts.filter(Boolean).join(" · ")} />{" "}
       {next !== undefined && (
-        <a class="badge bad" href={contextLink(wanted.contextId, next)} title="Go to the next failure">
+        <a
+          class="badge bad"
+          href={contextLink(contextId, next.sequence, {
+            trace: traceOf(next),
+            view: traced && "conversation",
+          })}
+          title="Go to the next failure"
+        >
           {count(failures.length)} failed
         </a>
       )}
@@ -51,11 +68,12 @@ export function TracesLink({ contextId }: { readonly contextId: string }): JSX.E
 }
 
 export function Omissions({
-  of: { conversation, after, erasing },
+  of: { conversation, after, erasing, traced },
 }: {
   readonly of: TranscriptState;
 }): JSX.Element | null {
   const { unreadable, lacksBeginning } = conversation;
+  if (traced) return <TraceOmissions of={traced} conversation={conversation} />;
   const sentences = [
     after > 0n
       ? `This conversation is too large for the page: messages and totals are those from entry ${count(after + 1n)} on.`
@@ -67,4 +85,23 @@ export function Omissions({
   return sentences.length === 0 ? null : (
     <p class="notice warn">{sentences.join(" ")} The table shows all that is stored.</p>
   );
+}
+
+function TraceOmissions({
+  of: { members },
+  conversation: { messages, erased },
+}: { readonly of: Traced } & Pick<TranscriptState, "conversation">): JSX.Element | null {
+  const withheld = members.filter(({ isWithheld }) => isWithheld).length;
+  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
+  const hasText = messages.some(({ parts }) => parts.some(({ kind }) => kind === "text"));
+  const sentences = [
+    withheld > 0 &&
+      `Your token may not read ${counted(withheld, "trace")} of this conversation, so messages may be missing.`,
+    erased > 0 && `Erased, with the messages in them: ${counted(erased, "entry", "entries")}.`,
+    unreadable > 0 && `${counted(unreadable, "span")} could not be read.`,
+    !hasText &&
+      withheld + erased === 0 &&
+      "The traces hold no text of messages. Many instrumentations record it only if you turn that on.",
+  ].filter(Boolean);
+  return sentences.length === 0 ? null : <p class="notice warn">{sentences.join(" ")}</p>;
 }

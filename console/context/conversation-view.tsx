@@ -12,14 +12,13 @@ import { TurnView } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
 import { shortened } from "../../src/core/json-view.ts";
 import { Payload, Summary } from "../payload/payload.tsx";
-import { ProofBadge, useProofs } from "../proof/proofs.tsx";
-import { weaker } from "../proof/state.ts";
+import { useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
-import { parameter, whyLink } from "../shell/router.ts";
-import { SequenceLink } from "./entry-row.tsx";
+import { contextLink, parameter } from "../shell/router.ts";
+import { EntrySource, SpanSource } from "./message-source.tsx";
 import { placeOf } from "./place.ts";
-import { entriesOf, type Row, rowFilter, rowsOf } from "./rows.ts";
+import { entriesIn, entriesOf, type Row, rowFilter, rowsOf, traceOf } from "./rows.ts";
 import { type Reading, useScrolling } from "./scrolling.ts";
 import type { Direction } from "./stretch.ts";
 import { linkTo } from "./tools.tsx";
@@ -42,14 +41,16 @@ const step = 30;
 const shownMax = 120;
 
 export function ConversationView({ wanted, state, reading }: Props): JSX.Element {
-  const { contextId, key, search, at } = wanted;
+  const { contextId, key, search, at, trace } = wanted;
   const all = useMemo(() => rowsOf(state), [state]);
   const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted))), [all]);
-  const [place] = useState(() =>
-    at === undefined || at > state.through
-      ? undefined
-      : placeOf(rows, at, state.entries.get(at), parameter("words")),
-  );
+  const [place] = useState(() => {
+    const entries = entriesIn(state, trace);
+    if (at !== undefined)
+      return trace === "" && at > state.through ? undefined : placeOf(rows, at, entries, parameter("words"));
+    const row = rows.find(({ turn }) => trace !== "" && turn && traceOf(turn.message) === trace);
+    return row && { row, isExact: true };
+  });
   const [window, setWindow] = useState<Window>(() => {
     const index = place && rows.indexOf(place.row);
     return index === undefined ? { from: rows.length - step } : { from: index - step / 2, to: index + step };
@@ -74,26 +75,26 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
 
   const proofOf = useProofs(
     contextId,
-    useMemo(() => [...new Set(shown.flatMap(({ entries }) => entries))], [shown]),
+    useMemo(() => (state.traced ? [] : [...new Set(shown.flatMap(({ entries }) => entries))]), [shown]),
   );
-  const source = ([entry, ...others]: readonly Entry[]): JSX.Element | undefined =>
-    entry && (
-      <>
-        <span>
-          entry <SequenceLink contextId={contextId} entry={entry} />
-        </span>
-        <a href={whyLink(contextId, entry.sequence)} aria-label={`Why entry ${entry.sequence}`}>
-          why
-        </a>
-        <ProofBadge state={others.map(proofOf).reduce(weaker, proofOf(entry))} />
-      </>
+  const source = (entries: readonly Entry[], inTrace = ""): JSX.Element =>
+    inTrace === "" ? (
+      <EntrySource contextId={contextId} entries={entries} proofOf={proofOf} />
+    ) : (
+      <SpanSource contextId={inTrace} entries={entries} />
     );
   const drawn = (row: Row, index: number): JSX.Element => {
     const { turn, entries } = row;
     const isMarked = row.key === place?.row.key;
     return (
       <OfAgent key={row.key} name={turn?.message.agent} previous={shown[index - 1]?.turn?.message.agent}>
-        {isMarked && !place.isExact && (
+        {isMarked && !place.isExact && trace !== "" && (
+          <p class="remark">
+            That span holds no message. This is the nearest one.{" "}
+            <a href={contextLink(trace, at)}>Show the span</a>
+          </p>
+        )}
+        {isMarked && !place.isExact && trace === "" && (
           <p class="remark">
             {at !== undefined && at <= state.after
               ? `Entry ${at} is before the part that is shown.`
@@ -105,7 +106,7 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
           <TurnView
             of={turn}
             isMarked={isMarked}
-            aside={(message) => source(entriesOf(message, state.entries))}
+            aside={(message) => source(entriesOf(message, state), traceOf(message))}
           />
         ) : (
           <div class="no-message" aria-current={isMarked} tabIndex={isMarked ? -1 : undefined}>

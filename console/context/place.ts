@@ -23,26 +23,25 @@ const candidatesMax = 30;
 const probeLength = 60;
 const searchedLengthMax = 20_000;
 
-/** Among the messages that the entry holds, prefers the one with the most of `words`, and then the nearest. */
+/** `entries` are those of the context that `at` is in. Among the messages that the entry holds, prefers the one with the most of `words`, and then the nearest. */
 export function placeOf(
   rows: readonly Row[],
   at: bigint,
-  entry: Entry | undefined,
+  entries: ReadonlyMap<bigint, Entry>,
   words: string,
 ): Place | undefined {
   const terms = termsOf(words);
   const ranked = rows
     .map((row) => ({
       row,
-      distance: row.entries.reduce(
-        (least, { sequence }) => Math.min(least, Math.abs(Number(sequence - at))),
-        2 ** 53,
-      ),
+      distance: row.entries
+        .filter((entry) => entries.get(entry.sequence) === entry)
+        .reduce((least, { sequence }) => Math.min(least, Math.abs(Number(sequence - at))), 2 ** 53),
       score: terms.size && termsOf(partsOf(row).flatMap(textsOf).join(" ")).intersection(terms).size,
     }))
     .sort((one, other) => one.distance - other.distance);
   const [nearest] = ranked;
-  const payload = new TextDecoder().decode(entry?.payload);
+  const payload = new TextDecoder().decode(entries.get(at)?.payload);
   const isInEntry = (part: Part): boolean => {
     const probe = probeOf(part);
     return probe !== "" && textMatcher(probe)(payload);

@@ -17,7 +17,8 @@ export interface Row {
   readonly turn?: Turn;
 }
 
-export function rowsOf({ conversation, entries, through }: TranscriptState): Row[] {
+export function rowsOf(state: TranscriptState): Row[] {
+  const { conversation, entries, through } = state;
   const erased = [...entries.values()].filter((entry) => entry.erased && entry.sequence <= through);
   const others = [
     ...Map.groupBy(erased, (entry) => entry.erased?.recordSequence).values(),
@@ -30,7 +31,7 @@ export function rowsOf({ conversation, entries, through }: TranscriptState): Row
   for (const turn of turnsOf(conversation.messages)) {
     const row = {
       key: turn.key,
-      entries: messagesOf(turn).flatMap((message) => entriesOf(message, entries)),
+      entries: messagesOf(turn).flatMap((message) => entriesOf(message, state)),
       turn,
     };
     for (let next = others.at(-1); next && startOf(next) < startOf(row); next = others.at(-1))
@@ -41,11 +42,20 @@ export function rowsOf({ conversation, entries, through }: TranscriptState): Row
 }
 
 /** Returns the entries that hold a message, its own first. */
-export function entriesOf(
-  { sequence = 0n, alsoIn = [] }: Message,
-  entries: TranscriptState["entries"],
-): Entry[] {
+export function entriesOf(message: Message, state: TranscriptState): Entry[] {
+  const { sequence = 0n, alsoIn = [] } = message;
+  const entries = entriesIn(state, traceOf(message));
   return [sequence, ...alsoIn].flatMap((each) => entries.get(each) ?? []);
+}
+
+/** Returns the entries of a trace of the conversation, or with "" those of its own context. */
+export function entriesIn({ entries, traced }: TranscriptState, trace: string): TranscriptState["entries"] {
+  return traced?.entries.get(trace) ?? entries;
+}
+
+/** Returns "" for a message of the conversation's own context. */
+export function traceOf(message: Message & { readonly contextId?: string }): string {
+  return message.contextId ?? "";
 }
 
 function startOf({ entries }: Row): bigint {

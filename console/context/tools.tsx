@@ -23,8 +23,23 @@ interface Props {
   readonly open: (change: Partial<Wanted>) => void;
 }
 
-export function linkTo({ contextId, at, key, search, view }: Wanted): string {
-  return contextLink(contextId, at, { key, search, view });
+export function linkTo({ contextId, at, key, search, trace, view }: Wanted): string {
+  // A table shows the context's own entries.
+  if (trace !== "" && view === "table") return contextLink(contextId, undefined, { key, search, view });
+  return contextLink(contextId, at, { key, search, trace, view });
+}
+
+/** Keys and sequences mean nothing across the traces of a conversation, so it has only this form. */
+export function MessageFinder({ wanted, open }: Omit<Props, "state">): JSX.Element {
+  const onSubmit = submitted((field) =>
+    open({ search: field("search"), at: undefined, trace: "", view: "conversation" }),
+  );
+  return (
+    <form class="row" role="search" onSubmit={onSubmit}>
+      <Field label="Search" name="search" hint="Text in messages" given={wanted.search} />
+      <button>Show</button>
+    </form>
+  );
 }
 
 export function Finder({ wanted, state, open, isChat }: Props & { readonly isChat: boolean }): JSX.Element {

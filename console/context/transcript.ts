@@ -5,6 +5,7 @@
  */
 
 import { signal } from "@preact/signals";
+import type { Conversation as WholeConversation } from "../../src/conversations/conversation.ts";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -16,15 +17,22 @@ import { type Bound, type Get, type Range, readStretch, walk } from "./stretch.t
 
 export interface TranscriptSource {
   readonly get: Get;
-  readonly openReader: () => Promise<Reader>;
+  readonly openReader: () => Reader;
   /** How much is read at first, from the newest entry back. It must leave the reader room for new entries. */
   readonly bound: Bound;
+}
+
+export interface Traced extends Pick<WholeConversation, "id" | "members"> {
+  /** Those of each member that the caller may read. */
+  readonly entries: ReadonlyMap<string, TranscriptState["entries"]>;
 }
 
 export interface TranscriptState extends Range {
   readonly conversation: Conversation;
   /** Oldest first. It grows in place until `edition` changes. */
   readonly entries: ReadonlyMap<bigint, Entry>;
+  /** Set if the messages come from traces. `entries` is empty then. */
+  readonly traced?: Traced;
   readonly damaged: readonly bigint[];
   /** How many entries are left out because their erasure is recorded, though they still have their contents. */
   readonly erasing: number;
@@ -74,7 +82,7 @@ export class Transcript {
   async #open(latest: bigint): Promise<Reader> {
     const { get, bound } = this.#source;
     const tail = await readStretch(get, unfiltered, { after: 0n, through: latest }, "older", bound);
-    const reader = this.#restart(await this.#source.openReader(), tail.entries.toReversed());
+    const reader = this.#restart(this.#source.openReader(), tail.entries.toReversed());
     [this.#after, this.#through, this.#damaged] = [tail.after, latest, tail.damaged.toReversed()];
     return reader;
   }

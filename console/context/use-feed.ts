@@ -14,6 +14,8 @@ import type { Filter } from "./stretch.ts";
 export interface Wanted extends Filter {
   readonly contextId: string;
   readonly at: bigint | undefined;
+  /** In a traced conversation: the trace that `at` is an entry of. */
+  readonly trace: string;
   readonly view: string;
 }
 
@@ -25,11 +27,11 @@ export function useLifetime(inputs: readonly unknown[]): AbortSignal {
 }
 
 export function useFeed(
-  { contextId, key, search, at }: Wanted,
+  { contextId, key, search, at, trace }: Wanted,
   attempt: number,
   isReading: () => boolean,
 ): Feed {
-  const signal = useLifetime([contextId, key, search, at, attempt]);
+  const signal = useLifetime([contextId, key, search, at, trace, attempt]);
   const feed = useMemo(
     () =>
       new Feed(
@@ -39,7 +41,7 @@ export function useFeed(
           explain,
         },
         { key, search },
-        at,
+        trace === "" ? at : undefined,
       ),
     [signal],
   );

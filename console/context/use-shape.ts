@@ -1,9 +1,12 @@
 import { useMemo } from "preact/hooks";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { type Format, formatOf } from "../../src/conversations/formats/recognise.ts";
+import type { ConversationSource } from "../../src/conversations/conversation.ts";
+import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
+import { formatOf } from "../../src/conversations/formats/recognise.ts";
 import { isTrace } from "../payload/reading.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";
+import { tracePrefixOf } from "../traces/links.ts";
 import type { Feed } from "./feed.ts";
 import { readStretch } from "./stretch.ts";
 import type { Wanted } from "./use-feed.ts";
@@ -15,26 +18,31 @@ export interface Shapes {
   readonly known: Shape | undefined;
   /** The shape that is shown; undefined for the table. Traces have a page of their own. */
   readonly shape: Shape | undefined;
-  readonly format: Format | undefined;
+  readonly format: ConversationSource | undefined;
 }
 
 const sampleBound = { entries: 50, bytes: 4 * 2 ** 20 };
 
 /** Once it is known the shape stays, so that the page does not change under the reader. */
 export function useShape(
-  { contextId, key, search, at, view }: Wanted,
+  { contextId, key, search, at, trace, view }: Wanted,
   feed: Feed,
   isReading: boolean,
 ): Shapes {
   const { entries, isOpen, isAttached, latest } = feed.state.value;
-  const context = useMemo<{ format?: Format | undefined }>(() => ({}), [contextId]);
+  const context = useMemo<{ format?: ConversationSource | undefined }>(() => ({}), [contextId]);
+  const isTraceAsChat = view === "conversation" && tracePrefixOf(contextId) !== undefined;
+  const sourceOf = (some: readonly Entry[]): ConversationSource | undefined =>
+    isTraceAsChat
+      ? "otel"
+      : (formatOf(some) ?? (some.some((entry) => pointedTrace(contextId, entry)) ? "otel" : undefined));
   const shapeOf = (some: readonly Entry[]): Shape | undefined => {
-    if (isTrace(some)) return "trace";
-    const format = formatOf(some);
+    if (!isTraceAsChat && isTrace(some)) return "trace";
+    const format = sourceOf(some);
     context.format = format ?? context.format;
     return format && "conversation";
   };
-  const found = useMemo(() => ({ shape: shapeOf(entries) }), [feed, isOpen]);
+  const found = useMemo(() => ({ shape: shapeOf(entries) }), [feed, isOpen, isTraceAsChat]);
   if (!isReading && isAttached) found.shape ??= shapeOf(entries);
 
   // The entries that pass a filter may not show that their context is a conversation.
@@ -54,11 +62,12 @@ export function useShape(
     },
     [contextId, needsSample],
   );
-  context.format ??= sample && formatOf(sample.entries);
+  context.format ??= sample && sourceOf(sample.entries);
   // A conversation is not given up for a moment while the next feed opens.
   const staysChat = context.format !== undefined && (isAsked || !isOpen);
   const known = found.shape ?? (staysChat ? "conversation" : undefined);
-  const isTable =
-    view === "" ? search !== "" || (at !== undefined && known !== "conversation") : view === "table";
+  // The context of a traced conversation has only pointers, and none of its entries is a message.
+  const mayBeMessage = known === "conversation" && (context.format !== "otel" || trace !== "");
+  const isTable = view === "" ? search !== "" || (at !== undefined && !mayBeMessage) : view === "table";
   return { known, shape: isTable || known === "trace" ? undefined : known, format: context.format };
 }

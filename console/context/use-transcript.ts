@@ -1,11 +1,13 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
+import { clientPort } from "../../src/conversations/client-port.ts";
+import type { ConversationSource } from "../../src/conversations/conversation.ts";
 import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
-import { openReader } from "../../src/conversations/formats/open-reader.ts";
-import type { Format } from "../../src/conversations/formats/recognise.ts";
+import { readerOf } from "../../src/conversations/formats/recognise.ts";
 import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
 import { explain, ledger } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";
+import { TracedTranscript } from "./traced-transcript.ts";
 import { Transcript, type TranscriptState } from "./transcript.ts";
 import { useLifetime } from "./use-feed.ts";
 
@@ -22,7 +24,7 @@ const bound = { entries: readLimits.entries / 2, bytes: readLimits.bytes / 2 };
 /** Reads the conversation while a format is given. The feed says how far the context goes. */
 export function useTranscript(
   contextId: string,
-  format: Format | undefined,
+  format: ConversationSource | undefined,
   feed: Feed,
   isPaused: boolean,
 ): LoadedTranscript {
@@ -31,12 +33,14 @@ export function useTranscript(
   // The transcript outlasts the feed, which changes with every jump and search.
   const kept = useMemo(() => {
     const transcript =
-      format &&
-      new Transcript({
-        get: (range) => ledger.get(contextId, { ...range, signal }),
-        openReader: () => openReader(format),
-        bound,
-      });
+      format === "otel"
+        ? new TracedTranscript(contextId, clientPort(ledger, { signal }))
+        : format &&
+          new Transcript({
+            get: (range) => ledger.get(contextId, { ...range, signal }),
+            openReader: () => readerOf(format),
+            bound,
+          });
     return { transcript, work: Promise.resolve() };
   }, [signal]);
   const { transcript } = kept;
@@ -51,7 +55,7 @@ export function useTranscript(
       setOutcome({ of: stop, problem: "" });
       for (;;) {
         await pause(everyMs, stop);
-        await transcript.update(feed.state.peek().latest);
+        if (!document.hidden) await transcript.update(feed.state.peek().latest);
       }
     };
     kept.work = kept.work.then(follow).catch((error: unknown) => {

@@ -8,6 +8,7 @@ import type { JSX } from "preact";
 import { listedPrefix } from "../../src/client/context-pattern.ts";
 import { ContextList, useContexts, wantedContexts } from "../contexts/context-list.tsx";
 import type { Shown, Wanted } from "../contexts/listing.ts";
+import { NewestConversations } from "../conversations/newest-conversations.tsx";
 import { Command } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
@@ -50,6 +51,7 @@ function Overview({ prefix }: { readonly prefix: string }): JSX.Element {
       ) : (
         <>
           <SearchBox prefix={prefix} />
+          <NewestConversations prefix={prefix} />
           <Activity prefix={prefix} />
           <div class="overview">
             <Folders prefix={prefix} />

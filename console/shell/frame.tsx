@@ -41,7 +41,14 @@ export function Frame({ children }: Parent): JSX.Element {
 }
 
 function Pages(): JSX.Element {
-  const names = ["Contexts", "Search", "Traces", "Verify", ...(may("operate") ? ["Cluster", "Health"] : [])];
+  const names = [
+    "Contexts",
+    "Conversations",
+    "Search",
+    "Traces",
+    "Verify",
+    ...(may("operate") ? ["Cluster", "Health"] : []),
+  ];
   const link = (name: string): JSX.Element => {
     const page = name.toLowerCase();
     return (

@@ -6,6 +6,12 @@ import { route } from "./router.ts";
 
 const HomePage = lazy(async () => (await import("../home/home-page.tsx")).HomePage);
 
+const ConversationsPage = lazy(
+  async () => (await import("../conversations/conversations-page.tsx")).ConversationsPage,
+);
+
+const MemberPage = lazy(async () => (await import("../context/member-page.tsx")).MemberPage);
+
 const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
 
 const TracesPage = lazy(async () => (await import("../traces/traces-page.tsx")).TracesPage);
@@ -27,8 +33,11 @@ export function Page(): JSX.Element {
       return <HomePage />;
     case "search":
       return <SearchPage />;
-    case "context":
+    case "conversations":
+      return <ConversationsPage />;
     case "member":
+      return <MemberPage contextId={now.contextId} />;
+    case "context":
       return <ContextOrTrace contextId={now.contextId} />;
     case "traces":
       return <TracesPage />;

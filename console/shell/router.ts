@@ -7,7 +7,7 @@
 import { computed, signal } from "@preact/signals";
 import { basePathOf } from "./base-path.ts";
 
-const namedPages = ["search", "traces", "verify", "cluster", "health"] as const;
+const namedPages = ["conversations", "search", "traces", "verify", "cluster", "health"] as const;
 
 export type Route =
   | { readonly page: "contexts" | (typeof namedPages)[number] | "unknown" }
@@ -81,6 +81,10 @@ export function whyLink(contextId: string, sequence: bigint): string {
 /** Takes the parameters of `GET /v1/search`. */
 export function searchLink(query: Query = {}): string {
   return pageLink("search", query);
+}
+
+export function conversationsLink(query: Query = {}): string {
+  return pageLink("conversations", query);
 }
 
 export function tracesLink(query: Query = {}): string {

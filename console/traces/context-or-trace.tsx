@@ -14,7 +14,9 @@ export function ContextOrTrace({ contextId }: { readonly contextId: string }): J
   const [keyOfSpans, setKeyOfSpans] = useState<string>();
   const hasSpans =
     key === keyOfSpans || (key === "" && tracePrefixOf(contextId)?.endsWith(defaultPrefix) === true);
-  const isWanted = parameter("view") !== "table" && parameter("search") === "";
+  const view = parameter("view");
+  const isChat = view === "conversation" && tracePrefixOf(contextId) !== undefined;
+  const isWanted = view !== "table" && !isChat && parameter("search") === "";
   return hasSpans && isWanted ? (
     <TracePage contextId={contextId} />
   ) : (

@@ -12,13 +12,15 @@ interface LinksProps {
   readonly conversation: string;
   /** Of the traces. */
   readonly prefix: string;
+  readonly service: string;
 }
 
 /** Links the contexts that hold a conversation's messages. Offers searches if none is found. */
-export function ConversationLinks({ conversation, prefix }: LinksProps): JSX.Element | null {
+export function ConversationLinks(props: LinksProps): JSX.Element | null {
+  const { conversation, prefix, service } = props;
   const { value, problem } = useLoaded(
-    (signal) => contextsOf(conversation, prefix, signal),
-    [conversation, prefix],
+    (signal) => contextsOf(props, signal),
+    [conversation, prefix, service],
   );
   if (value === undefined && problem === undefined) return null;
   const ids = value ?? [];
@@ -40,10 +42,16 @@ export function ConversationLinks({ conversation, prefix }: LinksProps): JSX.Ele
   );
 }
 
-async function contextsOf(conversation: string, prefix: string, signal: AbortSignal): Promise<string[]> {
+async function contextsOf(
+  { conversation, prefix, service }: LinksProps,
+  signal: AbortSignal,
+): Promise<string[]> {
   const tenant = prefix.endsWith(defaultPrefix) ? prefix.slice(0, -defaultPrefix.length) : "";
-  const candidates = adapterPrefixes
-    .map((adapter) => tenant + adapter + segmentOf(conversation))
+  const candidates = [
+    ...(service === "" ? [] : [`${prefix}${segmentOf(service)}/`]),
+    ...adapterPrefixes.map((adapter) => tenant + adapter),
+  ]
+    .map((folder) => folder + segmentOf(conversation))
     .filter((id) => may(`read:${id}`));
   const firsts = await Promise.all(
     candidates.map((id) => Array.fromAsync(ledger.list({ prefix: id, limit: 1, signal }))),

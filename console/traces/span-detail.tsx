@@ -10,7 +10,8 @@ import { Tree } from "../payload/tree.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { entryLink, whyLink } from "../shell/router.ts";
+import { conversationLink, entryLink, whyLink } from "../shell/router.ts";
+import { tracePrefixOf } from "./links.ts";
 import { Logs } from "./entry-lists.tsx";
 import type { TraceLog, TraceSpan } from "./records.ts";
 import { recordOf } from "../../src/conversations/formats/otel/records.ts";
@@ -103,6 +104,11 @@ export function EntrySource({
   return (
     <span class="span-source">
       <a href={entryLink(contextId, entry.sequence)}>Entry {`${entry.sequence}`} and evidence</a> ·{" "}
+      {tracePrefixOf(contextId) !== undefined && (
+        <>
+          <a href={conversationLink(contextId, entry.sequence)}>In the conversation</a> ·{" "}
+        </>
+      )}
       <a href={whyLink(contextId, entry.sequence)}>Why</a> <ProofBadge state={proofOf(entry)} />
     </span>
   );

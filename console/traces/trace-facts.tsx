@@ -44,7 +44,7 @@ export function TraceFacts({ contextId, rows, traces, hasTitle }: FactsProps): J
           ))}
         {prefix !== undefined && named && (
           <span>
-            Conversation{" "}
+            All traces of{" "}
             <a href={tracesLink(listQuery(prefix, named.service, named.conversation))}>
               <Text of={named.conversation} />
             </a>

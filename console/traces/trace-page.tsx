@@ -6,10 +6,11 @@ import { duration, rowsOf } from "../payload/spans.ts";
 import { TrustedKey } from "../proof/proofs.tsx";
 import { count, counted } from "../shell/format.ts";
 import { Badge, Heading, Text } from "../shell/parts.tsx";
-import { address, contextLink, entryLink, parameter } from "../shell/router.ts";
+import { address, contextLink, conversationLink, entryLink, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
 import { Branches, matchingRows, type SpanRow, unfoldedRows } from "./branches.ts";
 import { Logs, OtherEntries } from "./entry-lists.tsx";
+import { tracePrefixOf } from "./links.ts";
 import { Missing } from "./missing.tsx";
 import type { TraceSpan } from "./records.ts";
 import { EntrySource, SpanDetail } from "./span-detail.tsx";
@@ -38,6 +39,7 @@ export function TracePage({ contextId }: { readonly contextId: string }): JSX.El
   const rows = useMemo(() => rowsOf(spans), [spans]);
   const axes = useMemo(() => new Set(rows.map(({ axis }) => axis)).size, [rows]);
   const root = axes === 1 ? rows.find(({ span }) => span.parentId === "")?.span : undefined;
+  const isOfReceiver = tracePrefixOf(contextId) !== undefined;
   const isReading = !isOpen || (through < latest && !isFull);
   const status = problem || outage.value ? "not live" : isFull ? "incomplete" : isOpen ? "live" : "loading";
   return (
@@ -53,6 +55,11 @@ export function TracePage({ contextId }: { readonly contextId: string }): JSX.El
           <button type="button" onClick={() => setAttempt(attempt + 1)}>
             Try again
           </button>
+        )}
+        {isOfReceiver && rows.length > 0 && (
+          <a class="button" href={conversationLink(contextId)}>
+            Read the conversation
+          </a>
         )}
         <a class="button" href={contextLink(contextId, undefined, { key, view: "table" })}>
           Show as table

@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import { duration } from "../payload/spans.ts";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { contextLink, tracesLink } from "../shell/router.ts";
+import { contextLink, conversationLink, tracesLink } from "../shell/router.ts";
 import type { TraceFilter } from "./trace-listing.ts";
 import type { TraceSummary } from "./trace-summary.ts";
 
@@ -70,7 +70,12 @@ export function TraceTable({ traces, sort, query }: TableProps): JSX.Element {
     <div class="card flush">
       <table class="trace-table" aria-label="Traces">
         <thead>
-          <tr>{columns.map(head)}</tr>
+          <tr>
+            {columns.map(head)}
+            <th scope="col">
+              <span class="unseen">Conversation</span>
+            </th>
+          </tr>
         </thead>
         <tbody>
           {sorted(traces, sort).map((trace) => (
@@ -120,6 +125,7 @@ function TraceRow({
         <td class="number" data-unit="spans">
           {count(spans)}
         </td>
+        <td class="to-conversation">{spans > 0 && <a href={conversationLink(contextId)}>Conversation</a>}</td>
       </tr>
     ),
     [trace],

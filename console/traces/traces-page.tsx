@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { FilterChoice, FilterField } from "../shell/filter-fields.tsx";
 import { count, counted } from "../shell/format.ts";
 import { useAction } from "../shell/loading.ts";
 import { Heading, Problem, submitted } from "../shell/parts.tsx";
@@ -24,45 +25,24 @@ export function TracesPage(): JSX.Element {
     go(tracesLink({ ...typed, sort: parameter("sort") }));
     setAttempt(attempt + 1);
   });
-  const input = (name: keyof TraceFilter, label: string, hint: string): JSX.Element => (
-    <label class="grow">
-      {label}
-      <input
-        key={query[name]}
-        name={name}
-        defaultValue={query[name]}
-        placeholder={hint}
-        maxLength={1024}
-        autocomplete="off"
-        autocapitalize="off"
-      />
-    </label>
-  );
   return (
     <>
       <Heading title="Traces" />
       <form class="row trace-filters" role="search" onSubmit={onSubmit}>
-        {input("service", "Service", "All")}
-        {input("conversation", "Conversation", "All")}
-        <label class="grow">
-          Status
-          <select
-            name="status"
-            value={query.status}
-            onChange={({ currentTarget }) => currentTarget.form?.requestSubmit()}
-          >
-            <option value="">All</option>
-            <option value="error">Failed</option>
-            <option value="ok">OK</option>
-          </select>
-        </label>
-        {input("since", "Since", "1d or 2026-12-24")}
-        {input("until", "Until", "Now")}
-        {input("prefix", "Prefix", likelyPrefix())}
+        <FilterField name="service" label="Service" hint="All" />
+        <FilterField name="conversation" label="Conversation" hint="All" />
+        <FilterChoice name="status" label="Status" options={{ error: "Failed", ok: "OK" }} />
+        <FilterField name="since" label="Since" hint="1d or 2026-12-24" />
+        <FilterField name="until" label="Until" hint="Now" />
+        <FilterField name="prefix" label="Prefix" hint={likelyPrefix()} />
         <button>Show</button>
       </form>
       {query.conversation !== "" && (
-        <ConversationLinks conversation={query.conversation} prefix={query.prefix || likelyPrefix()} />
+        <ConversationLinks
+          conversation={query.conversation}
+          service={query.service}
+          prefix={query.prefix || likelyPrefix()}
+        />
       )}
       {["", "error", "ok"].includes(query.status) ? (
         <Traces key={key} query={query} />

@@ -1,0 +1,91 @@
+/**
+ * Reads a conversation from its traces and keeps that up to date. Its own context only points to the traces, and does not change when
+ * one of them grows, so the traces are polled: the newest ones each time, and the others in turn.
+ *
+ * @module
+ */
+
+import { signal } from "@preact/signals";
+import type { ConversationPort } from "../../src/conversations/conversation.ts";
+import { conversationIdOf } from "../../src/conversations/members.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { HeldContexts } from "./held-contexts.ts";
+import type { TranscriptState } from "./transcript.ts";
+
+const callsPerPoll = 5;
+const newestPolled = 2;
+const olderPolled = 4;
+
+export class TracedTranscript {
+  readonly state = signal<TranscriptState | undefined>(undefined);
+  readonly #contextId: string;
+  readonly #held: HeldContexts;
+  #members: readonly string[] = [];
+  #idleCalls = 0;
+  #polls = 0;
+  #needsReading = true;
+
+  constructor(contextId: string, server: ConversationPort) {
+    this.#contextId = contextId;
+    this.#held = new HeldContexts(server);
+  }
+
+  /** `latest` is the size of the conversation's own context. Calls must not overlap. */
+  async update(latest: bigint, isInDoubt = false): Promise<void> {
+    const isDue = isInDoubt || latest !== this.state.peek()?.through || ++this.#idleCalls >= callsPerPoll;
+    if (!isDue) return;
+    this.#idleCalls = 0;
+    const before = this.state.peek();
+    for (const contextId of this.#polled())
+      if (await this.#held.hasChanged(contextId)) this.#needsReading = true;
+    if (this.#needsReading) await this.#read(latest);
+    else if (before && before.through !== latest) this.state.value = { ...before, through: latest };
+  }
+
+  #polled(): Set<string> {
+    const members = this.#members;
+    const first = (this.#polls++ * olderPolled) % Math.max(1, members.length);
+    return new Set([
+      this.#contextId,
+      ...members.slice(-newestPolled),
+      ...members.slice(first, first + olderPolled),
+    ]);
+  }
+
+  async #read(latest: bigint): Promise<void> {
+    const held = this.#held;
+    const id = (await conversationIdOf(held, this.#contextId)) ?? this.#contextId;
+    const {
+      members = [],
+      user,
+      messages = [],
+      lacksBeginning = false,
+    } = (await readConversation(held, id, { marksWithheld: true })) ?? {};
+    const erased = members.reduce((sum, member) => sum + member.erased, 0);
+    this.#members = members.filter(({ isWithheld }) => !isWithheld).map(({ contextId }) => contextId);
+    this.#needsReading = false;
+    this.state.value = {
+      conversation: {
+        messages,
+        user,
+        lacksBeginning,
+        erased,
+        unreadable: [],
+        foreign: [],
+        isStale: false,
+        isFull: false,
+      },
+      entries: new Map(),
+      traced: {
+        id,
+        members,
+        entries: new Map(this.#members.map((contextId) => [contextId, held.entriesOf(contextId)])),
+      },
+      damaged: [],
+      erasing: 0,
+      after: 0n,
+      through: latest,
+      edition: held.drops + erased,
+    };
+  }
+}

@@ -1,0 +1,68 @@
+import type { JSX } from "preact";
+import type { ConversationSummary } from "../../src/client/conversations.ts";
+import { count } from "../shell/format.ts";
+import { Badge, Table, Text, Time } from "../shell/parts.tsx";
+import { contextLink, conversationsLink } from "../shell/router.ts";
+import { sourceNames } from "./listing.ts";
+
+interface TableProps {
+  readonly of: readonly ConversationSummary[];
+  /** The filters that the link of a user keeps. */
+  readonly query: Readonly<Record<string, string>>;
+}
+
+const columns = [
+  "First question",
+  "User",
+  "Last active",
+  ["Turns", "number"],
+  ["Tokens", "number"],
+  "Failures",
+] as const;
+
+export function ConversationTable({ of, query }: TableProps): JSX.Element {
+  const row = (summary: ConversationSummary): JSX.Element => {
+    const { id, source, user, firstQuestion, turns, failures, updated, erasedEntries, problem } = summary;
+    const tokens = summary.inputTokens + summary.outputTokens;
+    return (
+      <tr key={id} class={failures > 0 ? "failed-trace" : ""}>
+        <th scope="row">
+          <a href={contextLink(id, undefined, { view: "conversation" })}>
+            <Text of={firstQuestion || "No question is stored"} />
+          </a>
+          <p class="remark">
+            {source && `${sourceNames[source] ?? source} · `}
+            <Text of={id} /> {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
+          </p>
+          {problem && (
+            <p class="notice warn">
+              <Text of={problem} />
+            </p>
+          )}
+        </th>
+        <td>
+          {user && (
+            <a href={conversationsLink({ ...query, user })}>
+              <Text of={user} />
+            </a>
+          )}
+        </td>
+        <td class="muted">{updated && <Time ns={BigInt(updated.getTime()) * 1_000_000n} />}</td>
+        <td class="number" data-unit={turns === 1 ? "turn" : "turns"}>
+          {count(turns)}
+        </td>
+        <td class="number" data-unit="tokens">
+          {tokens > 0 && count(tokens)}
+        </td>
+        <td>{failures > 0 && <Badge tone="bad">{count(failures)} failed</Badge>}</td>
+      </tr>
+    );
+  };
+  return (
+    <div class="trace-table conversation-table">
+      <Table name="Conversations" columns={columns}>
+        {of.map(row)}
+      </Table>
+    </div>
+  );
+}

@@ -1,0 +1,115 @@
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { ConversationPage } from "../../src/client/conversations.ts";
+import { Command } from "../shell/copy.tsx";
+import { FilterChoice, FilterField } from "../shell/filter-fields.tsx";
+import { counted } from "../shell/format.ts";
+import { useAction } from "../shell/loading.ts";
+import { Heading, Problem, submitted } from "../shell/parts.tsx";
+import { conversationsLink, go, parameter } from "../shell/router.ts";
+import { caller, may, serverUrl } from "../shell/server.ts";
+import { ConversationTable } from "./conversation-table.tsx";
+import { joinedPages, listConversations, sourceNames } from "./listing.ts";
+
+const filterNames = ["user", "source", "failed", "since", "until", "prefix"] as const;
+type Query = Readonly<Record<(typeof filterNames)[number], string>>;
+
+const pageSize = 25;
+const serverPagesMax = 10;
+
+export function ConversationsPage(): JSX.Element {
+  const [attempt, setAttempt] = useState(0);
+  const query = Object.fromEntries(filterNames.map((name) => [name, parameter(name)])) as Query;
+  const onSubmit = submitted((field) => {
+    go(conversationsLink(Object.fromEntries(filterNames.map((name) => [name, field(name).trim()]))));
+    setAttempt(attempt + 1);
+  });
+  return (
+    <>
+      <Heading title="Conversations" />
+      <form class="row trace-filters" role="search" onSubmit={onSubmit}>
+        <FilterField name="user" label="User" hint="All" />
+        <FilterChoice name="source" label="Source" options={sourceNames} />
+        <FilterChoice name="failed" label="Failures" options={{ true: "With a failure" }} />
+        <FilterField name="since" label="Since" hint="1d or 2026-12-24" />
+        <FilterField name="until" label="Until" hint="Now" />
+        <FilterField name="prefix" label="Id begins with" hint="Anything" />
+        <button>Show</button>
+      </form>
+      {["", "true"].includes(query.failed) ? (
+        <Conversations key={JSON.stringify([query, attempt])} query={query} />
+      ) : (
+        <Problem text={`failed is "${query.failed.slice(0, 40)}": give true, or leave it out.`} />
+      )}
+    </>
+  );
+}
+
+function Conversations({ query }: { readonly query: Query }): JSX.Element {
+  const [listed, setListed] = useState<ConversationPage>();
+  const { run, isBusy, problem } = useAction();
+  const load = (): void =>
+    run(async (signal) => {
+      const filters = Object.fromEntries(Object.entries(query).filter(([, value]) => value !== ""));
+      const page = await listConversations(
+        {
+          ...filters,
+          failed: query.failed !== "",
+          limit: pageSize,
+          pageToken: listed?.nextPageToken,
+          signal,
+        },
+        serverPagesMax,
+      );
+      setListed(listed ? joinedPages([listed, page]) : page);
+    });
+  useEffect(load, []);
+  const { conversations = [], gaps = [], nextPageToken = "" } = listed ?? {};
+  const hasMore = nextPageToken !== "";
+  const isFiltered = filterNames.some((name) => query[name] !== "");
+  const amount = counted(conversations.length, "conversation");
+  return (
+    <>
+      <Problem text={problem} />
+      <Problem text={gaps.length > 0 ? `The list may be incomplete: ${gaps.slice(0, 5).join("; ")}.` : ""} />
+      <p class="muted" role="status">
+        {conversations.length > 0 && (hasMore ? `The newest ${amount}.` : `${amount}, newest first.`)}{" "}
+        {isBusy && "Loading…"} {isFiltered && <a href={conversationsLink()}>Clear the filters</a>}
+      </p>
+      {conversations.length > 0 && <ConversationTable of={conversations} query={query} />}
+      {listed?.conversations.length === 0 &&
+        (hasMore ? (
+          <p class="card">None was found among the newest contexts. There are older ones.</p>
+        ) : isFiltered ? (
+          <p class="card">
+            No conversation matches. A user's id must match as a whole, and not every source stores one.
+          </p>
+        ) : (
+          <Beginning />
+        ))}
+      {hasMore && (
+        <p class="row trace-more">
+          <button type="button" aria-disabled={isBusy} onClick={load}>
+            Load older conversations
+          </button>
+        </p>
+      )}
+    </>
+  );
+}
+
+function Beginning(): JSX.Element {
+  if (caller.value?.id !== "" && !may("read:*"))
+    return <p class="card">There is no conversation that this token may read.</p>;
+  return (
+    <div class="card page">
+      <p>
+        There are no conversations yet. They appear here when your agent stores them through an adapter, such
+        as LangGraph's checkpointer, or sends its traces to this address:
+      </p>
+      <Command name="the setting" words={["export", `OTEL_EXPORTER_OTLP_ENDPOINT=${serverUrl}`]} />
+      <p>To look around first, start a temporary ledger with a month of example conversations:</p>
+      <Command name="the demo command" words={["converge-ledger", "demo"]} />
+    </div>
+  );
+}

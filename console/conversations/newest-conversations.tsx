@@ -1,0 +1,26 @@
+import type { JSX } from "preact";
+import { useLoaded } from "../shell/loading.ts";
+import { conversationsLink } from "../shell/router.ts";
+import { ConversationTable } from "./conversation-table.tsx";
+import { listConversations } from "./listing.ts";
+
+const shownMax = 3;
+const everyMs = 30_000;
+
+/** Shows nothing without conversations, and leaves it to the full list to report a failure. */
+export function NewestConversations({ prefix }: { readonly prefix: string }): JSX.Element | null {
+  const { value } = useLoaded(
+    (signal) => listConversations({ prefix, limit: shownMax, signal }, 1),
+    [prefix],
+    everyMs,
+  );
+  return value?.conversations.length ? (
+    <section class="page newest-conversations">
+      <div class="heading">
+        <h2>Newest conversations</h2>
+        <a href={conversationsLink({ prefix })}>All conversations</a>
+      </div>
+      <ConversationTable of={value.conversations} query={{ prefix }} />
+    </section>
+  ) : null;
+}
