@@ -15,6 +15,7 @@ import { limits } from "../core/limits.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { ask, notesContext, notesKey } from "./ask.ts";
+import { conversationsTool, conversationTool } from "./conversations.ts";
 import { follow } from "./follow.ts";
 import { listContexts } from "./list-contexts.ts";
 import { checkRef, refField } from "./refs.ts";
@@ -314,4 +315,13 @@ const prove = tool(
   },
 );
 
-export const tools: readonly Tool[] = [remember, recall, followTool, contexts, prove, whyTool];
+export const tools: readonly Tool[] = [
+  remember,
+  recall,
+  followTool,
+  contexts,
+  prove,
+  whyTool,
+  conversationsTool,
+  conversationTool,
+];

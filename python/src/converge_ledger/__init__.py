@@ -13,6 +13,14 @@ from ._client.cause import Cause
 from ._client.cause_graph import CauseGraph, LinkedEntry
 from ._client.consumers import Consumer, ConsumerLag
 from ._client.contexts import ContextInfo
+from ._client.conversations import (
+    ConversationMember,
+    ConversationSummary,
+    ToolResult,
+    Transcript,
+    TranscriptMessage,
+    TranscriptPart,
+)
 from ._client.count import CountGroup, Counts
 from ._client.entry import Entry, Erased, FollowedEntry, Receipt
 from ._client.erasure import Erasure, PendingNode, Remnant
@@ -37,6 +45,8 @@ __all__ = [
     "Consumer",
     "ConsumerLag",
     "ContextInfo",
+    "ConversationMember",
+    "ConversationSummary",
     "CountGroup",
     "Counts",
     "Entry",
@@ -58,6 +68,10 @@ __all__ = [
     "SearchResult",
     "Selection",
     "Token",
+    "ToolResult",
+    "Transcript",
+    "TranscriptMessage",
+    "TranscriptPart",
     "part_list_of",
     "vector_metadata",
 ]

@@ -22,6 +22,8 @@ The check needs Go, OpenSSL and sha256sum, and neither this program nor a networ
 
 If the server has witnesses, the command waits until they have seen the newest entry.
 
+For a conversation with its traces and subagents, use "converge-ledger prove --conversation".
+
 For the entries of one context or of many as JSON Lines or CSV, use "converge-ledger dump".`;
 
 /** `export CTX DIR`: writes the auditor's folder. */
@@ -59,6 +61,8 @@ export function exportCommand(io: CliIo, tools: Tools): Command {
       cosignContext,
       withNodeLog,
     });
+    const { tellLeftOut } = await import("../left-out.ts");
+    await tellLeftOut(session, contextId, "prove");
   };
   return serverCommand(io, command, examples, work);
 }

@@ -21,6 +21,7 @@ from .arguments import checked_number, checked_seconds, checked_text, optional_t
 from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
+from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, read_conversation
 from .count import Counts, count
 from .entry import Entry, FollowedEntry, Receipt
 from .local_memory import LocalMemory
@@ -32,7 +33,7 @@ from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
 from .scan import GapTeller, scan
 from .search import SearchResult, read_result
-from .selection import Selection, selection_message
+from .selection import PointInTime, Selection, selection_message
 from .vector import Embedding, vector_bytes
 from .watch import ContextPosition, watch
 from .watch_all import PrefixPosition, watch_all
@@ -282,6 +283,36 @@ class AsyncLedger:
         """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field."""
         selected = selection_message(text, selection)
         return await count(self._transport, selected, group_by, sum, time_zone, GapTeller(on_gap))
+
+    def conversations(
+        self,
+        prefix: str = "",
+        *,
+        user: str | None = None,
+        source: str | None = None,
+        since: PointInTime | None = None,
+        until: PointInTime | None = None,
+        failed: bool = False,
+        by_id: bool = False,
+        limit: int | None = 20,
+        on_gap: Callable[[str], object] | None = None,
+    ) -> AsyncGenerator[ConversationSummary, None]:
+        """Yields the conversations that adapters, traces and imports have stored, the newest first.
+
+        Args:
+            source: langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel.
+            since: With `until`, the bounds of the last change.
+            failed: Only conversations with a failure.
+            by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
+            limit: None lists all.
+            on_gap: Takes each reason why conversations may be lacking. Default: a warning.
+        """
+        filters = {**filters_of(prefix, user, source, since, until), "failed": bool(failed), "byId": bool(by_id)}
+        return list_conversations(self._transport, filters, limit, on_gap)
+
+    async def conversation(self, context: str) -> Transcript:
+        """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""
+        return await read_conversation(self._transport, context)
 
     async def why(
         self, entry: EntryLike, *, effects: bool = False, depth: int | None = None, limit: int | None = None

@@ -104,6 +104,8 @@ class Ledger:
     search = _call(AsyncLedger.search)
     scan = _iterator(AsyncLedger.scan)
     count = _call(AsyncLedger.count)
+    conversations = _iterator(AsyncLedger.conversations)
+    conversation = _call(AsyncLedger.conversation)
     why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)
     watch_all = _iterator(AsyncLedger.watch_all)

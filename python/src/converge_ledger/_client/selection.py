@@ -50,8 +50,8 @@ def selection_message(text: str | None, selection: Selection) -> Message:
         "prefix": optional_text("prefix", selection.get("prefix")),
         "text": optional_text("text", text),
         "filters": [{"field": checked_text("a field", name), "values": _texts(name, given)} for name, given in fields],
-        "sinceNs": str(_bound("since", selection.get("since"))),
-        "untilNs": str(_bound("until", selection.get("until"))),
+        "sinceNs": str(bound_of("since", selection.get("since"))),
+        "untilNs": str(bound_of("until", selection.get("until"))),
         "timeField": optional_text("time_field", selection.get("time_field")),
     }
 
@@ -72,7 +72,7 @@ def _field_text(name: str, value: object) -> str:
     return checked_text(f"the value of {name!r}", value)
 
 
-def _bound(name: str, given: PointInTime | None) -> int:
+def bound_of(name: str, given: PointInTime | None) -> int:
     if given is None:
         return 0
     microsecond = timedelta(microseconds=1)

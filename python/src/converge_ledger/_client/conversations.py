@@ -1,0 +1,206 @@
+"""Lists and reads conversations. A text that the source does not have is empty."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncGenerator, Callable
+from contextlib import aclosing
+from dataclasses import dataclass, fields
+from datetime import datetime
+
+from .._wire.connection import Patience
+from .._wire.protobuf import Message
+from .._wire.retry import logger
+from .._wire.transport import Transport, encode_request
+from .arguments import checked_number, checked_text, optional_text
+from .entry import time_of
+from .scan import GapTeller
+from .selection import PointInTime, bound_of
+
+_SERVICE = "/converge.ledger.v1.ConversationService/"
+_READ = _SERVICE + "ReadConversation"
+_PAGE_MAX = 1000
+
+
+@dataclass(frozen=True, slots=True)
+class ConversationSummary:
+    id: str
+    """The id of its main context."""
+    source: str
+    user: str
+    first_question: str
+    turns: int
+    tool_calls: int
+    failures: int
+    input_tokens: int
+    output_tokens: int
+    cost: float | None
+    """Only as the source reports it."""
+    started: datetime | None
+    updated: datetime | None
+    erased_entries: int
+    problem: str
+    """Why the other fields may be incomplete."""
+
+
+@dataclass(frozen=True, slots=True)
+class ConversationMember:
+    """A context that belongs to a conversation."""
+
+    context: str
+    role: str
+    size: int
+    """The last sequence that was read."""
+    shared_with: list[str]
+    """Of a trace: the other conversations that its records name."""
+
+
+@dataclass(frozen=True, slots=True)
+class ToolResult:
+    context: str
+    sequence: int
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class TranscriptPart:
+    kind: str
+    """`text`, `reasoning`, `call`, `result` (one without a call), `file`, `data`, `notice` or `gap`."""
+    text: str
+    """Of a call its arguments, and of a file its address."""
+    name: str
+    call_id: str
+    failed: bool
+    result: ToolResult | None
+
+
+@dataclass(frozen=True, slots=True)
+class TranscriptMessage:
+    context: str
+    sequence: int
+    role: str
+    parts: list[TranscriptPart]
+    time: datetime | None
+    model: str
+    agent: str
+    """The subgraph or subagent."""
+    dropped: str
+    """`removed` or `branch`, if the framework's history no longer has the message."""
+    input_tokens: int
+    output_tokens: int
+
+
+@dataclass(frozen=True, slots=True)
+class Transcript(ConversationSummary):
+    members: list[ConversationMember]
+    """The main context is the first."""
+    messages: list[TranscriptMessage]
+
+
+def filters_of(
+    prefix: str, user: str | None, source: str | None, since: PointInTime | None, until: PointInTime | None
+) -> Message:
+    if user == "":
+        raise ValueError("user is empty: give a user's id, or leave it out")
+    return {
+        "prefix": checked_text("prefix", prefix),
+        "user": optional_text("user", user),
+        "source": optional_text("source", source),
+        "sinceNs": str(bound_of("since", since)),
+        "untilNs": str(bound_of("until", until)),
+    }
+
+
+async def list_conversations(
+    transport: Transport, filters: Message, limit: int | None, on_gap: Callable[[str], object] | None
+) -> AsyncGenerator[ConversationSummary, None]:
+    gaps = GapTeller(on_gap or _log_gap)
+    left = 2**63 if limit is None else checked_number("limit", limit)
+    token = ""
+    while left > 0:
+        request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
+        page = await transport.call(_SERVICE + "ListConversations", request)
+        await gaps.tell(page)
+        for each in page.get("conversations", ()):
+            left -= 1
+            yield _read_summary(each)
+        if not (token := page.get("nextPageToken", "")):
+            return
+
+
+async def read_conversation(transport: Transport, context: str) -> Transcript:
+    body = encode_request(_READ, {"contextId": checked_text("context", context)})
+
+    async def attempt(patience: Patience) -> Message:
+        async with aclosing(transport.stream(_READ, body, patience)) as stream:
+            answers = [answer async for answer in stream]
+        return {**answers[0], "messages": [each for answer in answers for each in answer.get("messages", ())]}
+
+    whole = await transport.retried(attempt)
+    summary = _read_summary(whole["summary"])
+    return Transcript(
+        **{field.name: getattr(summary, field.name) for field in fields(summary)},
+        members=[_read_member(each) for each in whole.get("members", ())],
+        messages=[_read_message(each) for each in whole["messages"]],
+    )
+
+
+def _log_gap(gap: str) -> None:
+    logger.warning("conversations may be lacking: %s", gap)
+
+
+def _read_summary(message: Message) -> ConversationSummary:
+    return ConversationSummary(
+        id=message["id"],
+        source=message.get("source", ""),
+        user=message.get("user", ""),
+        first_question=message.get("firstQuestion", ""),
+        turns=message.get("turns", 0),
+        tool_calls=message.get("toolCalls", 0),
+        failures=message.get("failures", 0),
+        input_tokens=int(message.get("inputTokens", 0)),
+        output_tokens=int(message.get("outputTokens", 0)),
+        cost=float(message["cost"]) if "cost" in message else None,
+        started=_time_in(message, "startedAtNs"),
+        updated=_time_in(message, "updatedAtNs"),
+        erased_entries=message.get("erasedEntries", 0),
+        problem=message.get("problem", ""),
+    )
+
+
+def _read_member(message: Message) -> ConversationMember:
+    size = int(message.get("size", 0))
+    return ConversationMember(message["contextId"], message["role"], size, message.get("sharedWith", []))
+
+
+def _read_message(message: Message) -> TranscriptMessage:
+    return TranscriptMessage(
+        context=message.get("contextId", ""),
+        sequence=int(message.get("sequence", 0)),
+        role=message.get("role", ""),
+        parts=[_read_part(part) for part in message.get("parts", ())],
+        time=_time_in(message, "timeNs"),
+        model=message.get("model", ""),
+        agent=message.get("agent", ""),
+        dropped=message.get("dropped", ""),
+        input_tokens=int(message.get("inputTokens", 0)),
+        output_tokens=int(message.get("outputTokens", 0)),
+    )
+
+
+def _read_part(message: Message) -> TranscriptPart:
+    result = message.get("result")
+    return TranscriptPart(
+        kind=message["kind"],
+        text=message.get("text", ""),
+        name=message.get("name", ""),
+        call_id=message.get("callId", ""),
+        failed=message.get("failed", False),
+        result=None
+        if result is None
+        else ToolResult(result.get("contextId", ""), int(result.get("sequence", 0)), result.get("text", "")),
+    )
+
+
+def _time_in(message: Message, field: str) -> datetime | None:
+    nanoseconds = int(message.get(field, 0))
+    return time_of(nanoseconds) if nanoseconds else None

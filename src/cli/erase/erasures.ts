@@ -1,0 +1,77 @@
+import type { ErasedEntries } from "../../client/erasure-calls.ts";
+import { decodeUtf8 } from "../../core/utf8.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { Ended } from "../errors.ts";
+import { printAnswer } from "../print.ts";
+import type { Session } from "../session.ts";
+import { escapeText } from "../text.ts";
+
+export interface ErasureOptions {
+  readonly reason?: string;
+  readonly yes?: boolean;
+}
+
+/** The erasures of one command. */
+export class Erasures {
+  readonly #session: Session;
+  readonly #options: ErasureOptions;
+  #isFinished = true;
+  #remnants: EraseResponse["remnants"] = [];
+
+  constructor(session: Session, options: ErasureOptions) {
+    this.#session = session;
+    this.#options = options;
+  }
+
+  /** Asks on a terminal, and ends the command unless the answer is yes. */
+  async confirm(subject: string): Promise<void> {
+    const { io, url } = this.#session;
+    if (!io.stdin.isTerminal || !io.stderr.isTerminal || this.#options.yes) return;
+    await io.stderr.write(`Erase ${subject} at ${url}? This cannot be undone. [y/N] `);
+    for await (const line of io.stdin.bytes()) {
+      if (/^y(?:es)?$/i.test(decodeUtf8(line).trim())) return;
+      break;
+    }
+    await io.stderr.write("nothing was erased\n");
+    throw new Ended(1);
+  }
+
+  async erase(contextId: string, range: ErasedEntries): Promise<EraseResponse> {
+    const { io, client, signal } = this.#session;
+    const answer = await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal });
+    await printAnswer(this.#session, answer, () => answerText(contextId, answer));
+    this.#remnants = answer.remnants;
+    if (answer.pending.length === 0) return answer;
+    this.#isFinished = false;
+    for (const { node, why } of answer.pending)
+      await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
+    const flags = `--from ${answer.fromSequence} --to ${answer.toSequence}`;
+    await io.stderr.write(
+      `it finishes by itself; to see whether it has, erase the context again with ${flags}\n`,
+    );
+    return answer;
+  }
+
+  /** Names the places where bytes can stay. Ends the command with 1 if a node has not finished. */
+  async finish(): Promise<void> {
+    const { io, json } = this.#session;
+    for (const { place, remedy } of json ? [] : this.#remnants)
+      await io.stderr.write(`${escapeText(`the bytes can stay in ${place}: ${remedy}`)}\n`);
+    if (!this.#isFinished) throw new Ended(1);
+  }
+}
+
+export function rangeText(entries: ErasedEntries): string {
+  if (entries === "all") return "all entries";
+  const { from = 1, to = "the newest" } =
+    typeof entries === "object" ? entries : { from: entries, to: entries };
+  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+}
+
+function answerText(
+  contextId: string,
+  { fromSequence, toSequence, recordSequence, duplicate, pending }: EraseResponse,
+): string {
+  const verb = pending.length > 0 ? "erasing" : duplicate ? "already erased:" : "erased";
+  return `${verb} ${rangeText({ from: fromSequence, to: toSequence })} of ${escapeText(contextId)}; entry ${recordSequence} records it\n`;
+}
