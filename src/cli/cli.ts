@@ -107,6 +107,8 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   get: async () => (await import("./commands/get.ts")).getCommand,
   tail: async () => (await import("./commands/tail.ts")).tailCommand,
   ls: async () => (await import("./commands/ls.ts")).lsCommand,
+  conversations: async () => (await import("./commands/conversations.ts")).conversationsCommand,
+  show: async () => (await import("./commands/show.ts")).showCommand,
   search: async () => (await import("./commands/search.ts")).searchCommand,
   why: async () => (await import("./commands/why.ts")).whyCommand,
   dump: async () => (await import("./commands/dump.ts")).dumpCommand,

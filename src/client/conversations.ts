@@ -32,6 +32,8 @@ export interface ConversationsOptions {
   readonly limit?: number | undefined;
   /** `nextPageToken` of the previous page. */
   readonly pageToken?: string | undefined;
+  /** Returns after this many of the server's pages, even if the page is not full. */
+  readonly pagesMax?: number | undefined;
   /** Called with each of the server's pages, which may be short or empty. */
   readonly onPage?: ((page: ConversationPage) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -117,6 +119,7 @@ export function conversationCalls(
       const filters = { prefix, user, source, failed, byId, sinceNs, untilNs };
       const conversations: ConversationSummary[] = [];
       const gaps = new Set<string>();
+      let { pagesMax: pagesLeft = Infinity } = options;
       do {
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
@@ -128,7 +131,7 @@ export function conversationCalls(
         options.onPage?.({ conversations: found, nextPageToken: pageToken, gaps: page.gaps });
         conversations.push(...found);
         for (const gap of page.gaps) gaps.add(gap);
-      } while (pageToken !== "" && conversations.length < limit);
+      } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
       return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
     },
     conversation: (contextId, { signal } = {}) =>

@@ -32,6 +32,7 @@ export function summaryOf({ id, source, user = "", members, messages }: Conversa
   const questions = messages.filter(isQuestion);
   const costs = messages.flatMap(({ cost }) => cost ?? []);
   const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
+  const withheld = members.filter(({ isWithheld }) => isWithheld).length;
   const question = questions
     .values()
     .flatMap(({ parts }) => parts)
@@ -49,7 +50,10 @@ export function summaryOf({ id, source, user = "", members, messages }: Conversa
     cost: costs.length === 0 ? undefined : costs.reduce((sum, cost) => sum + cost),
     startedAtNs: unsigned(messages[0]?.timeNs),
     erasedEntries: members.reduce((sum, { erased }) => sum + erased, 0),
-    problem: unreadable === 0 ? "" : `${unreadable} of its entries cannot be decoded`,
+    problem: [
+      ...(unreadable === 0 ? [] : [`${unreadable} of its entries cannot be decoded`]),
+      ...(withheld === 0 ? [] : [`you may not read ${withheld} of its contexts`]),
+    ].join("; "),
   };
 }
 

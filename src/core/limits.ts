@@ -129,6 +129,11 @@ export const limits = {
   /** Conversations in one page of a list. */
   conversationsDefault: 20,
   conversationsMax: 1000,
+  /** Contexts after which a page of that list ends. */
+  conversationsExaminedMax: 2000,
+  /** What that list reads of one conversation, unless a filter needs more. */
+  summaryEntriesMax: 5000,
+  summaryBytesMax: 4 * MiB,
   listContextsDefault: 100,
   /** Contexts, erased ones included, that one page of a list by last change looks at. */
   listRecentSearchedMax: 50_000,

@@ -100,6 +100,7 @@ export const reasons = {
   NOT_FOUND: {
     CONSUMER_NOT_FOUND: "list the consumers",
     CONTEXT_NOT_FOUND: "check the id, or append its first entry",
+    CONVERSATION_NOT_FOUND: "list the conversations, or read the entries of this context with get",
     ENTRY_UNKNOWN: "read /entries to see which entries there are",
     GENERATION_GONE: null,
     GENERATION_NOT_FOUND: "use the origin of the newest checkpoint",
@@ -171,6 +172,7 @@ export const reasons = {
     BATCH_TOO_LARGE: "send several batches",
     CONNECTION_STREAMS_FULL: "open another connection for further watches and other streams",
     CONSUMERS_TOO_MANY: "delete consumers that are not used",
+    CONVERSATION_TOO_LARGE: "read its entries with get or export",
     COSIGNINGS_TOO_MANY: ["try again", 1000],
     DISK_FULL: ["retry when the operator has made space", 5000],
     GOSSIP_KEYS_TOO_MANY: "remove a key that is no longer used",

@@ -10,6 +10,7 @@ import type { Operation, Metrics } from "../core/metrics.ts";
 import { limits } from "../core/limits.ts";
 import type { Log } from "../core/log.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
+import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { file_google_rpc_error_details } from "../gen/google/rpc/error_details_pb.ts";
@@ -26,6 +27,7 @@ import {
   compressions,
 } from "./compression.ts";
 import { createContextService } from "./context-service.ts";
+import { createConversationService } from "./conversation-service.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
@@ -113,6 +115,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(ContextService, createContextService()),
     served(LedgerService, createLedgerService(parts, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
+    served(ConversationService, createConversationService(parts.scans)),
     ...parts.services,
   ];
   const measuredServices = measured.map(({ service }) => service);

@@ -69,6 +69,32 @@ function exportRequest(resources: string): Json {
   };
 }
 
+function listOf(properties: Json): Json {
+  return { type: "array", items: { type: "object", properties } };
+}
+
+const entryPlace = { context: text, sequence: whole };
+const tokens = { inputTokens: { type: "integer" }, outputTokens: { type: "integer" } };
+const conversationSummary = {
+  ...{
+    id: text,
+    source: text,
+    user: text,
+    firstQuestion: text,
+    turns: whole,
+    toolCalls: whole,
+    failures: whole,
+  },
+  ...{
+    ...tokens,
+    cost: { type: "number" },
+    started: time,
+    updated: time,
+    erasedEntries: whole,
+    problem: text,
+  },
+};
+
 export const schemas = {
   Entry: {
     type: "object",
@@ -105,6 +131,26 @@ export const schemas = {
       complete: { type: "boolean" },
       gaps: { type: "array", items: text },
       next,
+    },
+  },
+  Conversations: {
+    type: "object",
+    required: ["conversations", "gaps"],
+    properties: { conversations: listOf(conversationSummary), gaps: { type: "array", items: text }, next },
+  },
+  Transcript: {
+    type: "object",
+    required: ["id", "source", "members", "messages"],
+    properties: {
+      ...conversationSummary,
+      members: listOf({ context: text, role: text, size: whole, sharedWith: { type: "array", items: text } }),
+      messages: listOf({
+        ...{ ...entryPlace, role: text, time, model: text, agent: text, dropped: text, ...tokens },
+        parts: listOf({
+          ...{ kind: text, text, name: text, callId: text, failed: { type: "boolean" } },
+          result: { type: "object", properties: { ...entryPlace, text } },
+        }),
+      }),
     },
   },
   Activity: {

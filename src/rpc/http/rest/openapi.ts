@@ -149,6 +149,8 @@ const narrowed: Readonly<Record<string, Json>> = {
   "scanEntries until": { schema: pastTime },
   "countEntries since": { schema: pastTime },
   "countEntries until": { schema: pastTime },
+  "listConversations since": { schema: pastTime },
+  "listConversations until": { schema: pastTime },
   "search since": { schema: pastTime },
   "search until": { schema: pastTime },
   "countActivity from_ms": { required: true },

@@ -31,6 +31,7 @@ import {
   readParameters,
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
+import { conversationRoutes } from "./conversation-routes.ts";
 import { overviewRoutes } from "./overview-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
@@ -187,6 +188,7 @@ export const routes: readonly Route[] = [
   },
   ...searchRoutes,
   ...scanRoutes,
+  ...conversationRoutes,
   ...overviewRoutes,
   ...consumerRoutes,
 ];

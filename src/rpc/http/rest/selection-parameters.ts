@@ -93,7 +93,7 @@ async function contextsOf(ledger: LedgerApi, query: QueryValues): Promise<Contex
   return { id: prefix ?? id, isPrefix: prefix !== undefined };
 }
 
-function timeOf(query: QueryValues, name: string): bigint | undefined {
+export function timeOf(query: QueryValues, name: string): bigint | undefined {
   const value = query.text(name);
   if (value === undefined) return undefined;
   const timeNs = parseTime(value, Date.now());

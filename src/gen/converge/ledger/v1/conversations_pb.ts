@@ -132,7 +132,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
   id: string;
 
   /**
-   * langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel. Empty if nothing could be read.
+   * langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel.
    *
    * @generated from field: string source = 2;
    */
@@ -286,7 +286,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
   contextId: string;
 
   /**
-   * main, subgraph, subagent or trace.
+   * main, subagent, history, run, trace or service.
    *
    * @generated from field: string role = 2;
    */
@@ -389,7 +389,7 @@ export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__P
  */
 export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
   /**
-   * text, reasoning, call, result (one without a call), file, data, notice, or gap (entries that are erased or unreadable).
+   * text, reasoning, call, result (one without a call), file, data, notice, or gap (entries that are erased or withheld).
    *
    * @generated from field: string kind = 1;
    */

@@ -1,0 +1,77 @@
+import { readableMessage, readableSummary, readableTranscript } from "../../../client/conversations.ts";
+import { listConversations } from "../../../conversations/list.ts";
+import { streamConversation } from "../../../conversations/scan-reader.ts";
+import { limits } from "../../../core/limits.ts";
+import { parsePageToken } from "../../../core/recent-position.ts";
+import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { streamOf } from "../../large/in-pieces.ts";
+import { listedPrefix } from "../context-pattern.ts";
+import { jsonAnswer } from "./answers.ts";
+import { wrongParameter } from "./parameters.ts";
+import type { Asked } from "./routes.ts";
+import { timeOf } from "./selection-parameters.ts";
+
+export async function answerList({ query, request, ledger, holder, scans }: Asked): Promise<Response> {
+  const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
+  if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
+  parsePageToken(pageToken, "after");
+  // 0 would mean no bound.
+  const boundOf = (name: string): bigint => {
+    const ns = timeOf(query, name);
+    return ns === undefined ? 0n : ns < 1n ? 1n : ns;
+  };
+  const { conversations, gaps, nextPageToken } = await listConversations(
+    { pool: scans, ledger, holder, signal: request.signal },
+    {
+      prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
+      user: user ?? "",
+      source: query.text("source") ?? "",
+      sinceNs: boundOf("since"),
+      untilNs: boundOf("until"),
+      failed: query.text("failed") === "true",
+      byId: query.text("order") === "id",
+      limit: query.number("limit") ?? limits.conversationsDefault,
+      pageToken,
+    },
+  );
+  const next = new URLSearchParams({ ...Object.fromEntries(query.pairs), after: nextPageToken });
+  return jsonAnswer({
+    conversations: conversations.map(readableSummary),
+    gaps,
+    next: nextPageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
+  });
+}
+
+/** The conversation is read before the answer begins, so a failure has its status. */
+export async function answerTranscript({
+  request,
+  ledger,
+  holder,
+  scans,
+  contextId,
+}: Asked): Promise<Response> {
+  const responses = streamConversation({ pool: scans, ledger, holder, signal: request.signal }, contextId);
+  const { value: first } = await responses.next();
+  const headers = { "content-type": "application/json", "cache-control": "no-store" };
+  if (request.method !== "HEAD" && first !== undefined)
+    return new Response(streamOf(pieces(first, responses)), { headers });
+  await responses.return();
+  return new Response(null, { headers });
+}
+
+async function* pieces(
+  first: ReadConversationResponse,
+  rest: AsyncGenerator<ReadConversationResponse, void>,
+): AsyncGenerator<Uint8Array, void> {
+  const json = (value: unknown): string => withoutControls(JSON.stringify(value));
+  try {
+    // The messages are the last field.
+    yield encodeUtf8(json(readableTranscript([first])).slice(0, -"]}".length));
+    for await (const { messages } of rest)
+      yield encodeUtf8(`,${json(messages.map(readableMessage)).slice(1, -1)}`);
+    yield encodeUtf8("]}\n");
+  } finally {
+    await rest.return();
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * `GET /v1/conversations`, and one conversation.
+ *
+ * @module
+ */
+
+import { limits } from "../../../core/limits.ts";
+import type { QueryParameter } from "./parameters.ts";
+import type { Route } from "./routes.ts";
+
+const text = { type: "string" } as const;
+
+const parameters: readonly QueryParameter[] = [
+  { name: "prefix", schema: text, description: "only conversations whose ids begin with this" },
+  { name: "user", schema: text, guesses: ["user_id", "userId"], description: "only those of this user" },
+  { name: "source", schema: text, description: "only those of this source, such as langgraph or otel" },
+  {
+    name: "since",
+    schema: text,
+    description: "only those last changed since 2d ago, or a time like 2026-12-24T18:30",
+  },
+  { name: "until", schema: text, description: "only those last changed before this time" },
+  {
+    name: "failed",
+    schema: { ...text, enum: ["true", "false"] },
+    description: "true: only those with a failure",
+  },
+  {
+    name: "order",
+    schema: { ...text, enum: ["recent", "id"] },
+    description: "id: by id, which misses no conversation that grows between two pages",
+  },
+  {
+    name: "limit",
+    schema: {
+      type: "integer",
+      minimum: 1,
+      maximum: limits.conversationsMax,
+      default: limits.conversationsDefault,
+    },
+    description: "at most this many",
+  },
+  {
+    name: "after",
+    schema: text,
+    guesses: ["cursor", "page_token"],
+    description: "the value that `next` has",
+  },
+];
+
+export const conversationRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/conversations",
+    operation: "ListConversations",
+    name: "listConversations",
+    summary: "List conversations, the newest first",
+    description: "A page before the last may be short or empty.",
+    parameters,
+    answers: {
+      200: { description: "A page of conversations.", content: { "application/json": "Conversations" } },
+    },
+    answer: async (asked) => await (await import("./conversation-answers.ts")).answerList(asked),
+  },
+  {
+    method: "GET",
+    template: "/v1/conversations/{context}",
+    operation: "ReadConversation",
+    name: "readConversation",
+    summary: "Read the conversation that a context belongs to",
+    parameters: [],
+    answers: {
+      200: { description: "The whole conversation.", content: { "application/json": "Transcript" } },
+    },
+    answer: async (asked) => await (await import("./conversation-answers.ts")).answerTranscript(asked),
+  },
+];
