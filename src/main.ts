@@ -305,7 +305,6 @@ async function announce(
       ...(isNew ? [`├─ a new, empty ledger in        ${dataPaths(config.data).directory}`] : []),
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,
-      `${" ".repeat(33)}(evidence of one context needs the key that "converge-ledger key CTX" prints)`,
       ...(process.stdout.isTTY && server.isOpen ? [tryText(`${scheme}://${http}`)] : []),
       `ready in ${Math.round(performance.now())} ms\n`,
     ].join("\n"),

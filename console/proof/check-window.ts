@@ -16,7 +16,7 @@ import { parseContextOrigin } from "../../src/proofs/tlog/origin.ts";
 import { matchKeys, parseNote } from "../../src/proofs/tlog/signed-note.ts";
 import type { VerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
 import { count } from "../shell/format.ts";
-import { keysFor, signerOf } from "./keys.ts";
+import { keysFor, signerOf } from "../../src/proofs/tlog/node-key.ts";
 import { openTree, type SignedTree } from "./signed-tree.ts";
 import { Mismatch, type ProofState } from "./state.ts";
 

@@ -18,7 +18,8 @@ export function ChoiceFields({
           onChange={({ currentTarget }) => choose({ acceptIncomplete: currentTarget.checked })}
         />
         <span>
-          <b>Accept an incomplete chain</b> It may list causes as unproven. <code>--accept-incomplete</code>
+          <b>Accept an incomplete chain</b> Or a conversation that lacks a part.{" "}
+          <code>--accept-incomplete</code>
         </span>
       </label>
       <label class="choice">

@@ -1,16 +1,20 @@
 import { type ProvenChain, verifyChain } from "../../src/client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
 import { readFailure } from "../../src/client/failure.ts";
+import { fileLimits, isPage } from "../../src/conversations/evidence/file.ts";
+import { type Report, reportOf } from "../../src/conversations/evidence/report.ts";
+import { verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeTextFile } from "../../src/core/text-file.ts";
 import { isChain } from "../../src/proofs/tlog/chain-file.ts";
 import { parseEvidence } from "../../src/proofs/tlog/evidence.ts";
+import { keysFor } from "../../src/proofs/tlog/node-key.ts";
 import { parsePolicy } from "../../src/proofs/tlog/policy.ts";
 import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
 import { pageHasher } from "../proof/hasher.ts";
-import { keysFor, keysIn } from "../proof/keys.ts";
+import { keysIn } from "../proof/keys.ts";
 import { size } from "../shell/format.ts";
 import { generationsIn } from "./generations.ts";
 
@@ -33,10 +37,18 @@ export interface ChainVerdict {
   readonly isAccepted: boolean;
 }
 
+export interface ConversationVerdict {
+  readonly kind: "conversation";
+  readonly report: Report;
+  /** False if the file's page differs, or if it lacks a context and the reader has not chosen to accept that. */
+  readonly isAccepted: boolean;
+}
+
 /** `refused` is evidence that is intact, and does not meet the reader's choices. */
 export type Verdict =
   | (ProvenEvidence & { readonly kind: "match" })
   | ChainVerdict
+  | ConversationVerdict
   | { readonly kind: "mismatch" | "refused"; readonly message: string };
 
 const refusals = ["GENERATION_NOT_ACCEPTED", "CONTEXT_NOT_COSIGNED"];
@@ -71,13 +83,19 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
   try {
     if (evidence.origin !== undefined)
       return { ...(await verifyEvidence(evidence.text, options)), kind: "match" };
+    if (isPage(evidence.text)) {
+      if (payload !== undefined) throw new Error("A conversation has its payloads. Clear that field.");
+      const verified = await verifyConversation(evidence.text, options);
+      const isAccepted = verified.isPageIntact && (verified.missing.length === 0 || acceptIncomplete);
+      return { kind: "conversation", report: reportOf(verified, false), isAccepted };
+    }
     const chain = await verifyChain(evidence.text, { ...options, acceptIncomplete: true });
     return { kind: "chain", chain, isAccepted: chain.complete || acceptIncomplete };
   } catch (cause) {
     const { reason, field, message } = readFailure(cause);
     if (refusals.includes(reason)) return { kind: "refused", message: asError(cause).message };
-    const isBrokenChain = evidence.origin === undefined && reason.endsWith("_MALFORMED");
-    if (!mismatches.includes(reason) && !isBrokenChain) throw cause;
+    const isBrokenFile = evidence.origin === undefined && reason.endsWith("_MALFORMED");
+    if (!mismatches.includes(reason) && !isBrokenFile) throw cause;
     if (field === "key")
       throw new Error(
         `No signature was checked: ${message}. Ask the operator for the key that signed it, not the sender of the file.`,
@@ -91,18 +109,21 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
   }
 }
 
-/** A chain has no single origin. */
+/** A chain or a conversation has no single origin. */
 async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?: string }> {
   // A selection rarely ends exactly where the file does.
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
-  if (isChain(text)) return { text };
+  if (isChain(text) || isPage(text)) return { text };
   try {
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {
-    throw new Error(`${asError(cause).message}. Give the whole .tlog-proof file or .chain file, unchanged.`, {
-      cause,
-    });
+    throw new Error(
+      `${asError(cause).message}. Give the whole .tlog-proof, .chain or .html file, unchanged.`,
+      {
+        cause,
+      },
+    );
   }
 }
 
@@ -117,9 +138,7 @@ async function textOf(part: Part, given: Blob | string): Promise<string> {
 
 async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
   const blob = typeof given === "string" ? new Blob([given]) : given;
-  // UTF-16 takes twice the room. A chain has the limit of `converge-ledger verify` in any encoding.
-  const textBytesMax =
-    part === "evidence" && (await beginsLikeChain(blob)) ? limits.chainBytesMax : 2 * limits.evidenceBytesMax;
+  const textBytesMax = textBytesMaxOf(part === "evidence" ? await beginningOf(blob) : "");
   const bytesMax = part === "payload" ? limits.payloadBytesMax : textBytesMax;
   if (blob.size > bytesMax)
     throw new Error(
@@ -132,10 +151,16 @@ async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
   }
 }
 
-async function beginsLikeChain(blob: Blob): Promise<boolean> {
+/** UTF-16 takes twice the room. A chain or a conversation has the limit of `converge-ledger verify` in any encoding. */
+function textBytesMaxOf(beginning: string): number {
+  if (isPage(beginning)) return fileLimits.bytes;
+  return isChain(beginning) ? limits.chainBytesMax : 2 * limits.evidenceBytesMax;
+}
+
+async function beginningOf(blob: Blob): Promise<string> {
   try {
-    return isChain(decodeTextFile(new Uint8Array(await blob.slice(0, beginningBytes).arrayBuffer())));
+    return decodeTextFile(new Uint8Array(await blob.slice(0, beginningBytes).arrayBuffer()));
   } catch {
-    return false;
+    return "";
   }
 }

@@ -12,6 +12,7 @@ import { isSavedCopy, pageLink } from "../shell/router.ts";
 import { ChoiceFields } from "./choices.tsx";
 import { Conclusions, findingsOf, SignatureFacts } from "./findings.tsx";
 import { ChainMembers, ChainSummary } from "./proven-chain.tsx";
+import { ConversationRecord, ConversationSummary } from "./proven-conversation.tsx";
 import { type Choices, type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
 
 export function VerifyPage(): JSX.Element {
@@ -50,14 +51,24 @@ export function VerifyPage(): JSX.Element {
       </p>
       <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
       <div class="beside">
-        <Field {...shared} part="evidence" label="Evidence" hint="A .tlog-proof file or a .chain file" />
+        <Field
+          {...shared}
+          part="evidence"
+          label="Evidence"
+          hint="A conversation (.html), an entry (.tlog-proof) or a .chain file"
+        />
         <Field
           {...shared}
           part="key"
           label="Verifier key or policy"
-          hint="What converge-ledger key prints, or a policy"
+          hint="The “key for verifiers” from the operator, or a policy"
         />
-        <Field {...shared} part="payload" label="Payload (optional)" hint="Compared byte for byte" />
+        <Field
+          {...shared}
+          part="payload"
+          label="Payload (optional)"
+          hint="For an entry: its content, compared byte for byte"
+        />
       </div>
       <ChoiceFields
         choices={choices}
@@ -67,6 +78,7 @@ export function VerifyPage(): JSX.Element {
       <div role="status">
         {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
         {verdict?.kind === "chain" && <ChainSummary verdict={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "conversation" && <ConversationSummary verdict={verdict} />}
         {verdict?.kind === "refused" && (
           <p class="card">
             <Badge tone="bad">not accepted</Badge> The check fails: <Text of={verdict.message} />.
@@ -83,6 +95,7 @@ export function VerifyPage(): JSX.Element {
         )}
       </div>
       {verdict?.kind === "chain" && <ChainMembers chain={verdict.chain} />}
+      {verdict?.kind === "conversation" && <ConversationRecord verdict={verdict} />}
     </>
   );
 }
@@ -101,7 +114,7 @@ function takeDrops(give: Give): () => void {
       const other = /\.v?key\b|(?:^|[.-])policy$/.test(file.name) ? "key" : "payload";
       give(
         (field?.id as Part | undefined) ??
-          (/\.tlog-proof|\.chain(?: \(\d+\))?$/.test(file.name) ? "evidence" : other),
+          (/\.tlog-proof|\.chain(?: \(\d+\))?$|\.html?$/.test(file.name) ? "evidence" : other),
         file,
       );
     }

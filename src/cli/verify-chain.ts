@@ -1,5 +1,6 @@
 import { checkComplete, verifyChain, type VerifyChainOptions } from "../client/chain.ts";
 import type { ProvenEvidence } from "../client/evidence.ts";
+import { fileLimits, isPage } from "../conversations/evidence/file.ts";
 import { limits } from "../core/limits.ts";
 import { decodeTextFile } from "../core/text-file.ts";
 import { isChain } from "../proofs/tlog/chain-file.ts";
@@ -12,7 +13,7 @@ import type { SignedTime } from "./verify-evidence.ts";
 /** Enough for the first line of a chain in UTF-16, and whole code units. */
 const beginningBytes = 48;
 
-/** Returns evidence of an entry or of a chain, each within its own limit. Throws {@link InputError}. */
+/** Returns evidence of an entry, a chain or a conversation, each within its own limit. Throws {@link InputError}. */
 export async function readEvidence(io: CliIo, path: string): Promise<string> {
   const parts: Uint8Array[] = [];
   let size = 0;
@@ -20,8 +21,11 @@ export async function readEvidence(io: CliIo, path: string): Promise<string> {
   for await (const part of readInput(io, path)) {
     parts.push(part.slice());
     size += part.length;
-    if (size > bytesMax && isChain(textOf(Buffer.concat(parts, beginningBytes)) ?? ""))
-      bytesMax = limits.chainBytesMax;
+    if (size > bytesMax) {
+      const beginning = textOf(Buffer.concat(parts, beginningBytes)) ?? "";
+      if (isChain(beginning)) bytesMax = limits.chainBytesMax;
+      if (isPage(beginning)) bytesMax = fileLimits.bytes;
+    }
     if (size > bytesMax) throw new InputError(path, `it has more than ${bytesMax} bytes`);
   }
   const text = textOf(Buffer.concat(parts));

@@ -1,4 +1,5 @@
 import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
+import { isPage } from "../conversations/evidence/file.ts";
 import { defined } from "../core/defined.ts";
 import type { EntryRecord } from "../core/entry.ts";
 import type { Metadata } from "../core/entry.ts";
@@ -7,6 +8,7 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
 import { isChain } from "../proofs/tlog/chain-file.ts";
+import { parseEvidence } from "../proofs/tlog/evidence.ts";
 import { inWords } from "../proofs/tlog/in-words.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
@@ -17,7 +19,7 @@ import { readAll, readInput, readText } from "./input.ts";
 import { escapeText, pairText, timeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
 import { printChain, readEvidence } from "./verify-chain.ts";
-import { readKeyOptions } from "./verify-files.ts";
+import { keyTextsFor, readKeyOptions } from "./verify-files.ts";
 
 /** A stamp whose signature is right. */
 export interface SignedTime {
@@ -44,6 +46,7 @@ export async function verifyEvidenceFile(
     acceptGeneration,
     requireCosignedContext,
     acceptIncomplete = false,
+    ignorePage,
   }: EvidenceChoice,
   json: boolean,
 ): Promise<void> {
@@ -69,7 +72,14 @@ export async function verifyEvidenceFile(
     return await printChain(io, text, { ...options, acceptIncomplete, json }, (each) =>
       signedTime(each, roots),
     );
-  const signed = await verifyEvidence(text, options);
+  if (isPage(text)) {
+    const { printConversation } = await import("./verify-conversation.ts");
+    return await printConversation(io, text, { ...options, acceptIncomplete, ignorePage, json }, (each) =>
+      signedTime(each, roots),
+    );
+  }
+  const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
+  const signed = await verifyEvidence(text, { ...options, keys: keyTextsFor([origin], given, hasher) });
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
   const time = signedTime(signed, roots);

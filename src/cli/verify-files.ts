@@ -7,8 +7,9 @@ import { LedgerError } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import { keysFor } from "../proofs/tlog/node-key.ts";
 import { parseContextOrigin, parseNodeOrigin } from "../proofs/tlog/origin.ts";
-import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.ts";
+import { formatVerifierKey, parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.ts";
 import {
   type ProveConsistencyResponse,
   ProveConsistencyResponseSchema,
@@ -31,9 +32,11 @@ export async function verifyCheckpoints(
   options: VerifyOptions,
 ): Promise<void> {
   const hasher = await tools.loadHasher();
-  const keys = await readKeyOptions(choice.keys, hasher);
+  const given = await readKeyOptions(choice.keys, hasher);
   const older = await readText(io, choice.old);
   const newer = await readText(io, choice.new);
+  const origins = [older, newer].map((text) => readCheckpoint(text).origin);
+  const keys = keyTextsFor(origins, given, hasher);
   const saved = choice.proof === undefined ? undefined : await readProof(io, choice.proof);
   const proof = async (log: { origin: string; from: number; to: number }) =>
     (saved === undefined ? await askProof(io, options, log, older) : checkedProof(saved, log, [older, newer]))
@@ -188,6 +191,13 @@ export async function readKeyOptions(values: readonly string[], hasher: Hasher):
   }
   for (const key of keys) checkKey(key, hasher);
   return keys;
+}
+
+/** Returns the keys, with that of a node renamed for each of its contexts among `origins`. */
+export function keyTextsFor(origins: readonly string[], texts: readonly string[], hasher: Hasher): string[] {
+  const given = texts.map((text) => parseVerifierKey(text, hasher));
+  const keys = origins.flatMap((origin) => keysFor(origin, given, hasher));
+  return [...new Set(keys.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher)))];
 }
 
 async function readKeyFile(value: string): Promise<string[]> {

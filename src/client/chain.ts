@@ -41,18 +41,26 @@ export async function verifyChain(
   checkChainBound(file.evidence.length, limits.walkEntriesMax, "contexts");
   // Each erased entry may bring a record of its own.
   checkChainBound(file.entries.length + file.erased.length, 2 * limits.walkEntriesMax, "entries and records");
+  const chain = provenChain(file, await verifyContexts(file.evidence, options), options.hasher);
+  const fault = payload && payloadFault({ kind: "entry", record: chain.subject }, payload, options.hasher);
+  if (fault !== undefined) throw refused("EVIDENCE_MISMATCH", fault, { field: "payload" });
+  if (!acceptIncomplete) checkComplete(chain);
+  return chain;
+}
+
+/** Verifies the evidence of each context of a file. An error names the context. */
+export async function verifyContexts(
+  texts: readonly string[],
+  options: VerifyEvidenceOptions,
+): Promise<ProvenEvidence[]> {
   const contexts: ProvenEvidence[] = [];
-  for (const evidence of file.evidence)
+  for (const evidence of texts)
     contexts.push(
       await verifyEvidence(evidence, options).catch((error: unknown) => {
         throw error instanceof LedgerError ? inContext(error, evidence) : error;
       }),
     );
-  const chain = provenChain(file, contexts, options.hasher);
-  const fault = payload && payloadFault({ kind: "entry", record: chain.subject }, payload, options.hasher);
-  if (fault !== undefined) throw refused("EVIDENCE_MISMATCH", fault, { field: "payload" });
-  if (!acceptIncomplete) checkComplete(chain);
-  return chain;
+  return contexts;
 }
 
 /** Checks a file against the verified evidence of its contexts. Throws LedgerError. */

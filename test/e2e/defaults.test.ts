@@ -53,7 +53,7 @@ test("only the start that creates a ledger says so, with its whole path; each na
   await first.kill();
   await using second = await startServerProcess({ data });
   expect(second.stdout()).not.toContain("a new, empty ledger");
-  expect(second.stdout()).toContain('"converge-ledger key CTX"');
+  expect(second.stdout()).toContain("key for verifiers");
 });
 
 describe("addresses", () => {

@@ -169,7 +169,7 @@ describe("without any server", () => {
       1,
       "the payload",
     ],
-    ["the key of another log", ["third.tlog-proof", "--key", "node.vkey"], 1, "converge-ledger key CTX"],
+    ["the key of another log", ["third.tlog-proof", "--key", golden.key], 1, "converge-ledger key CTX"],
     ["a context's key for the log of logs", ["head.tlog-proof", "--key", "context.vkey"], 1, "the key is of"],
     ["no key", ["third.tlog-proof"], 2, "--key"],
     ["no file", ["fourth.tlog-proof", "--key", "context.vkey"], 1, "ENOENT"],

@@ -18,8 +18,8 @@ Examples:
   converge-ledger key demo > demo.vkey
   converge-ledger key demo --data /var/lib/ledger
 
-To verify evidence of a context you need the key of that context, because a key carries the name of what it signs. Without a
-context you get the key of the node's log of logs. Several lines are the keys before and after a rotation.`;
+Without a context you get the key that the server prints when it starts. With it, "converge-ledger verify" checks all that the
+node signs. The key of a context is for that context alone, and other verifiers need it. Several lines are the keys before and after a rotation.`;
 
 /** `key [CTX]`: prints verifier keys. */
 export function keyCommand(io: CliIo, tools: Tools): Command {

@@ -14,6 +14,7 @@ interface ProofOptions {
   readonly unwitnessed?: boolean;
   readonly cosignContext?: boolean;
   readonly withCauses?: boolean;
+  readonly conversation?: string;
   readonly depth?: number;
   readonly limit?: number;
   readonly from?: bigint;
@@ -26,20 +27,23 @@ const examples = `
 Examples:
   converge-ledger prove demo@7 -o demo-7.tlog-proof
   converge-ledger prove demo@7 --with-causes -o demo-7.chain
+  converge-ledger prove --conversation otel/shop/chat-7 -o chat.html
   converge-ledger prove demo -o newest.tlog-proof
   converge-ledger prove demo --node -o demo-head.tlog-proof
   converge-ledger prove demo --from 100 --to 250 -o demo-100-250.json
 
 With CTX@SEQ the last @ before digits counts. The server's answer is verified, with the keys it names, before anything is
-written. "converge-ledger verify" checks the file offline. It needs the key that "converge-ledger key CTX" prints, or
-"converge-ledger key" for a file made with --node.
+written. "converge-ledger verify" checks the file offline. It needs the key that the server prints when it starts, as
+"converge-ledger key" does.
+
+With --conversation the file is a page to read and print. It has every entry in full, also system prompts and state.
 
 If the server has witnesses, evidence of an entry carries their cosignatures, and the command waits until they have seen it.`;
 
 /** `prove CTX@SEQ`: makes evidence of an entry that is checked without a server. */
 export function proveCommand(io: CliIo, tools: Tools): Command {
   const command = new Command("prove")
-    .description("make evidence that an entry is in a context, in one file that anyone can verify offline")
+    .description("make evidence of an entry or of a conversation, in one file that anyone can verify offline")
     .argument("[CTX@SEQ]", "the entry; without @SEQ the newest of the context")
     .option("--newest", "treat the whole argument as the context, even if it ends with @ and digits")
     .option(
@@ -59,6 +63,12 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
         "add all entries that led to the entry; the file then has their payloads, and that of the entry",
       ).conflicts(["node", "from"]),
     )
+    .addOption(
+      new Option(
+        "--conversation <CTX>",
+        "prove a whole conversation, with its traces and subagents, in one HTML file",
+      ).conflicts(["newest", "node", "withCauses", "depth", "limit", "from", "to"]),
+    )
     .option("--depth <N>", "with --with-causes: follow at most N links [default: 10000]", bound)
     .option("--limit <N>", "with --with-causes: at most N entries [default: 10000]", bound)
     .addOption(
@@ -72,6 +82,15 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     );
   addServerOptions(addOutputOptions(command)).addHelpText("after", examples);
   return command.action(async (name: string | undefined, options: ProveOptions) => {
+    const { conversation } = options;
+    if (conversation !== undefined) {
+      if (name !== undefined) throw new UsageError("CTX@SEQ and --conversation exclude each other");
+      if (conversation === "") throw new UsageError("--conversation is empty: name its context");
+      const { writeConversation } = await import("../prove-conversation.ts");
+      return await withSession(io, options, async (session) =>
+        writeConversation(session, await tools.loadHasher(), conversation, options),
+      );
+    }
     const choice = proofChoice(name, options);
     await withSession(io, options, async (session) => {
       if (options.withCauses && choice.kind === "entry") {

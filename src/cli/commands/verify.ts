@@ -20,6 +20,7 @@ const examples = `
 Examples:
   converge-ledger verify demo-7.tlog-proof --key ledger.vkey --payload report.pdf
   converge-ledger verify demo-7.tlog-proof --policy audit.policy --timestamp-ca authority.pem
+  converge-ledger verify chat.html --key ledger.vkey
   converge-ledger verify demo
   converge-ledger verify --data /var/lib/ledger
   converge-ledger verify --old monday.checkpoint --new friday.checkpoint --key ledger.vkey
@@ -66,7 +67,14 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       "--timestamp-ca <FILE>",
       "with evidence: require a trusted time from an authority below these certificates (PEM)",
     )
-    .option("--accept-incomplete", "with evidence of a chain: accept causes that it lists as unproven")
+    .option(
+      "--accept-incomplete",
+      "with evidence of a chain or a conversation: accept that it lacks causes or contexts",
+    )
+    .option(
+      "--ignore-page",
+      "with evidence of a conversation: accept a file whose page differs from its entries",
+    )
     .option("--node", "verify the node's log of logs on the server")
     .option(
       "--data <DIR>",
@@ -128,6 +136,7 @@ export interface EvidenceChoice {
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
+  readonly ignorePage?: boolean;
 }
 
 export interface CheckpointsChoice {
@@ -148,6 +157,7 @@ export interface VerifyFlags {
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
+  readonly ignorePage?: boolean;
   readonly file?: boolean;
   readonly context?: boolean;
   readonly node?: boolean;
@@ -244,6 +254,7 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
       requireCosignedContext,
       timestampCa,
       acceptIncomplete: flags.acceptIncomplete,
+      ignorePage: flags.ignorePage,
     }),
   };
 }
@@ -254,6 +265,7 @@ function refuseEvidenceOptions({
   policy,
   timestampCa,
   acceptIncomplete,
+  ignorePage,
 }: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
   for (const [flag, value] of Object.entries({
@@ -261,6 +273,7 @@ function refuseEvidenceOptions({
     policy,
     "timestamp-ca": timestampCa,
     "accept-incomplete": acceptIncomplete,
+    "ignore-page": ignorePage,
   }))
     if (value !== undefined) throw new UsageError(`--${flag} belongs to evidence`);
 }
@@ -268,13 +281,16 @@ function refuseEvidenceOptions({
 const suffix = ".tlog-proof";
 const magic = "c2sp.org/tlog-proof@";
 const chainMagic = "converge-ledger/chain".slice(0, magic.length);
+const pageMagic = "<!doctype html>";
 
 /** Tells whether a name is that of evidence. Throws {@link UsageError} if it could be, and there is no such file. */
 async function looksLikeEvidence(target: string): Promise<boolean> {
   if (target === "-") return true;
   const beginning = await beginningOf(target);
   if (beginning !== undefined)
-    return target.endsWith(suffix) || beginning === magic || beginning === chainMagic;
+    return (
+      target.endsWith(suffix) || [magic, chainMagic].includes(beginning) || beginning.startsWith(pageMagic)
+    );
   if (!target.endsWith(suffix)) return false;
   throw new UsageError(
     `${target}: there is no such file; if it is the name of a context, use --context, or name the file that is meant`,

@@ -5,17 +5,16 @@
  * @module
  */
 
-import { base64, unbase64 } from "../../core/base64.ts";
-import { type Cause, type EntryReference, parseReference } from "../../core/causes.ts";
+import type { Cause, EntryReference } from "../../core/causes.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
-import { type Hash, hashBytes, packHashes, unpackHashes } from "../../core/hasher.ts";
-import { hex, unhex } from "../../core/hex.ts";
+import { type Hash, packHashes } from "../../core/hasher.ts";
+import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { asWritten, changeIn } from "../../core/text-file.ts";
-import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
-import { parseDecimal } from "./checkpoint.ts";
-import { escapeContextId, unescapeContextId } from "./origin.ts";
+import { encodeUtf8 } from "../../core/utf8.ts";
+import { bytesField, LineFields } from "./line-fields.ts";
+import { escapeContextId } from "./origin.ts";
 
 export interface EntryLine {
   readonly record: Uint8Array;
@@ -50,7 +49,6 @@ export interface ChainFile {
 
 const family = "converge-ledger/chain/";
 const header = `${family}v1`;
-const emptyField = "-";
 
 /** Tells if a text begins like evidence of a chain, of any version. */
 export function isChain(text: string): boolean {
@@ -59,15 +57,20 @@ export function isChain(text: string): boolean {
 
 /** Throws CHAIN_TOO_LARGE if no verifier would read the text. */
 export function formatChain({ subject, evidence, entries, erased, unproven }: ChainFile): string {
-  const path = (hashes: readonly Hash[]): string => field(packHashes(hashes));
+  const path = (hashes: readonly Hash[]): string => bytesField(packHashes(hashes));
   const link = (cause: Cause): string[] => [hex(cause.contentHash), name(cause)];
   const lines = [
     [header],
     ["subject", name(subject)],
     // With an empty line, verifiers of single entries refuse the file for its first line, and not as a damaged one.
     [],
-    ...evidence.map((text) => ["evidence", field(encodeUtf8(text))]),
-    ...entries.map(({ record, payload, hashes }) => ["entry", field(record), field(payload), path(hashes)]),
+    ...evidence.map((text) => ["evidence", bytesField(encodeUtf8(text))]),
+    ...entries.map(({ record, payload, hashes }) => [
+      "entry",
+      bytesField(record),
+      bytesField(payload),
+      path(hashes),
+    ]),
     ...erased.map((line) => ["erased", ...link(line), String(line.recordSequence), path(line.hashes)]),
     ...unproven.map((cause) => ["unproven", ...link(cause), cause.claim]),
   ];
@@ -82,13 +85,6 @@ export function checkChainBound(count: number, limit: number, unit: string): voi
     throw refused("CHAIN_TOO_LARGE", `the evidence of the chain has more than ${limit} ${unit}`, { limit });
 }
 
-function field(bytes: Uint8Array): string {
-  if (bytes.length === 0) return emptyField;
-  // Far faster for megabytes, but not every runtime has it yet.
-  const native = (bytes as { readonly toBase64?: () => string }).toBase64;
-  return native === undefined ? base64(bytes) : native.call(bytes);
-}
-
 function name({ contextId, sequence }: EntryReference): string {
   return `${escapeContextId(contextId)}@${sequence}`;
 }
@@ -101,7 +97,7 @@ export function parseChain(received: string): ChainFile {
   checkChainBound(lines.length - 1, limits.chainLinesMax, "lines");
   if (lines[0] !== header) throw malformed(`does not begin with the line ${header}`);
   if (lines.pop() !== "") throw malformed(changeIn(text) ?? "is cut off");
-  const second = new Fields(lines[1] ?? "", 2);
+  const second = new LineFields(lines[1] ?? "", 2, malformed);
   if (second.kind !== "subject" || lines[2] !== "")
     throw malformed("has no subject and empty line after its first");
   const subject = second.reference();
@@ -112,94 +108,21 @@ export function parseChain(received: string): ChainFile {
   const erased: ErasedLine[] = [];
   const unproven: UnprovenCause[] = [];
   for (const [index, line] of lines.slice(3).entries()) {
-    const fields = new Fields(line, index + 4);
+    const fields = new LineFields(line, index + 4, malformed);
     if (fields.kind === "evidence") evidence.push(fields.text());
     else if (fields.kind === "entry")
       entries.push({ record: fields.bytes(), payload: fields.bytes(), hashes: fields.path() });
     else if (fields.kind === "erased")
-      erased.push({ ...fields.link(), recordSequence: fields.number(), hashes: fields.path() });
-    else if (fields.kind === "unproven") unproven.push({ ...fields.link(), claim: fields.claim() });
+      erased.push({ ...linkIn(fields), recordSequence: fields.number(), hashes: fields.path() });
+    else if (fields.kind === "unproven") unproven.push({ ...linkIn(fields), claim: fields.oneOf(claims) });
     else throw malformed(`has ${quote(line)} on line ${index + 4}, which is of no known kind`);
     fields.end();
   }
   return { subject, evidence, entries, erased, unproven };
 }
 
-/** Reads the fields of one line from left to right. */
-class Fields {
-  readonly kind: string | undefined;
-  readonly #rest: string[];
-  readonly #lineNumber: number;
-
-  constructor(line: string, lineNumber: number) {
-    // One more than the longest line has.
-    [this.kind, ...this.#rest] = line.split(" ", 6);
-    this.#lineNumber = lineNumber;
-  }
-
-  bytes(): Uint8Array {
-    return this.#next("base64", bytesOf);
-  }
-
-  text(): string {
-    return this.#next("base64 of text", (word) => {
-      const bytes = bytesOf(word);
-      try {
-        return bytes && decodeUtf8(bytes);
-      } catch {
-        return undefined;
-      }
-    });
-  }
-
-  path(): Hash[] {
-    return this.#next(`base64 of at most ${limits.proofHashesMax} hashes`, (word) => {
-      const bytes = bytesOf(word);
-      const count = (bytes?.length ?? NaN) / hashBytes;
-      return bytes && Number.isInteger(count) && count <= limits.proofHashesMax
-        ? unpackHashes(bytes)
-        : undefined;
-    });
-  }
-
-  number(): number {
-    return this.#next("a sequence", parseDecimal);
-  }
-
-  reference(): EntryReference {
-    return this.#next("CONTEXT@SEQUENCE", (word) => {
-      const escaped = word.length <= 3 * limits.recordBytesMax ? parseReference(word) : undefined;
-      const contextId = escaped && unescapeContextId(escaped.contextId);
-      return escaped && contextId !== undefined ? { contextId, sequence: escaped.sequence } : undefined;
-    });
-  }
-
-  link(): Cause {
-    const contentHash = this.#next("a hash", (word) =>
-      /^[0-9a-f]{64}$/.test(word) ? unhex(word) : undefined,
-    );
-    return { contentHash, ...this.reference() };
-  }
-
-  claim(): Claim {
-    return this.#next(`one of ${claims.join(", ")}`, (word) => claims.find((claim) => claim === word));
-  }
-
-  end(): void {
-    if (this.#rest.length > 0) throw malformed(`has too many fields on line ${this.#lineNumber}`);
-  }
-
-  #next<T>(expected: string, parse: (word: string) => T | undefined): T {
-    const word = this.#rest.shift() ?? "";
-    const value = word === "" ? undefined : parse(word);
-    if (value === undefined)
-      throw malformed(`has ${quote(word)} on line ${this.#lineNumber}, not ${expected}`);
-    return value;
-  }
-}
-
-function bytesOf(word: string): Uint8Array | undefined {
-  return word === emptyField ? new Uint8Array(0) : unbase64(word);
+function linkIn(fields: LineFields): Cause {
+  return { contentHash: fields.hash(), ...fields.reference() };
 }
 
 function malformed(fault: string): LedgerError {

@@ -1,0 +1,26 @@
+import { h, type JSX } from "preact";
+import type { Markup } from "../../src/conversations/evidence/markup.ts";
+import { Badge } from "../shell/parts.tsx";
+import type { ConversationVerdict } from "./verdict.ts";
+
+export function ConversationSummary({ verdict }: { readonly verdict: ConversationVerdict }): JSX.Element {
+  return (
+    <div class="card page">
+      <p>{verdict.isAccepted ? <Badge tone="good">signed</Badge> : <Badge tone="bad">not accepted</Badge>}</p>
+      <div class="record">{drawn(verdict.report.verdict)}</div>
+    </div>
+  );
+}
+
+export function ConversationRecord({ verdict }: { readonly verdict: ConversationVerdict }): JSX.Element {
+  return <div class="record">{drawn(verdict.report.record)}</div>;
+}
+
+/** Nothing of the file's own page is used: the elements are made from its proven entries. */
+function drawn({ tag, attributes, children }: Markup): JSX.Element {
+  return h(
+    tag,
+    attributes,
+    children.map((child) => (typeof child === "string" ? child : drawn(child))),
+  );
+}

@@ -1,0 +1,151 @@
+/**
+ * Checks the entries of a file against signed roots, and reads the conversation from them and from nothing else.
+ *
+ * @module
+ */
+
+import type { ProvenEvidence } from "../../client/evidence.ts";
+import { treeOf } from "../../client/chain.ts";
+import { compareCodePoints } from "../../core/entry.ts";
+import { type RecordedErasure, recordedErasure } from "../../core/erasure.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
+import { type Hash, type Hasher, packHashes } from "../../core/hasher.ts";
+import { refused } from "../../core/reasons.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import type { Entry, Erased } from "../../gen/converge/context/v1/context_pb.ts";
+import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
+import { leafHash, parseEvidence, payloadFault } from "../../proofs/tlog/evidence.ts";
+import { parseEntryRecord } from "../../proofs/tlog/records.ts";
+import { parseNote } from "../../proofs/tlog/signed-note.ts";
+import { signerName } from "../../proofs/tlog/verifier-key.ts";
+import type { Conversation, ConversationPort } from "../conversation.ts";
+import { readConversation } from "../read-conversation.ts";
+import type { ContextLines } from "./file.ts";
+
+export interface SignedContext extends ContextLines {
+  /** What `evidence` proves. */
+  readonly proven: ProvenEvidence;
+}
+
+/** Erased entries in a row, both ends inclusive. */
+export interface Gap {
+  readonly from: number;
+  to: number;
+  readonly erasure: RecordedErasure;
+}
+
+export interface ProvenContext {
+  readonly contextId: string;
+  readonly proven: ProvenEvidence;
+  readonly root: Hash;
+  /** The names on all signatures of its checkpoint, verified or not. */
+  readonly signatures: readonly string[];
+  readonly entries: readonly Entry[];
+  readonly gaps: readonly Gap[];
+}
+
+export interface ProvenConversation {
+  readonly conversation: Conversation;
+  /** In the order of the members. */
+  readonly contexts: readonly ProvenContext[];
+  /** The contexts that proven entries name, and that the file lacks. */
+  readonly missing: readonly string[];
+}
+
+/** Rejects with EVIDENCE_MISMATCH or RECORD_MALFORMED. */
+export async function openConversation(
+  signed: readonly SignedContext[],
+  hasher: Hasher,
+): Promise<ProvenConversation> {
+  const opened = new Map<string, ProvenContext>();
+  for (const context of signed.map((each) => openContext(each, hasher))) {
+    if (opened.has(context.contextId)) throw mismatch("member", context.contextId, "is in the file twice");
+    opened.set(context.contextId, context);
+  }
+  const [id = ""] = opened.keys();
+  const missing = new Set<string>();
+  const conversation = await readConversation(portOver(opened, missing), id);
+  if (conversation === undefined) throw mismatch("member", id, "is not the main context of a conversation");
+  const contexts = new Set(conversation.members.flatMap(({ contextId }) => opened.get(contextId) ?? []));
+  for (const context of opened.values())
+    if (!contexts.has(context)) throw mismatch("member", context.contextId, `is no part of ${quote(id)}`);
+  return { conversation, contexts: [...contexts], missing: [...missing] };
+}
+
+function portOver(contexts: ReadonlyMap<string, ProvenContext>, missing: Set<string>): ConversationPort {
+  const ids = [...contexts.keys()].toSorted(compareCodePoints);
+  return {
+    async *entries(contextId, after, isProbe = false) {
+      if (!isProbe && !contexts.has(contextId)) missing.add(contextId);
+      yield* contexts.get(contextId)?.entries.slice(Number(after)) ?? [];
+    },
+    async *contexts(prefix) {
+      yield* ids.filter((id) => id.startsWith(prefix));
+    },
+  };
+}
+
+function openContext({ evidence, entries: lines, proven }: SignedContext, hasher: Hasher): ProvenContext {
+  const { contextId, size, root } = treeOf(proven);
+  if (lines.length !== size)
+    throw mismatch("entries", contextId, `was signed with ${size} entries, and the file has ${lines.length}`);
+  const entries = lines.map((line, index): Entry => {
+    const common = { $typeName: "converge.context.v1.Entry", sequence: BigInt(index + 1) } as const;
+    if ("erased" in line) return { ...common, ...tombstone, contentHash: line.erased };
+    const { payload } = line;
+    const record = parseEntryRecord(line.record);
+    if (payloadFault({ kind: "entry", record }, payload, hasher) !== undefined)
+      throw mismatch("payload", contextId, `was signed with other contents in entry ${index + 1}`);
+    const { id, key, appendedAtNs, lamport } = record;
+    const metadata = Object.fromEntries(record.metadata);
+    const contentHash = leafHash(line.record, hasher);
+    return { ...common, id, key, payload, appendedAtNs, lamport, metadata, contentHash };
+  });
+  const leaves = packHashes(entries.map(({ contentHash }) => contentHash));
+  if (!sameBytes(frontierRoot(hasher.extend(emptyFrontier, leaves, "rfc6962"), "rfc6962", hasher), root))
+    throw mismatch("entries", contextId, "was signed with other entries, or with another order");
+  const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
+  return { contextId, proven, root, signatures, entries, gaps: gapsOf(contextId, entries) };
+}
+
+const nothing = new Uint8Array(0);
+/** Only the hash of an erased entry can be proven. */
+const tombstone = {
+  ...{ id: "", key: "", payload: nothing, metadata: {}, appendedAtNs: 0n, lamport: 0n },
+  erased: {
+    ...{ $typeName: "converge.context.v1.Erased", erasedAtNs: 0n, by: "", reason: "", recordSequence: 0n },
+    ...{ retryHash: nothing, checksum: nothing },
+  } satisfies Erased,
+};
+
+/** An entry counts as erased only if a proven erasure record says so: anybody can replace an entry with its hash. */
+function gapsOf(contextId: string, entries: readonly Entry[]): Gap[] {
+  const gaps: Gap[] = [];
+  for (const [index, erasure] of erasuresOf(entries).entries()) {
+    if (entries[index]?.erased === undefined) continue;
+    if (erasure === undefined)
+      throw mismatch("erasure", contextId, `lacks entry ${index + 1}, and has no record of its erasure`);
+    const last = gaps.at(-1);
+    if (last?.erasure === erasure && last.to === index) last.to += 1;
+    else gaps.push({ from: index + 1, to: index + 1, erasure });
+  }
+  return gaps;
+}
+
+/** Returns for each entry of a context the erasure that covers it, if there is one. None covers an erasure record. */
+export function erasuresOf(entries: readonly Entry[]): (RecordedErasure | undefined)[] {
+  const records = entries.map(({ key, payload, metadata }, index) =>
+    recordedErasure({ key, payload, sequence: index + 1, metadata: Object.entries(metadata) }),
+  );
+  const ahead = records.filter((record) => record !== undefined).toSorted((a, b) => a.from - b.from);
+  let next = 0;
+  return records.map((record, index) => {
+    while ((ahead[next]?.to ?? Infinity) <= index) next += 1;
+    const erasure = ahead[next];
+    return record === undefined && erasure !== undefined && erasure.from <= index + 1 ? erasure : undefined;
+  });
+}
+
+function mismatch(field: string, contextId: string, fault: string): LedgerError {
+  return refused("EVIDENCE_MISMATCH", `context ${quote(contextId)} ${fault}`, { field });
+}

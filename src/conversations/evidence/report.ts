@@ -1,0 +1,50 @@
+/**
+ * What a check says about the evidence of a conversation, on the command line and in the console.
+ *
+ * @module
+ */
+
+import { type Findings, inWords } from "../../proofs/tlog/in-words.ts";
+import { signerName } from "../../proofs/tlog/verifier-key.ts";
+import { element, type Markup } from "./markup.ts";
+import { caveatsOf, recordOf } from "./page.ts";
+import type { VerifiedConversation } from "./verify.ts";
+
+export interface Report {
+  readonly verdict: Markup;
+  /** The conversation, drawn from the proven entries. */
+  readonly record: Markup;
+}
+
+/** `trustsStamps` if the authority of each timestamp was checked. Of witnesses and stamps only what holds for every context counts. */
+export function reportOf(verified: VerifiedConversation, trustsStamps: boolean): Report {
+  const { contexts, missing, isPageIntact } = verified;
+  const evidence = contexts.map(({ proven }) => proven);
+  const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
+  const stamp: Findings["stamp"] = timeMs === Infinity ? undefined : { timeMs, isTrusted: trustsStamps };
+  const words = evidence.map(({ generation, checkpoint: { origin }, cosigners = [] }) =>
+    inWords({ isEntry: false, generation, origin, cosigners: cosigners.map(({ name }) => name), stamp }),
+  );
+  // The first sentence of each list is about one context. The verdict and the record have their own.
+  const shown = words[0]?.shown.slice(1).filter((each) => words.every((other) => other.shown.includes(each)));
+  const notShown = new Set(words.flatMap((each) => each.notShown.slice(1)));
+  const signers = new Set(evidence.flatMap((each) => each.signers.map(signerName)));
+  const faults = [missing.length > 0 && "Incomplete. ", !isPageIntact && "The file's page differs. "];
+  const verdict = element(
+    "section.verdict",
+    element(
+      "p",
+      element("b", faults.some(Boolean) ? faults : "Verified. "),
+      `The records below are exactly those that were signed with your key (${[...signers].join(", ")}).`,
+    ),
+    element(
+      "p",
+      isPageIntact
+        ? "The page that the file shows in a browser says the same."
+        : "Only the conversation below counts. The page that the file shows in a browser is not the one that its records give: it was edited, saved anew by a program, or made by another version.",
+    ),
+    caveatsOf(verified),
+    shown?.map((sentence) => element("p", `Also checked: ${sentence}.`)),
+  );
+  return { verdict, record: element("div", recordOf(verified, [...notShown])) };
+}
