@@ -47,7 +47,7 @@ export const conversationsTool = tool(
     const { client, signal } = call;
     // A cursor stands for the end of the server's page, so a page that does not fit is asked for again with fewer rows.
     for (let limit = Math.max(1, filters.limit); ; limit = Math.ceil(limit / 2)) {
-      const found = await client.conversations({ ...filters, limit, pageToken, signal });
+      const found = await client.conversations({ ...filters, limit, pageToken, pagesMax: 4, signal });
       const answer = {
         conversations: found.conversations.map(shownSummary),
         ...(found.nextPageToken !== "" && { next: { ...filters, page: found.nextPageToken } }),

@@ -133,3 +133,17 @@ async def test_a_deletion_that_a_node_has_not_confirmed_is_a_transient_error(mem
     with pytest.raises(LedgerError, match="not confirmed"):
         await memory.add_session_to_memory(session)
     assert await found(memory, "red") == ["a red ant"]
+
+
+@pytest.mark.parametrize("session_id", ["session", 'é "😀/\x7f'])
+async def test_the_command_erases_a_session_with_its_memories(sessions, memory, server, session_id):
+    for each, text in (session_id, "a red kite"), ("neighbour", "a red fox"):
+        session = await sessions.create_session(**USER, session_id=each)
+        await sessions.append_event(session, event(text, {"user:bird": "kite"}))
+        await memory.add_session_to_memory(session)
+    plan = server.run("erase", "--conversation", sessions.context_of(**USER, session_id=session_id))
+    assert "users/user/state (may hold data of the user" in plan
+    assert await found(memory, "red") == ["a red fox"]
+    assert [each.id for each in (await sessions.list_sessions(**USER)).sessions] == ["neighbour"]
+    await sessions.append_event(await sessions.create_session(**USER, session_id=session_id), event())
+    assert len((await sessions.get_session(**USER, session_id=session_id)).events) == 1

@@ -165,3 +165,21 @@ async def test_a_pending_erasure_is_raised_after_all_are_recorded(store, async_l
     assert raised.value.reason == "ERASURE_PENDING"
     assert b"secret" not in await stored_bytes(async_ledger, prefix)
     assert await store.list_runs() == await store.list_runs(parent_run_id="parent") == []
+
+
+@pytest.mark.parametrize("is_history_erased", [False, True])
+async def test_the_command_erases_a_conversation_with_its_runs(store, async_ledger, server, prefix, is_history_erased):
+    agent = gardener(store, run_id="run", parent_run_id="parent", metadata={"user": "secret"})
+    await chat(agent, ["secret"])
+    [kept] = await chat(gardener(store, parent_run_id="parent"), ["moss"], "other")
+    history = f"{prefix}histories/garden"
+    await async_ledger.append(history, "head", {"message": None}, metadata={"run": kept.run_id})
+    await async_ledger.append(store.context_of(kept.run_id), "run", {"conversation_id": "garden"})
+    if is_history_erased:
+        server.run("erase", history)
+    server.run("erase", "--conversation", history)
+    assert b"secret" not in await stored_bytes(async_ledger, prefix)
+    assert [run.run_id for run in await store.list_runs(parent_run_id="parent")] == [kept.run_id]
+    assert await continue_run(store, run_id=kept.run_id) == kept.all_messages()
+    [again] = await chat(agent, ["ivy"])
+    assert await continue_run(store, run_id="run") == again.all_messages()

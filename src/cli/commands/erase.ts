@@ -64,7 +64,9 @@ export function eraseCommand(io: CliIo): Command {
         const { eraseConversations } = await import("../erase/erase-conversations.ts");
         return await eraseConversations(session, options).catch((error: unknown) => {
           // Elsewhere a reader that went away is no failure.
-          throw error instanceof ClosedPipeError ? new Error("the output was closed; repeat the command") : error;
+          throw error instanceof ClosedPipeError
+            ? new Error("the output was closed; repeat the command")
+            : error;
         });
       }
       if (options.dryRun || options.wholeTraces)

@@ -34,7 +34,7 @@ export async function eraseConversations(session: Session, options: Conversation
   const gaps = new Set<string>();
   const onGap = (gap: string): void => void gaps.add(gap);
   const onUnanswered = (nodes: readonly string[]): void => {
-    for (const node of nodes) onGap(`the node ${node} did not answer`);
+    for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
   };
   const reader = { client, signal, onGap, onUnanswered };
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
@@ -54,7 +54,8 @@ export async function eraseConversations(session: Session, options: Conversation
     // Erased parts are erased again once: the answer says whether all nodes have finished.
     let parts = first.parts.filter((part) => !part.isErased || mayErase(scopes, part));
     for (let round = 0; parts.length > 0; round += 1) {
-      if (round === roundsMax) return onGap(`${first.id} keeps getting entries; stop its writer`);
+      if (round === roundsMax)
+        return onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
       await eraseParts(reader, erasures, parts);
       const next = await planOf(reader, first.id, { ...options, earlier: first });
       requireScopes(scopes, [next]);
@@ -63,9 +64,8 @@ export async function eraseConversations(session: Session, options: Conversation
   };
   for (const plan of plans) await carryOut(plan);
   const late = user === undefined || plans.length === 0 ? [] : await conversationsOf(reader, user);
-  for (const id of late) onGap(`${id} has entries of this user that came after the plan`);
-  for (const gap of gaps)
-    await notify(session, "incomplete", `incomplete: ${escapeText(gap)}; then repeat the command`);
+  for (const id of late) onGap(`${id} has entries of this user that came after the plan; repeat the command`);
+  for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
   await erasures.finish();
   if (gaps.size > 0) throw new Ended(1);
 }

@@ -1,0 +1,51 @@
+"""Lists and reads the conversations that real frameworks have recorded."""
+
+import asyncio
+import json
+from pathlib import Path
+
+import pytest
+
+from converge_ledger import Ledger, LedgerError, NewEntry, Transcript
+
+RECORDINGS = Path(__file__).parents[3] / "test/console/recordings"
+
+
+@pytest.fixture
+def filled(ledger: Ledger, prefix: str) -> Ledger:
+    for name in "langgraph-python", "adk":
+        _, *lines = map(json.loads, (RECORDINGS / f"{name}.jsonl").read_text().splitlines())
+        ledger.append_batch(prefix + name, [NewEntry(line["key"], line["text"], line["metadata"]) for line in lines])
+    return ledger
+
+
+def test_list(filled: Ledger, prefix: str) -> None:
+    def sources(**filters: object) -> list[str]:
+        return [each.source for each in filled.conversations(prefix, **filters)]
+
+    assert sources() == sources(limit=None, since="1h") == ["adk", "langgraph"]
+    assert sources(limit=1) == sources(user="user") == ["adk"]
+    assert sources(source="langgraph", failed=True, by_id=True) == ["langgraph"]
+    assert sources(until="1h") == []
+    with pytest.raises(ValueError, match="user is empty"):
+        sources(user="")
+
+
+def test_read(filled: Ledger, prefix: str) -> None:
+    chat = filled.conversation(prefix + "langgraph-python")
+    assert (chat.first_question, chat.members[0].context) == ("Water the plants", chat.id)
+    assert chat.input_tokens == sum(message.input_tokens for message in chat.messages) > 0
+    assert chat.updated is not None
+    calls = [part for message in chat.messages for part in message.parts if part.kind == "call"]
+    assert [(call.name, call.failed) for call in calls[:2]] == [("water", False), ("water", True)]
+    assert calls[0].result is not None
+    assert calls[0].result.text == "watered the fern"
+
+    async def read_newest() -> list[Transcript]:
+        listed = filled.aio.conversations(prefix, source="langgraph")
+        return [await filled.aio.conversation(each.id) async for each in listed]
+
+    assert asyncio.run(read_newest()) == [chat]
+    with pytest.raises(LedgerError) as refusal:
+        filled.conversation(prefix + "nowhere")
+    assert refusal.value.code == "NOT_FOUND"

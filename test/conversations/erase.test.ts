@@ -1,0 +1,163 @@
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { ClosedPipeError } from "../../src/cli/cli-io.ts";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { send } from "../console/recorded-traces.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+import { cli, entriesWith, type RunOptions, sendChat, store, traceContext, turnOf } from "./erasing.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+const erase = (id: string, options?: RunOptions, ...flags: string[]) =>
+  cli(url, ["erase", "--conversation", id, ...flags], options);
+const left = (word: string): Promise<number> => entriesWith(client, word);
+const listed = async (prefix: string): Promise<string[]> =>
+  (await Array.fromAsync(client.list({ prefix }))).map(({ contextId }) => contextId);
+
+test.each(["langgraph", "openai-agents", "pydantic-ai", "ai-sdk", "plain-imported"])(
+  "a conversation of %s is erased as its adapter would, also twice",
+  async (recording) => {
+    const id = `each/${recording}`;
+    await store(client, recording, id, "eachword");
+    expect(await erase(id)).toMatchObject({ code: 0, err: "" });
+    expect(await listed(id)).toEqual([]);
+    expect(await erase(id)).toMatchObject({ code: 0, out: expect.stringContaining("already erased") });
+  },
+);
+
+test("the plan comes first, and nothing is erased without consent", async () => {
+  await send(url, turnOf({ trace: "asked 2", conversation: "asked", word: "askedword" }));
+  await store(client, "langgraph", "langgraph/asked", "threadword");
+  const before = await left("askedword");
+  const refused = await erase("otel/shop/asked", { isTerminal: true, input: "n\n" });
+  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining("Erase 1 conversation at") });
+  expect(refused.out).toContain(`trace    ${traceContext("asked 2")}: all entries`);
+  expect(refused.out).toContain("stays: langgraph/asked (has the same id");
+  expect(JSON.parse((await erase("langgraph/asked", {}, "--dry-run", "--json")).out)).toMatchObject({
+    conversations: [{ id: "langgraph/asked", parts: [{ role: "main", whole: true }] }],
+    stays: [{ contextId: "otel/shop/asked" }],
+  });
+  expect(await left("askedword")).toBe(before);
+  expect(await erase("otel/shop/asked", { isTerminal: true, input: "y\n" })).toMatchObject({ code: 0 });
+  expect(await left("askedword")).toBe(0);
+});
+
+test("a forged pointer erases nothing, and a forged span only itself", async () => {
+  for (const trace of ["victim 1", "victim 2"])
+    await send(url, turnOf({ trace, conversation: "victim", word: "victimword" }));
+  await send(url, turnOf({ trace: "forger", conversation: "forger", word: "forgerword" }));
+  await client.append("notes", "note", "victimword");
+  const before = await left("victimword");
+  for (const context of [traceContext("victim 1"), "notes", "otel/shop/victim"])
+    await client.append("otel/shop/forger", "trace", { context, traceId: context.slice(-32) });
+  await send(url, turnOf({ trace: "victim 2", conversation: "forger", word: "forgerword" }));
+  expect(await erase("otel/shop/forger")).toMatchObject({ code: 0 });
+  expect([await left("forgerword"), await left("victimword")]).toEqual([0, before]);
+});
+
+test("--whole-traces erases a neighbour's records in a shared trace", async () => {
+  for (const conversation of ["one", "other"])
+    await send(url, turnOf({ trace: "both", conversation, word: "bothword" }));
+  expect((await erase("otel/shop/one", {}, "--whole-traces")).out).toContain("also those of otel/shop/other");
+  expect(await left("bothword")).toBe(0);
+});
+
+test.each(["--conversation", "--user"])(
+  "%s can be repeated after an interruption at any step",
+  async (flag) => {
+    const name = `cut${flag}`;
+    await sendChat(url, name, "cutword", name);
+    await send(url, turnOf({ trace: `${name} 3`, conversation: "beside", word: "besideword" }));
+    for (const trace of [`${name} 3`, `${name} 4`].slice(flag === "--user" ? 2 : 0))
+      await send(url, turnOf({ trace, conversation: name, word: "cutword", service: "tools" }));
+    const before = await left("besideword");
+    const args = ["erase", flag, flag === "--user" ? name : `otel/shop/${name}`];
+    const onOutput = (_: number, text: string): void => {
+      if (text.startsWith("erased")) throw new ClosedPipeError("gone");
+    };
+    let [runs, code] = [0, 1];
+    for (; code !== 0; runs += 1) {
+      ({ code } = await cli(url, args, { onOutput }));
+      expect(runs).toBeLessThan(30);
+    }
+    expect(runs).toBeGreaterThan(4);
+    expect([await left("cutword"), await left("besideword")]).toEqual([0, before]);
+    expect(await listed(`otel/tools/${name}`)).toEqual([]);
+  },
+);
+
+test("records that arrive after the plan are erased, unless they are a neighbour's", async () => {
+  await send(url, turnOf({ trace: "late 1", conversation: "late", word: "lateword" }));
+  let kept = 0;
+  const onOutput = async (count: number): Promise<void> => {
+    if (count > 1) return;
+    await send(url, turnOf({ trace: "late 4", conversation: "late", word: "lateword" }));
+    await send(url, turnOf({ trace: "late 1", conversation: "newcomer", word: "newword" }));
+    kept = await left("newword");
+  };
+  expect(await erase("otel/shop/late", { onOutput })).toMatchObject({ code: 0 });
+  expect([await left("lateword"), await left("newword")]).toEqual([0, kept]);
+});
+
+test("a writer that does not stop is reported", async () => {
+  const onOutput = (count: number): Promise<void> =>
+    send(url, turnOf({ trace: `busy ${count}`, conversation: "busy", word: "busyword" }));
+  await onOutput(0);
+  expect(await erase("otel/shop/busy", { onOutput })).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("keeps getting entries"),
+  });
+});
+
+test("plain erase and export name what they leave out, and --conversation finds it afterwards", async () => {
+  using folder = temporaryDirectory();
+  await sendChat(url, "plain", "plainword");
+  const exported = await cli(url, ["export", "otel/shop/plain", `${folder.path}/audit`]);
+  expect(exported.err).toContain("leaves out 3 trace contexts");
+  expect(exported.err).toContain("prove --conversation otel/shop/plain");
+  await store(client, "claude-python", "claude/p/plain", "plainword");
+  await store(client, "claude-python-subagent", "claude/p/plain/subagents%2Fagent-1", "plainword");
+  for (const id of ["otel/shop/plain", "claude/p/plain"]) {
+    expect((await cli(url, ["erase", id])).err).toContain(`erase --conversation ${id}`);
+    expect(await left("plainword")).toBeGreaterThan(0);
+    expect(await erase(id)).toMatchObject({ code: 0 });
+  }
+  expect(await left("plainword")).toBe(0);
+});
+
+test("--user names the contexts that the layouts keep for the person", async () => {
+  await store(client, "adk", "adk/garden/sessions/user/garden", "adkword");
+  await client.append("adk/garden/users/user/state", "change:1", { plant: "rose" });
+  await client.append("langgraph-store/users/user/", "likes", { plant: "rose" });
+  await client.append("langgraph-store/users/user2/", "likes", { plant: "rose" });
+  const { code, out } = await cli(url, ["erase", "--user", "user"]);
+  expect(out.match(/(?<=^stays: )\S+/gm)).toEqual([
+    "adk/garden/users/user/state",
+    "langgraph-store/users/user/",
+  ]);
+  expect([code, await left("adkword")]).toEqual([0, 0]);
+});
+
+test("mistakes are refused", async () => {
+  await send(url, turnOf({ trace: "whole 1", conversation: "whole", word: "wholeword" }));
+  await client.append("by-hand", "note", "text");
+  for (const [args, message] of [
+    [[], "name what to erase"],
+    [["by-hand", "--user", "7"], "name what to erase"],
+    [["by-hand", "--dry-run"], "need --conversation"],
+    [["--user", ""], "--user is empty"],
+    [["--conversation", "by-hand", "--to", "1"], "cannot be used with"],
+    [["--conversation", "by-hand"], "is no conversation"],
+    [["--conversation", "otel/shop"], "is no conversation"],
+    [["--conversation", "nowhere"], "there is no context"],
+    [["--conversation", traceContext("whole 1")], 'part of the conversation "otel/shop/whole"'],
+  ] as const)
+    expect(await cli(url, ["erase", ...args])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(message),
+    });
+});

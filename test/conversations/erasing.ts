@@ -1,0 +1,139 @@
+/**
+ * Recorded chats with a word of their own, and the command line in this process.
+ *
+ * @module
+ */
+
+import { expect } from "bun:test";
+import { createHash } from "node:crypto";
+import { runCli } from "../../src/cli/cli.ts";
+import type { LedgerClient } from "../../src/client/index.ts";
+import { type JsonObject, objectAt } from "../../src/search/documents/payload.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { recordings, send } from "../console/recorded-traces.ts";
+import { readRecording } from "../console/recording.ts";
+import { memoryIo, type MemoryIoOptions } from "../support/memory-io.ts";
+
+export interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+export interface RunOptions extends MemoryIoOptions {
+  /** Is awaited after each write to standard output: the plan, and then each erasure. */
+  readonly onOutput?: (count: number, text: string) => unknown;
+}
+
+export async function cli(
+  url: string,
+  args: string[],
+  { onOutput, ...options }: RunOptions = {},
+): Promise<Ran> {
+  const io = memoryIo(options);
+  let count = 0;
+  const write = async (data: string | Uint8Array): Promise<void> => {
+    await io.stdout.write(data);
+    await onOutput?.((count += 1), String(data));
+  };
+  const code = await runCli([...args, "--url", url], { ...io, stdout: { ...io.stdout, write } }, clientTools);
+  return { code, out: io.written.out(), err: io.written.err() };
+}
+
+const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+export const traceContext = (trace: string): string => `otel/traces/${digest(trace).slice(0, 32)}`;
+
+interface Turn {
+  readonly trace: string;
+  readonly conversation: string;
+  readonly word: string;
+  readonly user?: string | undefined;
+  readonly service?: string;
+}
+
+/** Returns a turn whose messages are log records. Only its outermost span names the conversation and the user. */
+export function turnOf({ trace, conversation, word, user, service = "shop" }: Turn): JsonObject[] {
+  const recorded = JSON.stringify(recordings["opentelemetry-instrumentation-openai-v2 2.1b0"])
+    .replaceAll("invoice", word)
+    .replaceAll(/(?<="(?:parentS|s)panId":")\w+/g, (id) => digest(id + conversation + service).slice(0, 16));
+  const named = { "gen_ai.conversation.id": conversation, ...(user !== undefined && { "user.id": user }) };
+  return (JSON.parse(recorded) as JsonObject[]).map((record) => ({
+    ...record,
+    traceId: traceContext(trace).slice(-32),
+    resource: { attributes: { "service.name": service } },
+    attributes: { ...objectAt(record, "attributes"), ...(record["name"] === "turn" && named) },
+  }));
+}
+
+/** Sends three turns, of which only the second names the user, and a log record without a trace. */
+export async function sendChat(
+  url: string,
+  conversation: string,
+  word: string,
+  user?: string,
+): Promise<void> {
+  for (const turn of [1, 2, 3])
+    await send(
+      url,
+      turnOf({ trace: `${conversation} ${turn}`, conversation, word, user: turn === 2 ? user : undefined }),
+    );
+  const resource = { attributes: { "service.name": "shop" } };
+  await send(url, [{ body: word, attributes: { "gen_ai.conversation.id": conversation }, resource }]);
+}
+
+/** Stores a recording, in which `word` replaces "fern" and `name` the id of the conversation. */
+export async function store(
+  client: LedgerClient,
+  recording: string,
+  contextId: string,
+  word: string,
+): Promise<void> {
+  const name = contextId.slice(contextId.lastIndexOf("/") + 1);
+  const entries = readRecording(recording).entries.map(({ key, metadata, payload }) => ({
+    key,
+    metadata: Object.fromEntries(
+      Object.entries(metadata).filter(([field]) => !field.startsWith("converge-ledger/")),
+    ),
+    payload: new TextDecoder().decode(payload).replaceAll("fern", word).replaceAll('"garden"', `"${name}"`),
+  }));
+  await client.appendBatch(contextId, entries);
+}
+
+/** Returns the number of entries that have a word. */
+export async function entriesWith(client: LedgerClient, word: string): Promise<number> {
+  const found = await Array.fromAsync(client.scan());
+  return found.filter(({ entry }) => entry.text().includes(word)).length;
+}
+
+/** Erases a traced and a stored conversation beside their neighbours. `leftOf` returns the places that have a word. */
+export async function eraseBesideNeighbours(
+  url: string,
+  client: LedgerClient,
+  leftOf: (word: string) => Promise<string[]> | string[],
+): Promise<void> {
+  for (const [name, word] of [
+    ["gone", "quokkaword"],
+    ["kept", "wombatword"],
+  ] as const) {
+    await sendChat(url, name, word, `user-${name}`);
+    await send(url, turnOf({ trace: "batch", conversation: name, word }));
+    await store(client, "claude-python", `claude/p/${name}`, word);
+    await store(client, "claude-python-subagent", `claude/p/${name}/subagents%2Fagent-1`, word);
+  }
+  expect((await client.search("quokkaword")).hits).not.toEqual([]);
+  expect(await leftOf("quokkaword")).not.toEqual([]);
+  const neighbours = async (): Promise<unknown[]> => [
+    await entriesWith(client, "wombatword"),
+    (await client.conversation("otel/shop/kept")).messages.filter(({ parts }) => parts[0]?.kind !== "gap"),
+    await client.conversation("claude/p/kept"),
+  ];
+  const before = await neighbours();
+  const traced = await cli(url, ["erase", "--user", "user-gone"]);
+  expect(traced).toMatchObject({ code: 0 });
+  expect(traced.out).toContain("shared: the records of otel/shop/kept stay");
+  expect(await cli(url, ["erase", "--conversation", "claude/p/gone"])).toMatchObject({ code: 0 });
+  expect(await entriesWith(client, "quokkaword")).toBe(0);
+  expect(await leftOf("quokkaword")).toEqual([]);
+  expect(await neighbours()).toEqual(before);
+}

@@ -1,0 +1,87 @@
+/** Erasure of conversations in executables: their files, their tokens, and their crashes. */
+
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { startGuarded } from "../../access/guarded-server.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { startCliServer } from "../../support/cli-server.ts";
+import { filesWith } from "../../support/file-contents.ts";
+import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
+import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
+import { patienceMs, until } from "../../support/until.ts";
+import { cli, entriesWith, eraseBesideNeighbours, sendChat, store } from "../erasing.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+test("no file has a word afterwards, also if the server is killed on the way", async () => {
+  await using server = await startCliServer();
+  const { url } = server;
+  const client = createLedgerClient({ url, onRetry() {} });
+  const leftOf = (word: string): string[] => filesWith(`${server.folder}/data`, word);
+  await eraseBesideNeighbours(url, client, leftOf);
+
+  await sendChat(url, "crash", "crashword");
+  const args = ["erase", "--conversation", "otel/shop/crash"];
+  expect((await cli(url, args, { onOutput: (count) => count === 3 && server.kill() })).code).toBe(1);
+  await server.start();
+  expect(await entriesWith(client, "crashword")).toBeGreaterThan(0);
+  expect(await cli(url, args)).toMatchObject({ code: 0 });
+  expect(leftOf("crashword")).toEqual([]);
+});
+
+test("missing scopes are found before anything is erased", async () => {
+  await using server = await startGuarded();
+  const id = "claude/p/chat";
+  const subagent = `${id}/subagents%2Fagent-acdb7bce1263c8da9`;
+  await store(server.admin, "claude-python", id, "scopeword");
+  await store(server.admin, "claude-python-subagent", subagent, "scopeword");
+  const before = await entriesWith(server.admin, "scopeword");
+  const erase = async (args: string[], ...scopes: string[]) =>
+    await cli(server.url, ["erase", ...args], {
+      env: { CONVERGE_LEDGER_TOKEN: await server.issue(...scopes) },
+    });
+  const args = ["--conversation", id];
+  expect((await erase(args, "read:claude/*", `erase:${id}`)).err).toContain(`erase:${subagent}`);
+  expect((await erase(args, `read:${id}`, "erase:claude/*")).err).toContain(`read:${subagent}`);
+  expect((await erase(["--user", "7"], "read:claude/*")).err).toContain(
+    "only the contexts that this token may read",
+  );
+  expect(await entriesWith(server.admin, "scopeword")).toBe(before);
+  expect(await erase([id], `erase:${id}`)).toMatchObject({ code: 0, err: "" });
+  expect(await erase(args, "read:claude/*", "erase:claude/*")).toMatchObject({ code: 0 });
+  expect(await entriesWith(server.admin, "scopeword")).toBe(0);
+});
+
+test.skipIf(lacksPostgres)("no table of PostgreSQL has a word after compact (needs postgres)", async () => {
+  await using postgres = await startPostgres();
+  const database = await postgres.newDatabase();
+  await using server = await startServerProcess({ flags: ["--store", database] });
+  const client = createLedgerClient({ url: server.url });
+  await eraseBesideNeighbours(server.url, client, async (word) => {
+    await client.compact();
+    await postgres.sql("checkpoint");
+    const [[oid] = []] = await postgres.sql(
+      "select oid from pg_database where datname = current_database()",
+      database,
+    );
+    return filesWith(join(postgres.data, "base", String(oid)), word);
+  });
+});
+
+test("no node of a cluster has a word afterwards", async () => {
+  using folder = temporaryDirectory();
+  await using held = new AsyncDisposableStack();
+  const start = async (name: string, seed?: ServerProcess): Promise<ServerProcess> => {
+    const joined = seed === undefined ? [] : ["--join", /gossip +(\S+) /.exec(seed.stdout())?.[1] ?? ""];
+    const flags = ["--node-name", name, "--gossip", "127.0.0.1:0", "--gossip-timing", "local", ...joined];
+    return held.use(await startServerProcess({ data: join(folder.path, name), flags }));
+  };
+  const first = await start("a");
+  const nodes = [first, ...(await Promise.all([start("b", first), start("c", first)]))];
+  for (const { url } of nodes)
+    await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
+  await eraseBesideNeighbours(first.url, createLedgerClient({ url: first.url }), (word) =>
+    nodes.flatMap(({ data }) => filesWith(data, word)),
+  );
+});
