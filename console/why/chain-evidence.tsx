@@ -36,8 +36,8 @@ export function ChainEvidence({ entry }: { readonly entry: LinkedEntry }): JSX.E
         make={(attempt) => checkedChain(entry, attempt)}
       >
         A file that anyone with the key can <a href={pageLink("verify")}>verify</a> offline. It has this entry
-        and its causes <strong>with their payloads</strong>, and no effects. A later erasure does not reach
-        it.
+        and its named causes <strong>with their payloads</strong>, but no inferred links and no effects. A
+        later erasure does not reach it.
       </SaveEvidence>
       <Command
         name="the command for the evidence"

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import type { LinkedEntry, LinkState } from "../../src/client/why.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { Badge, Text, Time, type Tone } from "../shell/parts.tsx";
-import { contextLink, entryLink, whyLink } from "../shell/router.ts";
+import { contextLink, conversationLink, entryLink, whyLink } from "../shell/router.ts";
 import type { Card } from "./layout.ts";
 
 const states: Readonly<Record<Exclude<LinkState, "stored">, readonly [Tone, string]>> = {
@@ -11,6 +11,15 @@ const states: Readonly<Record<Exclude<LinkState, "stored">, readonly [Tone, stri
   missing: ["bad", "Its context has no such entry, as after a restore of an older backup."],
   differs: ["bad", "Another entry has taken this place, after a restore or a fork."],
   unavailable: ["warn", "It is damaged, or its nodes do not answer."],
+};
+
+const roleNames: Readonly<Record<string, string>> = {
+  user: "User",
+  assistant: "Assistant",
+  tool: "Tool result",
+  notice: "Failure",
+  span: "Step of a trace",
+  state: "Saved state",
 };
 
 export function nameOf({ context, sequence }: LinkedEntry): string {
@@ -25,20 +34,25 @@ export function EntryCard({
   readonly card: Card;
   readonly isCurrent: boolean;
 }): JSX.Element {
-  const { id, entry, side, more, causes } = card;
-  const { context, sequence, state, time, key, by } = entry;
+  const { id, entry, side, more, causes, effects } = card;
+  const { context, sequence, state, time, key, by, role } = entry;
   const name = withoutControls(nameOf(entry));
   const tabIndex = isCurrent ? 0 : -1;
   // A cause that differs is not the entry that its place has now.
   const isThere = time !== undefined || state === "erased" || state === "unavailable";
-  const title = (
-    <>
-      <span class="why-context">
-        <Text of={context} />
-      </span>
-      @{String(sequence)}
-    </>
-  );
+  const inward = side === "causes" ? effects : causes;
+  const isInferred = side !== "chosen" && inward.every((edge) => edge.isInferred);
+  const title =
+    role !== undefined ? (
+      (roleNames[role] ?? "Message")
+    ) : (
+      <>
+        <span class="why-context">
+          <Text of={context} />
+        </span>
+        @{String(sequence)}
+      </>
+    );
   const shared = {
     id,
     tabIndex,
@@ -66,7 +80,7 @@ export function EntryCard({
       </p>
       <p class="why-text" id={`${id}-text`}>
         {state !== "stored" && <Badge tone={states[state][0]}>{state}</Badge>}{" "}
-        {key !== "" && (
+        {key !== "" && role === undefined && (
           <span class="why-key">
             <Text of={key} />{" "}
           </span>
@@ -75,7 +89,9 @@ export function EntryCard({
       </p>
       <p class="unseen" id={`${id}-links`}>
         {causes.length > 0 && (
-          <Text of={`Caused by ${causes.map(({ cause }) => nameOf(cause.entry)).join(", ")}.`} />
+          <Text
+            of={`Caused by ${causes.map((edge) => `${nameOf(edge.cause.entry)}${edge.isInferred ? " (inferred)" : ""}`).join(", ")}.`}
+          />
         )}
       </p>
       <p class="why-links">
@@ -85,7 +101,16 @@ export function EntryCard({
             Entry
           </a>
         )}
-        {state !== "forbidden" && (
+        {role !== undefined && (
+          <a
+            href={conversationLink(context, sequence)}
+            tabIndex={tabIndex}
+            aria-label={`In conversation: ${name}`}
+          >
+            In conversation
+          </a>
+        )}
+        {state !== "forbidden" && role === undefined && (
           <a href={contextLink(context, sequence)} tabIndex={tabIndex} aria-label={`In context: ${name}`}>
             In context
           </a>
@@ -93,6 +118,7 @@ export function EntryCard({
       </p>
       <p class="why-tags">
         {side === "chosen" && <span class="badge why-mark">this entry</span>}
+        {isInferred && <span class="badge plain why-inferred">inferred</span>}
         {more.map((direction) => (
           <span class={`badge warn why-more-${direction}`}>more {direction}</span>
         ))}
@@ -101,8 +127,8 @@ export function EntryCard({
   );
 }
 
-function textOf({ entry: { state, excerpt }, side }: Card): string {
-  if (state === "stored") return excerpt;
+function textOf({ entry: { state, excerpt, text }, side }: Card): string {
+  if (state === "stored") return text ?? excerpt;
   return state === "differs" && side === "effects"
     ? `It names another entry that had the place of its cause. ${excerpt}`
     : states[state][1];

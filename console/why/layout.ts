@@ -35,6 +35,8 @@ export interface Card {
 export interface Edge {
   readonly cause: Card;
   readonly effect: Card;
+  /** True if no author has named the link. */
+  readonly isInferred: boolean;
   /** Missing between adjacent rows. Returns where the edge passes a row. */
   readonly lane: ((row: number) => number) | undefined;
 }
@@ -52,7 +54,7 @@ export interface Layout {
 export function layOut(walks: Walks, room: number): Layout {
   const columns = Math.max(1, Math.floor((room - 2 * laneWidth) / (cardWidthMin + cardGap + 1)));
   const sideOf = (entries: readonly LinkedEntry[]): Side => {
-    const links = entries.map((entry) => entry.links);
+    const links = entries.map(linksOf);
     return routed(links, rowsOf(links, columns));
   };
   const sides = { causes: sideOf(walks.causes), effects: sideOf(walks.effects) };
@@ -93,7 +95,8 @@ export function layOut(walks: Walks, room: number): Layout {
     for (const { from, to, lane } of side.routes) {
       const [cause, effect] = direction === "causes" ? [own[to], own[from]] : [own[from], own[to]];
       if (cause === undefined || effect === undefined) continue;
-      const edge = { cause, effect, lane: lanes.get(lane) };
+      const isInferred = walks[direction][from]?.links.includes(to) !== true;
+      const edge = { cause, effect, isInferred, lane: lanes.get(lane) };
       cause.effects.push(edge);
       effect.causes.push(edge);
       edges.push(edge);
@@ -102,6 +105,10 @@ export function layOut(walks: Walks, room: number): Layout {
   cards.sort((a, b) => a.row - b.row || a.x - b.x);
   const height = topOf(chosenRow + sides.effects.rows.length - 1) + cardHeight + margin;
   return { width, height, cardWidth, cards, edges };
+}
+
+export function linksOf({ links, inferred = [] }: LinkedEntry): number[] {
+  return [...links, ...inferred];
 }
 
 function topOf(row: number): number {

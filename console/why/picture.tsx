@@ -104,11 +104,15 @@ function Drawing({ layout }: { readonly layout: Layout }): JSX.Element {
 }
 
 function Edges(props: { readonly edges: readonly Edge[]; readonly class: string }): JSX.Element {
-  const { lines, arrows } = useMemo(() => pathsOf(props.edges), [props.edges]);
+  const [named, inferred] = useMemo(
+    () => [false, true].map((kind) => pathsOf(props.edges.filter(({ isInferred }) => isInferred === kind))),
+    [props.edges],
+  );
   return (
     <g class={props.class}>
-      <path d={lines} fill="none" />
-      <path d={arrows} stroke="none" />
+      <path d={named?.lines} fill="none" />
+      <path d={`${named?.arrows}${inferred?.arrows}`} stroke="none" />
+      {inferred?.lines !== "" && <path d={inferred?.lines} fill="none" class="inferred" />}
     </g>
   );
 }

@@ -3,13 +3,13 @@ import { readFailure } from "../../src/client/failure.ts";
 import type { LinkedEntry, WhyResult } from "../../src/client/why.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
-import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
+import { Heading, Problem, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink, parameter, searchLink, whyLink } from "../shell/router.ts";
 import { explain, ledger } from "../shell/server.ts";
 import { ChainEvidence } from "./chain-evidence.tsx";
 import { nameOf } from "./entry-card.tsx";
 import { rowsOf } from "./layers.ts";
-import type { Direction } from "./layout.ts";
+import { type Direction, linksOf } from "./layout.ts";
 import { Picture } from "./picture.tsx";
 
 /** Entries in each direction, with `?limit=1000`. */
@@ -29,9 +29,10 @@ export function WhyPage({
   readonly sequence: bigint;
 }): JSX.Element {
   const isLarge = parameter("limit") === String(largeLimit);
+  const isNamedOnly = parameter("links") === "named";
   const { value, problem } = useLoaded<Answers>(
-    (signal) => ask(contextId, sequence, isLarge, signal),
-    [contextId, sequence, isLarge],
+    (signal) => ask(contextId, sequence, { isLarge, isNamedOnly }, signal),
+    [contextId, sequence, isLarge, isNamedOnly],
   );
   return (
     <>
@@ -42,7 +43,6 @@ export function WhyPage({
             <Text of={contextId} />
           </a>
         </p>
-        <Badge tone="plain">the server's word, not checked</Badge>
         <p class="at-end" role="status">
           {value
             ? `${amount(value, "causes")}, ${amount(value, "effects")}`
@@ -50,8 +50,12 @@ export function WhyPage({
         </p>
       </Heading>
       <p class="muted">
-        Causes are the earlier entries that an author named, which need not be the true reasons or the only
-        ones. Effects that were erased, or that you may not read, are not listed.
+        A solid arrow is a cause that the author named, which need not be the true reason or the only one.{" "}
+        {!isNamedOnly && "A dashed arrow is inferred from the conversation or trace. "}
+        Effects that were erased, or that you may not read, are not listed.{" "}
+        <a href={whyLink(contextId, sequence) + (isNamedOnly ? "" : "?links=named")}>
+          {isNamedOnly ? "Show inferred links too" : "Show only named causes"}
+        </a>
       </p>
       <Problem text={problem} />
       {value && (
@@ -74,10 +78,14 @@ export function WhyPage({
 async function ask(
   context: string,
   sequence: bigint,
-  isLarge: boolean,
+  { isLarge, isNamedOnly }: { readonly isLarge: boolean; readonly isNamedOnly: boolean },
   signal: AbortSignal,
 ): Promise<Answers> {
-  const options = { signal, ...(isLarge ? { limit: largeLimit, depth: largeLimit } : {}) };
+  const options = {
+    signal,
+    inferred: !isNamedOnly,
+    ...(isLarge ? { limit: largeLimit, depth: largeLimit } : {}),
+  };
   const causes = await ledger.why({ context, sequence }, options);
   const [chosen] = causes.entries;
   if (chosen === undefined) throw new Error("The server's answer has no entry.");
@@ -86,14 +94,10 @@ async function ask(
     .why(chosen, { ...options, effects: true })
     .catch((error: unknown): Pick<WhyResult, "entries" | "gaps"> => {
       if (signal.aborted || readFailure(error).reason === "CAUSE_DIFFERS") throw error;
-      return { entries: [{ ...chosen, links: [], more: false }], gaps: [explain(error)] };
+      return { entries: [{ ...chosen, links: [], inferred: [], more: false }], gaps: [explain(error)] };
     });
   // An answer that cannot be drawn fails here, where the page shows the failure.
-  for (const { entries } of [causes, effects])
-    rowsOf(
-      entries.map(({ links }) => links),
-      1,
-    );
+  for (const { entries } of [causes, effects]) rowsOf(entries.map(linksOf), 1);
   return {
     chosen,
     walks: { causes: causes.entries, effects: effects.entries },
@@ -133,7 +137,9 @@ function Gaps({
         <p class="heading">
           <span>Choose a card that is marked “more” to continue there.</span>
           {!isLarge && (
-            <a href={`${whyLink(chosen.context, chosen.sequence)}?limit=${largeLimit}`}>
+            <a
+              href={`${whyLink(chosen.context, chosen.sequence)}?limit=${largeLimit}${parameter("links") === "named" ? "&links=named" : ""}`}
+            >
               Show up to {count(largeLimit)} each way
             </a>
           )}

@@ -7,13 +7,19 @@
 import { limits } from "../core/limits.ts";
 import type { LinkedEntry, WalkResult } from "./walk-port.ts";
 
-export type Finding = Omit<LinkedEntry, "depth" | "links" | "more">;
+export type Finding = Omit<LinkedEntry, "depth" | "links" | "inferred" | "more">;
 
 export interface GraphNode extends Finding {
   readonly position: number;
   readonly depth: number;
   readonly links: number[];
+  readonly inferred: number[];
   more: boolean;
+}
+
+/** Returns the time of an entry as `recall` writes it. */
+export function timeOf({ summary }: Finding): string {
+  return new Date(Number((summary?.appendedAtNs ?? 0n) / 1_000_000n)).toISOString();
 }
 
 const gapsMax = 8;
@@ -43,9 +49,16 @@ export class WalkGraph {
 
   add(finding: Finding, depth: number): GraphNode {
     const { contextId, sequence, contentHash, state, summary } = finding;
-    const place = { position: this.#nodes.length, depth, links: [], more: false };
+    const place = { position: this.#nodes.length, depth, links: [], inferred: [], more: false };
     const node = { contextId, sequence, contentHash, state, summary, ...place };
-    const texts = [contextId, summary?.key, summary?.by, summary?.excerpt, summary?.erased?.reason];
+    const texts = [
+      contextId,
+      summary?.key,
+      summary?.by,
+      summary?.excerpt,
+      summary?.text,
+      summary?.erased?.reason,
+    ];
     this.keep(texts.reduce((sum, text = "") => sum + Buffer.byteLength(text), nodeOverheadBytes));
     this.#nodes.push(node);
     return node;
@@ -55,6 +68,11 @@ export class WalkGraph {
   keep(bytes: number): void {
     this.#hold(bytes);
     this.#keptBytes += bytes;
+  }
+
+  /** Adds an inferred link, unless the author has named it. */
+  infer(node: GraphNode, { position }: GraphNode): void {
+    if (!node.links.includes(position) && !node.inferred.includes(position)) node.inferred.push(position);
   }
 
   /** Marks an entry whose links lead to entries for which there is no room. */

@@ -10,6 +10,7 @@ import type { ErasedMark } from "../core/entry.ts";
 
 export interface WalkRequest extends EntryReference {
   readonly effects: boolean;
+  readonly inferred?: boolean;
   /** 0 means the default, here and in `limit`. */
   readonly depth: number;
   readonly limit: number;
@@ -26,6 +27,8 @@ export interface EntrySummary {
   readonly by: string;
   readonly excerpt: string;
   readonly erased: ErasedMark | undefined;
+  readonly role?: string;
+  readonly text?: string;
 }
 
 export interface LinkedEntry extends Cause {
@@ -33,6 +36,7 @@ export interface LinkedEntry extends Cause {
   readonly depth: number;
   /** Positions in `WalkResult.entries`. */
   readonly links: readonly number[];
+  readonly inferred: readonly number[];
   readonly more: boolean;
   /** Undefined for a cause that could not be read, or is another entry now. */
   readonly summary: EntrySummary | undefined;

@@ -6,7 +6,9 @@
 
 import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
-import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";
+import type { LinkNode } from "../conversations/links.ts";
+import { wordsOfNode } from "../conversations/links-words.ts";
+import { type Cause, causesOf, causesText, type EntryReference, referenceText } from "../core/causes.ts";
 import { authorMetadataName, type Entry, entryBytes } from "../core/entry.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
@@ -14,6 +16,7 @@ import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { excerptOf } from "../search/documents/excerpt.ts";
+import type { Inference } from "./inference.ts";
 import { readEntry } from "./read-entry.ts";
 import type { Finding, WalkGraph } from "./walk-graph.ts";
 import type { EntrySummary } from "./walk-port.ts";
@@ -24,10 +27,24 @@ export interface WalkReaderParts {
   readonly graph: Pick<WalkGraph, "addGap" | "countRead">;
   readonly hold: (bytes: number) => void;
   readonly signal: AbortSignal;
+  /** Undefined to follow named links alone. */
+  readonly inference: Inference | undefined;
 }
 
 export interface ReadEntry extends Finding {
   readonly causes: readonly Cause[];
+  /** The message or span at which the walk is within the entry. */
+  readonly part?: LinkNode | undefined;
+}
+
+/** Names a node of the graph. An entry has one for each of its messages that the walk reaches. */
+export class NodeNames {
+  readonly #numbers = new Map<LinkNode | undefined, number>();
+
+  of(read: ReadEntry): string {
+    if (!this.#numbers.has(read.part)) this.#numbers.set(read.part, this.#numbers.size);
+    return `${read.state} ${this.#numbers.get(read.part)} ${causesText([read])}`;
+  }
 }
 
 /** Entries that are read at the same time, which saves round trips to a database or to other nodes. */
@@ -58,14 +75,17 @@ export class WalkReader {
   }
 
   /** Damage and contexts without a leader become gaps. Rejects with any other LedgerError. */
-  async at(reference: EntryReference): Promise<ReadEntry | "forbidden" | "missing" | "unavailable"> {
+  async at(
+    reference: EntryReference,
+    part?: LinkNode,
+  ): Promise<ReadEntry | "forbidden" | "missing" | "unavailable"> {
     const { pass, graph } = this.#parts;
     const { contextId } = reference;
     pass.demand("caller");
     if (!pass.may(onContext("read", contextId))) return "forbidden";
     if (this.#unavailable.has(contextId)) return "unavailable";
     try {
-      return (await this.#read(reference)) ?? "missing";
+      return (await this.#read(reference, part)) ?? "missing";
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
       if (error.code === "DATA_LOSS") graph.addGap(`${quote(referenceText(reference))} is damaged`);
@@ -83,8 +103,8 @@ export class WalkReader {
     this.#parts.signal.throwIfAborted();
   }
 
-  async #read({ contextId, sequence }: EntryReference): Promise<ReadEntry | undefined> {
-    const { pass, graph, signal } = this.#parts;
+  async #read({ contextId, sequence }: EntryReference, given?: LinkNode): Promise<ReadEntry | undefined> {
+    const { pass, graph, signal, inference } = this.#parts;
     let heldBytes = 0;
     const hold = (bytes: number): void => {
       heldBytes += bytes;
@@ -97,7 +117,19 @@ export class WalkReader {
       if (read === undefined) return undefined;
       const { entry, contentHash } = read;
       const state = entry.erased === undefined ? "stored" : "erased";
-      return { contextId, sequence, contentHash, state, summary: summaryOf(entry), causes: causesOf(entry) };
+      const summary = summaryOf(entry);
+      const part =
+        state === "erased" ? undefined : (given ?? (await inference?.nodeOf(contextId, sequence, entry)));
+      const words = part && { role: part.role, text: wordsOfNode(part, limits.searchExcerptLengthMax) };
+      return {
+        contextId,
+        sequence,
+        contentHash,
+        state,
+        summary: { ...summary, ...words },
+        causes: causesOf(entry),
+        part,
+      };
     } finally {
       this.#parts.hold(-heldBytes);
     }

@@ -1,37 +1,61 @@
+import type { LinkNode } from "../conversations/links.ts";
+import type { Recalled } from "../conversations/links-recall.ts";
 import { type Cause, causesText, parseCauses } from "../core/causes.ts";
 import { causesBytes } from "../core/check-causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { inLanes } from "../system/in-lanes.ts";
-import type { GraphNode, WalkGraph } from "./walk-graph.ts";
-import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
+import { type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
+import { lanesMax, NodeNames, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 /** An entry of the graph whose causes are still to be followed. */
 interface Open {
   readonly node: GraphNode;
   /** As they are stored. Parsed, they would take many times the memory that is counted for them. */
   readonly causes: string;
+  readonly part: LinkNode | undefined;
 }
 
 /** Adds an entry and its causes to the graph, the nearest first. */
 export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: ReadEntry): Promise<void> {
   /** By the line that names them: after a restore, entries with different hashes can have had the same place. */
-  const nodes = new Map<string, GraphNode>();
+  const nodes = new Map<string, GraphNode | undefined>();
+  const names = new NodeNames();
+  const byName = new Map<string, GraphNode>();
   const next: Open[] = [];
 
-  function add(read: ReadEntry, depth: number): void {
+  /** Returns undefined for a new node that there is no room for. */
+  function add(read: ReadEntry, depth: number, hasRoom = true): GraphNode | undefined {
+    const known = byName.get(names.of(read));
+    if (known !== undefined || !hasRoom) return known;
     const node = graph.add(read, depth);
     graph.keep(causesBytes(read.causes));
-    nodes.set(causesText([read]), node);
-    if (read.causes.length > 0) next.push({ node, causes: causesText(read.causes) });
+    byName.set(names.of(read), node);
+    if (read.causes.length > 0 || read.part)
+      next.push({ node, causes: causesText(read.causes), part: read.part });
+    return node;
+  }
+
+  async function infer({ node, part }: Open, depth: number): Promise<void> {
+    for (const cause of [...(part?.causes ?? []), ...(part?.recalled ?? [])]) {
+      if (graph.hasReadEnough) return graph.cutOff(node);
+      const read = "role" in cause ? await reader.at(cause, cause) : await readRecalled(reader, cause);
+      if (typeof read === "string") continue;
+      const linked = add(read, depth, graph.room(depth) > 0);
+      if (linked === undefined) return graph.cutOff(node);
+      graph.infer(node, linked);
+    }
   }
 
   async function expand(group: readonly Open[], depth: number): Promise<void> {
-    const named = group.map(({ node, causes }) => ({ node, lines: new Set(causes.split("\n")) }));
+    const named = group.map(({ node, causes }) => ({
+      node,
+      lines: new Set(causes.split("\n").filter(Boolean)),
+    }));
     const unread = [...new Set(named.flatMap(({ lines }) => [...lines]))].filter((line) => !nodes.has(line));
     while (unread.length > 0 && graph.room(depth) > 0) {
       const causes = unread.splice(0, Math.min(lanesMax, graph.room(depth))).flatMap(parseCauses);
       for (const read of await inLanes(causes, lanesMax, (cause) => readCause(reader, cause)))
-        add(read, depth);
+        nodes.set(causesText([read]), add(read, depth));
     }
     for (const { node, lines } of named)
       for (const line of lines) {
@@ -39,9 +63,10 @@ export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: 
         if (linked !== undefined) node.links.push(linked.position);
         else if (!node.more) graph.cutOff(node);
       }
+    for (const open of group) await infer(open, depth);
   }
 
-  add(first, 0);
+  nodes.set(causesText([first]), add(first, 0));
   for (let depth = 1; next.length > 0; depth += 1) {
     const level = next.splice(0);
     for (let at = 0; at < level.length; at += lanesMax) {
@@ -55,4 +80,12 @@ async function readCause(reader: WalkReader, cause: Cause): Promise<ReadEntry> {
   const read = await reader.at(cause);
   if (typeof read !== "string" && sameBytes(read.contentHash, cause.contentHash)) return read;
   return { ...cause, state: typeof read === "string" ? read : "differs", summary: undefined, causes: [] };
+}
+
+/** An entry of another time is not the one that was found: `recall` may have asked another ledger. */
+async function readRecalled(reader: WalkReader, recalled: Recalled): Promise<ReadEntry | "missing"> {
+  const read = await reader.at(recalled);
+  if (read === "missing") return read;
+  if (typeof read !== "string") return timeOf(read) === recalled.time ? read : "missing";
+  return { ...recalled, contentHash: new Uint8Array(0), state: read, summary: undefined, causes: [] };
 }

@@ -1,10 +1,13 @@
+import type { LinkNode } from "../conversations/links.ts";
 import { referenceText } from "../core/causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { causeTerm } from "../search/documents/terms.ts";
-import type { EntryIndex, EntryPlace, IndexScope } from "../search/index-port.ts";
+import type { Candidate, EntryIndex, EntryPlace, IndexQuery, IndexScope } from "../search/index-port.ts";
+import { wordsOf } from "../search/text/words.ts";
 import { inLanes } from "../system/in-lanes.ts";
-import type { GraphNode, WalkGraph } from "./walk-graph.ts";
-import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
+import type { Inference } from "./inference.ts";
+import { type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
+import { lanesMax, NodeNames, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 export interface EffectsParts {
   readonly graph: WalkGraph;
@@ -12,6 +15,7 @@ export interface EffectsParts {
   readonly index: EntryIndex;
   /** All contexts that the caller may read. */
   readonly scope: IndexScope;
+  readonly inference: Inference | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -22,10 +26,10 @@ const pageMax = 500;
 /** Adds an entry and its effects to the graph, the nearest first. The index only names candidates: each is read, and its links checked. */
 export async function walkToEffects(parts: EffectsParts, first: ReadEntry): Promise<void> {
   const walk = new EffectsWalk(parts);
-  let level = [parts.graph.add(first, 0)];
-  while (level.length > 0) {
+  walk.add(first, 0);
+  while (walk.added.length > 0) {
+    const level = walk.added.splice(0);
     for (let at = 0; at < level.length; at += groupMax) await walk.expand(level.slice(at, at + groupMax));
-    level = walk.added.splice(0);
   }
 }
 
@@ -35,9 +39,23 @@ class EffectsWalk {
   readonly #parts: EffectsParts;
   /** An entry with a right link and one that differs has a node for each state. */
   readonly #nodes = new Map<string, GraphNode>();
+  readonly #names = new NodeNames();
+  readonly #messages = new Map<GraphNode, LinkNode | undefined>();
 
   constructor(parts: EffectsParts) {
     this.#parts = parts;
+  }
+
+  /** Returns undefined for a new node that there is no room for. */
+  add(read: ReadEntry, depth: number): GraphNode | undefined {
+    const { graph } = this.#parts;
+    const known = this.#nodes.get(this.#names.of(read));
+    if (known !== undefined || (depth > 0 && graph.room(depth) === 0)) return known;
+    const node = graph.add(read, depth);
+    this.#nodes.set(this.#names.of(read), node);
+    this.#messages.set(node, read.part);
+    if (read.state !== "differs") this.added.push(node);
+    return node;
   }
 
   /** Links entries of one depth to their effects, the oldest first. A bound keeps the newest. */
@@ -45,24 +63,61 @@ class EffectsWalk {
     const isWhole = await this.#linkAll(new Map(group.map((node) => [referenceText(node), node])));
     for (const node of group) {
       node.links.reverse();
-      if (!isWhole) this.#parts.graph.cutOff(node);
+      if (!(await this.#infer(node)) || !isWhole) this.#parts.graph.cutOff(node);
     }
+  }
+
+  /** Links an entry to the messages that follow from it, and to the results of `recall` that have it. Returns false at a bound. */
+  async #infer(node: GraphNode): Promise<boolean> {
+    const { graph, reader, inference } = this.#parts;
+    if (inference === undefined) return true;
+    const linkTo = async (effects: readonly LinkNode[]): Promise<boolean> => {
+      for (const effect of effects) {
+        const read = await reader.at(effect, effect);
+        if (typeof read === "string") continue;
+        const linked = this.add(read, node.depth + 1);
+        if (linked !== undefined) graph.infer(node, linked);
+        if (linked === undefined || graph.hasReadEnough) return false;
+      }
+      return true;
+    };
+    if (!(await linkTo(this.#messages.get(node)?.effects ?? []))) return false;
+    const [reference, time] = [referenceText(node), timeOf(node)];
+    const required = [...new Set(wordsOf(`${reference} ${time}`))].map((word) => [word]);
+    const checked = new Set<string>();
+    return await this.#visit(required, async (candidates) => {
+      for (const { contextId } of candidates) {
+        if (checked.has(contextId)) continue;
+        checked.add(contextId);
+        if (!(await linkTo(await inference.recallsOf(contextId, reference, time)))) return false;
+      }
+      return true;
+    });
   }
 
   /** Returns false at a bound. */
   async #linkAll(group: ReadonlyMap<string, GraphNode>): Promise<boolean> {
-    const { graph, reader, index, scope, signal } = this.#parts;
-    const query = { ...scope, required: [[...group.keys()].map(causeTerm)], limit: pageMax };
-    const anyTime = { fromMs: undefined, throughMs: undefined };
+    return await this.#visit([[...group.keys()].map(causeTerm)], async (candidates) => {
+      const reads = await inLanes(candidates, lanesMax, (each) => this.#parts.reader.at(each));
+      return reads.every((read) => typeof read === "string" || this.#link(group, read));
+    });
+  }
+
+  /** Passes the candidates to `check` a few at a time, the newest first. Returns false at a bound, or as soon as `check` does. */
+  async #visit(
+    required: IndexQuery["required"],
+    check: (candidates: readonly Candidate[]) => Promise<boolean>,
+  ): Promise<boolean> {
+    const { graph, index, scope, signal } = this.#parts;
+    const query = { ...scope, required, limit: pageMax, fromMs: undefined, throughMs: undefined };
     for (let before: EntryPlace | undefined; !graph.hasReadEnough;) {
-      const ranking = { kind: "newest", before } as const;
-      const { candidates, gaps } = await index.find({ ...query, ...anyTime, ranking }, signal);
+      const { candidates, gaps } = await index.find(
+        { ...query, ranking: { kind: "newest", before } },
+        signal,
+      );
       for (const gap of gaps) graph.addGap(gap);
-      for (let at = 0; at < candidates.length; at += lanesMax) {
-        if (graph.hasReadEnough) return false;
-        const reads = await inLanes(candidates.slice(at, at + lanesMax), lanesMax, (each) => reader.at(each));
-        if (!reads.every((read) => typeof read === "string" || this.#link(group, read))) return false;
-      }
+      for (let at = 0; at < candidates.length; at += lanesMax)
+        if (graph.hasReadEnough || !(await check(candidates.slice(at, at + lanesMax)))) return false;
       if (candidates.length < pageMax) return true;
       before = candidates.at(-1);
     }
@@ -71,19 +126,12 @@ class EffectsWalk {
 
   /** Returns false if there is no room for the effect. */
   #link(group: ReadonlyMap<string, GraphNode>, effect: ReadEntry): boolean {
-    const { graph } = this.#parts;
     for (const named of effect.causes) {
       const cause = group.get(referenceText(named));
       if (cause === undefined) continue;
       const state = sameBytes(named.contentHash, cause.contentHash) ? "stored" : "differs";
-      const name = `${state} ${referenceText(effect)}`;
-      let node = this.#nodes.get(name);
-      if (node === undefined) {
-        if (graph.room(cause.depth + 1) === 0) return false;
-        node = graph.add({ ...effect, state }, cause.depth + 1);
-        this.#nodes.set(name, node);
-        if (state === "stored") this.added.push(node);
-      }
+      const node = this.add({ ...effect, state }, cause.depth + 1);
+      if (node === undefined) return false;
       if (cause.links.at(-1) !== node.position) cause.links.push(node.position);
     }
     return true;

@@ -20,18 +20,22 @@ export function* treeLines(entries: readonly LinkedEntry[], direction: Direction
   const roots = [first];
 
   function* branches(parent: LinkedEntry, indent: string, level: number): Generator<string> {
-    const children = parent.links.flatMap((position) => entries[position] ?? []);
+    const children = linksOf(parent).flatMap((position) => entries[position] ?? []);
     for (const [index, child] of children.entries()) {
       const isLast = index === children.length - 1 && !parent.more;
       const lead = `${indent}${isLast ? "└─ " : "├─ "}`;
+      const isInferred = index >= parent.links.length;
       if (described.has(child) || child.depth !== parent.depth + 1) {
-        yield row([lead + nameOf(child), described.has(child) ? "(see above)" : "(see below)"]);
+        yield row([
+          lead + nameOf(child),
+          ...marked([described.has(child) ? "(see above)" : "(see below)"], isInferred),
+        ]);
         continue;
       }
       described.add(child);
-      yield row([lead + nameOf(child), ...cellsOf(child)]);
+      yield row([lead + nameOf(child), ...marked(cellsOf(child), isInferred)]);
       const inner = `${indent}${isLast ? "   " : "│  "}`;
-      if (level < levelsMax || child.links.length === 0) yield* branches(child, inner, level + 1);
+      if (level < levelsMax || linksOf(child).length === 0) yield* branches(child, inner, level + 1);
       else {
         roots.push(child);
         yield `${inner}└─ (continued below)\n`;
@@ -47,6 +51,16 @@ export function* treeLines(entries: readonly LinkedEntry[], direction: Direction
   }
 }
 
+function linksOf({ links, inferred = [] }: LinkedEntry): number[] {
+  return [...links, ...inferred];
+}
+
+/** The mark begins the column of the key, so the other columns keep their places. */
+function marked(cells: readonly string[], isInferred: boolean): readonly string[] {
+  const [time = "", key = "", ...rest] = cells;
+  return isInferred ? [time, `(inferred) ${key}`.trimEnd(), ...rest] : cells;
+}
+
 function nameOf(entry: LinkedEntry): string {
   return wordText(`${entry.context}@${entry.sequence}`);
 }
@@ -59,11 +73,11 @@ const stateWords: Readonly<Record<Exclude<LinkState, "stored" | "erased">, strin
 };
 
 /** A state stands in the column of the time, where no stored text can imitate it. */
-function cellsOf({ state, time, key, by, excerpt, erased }: LinkedEntry): string[] {
+function cellsOf({ state, time, key, by, excerpt, role, text, erased }: LinkedEntry): string[] {
   if (erased !== undefined) return [erasedText(erased)];
   if (time === undefined)
     return [stateWords[state === "stored" || state === "erased" ? "unavailable" : state]];
-  const contents = [time.toISOString(), escapeText(key), textOrDash(by), escapeText(excerpt)];
+  const contents = [time.toISOString(), escapeText(role ?? key), textOrDash(by), escapeText(text ?? excerpt)];
   // Only an effect has contents in this state.
   return state === "differs" ? ["(differs: it names this cause with another hash)", ...contents] : contents;
 }

@@ -25,6 +25,8 @@ import { withJsonNumbers } from "./entry.ts";
 export interface WhyOptions {
   /** Follow the entries that name it as a cause. Entries of contexts that the caller may not read are left out. */
   readonly effects?: boolean | undefined;
+  /** Also follow the links that the server infers from conversations, traces and results of `recall`. */
+  readonly inferred?: boolean | undefined;
   /** 1 to 10,000 links from the first entry: 100 unless given. */
   readonly depth?: number | undefined;
   /** 1 to 10,000 entries, with the first: 200 unless given. */
@@ -41,8 +43,10 @@ export interface LinkedEntry {
   readonly state: LinkState;
   /** The least number of links from the first entry. */
   readonly depth: number;
-  /** Its causes, or with `effects` its effects, as positions in `entries`. */
+  /** Its named causes, or with `effects` its effects, as positions in `entries`. */
   readonly links: number[];
+  /** Like `links`, for those that no author has named. Missing if there are none. */
+  readonly inferred?: number[];
   /** True if it may have further links, which a bound has cut off. */
   readonly more: boolean;
   /** Empty if the entry has no contents here, like `by` and `excerpt`. */
@@ -54,6 +58,10 @@ export interface LinkedEntry {
   readonly by: string;
   /** The beginning of its decoded text. */
   readonly excerpt: string;
+  /** With `inferred`, of an entry of a conversation: `user`, `assistant`, `tool`, `notice`, `span` or `state`. */
+  readonly role?: string;
+  /** With a role: the beginning of the message, tool call or result, in words. */
+  readonly text?: string;
   /** In hexadecimal. Of a cause that was not read, the hash in the link. */
   readonly hash: string;
   readonly erased: ReadableMark | undefined;
@@ -68,6 +76,8 @@ export interface WhyResult {
   /** The bounds that were in force. */
   readonly depth: number;
   readonly limit: number;
+  /** Set if `inferred` was asked of a server before 0.4.0, which follows named links alone. */
+  readonly namedOnly?: true;
 }
 
 const states: Readonly<Partial<Record<LinkStateMessage, LinkState>>> = {
@@ -85,10 +95,11 @@ export async function why(
   send: (request: MessageInitShape<typeof WalkCausesRequestSchema>) => Promise<WalkCausesResponse>,
 ): Promise<WhyResult> {
   const named = readReference(reference, "the entry");
-  const { entries, gaps, depth, limit } = await send({
+  const { entries, gaps, depth, limit, inferred } = await send({
     contextId: named.contextId,
     sequence: BigInt(named.sequence),
     effects: options.effects ?? false,
+    inferred: options.inferred ?? false,
     depth: boundOf("depth", options.depth, limits.walkDepthMax),
     limit: boundOf("limit", options.limit, limits.walkEntriesMax),
   }).catch((error: unknown) => {
@@ -97,7 +108,14 @@ export async function why(
   const [first] = entries;
   if (first && named.contentHash && !sameBytes(first.contentHash, named.contentHash))
     throw refused("CAUSE_DIFFERS", `the entry ${quote(referenceText(named))} has another hash`);
-  return { entries: entries.map(linkedEntry), complete: gaps.length === 0, gaps, depth, limit };
+  return {
+    entries: entries.map(linkedEntry),
+    complete: gaps.length === 0,
+    gaps,
+    depth,
+    limit,
+    ...(options.inferred === true && !inferred && { namedOnly: true }),
+  };
 }
 
 /** Returns 0 for the server's default. */
@@ -115,12 +133,14 @@ function linkedEntry(message: LinkedEntryMessage): LinkedEntry {
     state: states[message.state] ?? "unavailable",
     depth,
     links,
+    ...(message.inferred.length > 0 && { inferred: message.inferred }),
     more,
     key,
     time: isRead ? new Date(Number(appendedAtNs / 1_000_000n)) : undefined,
     lamport: isRead ? message.lamport : undefined,
     by,
     excerpt,
+    ...(message.role !== "" && { role: message.role, text: message.text }),
     hash: hex(message.contentHash),
     erased: erased && readableMark(erased),
   });

@@ -17,7 +17,7 @@ import { createDemoClock, type DemoClock } from "./clock.ts";
 import { liveSteps, monthStartMs, monthSteps } from "./month.ts";
 import { labelledEntry } from "./steps.ts";
 import { welcomeText } from "./welcome.ts";
-import { storyRefund } from "./work/wrong-fact.ts";
+import { storyAnswer, storyRefund } from "./work/wrong-fact.ts";
 
 export interface DemoOptions {
   /** Of HTTP; 0 for any free port. */
@@ -53,7 +53,8 @@ export async function runDemo({ port, live, print }: DemoOptions, host: DemoHost
     const shop = await connectShop(url);
     await fill(shop, clock, nowMs, stopping);
     const refund = labelledEntry(shop, storyRefund);
-    await print(welcomeText({ url, directory, live, refund, verifierKey: await server.logKey() }));
+    const answer = await lostParcelAnswer(shop);
+    await print(welcomeText({ url, directory, live, refund, answer, verifierKey: await server.logKey() }));
     await print(`ready in ${Math.round(performance.now())} ms\n`);
     for (let index = 0; ; index += 1) {
       await sleep(livePauseMs, undefined, { signal: stopping });
@@ -91,6 +92,12 @@ async function fill(shop: Shop, clock: DemoClock, nowMs: number, stopping: Abort
   clock.heldAtMs = undefined;
   while (!(await shop.operator.search(storyRefund)).complete)
     await sleep(indexPollMs, undefined, { signal: stopping });
+}
+
+async function lostParcelAnswer({ operator }: Shop): Promise<string> {
+  const [hit] = (await operator.search(`"${storyAnswer}"`, { prefix: "langgraph/", limit: 1 })).hits;
+  if (hit === undefined) throw new Error("the demo has no answer about the lost parcel");
+  return `${hit.context}@${hit.entry.sequence}`;
 }
 
 async function workLive(shop: Shop, index: number, signal: AbortSignal): Promise<void> {

@@ -12,10 +12,12 @@ export interface Welcome {
   readonly live: boolean;
   /** The entry of the refund, as CONTEXT@SEQUENCE. */
   readonly refund: string;
+  /** The entry of the answer that told the customer of the loss, which names no causes. */
+  readonly answer: string;
   readonly verifierKey: string;
 }
 
-export function welcomeText({ url, directory, live, refund, verifierKey }: Welcome): string {
+export function welcomeText({ url, directory, live, refund, answer, verifierKey }: Welcome): string {
   const at = refund.lastIndexOf("@");
   const whyPage = `${url}/console/why/${refund.slice(at + 1)}/${encodeURIComponent(refund.slice(0, at))}`;
   const questions = [
@@ -26,6 +28,7 @@ export function welcomeText({ url, directory, live, refund, verifierKey }: Welco
     ],
     ["How many tokens were used each day?", "count --group-by day --sum span.total_tokens"],
     [`Why was refund ${storyRefund} made?`, `why ${refund}`],
+    ["Why was the customer told that the parcel was lost? No causes were named.", `why ${answer}`],
   ];
   return `A month of work by a shop's support, billing and research agents. All of the data is made up.
 

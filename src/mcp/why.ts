@@ -14,6 +14,7 @@ import type { Call } from "./tool.ts";
 export interface Walk {
   readonly ref: string;
   readonly effects: boolean;
+  readonly named_only?: boolean;
   readonly depth: number;
   readonly limit: number;
 }
@@ -21,26 +22,30 @@ export interface Walk {
 /** Of the links of one entry, so that the first entry always fits. */
 const linksBytesMax = 8000;
 
-export async function why(call: Call, { ref, effects, depth, limit }: Walk): Promise<object> {
+export async function why(
+  call: Call,
+  { ref, effects, named_only = false, depth, limit }: Walk,
+): Promise<object> {
   checkRef("ref", ref);
   using _ = await readingTurn(call);
-  const { entries, gaps } = await call.client.why(ref, { effects, depth, limit, signal: call.signal });
+  const options = { effects, inferred: !named_only, depth, limit, signal: call.signal };
+  const { entries, gaps } = await call.client.why(ref, options);
   const refs = entries.map(({ context, sequence }) => refOf(context, sequence));
   const notes = gaps.slice(0, 3).map((gap) => `Incomplete: ${gap.slice(0, 300).toWellFormed()}.`);
   const page = new Page<object>(limit, {});
   let hasAllLinks = true;
   for (const [at, entry] of entries.entries()) {
     // Links also name entries that do not fit, so that a model can continue there.
-    const links = firstRefs(
-      entry.links.flatMap((position) => refs[position] ?? []),
-      linksBytesMax,
-    );
-    const isCut = links.length < entry.links.length;
+    const all = [...entry.links, ...(entry.inferred ?? [])].flatMap((position) => refs[position] ?? []);
+    const links = firstRefs(all, linksBytesMax);
+    const isCut = links.length < all.length;
+    const inferred = links.splice(entry.links.length);
     hasAllLinks &&= !isCut;
     const shown = {
       ref: refs[at],
       ...contentsOf(entry),
       ...(links.length > 0 && { [effects ? "effects" : "causes"]: links }),
+      ...(inferred.length > 0 && { [effects ? "inferred_effects" : "inferred_causes"]: inferred }),
       ...((entry.more || isCut) && { more: true }),
     };
     if (!page.add(shown)) break;
@@ -56,11 +61,12 @@ export async function why(call: Call, { ref, effects, depth, limit }: Walk): Pro
   return { entries: page.items, complete, depth, limit, ...(notes.length > 0 && { note: notes.join(" ") }) };
 }
 
-function contentsOf({ state, time, key, by, excerpt }: LinkedEntry): object {
+function contentsOf({ state, time, key, by, excerpt, role, text }: LinkedEntry): object {
   return {
     ...(state !== "stored" && { state }),
     ...(time !== undefined && { time: time.toISOString() }),
-    ...(key !== "" && { key, text: excerpt }),
+    ...(key !== "" && { key, text: text ?? excerpt }),
+    ...(role !== undefined && { role }),
     ...(by !== "" && { by }),
   };
 }

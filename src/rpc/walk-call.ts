@@ -27,13 +27,13 @@ const stateMessages: Readonly<Record<LinkState, LinkStateMessage>> = {
 /** Answers LedgerService/WalkCauses. Rejects with LedgerError. */
 export async function walkCauses(
   { walker, answers }: WalkParts,
-  { contextId, sequence, effects, depth, limit }: WalkCausesRequest,
+  { contextId, sequence, effects, inferred, depth, limit }: WalkCausesRequest,
   context: HandlerContext,
 ): Promise<MessageInitShape<typeof WalkCausesResponseSchema>> {
   const pass = passOf(context);
   using account = answers.of(pass.caller).open();
   const hold = (bytes: number): void => account.add(bytes);
-  const request = { contextId, sequence: Number(sequence), effects, depth, limit, hold };
+  const request = { contextId, sequence: Number(sequence), effects, inferred, depth, limit, hold };
   const result = await walker.walk(pass, request, context.signal);
   return {
     ...result,
@@ -43,7 +43,9 @@ export async function walkCauses(
       sequence: BigInt(entry.sequence),
       state: stateMessages[entry.state],
       links: [...entry.links],
+      inferred: [...entry.inferred],
     })),
+    inferred,
     gaps: [...result.gaps],
   };
 }

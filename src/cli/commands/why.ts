@@ -10,6 +10,7 @@ import { countText, escapeText } from "../text.ts";
 
 interface WhyOptions extends SessionOptions {
   readonly effects?: boolean;
+  readonly namedOnly?: boolean;
   readonly depth: number;
   readonly limit: number;
 }
@@ -20,8 +21,9 @@ Examples:
   converge-ledger why facts@2 --effects
   converge-ledger why actions@7 --depth 1 --json
 
-Causes are the entries that an author has named, as with "append --cause CTX@SEQ".
-Text columns, separated by tabs: CTX@SEQ, time, key, author, excerpt. The bounds and gaps go to standard error.`;
+Causes are the entries that an author has named, as with "append --cause CTX@SEQ". In conversations and traces, links are also
+inferred: from a tool's result to its call and the user's request, and from a result of recall to the entries that it found.
+Text columns, separated by tabs: CTX@SEQ, time, key or role, author, text. The bounds and gaps go to standard error.`;
 
 const writeLength = 64 * 1024;
 
@@ -31,6 +33,7 @@ export function whyCommand(io: CliIo): Command {
     .description("print the tree of an entry's causes, or of its effects")
     .argument("<CTX@SEQ>", "the entry")
     .option("--effects", "print the entries that were built on it, instead of its causes")
+    .option("--named-only", "follow only the causes that authors have named, and no inferred links")
     .option(
       "--depth <N>",
       "at most this many links from the entry",
@@ -49,9 +52,22 @@ export function whyCommand(io: CliIo): Command {
 async function why(session: Session, reference: string, options: WhyOptions): Promise<void> {
   const { client, io, json, signal } = session;
   const { effects = false, depth, limit } = options;
-  const result = await client.why(entryReference(reference), { effects, depth, limit, signal });
+  const inferred = options.namedOnly !== true;
+  const { namedOnly, ...result } = await client.why(entryReference(reference), {
+    effects,
+    inferred,
+    depth,
+    limit,
+    signal,
+  });
   if (json) await io.stdout.write(`${JSON.stringify(result)}\n`);
   else await printTree(session, result, effects ? "effects" : "causes");
+  if (namedOnly && result.entries.length === 1)
+    await notify(
+      session,
+      "named-only",
+      "this server follows only named causes: inferred links need version 0.4.0",
+    );
 }
 
 async function printTree(session: Session, result: WhyResult, direction: Direction): Promise<void> {

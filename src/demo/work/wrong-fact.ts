@@ -11,6 +11,7 @@ import { type Note, type Script, table, tool } from "./script.ts";
 
 export const storyInvoice = "INV-20417";
 export const storyRefund = "RF-57417";
+export const storyAnswer = "the carrier appears to have";
 
 /** A script, and the hour of its day in UTC. */
 type Scene = readonly [hour: number, script: Script];
@@ -127,7 +128,7 @@ function complaint(order: Order): Script {
           tool("search_facts", { query: order.depot }, facts),
         ],
       ],
-      answer: `I am sorry: the carrier appears to have **lost your parcel** at depot 7. You can choose:\n\n${table(["Option", "You get", "When"], ["Replacement", "a new office chair", "in about 3 weeks"], ["Refund", "249.00 EUR", "in 3 working days"])}\n\nWhich do you prefer?`,
+      answer: `I am sorry: ${storyAnswer} **lost your parcel** at depot 7. You can choose:\n\n${table(["Option", "You get", "When"], ["Replacement", "a new office chair", "in about 3 weeks"], ["Refund", "249.00 EUR", "in 3 working days"])}\n\nWhich do you prefer?`,
     },
     {
       question: "Three weeks is too long. The refund, please.",

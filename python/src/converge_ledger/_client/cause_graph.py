@@ -32,7 +32,7 @@ class LinkedEntry(Cause):
     depth: int
     """The least number of links from the first entry."""
     links: tuple[int, ...]
-    """Its causes, or with `effects` its effects, as positions in `CauseGraph.entries`."""
+    """Its named causes, or with `effects` its effects, as positions in `CauseGraph.entries`."""
     more: bool
     """True if a bound may have cut off further links."""
     key: str
@@ -42,6 +42,12 @@ class LinkedEntry(Cause):
     excerpt: str
     """The beginning of its decoded text."""
     erased: Erased | None
+    inferred: tuple[int, ...] = ()
+    """Like `links`, for those that no author has named."""
+    role: str = ""
+    """With `inferred`, of an entry of a conversation: user, assistant, tool, notice, span or state."""
+    text: str = ""
+    """With a role: the beginning of the message, tool call or result, in words."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +61,8 @@ class CauseGraph:
     effects: bool
     depth: int
     limit: int
+    named_only: bool = False
+    """True if `inferred` was asked of a server before 0.4.0, which follows named links alone."""
 
     @property
     def complete(self) -> bool:
@@ -73,27 +81,29 @@ class CauseGraph:
         """An entry with several links to it is described once, at its least depth."""
         arrow = "-> " if self.effects else "<- "
         described: set[int] = set()
-        waiting = [(0, 0)]
+        waiting = [(0, 0, "")]
         while waiting:
-            position, depth = waiting.pop()
+            position, depth, mark = waiting.pop()
             entry = self.entries[position]
             margin = "  " * min(depth, _INDENTS_MAX) + (f"(depth {depth}) " if depth > _INDENTS_MAX else "")
-            margin += arrow if depth else ""
+            margin += arrow + mark if depth else ""
             if position in described or depth > entry.depth:
                 yield f"{margin}{entry}  [see {'above' if position in described else 'below'}]"
                 continue
             described.add(position)
             yield margin + _description(entry)
-            waiting += [(link, depth + 1) for link in reversed(entry.links)]
+            waiting += [(link, depth + 1, "[inferred] ") for link in reversed(entry.inferred)]
+            waiting += [(link, depth + 1, "") for link in reversed(entry.links)]
 
 
 def _description(entry: LinkedEntry) -> str:
+    text = entry.text or entry.excerpt
     columns = (
         str(entry),
-        entry.key,
+        entry.role or entry.key,
         entry.by and f"by {entry.by}",
         entry.time and f"{entry.time:%Y-%m-%dT%H:%M:%SZ}",
-        entry.excerpt and repr(" ".join(entry.excerpt.split())),
+        text and repr(" ".join(text.split())),
         STATE_NOTES[entry.state],
         "[more]" if entry.more else "",
     )

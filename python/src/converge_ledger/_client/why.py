@@ -18,11 +18,14 @@ _BOUND_MAX = 10_000
 _STATES = {f"LINK_STATE_{state.upper()}": state for state in STATE_NOTES}
 
 
-async def why(transport: Transport, start: Cause, effects: bool, depth: int | None, limit: int | None) -> CauseGraph:
+async def why(
+    transport: Transport, start: Cause, effects: bool, depth: int | None, limit: int | None, *, inferred: bool = False
+) -> CauseGraph:
     request = {
         "contextId": start.context,
         "sequence": str(start.sequence),
         "effects": effects,
+        **({"inferred": True} if inferred else {}),
         "depth": 0 if depth is None else checked_number("depth", depth, least=1, most=_BOUND_MAX),
         "limit": 0 if limit is None else checked_number("limit", limit, least=1, most=_BOUND_MAX),
     }
@@ -31,7 +34,8 @@ async def why(transport: Transport, start: Cause, effects: bool, depth: int | No
     if start.content_hash and entries[0].content_hash != start.content_hash:
         fact = f"{str(start)!r} has another hash now, as after a restore"
         raise client_error("FAILED_PRECONDITION", fact, "read the entry again", reason="CAUSE_DIFFERS")
-    return CauseGraph(entries, answer.get("gaps", []), effects, answer["depth"], answer["limit"])
+    named_only = inferred and not answer.get("inferred", False)
+    return CauseGraph(entries, answer.get("gaps", []), effects, answer["depth"], answer["limit"], named_only)
 
 
 async def confirm_causes(transport: Transport, causes: Sequence[Cause]) -> None:
@@ -64,4 +68,7 @@ def _read_linked(message: Message) -> LinkedEntry:
         by=message.get("by", ""),
         excerpt=message.get("excerpt", ""),
         erased=read_erased(message["erased"]) if "erased" in message else None,
+        inferred=tuple(message.get("inferred", ())),
+        role=message.get("role", ""),
+        text=message.get("text", ""),
     )

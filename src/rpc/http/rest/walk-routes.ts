@@ -31,6 +31,12 @@ const parameters: readonly QueryParameter[] = [
     guesses: ["n", "count", "size", "max"],
     description: "at most this many entries, with the first",
   },
+  {
+    name: "inferred",
+    schema: { type: "string", enum: ["true", "false"] },
+    guesses: ["infer"],
+    description: "true to also follow the links that are inferred from conversations, traces and recall",
+  },
 ];
 
 const answers = {
@@ -71,7 +77,7 @@ async function walk(asked: Asked, effects: boolean): Promise<Response> {
   const hold = (bytes: number): void => account.add(bytes);
   const { entries, gaps, depth, limit } = await walker.walk(
     pass,
-    { contextId, sequence, effects, ...bounds, hold },
+    { contextId, sequence, effects, inferred: query.text("inferred") === "true", ...bounds, hold },
     request.signal,
   );
   const lines = entries.map((entry) => withoutControls(JSON.stringify(readableEntry(entry)))).join(",\n");
@@ -82,19 +88,22 @@ async function walk(asked: Asked, effects: boolean): Promise<Response> {
 }
 
 function readableEntry(entry: LinkedEntry): object {
-  const { contextId: context, sequence, state, depth, links, more, summary } = entry;
+  const { contextId: context, sequence, state, depth, links, inferred, more, summary } = entry;
   return {
     context,
     sequence,
     state,
     depth,
     links,
+    inferred: inferred.length > 0 ? inferred : undefined,
     more,
     key: summary?.key ?? "",
     time: summary && timeText(summary.appendedAtNs),
     lamport: summary && readableLamport(summary.lamport),
     by: summary?.by ?? "",
     excerpt: summary?.excerpt ?? "",
+    role: summary?.role,
+    text: summary?.text,
     hash: hex(entry.contentHash),
     erased: summary?.erased && readableMark(summary.erased),
   };

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/causes.proto.
  */
 export const file_converge_ledger_v1_causes: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvY2F1c2VzLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiaAoRV2Fsa0NhdXNlc1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIPCgdlZmZlY3RzGAMgASgIEg0KBWRlcHRoGAQgASgNEg0KBWxpbWl0GAUgASgNInIKEldhbGtDYXVzZXNSZXNwb25zZRIwCgdlbnRyaWVzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkxpbmtlZEVudHJ5Eg0KBWRlcHRoGAIgASgNEg0KBWxpbWl0GAMgASgNEgwKBGdhcHMYBCADKAkiowIKC0xpbmtlZEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSFAoMY29udGVudF9oYXNoGAMgASgMEiwKBXN0YXRlGAQgASgOMh0uY29udmVyZ2UubGVkZ2VyLnYxLkxpbmtTdGF0ZRINCgVkZXB0aBgFIAEoDRINCgVsaW5rcxgGIAMoDRIMCgRtb3JlGAcgASgIEgsKA2tleRgIIAEoCRIWCg5hcHBlbmRlZF9hdF9ucxgJIAEoBBIPCgdsYW1wb3J0GAogASgEEgoKAmJ5GAsgASgJEg8KB2V4Y2VycHQYDCABKAkSKwoGZXJhc2VkGA0gASgLMhsuY29udmVyZ2UuY29udGV4dC52MS5FcmFzZWQquwEKCUxpbmtTdGF0ZRIaChZMSU5LX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTElOS19TVEFURV9TVE9SRUQQARIVChFMSU5LX1NUQVRFX0VSQVNFRBACEhgKFExJTktfU1RBVEVfRk9SQklEREVOEAMSFgoSTElOS19TVEFURV9NSVNTSU5HEAQSFgoSTElOS19TVEFURV9ESUZGRVJTEAUSGgoWTElOS19TVEFURV9VTkFWQUlMQUJMRRAGYgZwcm90bzM", [file_converge_context_v1_context]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvY2F1c2VzLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiegoRV2Fsa0NhdXNlc1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIPCgdlZmZlY3RzGAMgASgIEg0KBWRlcHRoGAQgASgNEg0KBWxpbWl0GAUgASgNEhAKCGluZmVycmVkGAYgASgIIoQBChJXYWxrQ2F1c2VzUmVzcG9uc2USMAoHZW50cmllcxgBIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5MaW5rZWRFbnRyeRINCgVkZXB0aBgCIAEoDRINCgVsaW1pdBgDIAEoDRIMCgRnYXBzGAQgAygJEhAKCGluZmVycmVkGAUgASgIItECCgtMaW5rZWRFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhQKDGNvbnRlbnRfaGFzaBgDIAEoDBIsCgVzdGF0ZRgEIAEoDjIdLmNvbnZlcmdlLmxlZGdlci52MS5MaW5rU3RhdGUSDQoFZGVwdGgYBSABKA0SDQoFbGlua3MYBiADKA0SDAoEbW9yZRgHIAEoCBILCgNrZXkYCCABKAkSFgoOYXBwZW5kZWRfYXRfbnMYCSABKAQSDwoHbGFtcG9ydBgKIAEoBBIKCgJieRgLIAEoCRIPCgdleGNlcnB0GAwgASgJEisKBmVyYXNlZBgNIAEoCzIbLmNvbnZlcmdlLmNvbnRleHQudjEuRXJhc2VkEhAKCGluZmVycmVkGA4gAygNEgwKBHJvbGUYDyABKAkSDAoEdGV4dBgQIAEoCSq7AQoJTGlua1N0YXRlEhoKFkxJTktfU1RBVEVfVU5TUEVDSUZJRUQQABIVChFMSU5LX1NUQVRFX1NUT1JFRBABEhUKEUxJTktfU1RBVEVfRVJBU0VEEAISGAoUTElOS19TVEFURV9GT1JCSURERU4QAxIWChJMSU5LX1NUQVRFX01JU1NJTkcQBBIWChJMSU5LX1NUQVRFX0RJRkZFUlMQBRIaChZMSU5LX1NUQVRFX1VOQVZBSUxBQkxFEAZiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * @generated from message converge.ledger.v1.WalkCausesRequest
@@ -53,6 +53,13 @@ export type WalkCausesRequest = Message<"converge.ledger.v1.WalkCausesRequest"> 
    * @generated from field: uint32 limit = 5;
    */
   limit: number;
+
+  /**
+   * Also follow the links that the server infers from conversations, traces and results of the tool recall.
+   *
+   * @generated from field: bool inferred = 6;
+   */
+  inferred: boolean;
 };
 
 /**
@@ -67,7 +74,8 @@ export const WalkCausesRequestSchema: GenMessage<WalkCausesRequest> = /*@__PURE_
  */
 export type WalkCausesResponse = Message<"converge.ledger.v1.WalkCausesResponse"> & {
   /**
-   * The entry of the request, then the others by their distance from it. Each is listed once for a hash and a state.
+   * The entry of the request, then the others by their distance from it. Each is listed once for a hash and a state; with
+   * inferred links, once for each of its messages that the walk has reached.
    *
    * @generated from field: repeated converge.ledger.v1.LinkedEntry entries = 1;
    */
@@ -91,6 +99,13 @@ export type WalkCausesResponse = Message<"converge.ledger.v1.WalkCausesResponse"
    * @generated from field: repeated string gaps = 4;
    */
   gaps: string[];
+
+  /**
+   * True if inferred links were followed. Servers before 0.4.0 ignore the request for them.
+   *
+   * @generated from field: bool inferred = 5;
+   */
+  inferred: boolean;
 };
 
 /**
@@ -134,7 +149,7 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
   depth: number;
 
   /**
-   * Its causes, or with effects its effects, as positions in WalkCausesResponse.entries.
+   * Its named causes, or with effects its effects, as positions in WalkCausesResponse.entries.
    *
    * @generated from field: repeated uint32 links = 6;
    */
@@ -180,6 +195,27 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
    * @generated from field: converge.context.v1.Erased erased = 13;
    */
   erased?: Erased | undefined;
+
+  /**
+   * Like links, for those that no author has named. Only with WalkCausesRequest.inferred, like role and text.
+   *
+   * @generated from field: repeated uint32 inferred = 14;
+   */
+  inferred: number[];
+
+  /**
+   * Of an entry of a conversation: user, assistant, tool, notice, span or state.
+   *
+   * @generated from field: string role = 15;
+   */
+  role: string;
+
+  /**
+   * With a role: the beginning of the message, tool call or result, in words.
+   *
+   * @generated from field: string text = 16;
+   */
+  text: string;
 };
 
 /**
