@@ -1,5 +1,6 @@
 /**
- * Runs each framework with a stand-in model, and writes what it has stored to test/console/recordings.
+ * Runs each framework with a stand-in model, and writes what it has stored to test/console/recordings. The recorders
+ * of chats write all contexts below a prefix, and the model's log, to test/conversations/recordings.
  *
  *   bun scripts/record-conversations.ts PYTHON [RECORDER...]
  *
@@ -14,9 +15,12 @@ import { networkInterfaces } from "node:os";
 import { basename } from "node:path";
 import { createLedgerClient } from "../src/client/index.ts";
 import { type Report, writeRecording } from "../test/console/recording.ts";
+import { type ChatReport, writeChat } from "../test/conversations/recorded-chats.ts";
 import { temporaryDirectory } from "../test/store/temporary-directory.ts";
 import { builtExecutable } from "../test/support/built-executable.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
+import { callLog } from "./recorders/call-log.ts";
+import { answerCompletion, answerContent } from "./recorders/garden-apis.ts";
 import { answerMessages } from "./recorders/messages-api.ts";
 import { projectRoot } from "./steps/project.ts";
 
@@ -28,7 +32,15 @@ if (Object.keys(networkInterfaces()).join() !== "lo") {
 }
 
 await using server = await startServerProcess();
-using api = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: answerMessages });
+using api = Bun.serve({
+  hostname: "127.0.0.1",
+  port: 0,
+  routes: {
+    "/v1/messages": answerMessages,
+    "/v1/chat/completions": answerCompletion,
+    "/v1beta/models/*": answerContent,
+  },
+});
 const ledger = createLedgerClient({ url: server.url });
 const recorders = ["test/adapters/recorders", "scripts/recorders"].flatMap((folder) =>
   readdirSync(`${projectRoot}/${folder}`)
@@ -47,6 +59,10 @@ for (const recorder of recorders) {
     CONVERGE_LEDGER_URL: server.url,
     ANTHROPIC_BASE_URL: api.url.origin,
     ANTHROPIC_API_KEY: "dummy",
+    OPENAI_BASE_URL: `${api.url.origin}/v1`,
+    OPENAI_API_KEY: "dummy",
+    GOOGLE_GEMINI_BASE_URL: api.url.origin,
+    GOOGLE_API_KEY: "dummy",
     CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1",
   };
   const program = recorder.endsWith(".py") ? python : process.execPath;
@@ -54,7 +70,11 @@ for (const recorder of recorders) {
   const lines = (await run.stdout.text()).split("\n").filter((line) => line.startsWith("{"));
   if ((await run.exited) !== 0) throw new Error(`${basename(recorder)} has failed`);
   for (const line of lines) {
-    const report = JSON.parse(line) as Report;
+    const report = JSON.parse(line) as Report | ChatReport;
+    if ("prompts" in report) {
+      await writeChat(report, callLog, ledger, home.path);
+      continue;
+    }
     const entries = await Array.fromAsync(ledger.get(report.context));
     await writeRecording(report, entries, home.path);
     console.log(`${report.name}: ${entries.length} entries`);

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { logCall } from "./call-log.ts";
+
 type Block = Readonly<Record<string, unknown>>;
 
 interface MessagesRequest {
@@ -14,13 +16,17 @@ interface MessagesRequest {
 let responses = 0;
 
 export async function answerMessages(request: Request): Promise<Response> {
-  if (new URL(request.url).pathname !== "/v1/messages") return new Response(null, { status: 404 });
   const { model, messages } = (await request.json()) as MessagesRequest;
   responses += 1;
   const blocks = blocksFor(
     JSON.stringify(messages.slice(messages.findLastIndex(({ role }) => role === "assistant") + 1)),
   );
-  const usage = { input_tokens: 10, cache_read_input_tokens: 2, output_tokens: 5 };
+  const calls = blocks
+    .filter(({ type }) => type === "tool_use")
+    .map(({ id, name }) => ({ id: String(id), name: String(name), fails: String(id).startsWith("missing") }));
+  const texts = blocks.flatMap(({ text }) => (typeof text === "string" ? [text] : []));
+  const { input, cached, output } = logCall({ id: `msg_${responses}`, model, text: texts.join(""), calls });
+  const usage = { input_tokens: input - cached, cache_read_input_tokens: cached, output_tokens: output };
   const stop_reason = blocks.some(({ type }) => type === "tool_use") ? "tool_use" : "end_turn";
   const events = [
     {

@@ -10,7 +10,7 @@ const pageBytes = 256 * 1024;
 
 /** Each page waits for a turn of `holder`, so the work on its entries takes that caller's share of the thread. */
 export function ledgerPort(
-  ledger: Pick<LedgerApi, "get" | "list" | "turns">,
+  ledger: Pick<LedgerApi, "get" | "list"> & { readonly turns: Pick<LedgerApi["turns"], "share"> },
   { signal, onUnanswered, holder }: PortOptions & { readonly holder?: Holder | undefined } = {},
 ): ConversationPort {
   return {

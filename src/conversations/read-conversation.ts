@@ -4,12 +4,14 @@
  * @module
  */
 
-import { LedgerError, quote } from "../core/errors.ts";
+import { type LedgerError, quote } from "../core/errors.ts";
+import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
+import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { messagesOfSpans, spansOfConversation } from "./formats/otel/messages.ts";
 import { type Trace, userOfSpans } from "./formats/otel/trace.ts";
@@ -17,7 +19,10 @@ import { type Format, readerOf } from "./formats/recognise.ts";
 import { identify, type Identity, type MemberOptions, membersOfKnown, readTrace } from "./members.ts";
 
 /** The limits are for all members together. */
-export type ReadOptions = Partial<ReadLimits> & MemberOptions;
+export interface ReadOptions extends Partial<ReadLimits>, MemberOptions {
+  /** Awaited before the work on each entry, so that a server can do other work in between. */
+  readonly pause?: () => Promise<void> | undefined;
+}
 
 interface MemberContents extends Contents {
   readonly member: ReadMember;
@@ -40,7 +45,9 @@ export async function readConversation(
     read.push(await readMember(port, member, identity.source));
   return {
     ...identity,
-    user: read.find(({ user }) => user !== undefined)?.user,
+    user:
+      read.find(({ user }) => user !== undefined)?.user ??
+      (identity.source === "plain" ? undefined : frameworks[identity.source].userOf?.(id)),
     members: read.map(({ member }) => member),
     messages: merged(read),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
@@ -59,7 +66,7 @@ async function readTraced(
   for (const member of await membersOfKnown(port, identity, options, (trace) =>
     traces.set(trace.contextId, trace),
   )) {
-    const entries = await entriesOf(port, member);
+    const entries = await Array.fromAsync(entriesOf(port, member));
     const erased = entries.filter((entry) => entry.erased !== undefined).length;
     const { unreadable = [] } = traces.get(member.contextId) ?? {};
     members.push({ ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable });
@@ -70,12 +77,19 @@ async function readTraced(
   return { ...identity, user: userOfSpans(spans), members, messages: messagesOfSpans(spans), lacksBeginning };
 }
 
-async function entriesOf(port: ConversationPort, { contextId, isWithheld }: Member): Promise<Entry[]> {
-  return isWithheld === true ? [] : await Array.fromAsync(port.entries(contextId, 0n));
+function entriesOf(
+  port: ConversationPort,
+  { contextId, isWithheld }: Member,
+): AsyncIterable<Entry> | Entry[] {
+  return isWithheld === true ? [] : port.entries(contextId, 0n);
 }
 
 /** Keeps each context that was read to its end, so that members and messages come from the same entries. */
-function boundedPort(port: ConversationPort, id: string, limits: ReadLimits): ConversationPort {
+function boundedPort(
+  port: ConversationPort,
+  id: string,
+  { pause, ...limits }: ReadOptions & ReadLimits,
+): ConversationPort {
   const complete = new Map<string, readonly Entry[]>();
   const used = { entries: 0, bytes: 0 };
   const counted = new Map<string, bigint>();
@@ -83,9 +97,9 @@ function boundedPort(port: ConversationPort, id: string, limits: ReadLimits): Co
     contexts: (prefix) => port.contexts(prefix),
     async *entries(contextId, after, isProbe) {
       const known = complete.get(contextId);
-      if (known !== undefined) return yield* known;
       const entries: Entry[] = [];
-      for await (const entry of port.entries(contextId, after, isProbe)) {
+      for await (const entry of known ?? port.entries(contextId, after, isProbe)) {
+        await pause?.();
         if (entry.sequence > (counted.get(contextId) ?? 0n)) {
           counted.set(contextId, entry.sequence);
           if ((used.entries += 1) > limits.entries) throw tooLarge(id, limits.entries, "entries");
@@ -100,28 +114,24 @@ function boundedPort(port: ConversationPort, id: string, limits: ReadLimits): Co
 }
 
 function tooLarge(id: string, limit: number, unit: string): LedgerError {
-  return new LedgerError(
-    "RESOURCE_EXHAUSTED",
-    `the conversation ${quote(id)} has more than ${limit} ${unit}`,
-    {
-      reason: "CONVERSATION_TOO_LARGE",
-      limit,
-      remedy: "read its entries with get or export",
-    },
-  );
+  return refused("CONVERSATION_TOO_LARGE", `the conversation ${quote(id)} has more than ${limit} ${unit}`, {
+    limit,
+  });
 }
 
 async function readMember(port: ConversationPort, member: Member, format: Format): Promise<MemberContents> {
-  const entries = await entriesOf(port, member);
-  let reader = readerOf(format, unlimited);
-  for (const entry of entries) reader.add(entry);
+  let [reader, size] = [readerOf(format, unlimited), 0n];
+  for await (const entry of entriesOf(port, member)) {
+    reader.add(entry);
+    size = entry.sequence;
+  }
   if (reader.conversation().isStale) {
     reader = reader.restarted();
-    for (const entry of entries) reader.add(entry);
+    for await (const entry of entriesOf(port, member)) reader.add(entry);
   }
   const contents = reader.conversation();
   const { erased, unreadable } = contents;
-  return { ...contents, member: { ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable } };
+  return { ...contents, member: { ...member, size, erased, unreadable } };
 }
 
 /** Orders by time, but keeps the order of each member, and a subagent's messages together. A history repeats the main context. */

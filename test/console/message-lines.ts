@@ -1,15 +1,14 @@
 import type { Conversation } from "../../src/conversations/formats/conversation-reader.ts";
-import { openReader } from "../../src/conversations/formats/open-reader.ts";
-import { type Format, formatOf } from "../../src/conversations/formats/recognise.ts";
+import { type Format, formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
 import type { Message, Part } from "../../src/conversations/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 
-export async function conversationOf(
+export function conversationOf(
   entries: readonly Entry[],
   format: Format | undefined = formatOf(entries),
-): Promise<Conversation> {
+): Conversation {
   if (format === undefined) throw new Error("the entries are not recognised");
-  const reader = await openReader(format);
+  const reader = readerOf(format);
   for (const entry of entries) reader.add(entry);
   return reader.conversation();
 }

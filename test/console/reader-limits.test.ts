@@ -3,9 +3,8 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { entriesOf } from "../../console/context/rows.ts";
 import { ConversationReader } from "../../src/conversations/formats/conversation-reader.ts";
-import { openReader } from "../../src/conversations/formats/open-reader.ts";
-import { messagesIn, PlainReader } from "../../src/conversations/formats/plain.ts";
-import { formatOf } from "../../src/conversations/formats/recognise.ts";
+import { messagesIn, PlainReader } from "../../src/conversations/formats/plain/reader.ts";
+import { formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
 import { parseJson } from "../../src/conversations/formats/values.ts";
 import { turnsOf } from "../../src/conversations/turns.ts";
 import { weaker } from "../../console/proof/state.ts";
@@ -37,7 +36,7 @@ function withValue(json: unknown, [step, ...path]: readonly number[], value: unk
   return Array.isArray(json) ? members.map(([, member]) => member) : Object.fromEntries(members);
 }
 
-test("no reader throws when entries are changed, lost, reordered or of another framework", async () => {
+test("no reader throws when entries are changed, lost, reordered or of another framework", () => {
   const recordings = allRecordings();
   const everyEntry = recordings.flatMap(({ entries }) => entries);
   const change = fc.record({
@@ -50,10 +49,10 @@ test("no reader throws when entries are changed, lost, reordered or of another f
       fc.constantFrom({ toString: 1 }, [null], -1, 1e300, "__proto__"),
     ),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...recordings),
     fc.array(change, { minLength: 5, maxLength: 30 }),
-    async ({ entries }, changes) => {
+    ({ entries }, changes) => {
       const drafts: Draft[] = [...entries];
       for (const { kind, at, other, path, value } of changes) {
         const place = at % drafts.length;
@@ -72,11 +71,11 @@ test("no reader throws when entries are changed, lost, reordered or of another f
         }[kind]();
       }
       for (const format of [formatOf(entries), "plain"] as const)
-        for (const { role, parts, sequence } of (await conversationOf(numbered(drafts), format)).messages)
+        for (const { role, parts, sequence } of conversationOf(numbered(drafts), format).messages)
           expect(role !== "" && parts.length > 0 && sequence >= 1n && sequence <= drafts.length).toBe(true);
     },
   );
-  await fc.assert(property, { numRuns: 150 });
+  fc.assert(property, { numRuns: 150 });
 });
 
 test("JSON that is too deep is no message, and long numbers keep their digits", () => {
@@ -95,17 +94,17 @@ test("a split value is joined, and is unreadable without one of its parts", asyn
   );
   const last = BigInt(entries.length);
   expect(formatOf(entries)).toBeUndefined();
-  const { messages } = await conversationOf(entries, "plain");
+  const { messages } = conversationOf(entries, "plain");
   expect(
     messages.map(({ sequence, parts }) => [sequence, Bun.deepEquals(parts, [{ kind: "text", text }])]),
   ).toEqual([[last, true]]);
   expect(messages[0]?.alsoIn).toEqual(entries.slice(0, -1).map(({ sequence }) => sequence));
-  expect(await conversationOf(entries.slice(1), "plain")).toMatchObject({ messages: [], unreadable: [last] });
+  expect(conversationOf(entries.slice(1), "plain")).toMatchObject({ messages: [], unreadable: [last] });
 });
 
-test("an erasure of added entries hides all messages until they are read again without those entries", async () => {
+test("an erasure of added entries hides all messages until they are read again without those entries", () => {
   const entries = numbered([said("first"), said("secret"), said("third"), erasure(2, 2)]);
-  const reader = await openReader("plain");
+  const reader = readerOf("plain");
   for (const entry of entries) reader.add(entry);
   expect(reader.conversation()).toMatchObject({ isStale: true, messages: [] });
   const again = reader.restarted();
@@ -114,9 +113,9 @@ test("an erasure of added entries hides all messages until they are read again w
   expect(again.conversation().messages.flatMap(linesOf)).toEqual(["user: first", "user: third"]);
 });
 
-test("only the ledger's own record is an erasure", async () => {
+test("only the ledger's own record is an erasure", () => {
   const entries = numbered([said("first"), { ...erasure(1, 1), metadata: {} }]);
-  expect(await conversationOf(entries)).toMatchObject({ isStale: false, foreign: [2n] });
+  expect(conversationOf(entries)).toMatchObject({ isStale: false, foreign: [2n] });
 });
 
 test.each([
@@ -134,28 +133,26 @@ test.each([
   expect(reader.conversation().isStale).toBe(true);
 });
 
-test("the values of another serializer are reported", async () => {
+test("the values of another serializer are reported", () => {
   const entries = readRecording("langgraph-python-msgpack").entries.map((entry) => ({
     ...entry,
     metadata: { ...entry.metadata, type: "msgpack+aes" },
   }));
-  const { messages, unreadable } = await conversationOf(entries);
+  const { messages, unreadable } = conversationOf(entries);
   expect(messages).toEqual([]);
   expect(unreadable).toEqual(
     entries.filter(({ key }) => !key.startsWith("id:")).map(({ sequence }) => sequence),
   );
 });
 
-test("a log of requests has each message once, and a repeated prompt stays", async () => {
+test("a log of requests has each message once, and a repeated prompt stays", () => {
   const answer = { role: "assistant", content: "Done" };
   const payloads = [
     { messages: [user("Again")] },
     { choices: [{ message: answer }] },
     { messages: [user("Again"), answer, user("Again")] },
   ];
-  const { messages } = await conversationOf(
-    numbered(payloads.map((payload) => ({ payload: bytesOf(payload) }))),
-  );
+  const { messages } = conversationOf(numbered(payloads.map((payload) => ({ payload: bytesOf(payload) }))));
   expect(messages.flatMap(linesOf)).toEqual(["user: Again", "assistant: Done", "user: Again"]);
 });
 
@@ -168,14 +165,14 @@ const streamed = (...batches: readonly unknown[][]): Entry[] =>
     })),
   );
 
-test("a stream of plain text keeps the chunks that begin with a colon", async () => {
-  const { messages } = await conversationOf(streamed(["Total", ":", " 5 for", ":\n\n", "ferns"]));
+test("a stream of plain text keeps the chunks that begin with a colon", () => {
+  const { messages } = conversationOf(streamed(["Total", ":", " 5 for", ":\n\n", "ferns"]));
   expect(messages.flatMap(linesOf)).toEqual(["assistant: Total: 5 for:\n\nferns"]);
 });
 
-test("a streamed answer is no better proven than the weakest of its entries", async () => {
+test("a streamed answer is no better proven than the weakest of its entries", () => {
   const entries = streamed(["Do not"], [" cut"], [" it"]);
-  const { messages } = await conversationOf(entries);
+  const { messages } = conversationOf(entries);
   const bySequence = new Map(entries.map((entry) => [entry.sequence, entry]));
   expect(
     messages.flatMap((message) => entriesOf(message, bySequence)).map(({ sequence }) => sequence),
@@ -184,12 +181,12 @@ test("a streamed answer is no better proven than the weakest of its entries", as
     expect(weaker({ kind: "signed", reason: "" }, { kind, reason: "" }).kind).toBe(kind);
 });
 
-test("an ADK event names the entry that holds its large payload", async () => {
+test("an ADK event names the entry that holds its large payload", () => {
   const entries = numbered([
     { key: "large", payload: bytesOf({ content: { parts: [{ text: "long" }] } }) },
     { key: "event", metadata: { follows: "0", large: "1" } },
   ]);
-  expect((await conversationOf(entries)).messages).toMatchObject([{ sequence: 2n, alsoIn: [1n] }]);
+  expect(conversationOf(entries).messages).toMatchObject([{ sequence: 2n, alsoIn: [1n] }]);
 });
 
 test("a result on an abandoned branch does not pass for the answer to a current call", () => {

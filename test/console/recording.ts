@@ -24,7 +24,7 @@ export interface Recording extends Omit<Report, "context"> {
   readonly entries: readonly Entry[];
 }
 
-interface EntryLine {
+export interface EntryLine {
   readonly key: string;
   readonly ms: number;
   readonly metadata: Record<string, string>;
@@ -35,26 +35,34 @@ interface EntryLine {
 
 const folder = `${import.meta.dir}/recordings`;
 
-/** The path `home` is replaced, so that a recording says nothing about the machine. */
 export async function writeRecording(
   { name, reported }: Report,
   entries: readonly Entry[],
   home: string,
 ): Promise<void> {
-  const lines = entries.map(({ key, appendedAtNs, metadata, payload, erased }): EntryLine => {
-    const text = key === "line:attachment" ? withoutAttachment(payload) : utf8Of(payload);
-    return {
-      key,
-      ms: Number(appendedAtNs / 1_000_000n),
-      metadata: Object.fromEntries(Object.entries(metadata).filter(([each]) => each !== saltMetadataName)),
-      ...(erased ? { erased: true } : text === undefined ? { base64: payload.toBase64() } : { text }),
-    };
-  });
-  const text = [{ reported }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join("");
-  await Bun.write(
-    `${folder}/${name}.jsonl`,
-    text.replaceAll(home, "/garden").replaceAll(home.replaceAll(/\W/g, "-"), "-garden"),
-  );
+  await writeLines(`${folder}/${name}.jsonl`, [{ reported }, ...entries.map(lineOf)], home);
+}
+
+/** The path `home` is replaced, so that a recording says nothing about the machine. */
+export async function writeLines(path: string, lines: readonly object[], home: string): Promise<void> {
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  await Bun.write(path, text.replaceAll(home, "/garden").replaceAll(home.replaceAll(/\W/g, "-"), "-garden"));
+}
+
+export function lineOf({ key, appendedAtNs, metadata, payload, erased }: Entry): EntryLine {
+  const text = key === "line:attachment" ? withoutAttachment(payload) : utf8Of(payload);
+  return {
+    key,
+    ms: Number(appendedAtNs / 1_000_000n),
+    metadata: Object.fromEntries(Object.entries(metadata).filter(([each]) => each !== saltMetadataName)),
+    ...(erased ? { erased: true } : text === undefined ? { base64: payload.toBase64() } : { text }),
+  };
+}
+
+export function entryOf({ key, ms, metadata, text = "", base64, erased }: EntryLine, index: number): Entry {
+  const payload = base64 === undefined ? new TextEncoder().encode(text) : Uint8Array.fromBase64(base64);
+  const facts = { sequence: BigInt(index + 1), appendedAtNs: BigInt(ms) * 1_000_000n };
+  return create(EntrySchema, { key, metadata, payload, ...facts, ...(erased && { erased: {} }) });
 }
 
 /** Claude's attachments have its prompts, and facts about the machine. Only their type stays. */
@@ -65,12 +73,7 @@ function withoutAttachment(payload: Uint8Array): string {
 
 export function readRecording(name: string): Recording {
   const [head = "", ...lines] = readFileSync(`${folder}/${name}.jsonl`, "utf8").trimEnd().split("\n");
-  const entries = lines.map((line, at) => {
-    const { key, ms, metadata, text = "", base64, erased } = JSON.parse(line) as EntryLine;
-    const payload = base64 === undefined ? new TextEncoder().encode(text) : Uint8Array.fromBase64(base64);
-    const facts = { sequence: BigInt(at + 1), appendedAtNs: BigInt(ms) * 1_000_000n };
-    return create(EntrySchema, { key, metadata, payload, ...facts, ...(erased && { erased: {} }) });
-  });
+  const entries = lines.map((line, at) => entryOf(JSON.parse(line) as EntryLine, at));
   return { ...(JSON.parse(head) as Pick<Report, "reported">), name, entries };
 }
 

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Get } from "../../console/context/stretch.ts";
 import { Transcript } from "../../console/context/transcript.ts";
 import { ConversationReader } from "../../src/conversations/formats/conversation-reader.ts";
-import { PlainReader } from "../../src/conversations/formats/plain.ts";
+import { PlainReader } from "../../src/conversations/formats/plain/reader.ts";
 import { erasesMetadataName, erasureKey } from "../../src/core/erasure.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";

@@ -15,7 +15,7 @@ import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
 import { type Compared, fingerprintOf, isConversationEntry } from "./fingerprint.ts";
-import type { RecordKind } from "./shapes/shape.ts";
+import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 
 export type Reader = Pick<LedgerClient, "get" | "read">;
 

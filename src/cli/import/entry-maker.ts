@@ -1,8 +1,8 @@
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { checkAppend, checkContextId } from "../../core/validate.ts";
-import { isLongId } from "./shapes/chats.ts";
-import type { Draft, RecordKind } from "./shapes/shape.ts";
+import { isLongId } from "../../conversations/formats/plain/import.ts";
+import type { Draft, RecordKind } from "../../conversations/formats/import-shape.ts";
 import { type DateOrder, isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
 
 /** The flags that say where the parts of an entry come from. */

@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import { compactJson } from "../../json-lines/compact-json.ts";
-import { Fields } from "./shapes/fields.ts";
-import { contentNames, conversationKey, isLongId } from "./shapes/chats.ts";
-import type { RecordKind } from "./shapes/shape.ts";
+import { Fields } from "../../conversations/formats/record-fields.ts";
+import { contentNames, conversationKey, isLongId } from "../../conversations/formats/plain/import.ts";
+import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 
 /** A record of the input, or a stored entry. */
 export interface Compared {

@@ -20,10 +20,10 @@ import { isStored } from "./is-stored.ts";
 import { type ReadOptions, readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
 import { RecordWriter } from "./record-writer.ts";
-import { chatsPrefix } from "./shapes/chats.ts";
-import { Fields } from "./shapes/fields.ts";
+import { chatsPrefix } from "../../conversations/formats/plain/import.ts";
+import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type Recognized, recognize } from "./shapes/recognize.ts";
-import type { ShapeName } from "./shapes/shape.ts";
+import type { ShapeName } from "../../conversations/formats/import-shape.ts";
 import type { Source } from "./source.ts";
 
 export interface SourceOptions extends ReadOptions, EntryOptions {

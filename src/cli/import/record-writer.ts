@@ -3,8 +3,8 @@ import type { LedgerClient } from "../../client/ledger-client.ts";
 import { quote } from "../../core/errors.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
-import { isLongId } from "./shapes/chats.ts";
-import type { RecordKind } from "./shapes/shape.ts";
+import { isLongId } from "../../conversations/formats/plain/import.ts";
+import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 import { StoredRecords } from "./stored-records.ts";
 
 /** Appends the records of one input that the ledger does not have. */

@@ -17,6 +17,8 @@ export interface FrameworkFormat {
   readonly isShared?: (entry: Sample) => boolean;
   readonly Reader: new () => FormatReader;
   readonly wordsOf: WordsOf;
+  /** Returns the user that the id of a context names, for one whose entries do not. */
+  readonly userOf?: (contextId: string) => string | undefined;
   /** Missing if a conversation is one context. */
   readonly layout?: Layout;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { digitsOf } from "../../core/exact-json.ts";
 import type { JsonObject } from "../../search/documents/payload.ts";
 import type { Message, Part, Tokens } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
@@ -17,9 +18,15 @@ const roles: ReadonlyMap<string, string> = new Map([
   ["function", "tool"],
 ]);
 const langChainType = /^(human|ai|system|tool|function)(?:Message(?:Chunk)?)?$/i;
+const cachedPaths =
+  `cache_read_input_tokens cache_read_tokens input_token_details.cache_read input_tokens_details.cached_tokens
+  prompt_tokens_details.cached_tokens cached_content_token_count inputTokenDetails.cacheReadTokens cachedInputTokens`.split(
+    /\s+/,
+  );
+const providerId = /^(?:chatcmpl-|resp_|gen-)/;
 const itemType = /^(?:reasoning|\w+_call(?:_output|_result)?)$/;
 
-/** Returns undefined for any other value, and for a message without content. */
+/** Returns undefined for any other value, and for a message without content and tokens. */
 export function messageOf(value: unknown): Message | undefined {
   const outer = asObject(value);
   const fields = fieldsOf(outer);
@@ -30,18 +37,43 @@ export function messageOf(value: unknown): Message | undefined {
   if (named === undefined && !isItem) return undefined;
   const role = named === undefined ? "assistant" : (roles.get(named) ?? named);
   const parts = named === undefined ? partsOf(outer) : partsOfMessage(role, fields);
-  if (parts.length === 0) return undefined;
-  const response = asObject(fields["response_metadata"]);
+  const facts = role === "assistant" ? answerFactsOf(fields) : {};
+  if (parts.length === 0 && facts.tokens === undefined) return undefined;
   return {
     // Anthropic sends the results of tools as the user.
     role: parts[0]?.kind === "result" && !parts.some(({ kind }) => kind === "text") ? "tool" : role,
     parts,
     timeNs: timeNsOf(outer["timestamp"] ?? outer["created_at"] ?? outer["createdAt"]),
-    tokens: tokensOf(
-      fields["usage_metadata"] ?? fields["usage"] ?? response["token_usage"] ?? response["usage"],
-    ),
-    model: firstText(fields["model"], response["model_name"], response["model"]),
+    ...facts,
   };
+}
+
+/** Returns the facts of a model's call, from its response or from a message that keeps them. */
+export function answerFactsOf(fields: JsonObject): Pick<Message, "tokens" | "cost" | "model" | "responseId"> {
+  const response = asObject(fields["response_metadata"] ?? fields["provider_data"] ?? fields["providerData"]);
+  const rawUsage = fields["usage"] ?? response["token_usage"] ?? response["usage"];
+  const tokens = tokensOf(fields["usage_metadata"] ?? rawUsage);
+  const model = firstText(fields["model"], response["model_name"], response["model"]);
+  const id = firstText(fields["id"]) ?? "";
+  // Anthropic's responses and OpenAI's items both begin with `msg_`.
+  const own = providerId.test(id) || (id.startsWith("msg_") && model !== undefined) ? id : undefined;
+  const responseId = firstText(response["response_id"], response["id"], own);
+  return { tokens, cost: costOf(rawUsage, response, fields), model, responseId };
+}
+
+/** Returns the first cost that one of the objects reports. */
+export function costOf(...holders: unknown[]): number | undefined {
+  return holders
+    .map(asObject)
+    .map(({ cost, costUSD }) => cost ?? costUSD)
+    .map((cost) => (typeof cost === "string" && cost !== "" ? Number(cost) : cost))
+    .find((cost): cost is number => typeof cost === "number" && cost >= 0 && cost < Infinity);
+}
+
+/** Returns the first id of a person that one of the objects has. */
+export function userIn(...holders: unknown[]): string | undefined {
+  const ids = holders.map(asObject).flatMap(({ user_id, userId, user }) => [user_id, userId, user]);
+  return firstText(...ids.map((id) => (typeof id === "number" ? String(id) : (digitsOf(id) ?? id))));
 }
 
 /** LangChain, a choice of OpenAI and a line of Claude each wrap the fields of a message. */
@@ -53,20 +85,21 @@ export function fieldsOf(outer: JsonObject): JsonObject {
 export function tokensOf(value: unknown): Tokens | undefined {
   const usage = asObject(value);
   const sum = (names: string): number =>
-    names.split(" ").reduce((total, name) => {
-      const count = usage[name];
+    names.split(" ").reduce((total, path) => {
+      const count = path.split(".").reduce<unknown>((parent, name) => asObject(parent)[name], usage);
       return total + (typeof count === "number" && Number.isSafeInteger(count) && count > 0 ? count : 0);
     }, 0);
   // Anthropic counts cached input apart, and Gemini counts thoughts apart.
   const input =
     sum("input_tokens cache_read_input_tokens cache_creation_input_tokens") ||
     sum("prompt_tokens") ||
-    sum("inputTokens promptTokens prompt_token_count");
+    sum("inputTokens promptTokens prompt_token_count tool_use_prompt_token_count");
   const output =
     sum("output_tokens") ||
     sum("completion_tokens") ||
     sum("outputTokens completionTokens candidates_token_count thoughts_token_count");
-  return input + output === 0 ? undefined : { input, output };
+  const cached = cachedPaths.map(sum).find(Boolean);
+  return input + output === 0 ? undefined : { input, output, ...(cached !== undefined && { cached }) };
 }
 
 function partsOfMessage(role: string, fields: JsonObject): Part[] {
@@ -82,7 +115,8 @@ function partsOfMessage(role: string, fields: JsonObject): Part[] {
   const said = partsOf(content);
   if (role === "tool" && content !== undefined && !said.some(({ kind }) => kind === "result")) {
     const callId = firstText(fields["tool_call_id"], fields["toolCallId"]) ?? "";
-    return resultParts(callId, firstText(fields["name"]), content, fields["status"] === "error");
+    const isError = fields["status"] === "error" || fields["is_error"] === true;
+    return resultParts(callId, firstText(fields["name"]), content, isError);
   }
   const extra = asObject(fields["additional_kwargs"]);
   const reasoning = firstText(fields["reasoning_content"], fields["reasoning"], extra["reasoning_content"]);

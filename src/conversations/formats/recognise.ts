@@ -7,7 +7,7 @@
 import { ConversationReader, type ReadLimits } from "./conversation-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
-import { messagesIn, PlainReader } from "./plain.ts";
+import { messagesIn, PlainReader } from "./plain/reader.ts";
 
 export type Format = Framework | "plain";
 

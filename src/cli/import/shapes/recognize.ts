@@ -16,11 +16,16 @@ import {
   isConversation,
   isMessage,
   messagesShape,
-} from "./chats.ts";
-import { claudeShape, isBookkeeping, isTranscriptPath, isTurn } from "./claude.ts";
+} from "../../../conversations/formats/plain/import.ts";
+import {
+  claudeShape,
+  isBookkeeping,
+  isTranscriptPath,
+  isTurn,
+} from "../../../conversations/formats/claude/import.ts";
 import { entriesShape } from "./entries.ts";
-import { Fields } from "./fields.ts";
-import { jsonContents, type Shape, type ShapeName } from "./shape.ts";
+import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { jsonContents, type Shape, type ShapeName } from "../../../conversations/formats/import-shape.ts";
 
 export interface Recognized {
   readonly shape: Shape;

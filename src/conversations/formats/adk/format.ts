@@ -1,3 +1,4 @@
+import { idOf } from "../../../adapters/names.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { AdkReader } from "./reader.ts";
 import { adkEntry, memoryKey } from "./words.ts";
@@ -8,4 +9,5 @@ export const adk: FrameworkFormat = {
     /^change:[\da-f]{32,64}$/.test(key) || (memoryKey.test(key) && "text" in metadata),
   Reader: AdkReader,
   wordsOf: adkEntry,
+  userOf: (contextId) => idOf(/\/sessions\/([^/]+)\/[^/]+$/.exec(contextId)?.[1] ?? "") || undefined,
 };

@@ -16,7 +16,7 @@ import {
   type StoredValue,
 } from "../format-reader.ts";
 import { marked } from "../history-order.ts";
-import { tokensOf } from "../message-of.ts";
+import { tokensOf, userIn } from "../message-of.ts";
 import { partsOf, prose } from "../parts.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
 
@@ -30,6 +30,7 @@ export class AdkReader implements FormatReader {
   readonly #large = new Map<string, StoredValue>();
   /** The first agent that has spoken. */
   #mainAgent: string | undefined;
+  #user: string | undefined;
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -40,8 +41,11 @@ export class AdkReader implements FormatReader {
     this.#large.delete(large ?? "");
     if (key === "large" || (key === "snapshot" && "through" in metadata)) return "read";
     if (!/^(?:events?|created)$/.test(key) || !("follows" in metadata)) return "foreign";
-    if (key === "created") return "read";
     const json = holder && parseJson(holder.payload);
+    if (key === "created") {
+      this.#user = userIn(json);
+      return "read";
+    }
     const events: unknown[] = Array.isArray(json) ? json : [json];
     if (!events.every(isJsonObject)) return "unreadable";
     const alsoIn = holder && holder !== value ? [...(holder.alsoIn ?? []), holder.sequence] : value.alsoIn;
@@ -53,6 +57,7 @@ export class AdkReader implements FormatReader {
     const live = new Set(this.#live);
     return {
       messages: this.#messages.map((message, at) => marked(message, live.has(at) ? undefined : "removed")),
+      user: this.#user,
     };
   }
 
@@ -67,7 +72,8 @@ export class AdkReader implements FormatReader {
 
     const summary = partsOf(asObject(asObject(actions["compaction"])["compacted_content"])["parts"]);
     const parts = [...eventParts(event), ...summary];
-    if (parts.length === 0 || event["partial"] === true) return;
+    const tokens = tokensOf(event["usage_metadata"]);
+    if ((parts.length === 0 && tokens === undefined) || event["partial"] === true) return;
     const author = firstText(event["author"]) ?? "user";
     const isUser = author === "user" || event["input_transcription"] !== undefined;
     if (!isUser) this.#mainAgent ??= author;
@@ -76,7 +82,7 @@ export class AdkReader implements FormatReader {
       role: summary.length > 0 ? "system" : speaker,
       parts,
       timeNs: timeNsOf(event["timestamp"]),
-      tokens: tokensOf(event["usage_metadata"]),
+      tokens,
       model: firstText(event["model_version"]),
       agent: isUser || author === this.#mainAgent ? undefined : author,
     };

@@ -15,7 +15,7 @@ import {
   type StoredMessage,
   type StoredValue,
 } from "../format-reader.ts";
-import { tokensOf } from "../message-of.ts";
+import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, deniedParts, partsOf, resultParts } from "../parts.ts";
 import { asList, asObject, firstText, parseJson } from "../values.ts";
 
@@ -25,7 +25,9 @@ interface Step {
   readonly timeNs: bigint;
   sequence: bigint;
   readonly alsoIn: Set<bigint>;
-  facts: Pick<Message, "tokens" | "model">;
+  facts: Pick<Message, "tokens" | "cost" | "model" | "responseId">;
+  /** True if an earlier step of its stream has tokens, so that the total of the stream would count them again. */
+  readonly followsTokens: boolean;
   /** Undefined after a change. */
   message: StoredMessage | undefined;
 }
@@ -40,6 +42,7 @@ export class AiSdkReader implements FormatReader {
   /** The latest step with each call, by the call's id. */
   readonly #calls = new Map<string, Step>();
   readonly #messageIds = new Set<string>();
+  #user: string | undefined;
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -66,7 +69,7 @@ export class AiSdkReader implements FormatReader {
       };
       return step.message;
     });
-    return { messages: messages.filter(({ parts }) => parts.length > 0) };
+    return { messages: messages.filter(({ parts }) => parts.length > 0), user: this.#user };
   }
 
   /** The page's copy of a message adds the results of the tools that ran in the page. */
@@ -95,7 +98,9 @@ export class AiSdkReader implements FormatReader {
     const type = firstText(event["type"]);
     if (type === undefined || framing.test(type)) return;
     const step =
-      open === undefined || (type === "start-step" && open.parts.size > 0) ? this.#newStep(value) : open;
+      open === undefined || (type === "start-step" && open.parts.size > 0)
+        ? this.#newStep(value, open)
+        : open;
     this.#open.set(producer, step);
     const callId = firstText(event["toolCallId"]) ?? "";
     const put = (target: Step, name: string, parts: readonly Part[]): void => {
@@ -137,15 +142,21 @@ export class AiSdkReader implements FormatReader {
   #addFacts(step: Step, { messageId, messageMetadata }: JsonObject, value: StoredValue): void {
     if (typeof messageId === "string") this.#messageIds.add(messageId);
     if (!isJsonObject(messageMetadata)) return;
-    const { totalUsage, usage, model, modelId } = messageMetadata;
+    const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
+    this.#user ??= userIn(messageMetadata);
     change(step, value).facts = {
-      tokens: tokensOf(totalUsage ?? usage ?? messageMetadata) ?? step.facts.tokens,
+      tokens:
+        tokensOf((step.followsTokens ? undefined : totalUsage) ?? usage ?? messageMetadata) ??
+        step.facts.tokens,
+      cost: costOf(messageMetadata) ?? step.facts.cost,
+      responseId: firstText(responseId) ?? step.facts.responseId,
       model: firstText(model, modelId) ?? step.facts.model,
     };
   }
 
-  #newStep({ sequence, timeNs }: StoredValue): Step {
+  #newStep({ sequence, timeNs }: StoredValue, previous?: Step): Step {
     const step: Step = {
+      followsTokens: previous?.followsTokens === true || previous?.facts.tokens !== undefined,
       parts: new Map(),
       sequence,
       alsoIn: new Set(),

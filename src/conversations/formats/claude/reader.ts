@@ -17,8 +17,9 @@ import {
   type StoredValue,
 } from "../format-reader.ts";
 import { marked } from "../history-order.ts";
-import { messageOf } from "../message-of.ts";
+import { costOf, messageOf } from "../message-of.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { summaryKey } from "./words.ts";
 
 interface Line {
   readonly parent: Line | undefined;
@@ -36,13 +37,17 @@ export class ClaudeReader implements FormatReader {
   #lastPrompt: Line | undefined;
   /** From the first line of a subagent's transcript. */
   #agentType: string | undefined;
+  #lastAnswer: Line | undefined;
+  /** The latest total that a line has reported. */
+  #cost = 0;
 
   add(value: StoredValue): Outcome {
-    if (/^summary(?::python)?$/.test(value.key)) return "read";
+    if (summaryKey.test(value.key)) return "read";
     if (!value.key.startsWith("line:")) return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
     if (json["type"] === "agent_metadata") this.#agentType = firstText(json["agentType"]);
+    if (json["type"] === "cost-state") this.#addCost(json["totalCostUSD"]);
     const uuid = firstText(json["uuid"]) ?? String(value.sequence);
     if (this.#lines.has(uuid)) return "read";
     const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]) ?? "");
@@ -55,16 +60,28 @@ export class ClaudeReader implements FormatReader {
       parent,
       turn: parent?.isPrompt ? parent : parent?.turn,
       isPrompt: json["type"] === "user" && message?.role === "user" && agent === undefined,
-      message: message && storedMessage({ ...message, agent, timeNs: timeNsOf(json["timestamp"]) }, value),
+      message:
+        message &&
+        storedMessage({ ...message, agent, cost: costOf(json), timeNs: timeNsOf(json["timestamp"]) }, value),
     };
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
-    const responseId = firstText(asObject(json["message"])["id"]);
+    const responseId = message?.responseId;
     if (responseId === undefined || message?.tokens === undefined) return "read";
     const earlier = this.#counted.get(responseId);
-    if (earlier?.message !== undefined) earlier.message = { ...earlier.message, tokens: undefined };
+    if (earlier?.message !== undefined)
+      earlier.message = { ...earlier.message, tokens: undefined, cost: undefined };
     this.#counted.set(responseId, line);
+    this.#lastAnswer = line;
     return "read";
+  }
+
+  /** Claude reports the cost of the session so far, with its subagents. The latest answer gets the increase. */
+  #addCost(total: unknown): void {
+    const answer = this.#lastAnswer;
+    if (typeof total !== "number" || total <= this.#cost || answer?.message === undefined) return;
+    answer.message = { ...answer.message, cost: (answer.message.cost ?? 0) + total - this.#cost };
+    this.#cost = total;
   }
 
   history(): History {
@@ -79,7 +96,8 @@ export class ClaudeReader implements FormatReader {
         isPrompt && parent !== undefined && (chain.has(parent) || (turn !== undefined && chain.has(turn)));
       if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
       const dropped: Dropped | undefined = forked.has(line) ? "branch" : undefined;
-      if (message !== undefined) messages.push(marked(message, dropped));
+      if (message !== undefined && (message.parts.length > 0 || message.tokens !== undefined))
+        messages.push(marked(message, dropped));
     }
     return { messages };
   }
@@ -93,7 +111,8 @@ function lineMessage(line: JsonObject): Message | undefined {
     return messageOf({ role: "user", content: attachment["prompt"] });
   if (subtype === "compact_boundary") return noticeOf("The history was compacted.");
   if ((type !== "user" && type !== "assistant") || isMeta === true) return undefined;
-  const message = messageOf(line["message"]);
+  const read = messageOf(line["message"]);
+  const message = read && { ...read, responseId: firstText(asObject(line["message"])["id"]) };
   const [part] = message?.parts ?? [];
   if (line["isApiErrorMessage"] === true && part?.kind === "text") return noticeOf(part.text, true);
   return message && isCompactSummary === true ? { ...message, role: "system" } : message;

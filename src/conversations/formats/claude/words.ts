@@ -9,6 +9,7 @@ import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, objectAt } from "../../../search/documents/payload.ts";
 import { type Content, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
 
+export const summaryKey = /^summary(?::python)?$/;
 const bookkeeping: ReadonlySet<string> = new Set(
   `type subtype operation timestamp createdAt cwd version gitBranch userType entrypoint slug permissionMode level
   isSidechain isMeta`.split(/\s+/),
@@ -17,8 +18,7 @@ const bookkeeping: ReadonlySet<string> = new Set(
 export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const { key } = entry;
   if (!isJsonObject(json)) return undefined;
-  const isSummary =
-    /^summary(?::python)?$/.test(key) && typeof json["through"] === "number" && isJsonObject(json["data"]);
+  const isSummary = summaryKey.test(key) && typeof json["through"] === "number" && isJsonObject(json["data"]);
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
   if (isSummary && hasOnlyMetadata(entry)) return { framework: "claude", contents: [], header: [] };
   if (!isLine) return undefined;

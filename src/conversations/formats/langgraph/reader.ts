@@ -21,6 +21,7 @@ import {
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { type Place, type Slot, Slots, type Version, versionOf } from "./slots.ts";
 import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
+import { userIn } from "../message-of.ts";
 import { asList, asObject, firstText, timeNsOf } from "../values.ts";
 
 interface Piece {
@@ -58,6 +59,7 @@ export class LangGraphReader implements FormatReader {
   #newestId = "";
   /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
+  #user: string | undefined;
 
   add(value: StoredValue): Outcome {
     const [kind = "", name = "", subject = ""] = value.key.split(":");
@@ -96,6 +98,7 @@ export class LangGraphReader implements FormatReader {
     });
     return {
       messages: [...messages, ...(this.#notices.get(this.#newestId)?.values() ?? [])],
+      user: this.#user,
       lacksBeginning,
     };
   }
@@ -103,6 +106,10 @@ export class LangGraphReader implements FormatReader {
   #addCheckpoint(namespace: string, content: unknown, value: StoredValue): Outcome {
     const { checkpoint, metadata, values } = asObject(content);
     if (!isJsonObject(checkpoint)) return "unreadable";
+    // LangGraph for JavaScript gives a saver nothing of the config's metadata, so there only the state can name the user.
+    this.#user ??=
+      userIn(metadata, checkpoint["channel_values"]) ??
+      firstText(asObject(metadata)["langgraph_auth_user_id"]);
     const { id = "", parent } = value.metadata;
     const channels = new Map<string, readonly (Piece | undefined)[]>();
     for (const [channel, small] of Object.entries(asObject(checkpoint["channel_values"]))) {

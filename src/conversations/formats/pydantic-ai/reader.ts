@@ -18,9 +18,10 @@ import {
   type StoredValue,
 } from "../format-reader.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
-import { tokensOf } from "../message-of.ts";
+import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, fileOf, prose, resultParts } from "../parts.ts";
 import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { mediaKind } from "./words.ts";
 
 interface Link {
   readonly parent: Link | undefined;
@@ -29,8 +30,6 @@ interface Link {
   readonly lacksBeginning: boolean;
   readonly messages: readonly StoredMessage[];
 }
-
-const mediaKind = /^(?:binary|uploaded-file|(?:image|audio|video|document)-url)$/;
 
 export class PydanticAiReader implements FormatReader {
   readonly #links = new Map<string, Link>();
@@ -42,6 +41,7 @@ export class PydanticAiReader implements FormatReader {
   #head: Link | undefined;
   /** Snapshots of independent runs share a context, and do not replace each other. */
   #hasSnapshots = false;
+  #user: string | undefined;
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -51,6 +51,7 @@ export class PydanticAiReader implements FormatReader {
     const fields = asObject(json);
     const agent = this.#subagents.get(idOf(metadata["run"] ?? "") ?? "");
     this.#hasSnapshots ||= "run" in metadata;
+    this.#user ??= userIn(fields["metadata"]) ?? firstText(fields["scope"]);
     if (key === "run") {
       const { run_id, parent_run_id, agent_name } = fields;
       if (parent_run_id) this.#subagents.set(firstText(run_id) ?? "", firstText(agent_name) ?? "subagent");
@@ -81,7 +82,7 @@ export class PydanticAiReader implements FormatReader {
       if (this.#rootIds.get(message) === this.#head?.rootId) return marked(message, "branch");
       return marked(message, this.#hasSnapshots || lacksBeginning ? undefined : "removed");
     });
-    return { messages, lacksBeginning };
+    return { messages, user: this.#user, lacksBeginning };
   }
 
   #addLink(id: string, parentId: string | undefined, messages: readonly StoredMessage[]): void {
@@ -105,7 +106,8 @@ export class PydanticAiReader implements FormatReader {
 }
 
 /** A request has parts of several roles. Every request repeats the instructions, which have no time and so are shown once. */
-function messagesOf({ kind, parts, instructions, timestamp, usage, model_name }: JsonObject): Message[] {
+function messagesOf(fields: JsonObject): Message[] {
+  const { kind, parts, instructions, timestamp, usage, model_name } = fields;
   const stored = asList(parts).map(asObject);
   const messages: Message[] =
     kind === "response"
@@ -116,6 +118,8 @@ function messagesOf({ kind, parts, instructions, timestamp, usage, model_name }:
             timeNs: timeNsOf(timestamp),
             tokens: tokensOf(usage),
             model: firstText(model_name),
+            cost: costOf(usage, fields["provider_details"]),
+            responseId: firstText(fields["provider_response_id"]),
           },
         ]
       : [
@@ -126,7 +130,7 @@ function messagesOf({ kind, parts, instructions, timestamp, usage, model_name }:
             timeNs: timeNsOf(part["timestamp"] ?? timestamp),
           })),
         ];
-  return messages.filter((message) => message.parts.length > 0);
+  return messages.filter((message) => message.parts.length > 0 || message.tokens !== undefined);
 }
 
 function roleOf({ part_kind, tool_name }: JsonObject): string {

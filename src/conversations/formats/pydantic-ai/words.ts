@@ -17,7 +17,7 @@ import {
 
 const ownKey = /^(?:(message|effect):|(save|record|run|event|snapshot|head)$)/;
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
-const mediaKind = /^(?:binary|uploaded-file|(?:image|audio|video|document)-url)$/;
+export const mediaKind = /^(?:binary|uploaded-file|(?:image|audio|video|document)-url)$/;
 
 export function pydanticAiEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const match = ownKey.exec(entry.key);

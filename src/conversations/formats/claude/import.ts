@@ -5,8 +5,8 @@
  */
 
 import { encodeName } from "../../../adapters/names.ts";
-import { Fields } from "./fields.ts";
-import { jsonContents, type Shape } from "./shape.ts";
+import { Fields } from "../record-fields.ts";
+import { jsonContents, type Shape } from "../import-shape.ts";
 
 const transcriptPath = /\/projects\/([^/]+)\/([\da-f-]{36})(?:\/(subagents\/.+))?\.jsonl$/;
 

@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { Message } from "../message.ts";
+import { defined } from "../../../core/defined.ts";
+import type { Message } from "../../message.ts";
 import {
   dataPart,
   type FormatReader,
@@ -13,32 +14,32 @@ import {
   type StoredMessage,
   storedMessage,
   type StoredValue,
-} from "./format-reader.ts";
-import { contentKeyOf } from "./history-order.ts";
-import { messageOf, tokensOf } from "./message-of.ts";
-import { partsOf } from "./parts.ts";
-import { asList, asObject, firstText, parseJson, timeNsOf } from "./values.ts";
+} from "../format-reader.ts";
+import { contentKeyOf } from "../history-order.ts";
+import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
+import { partsOf } from "../parts.ts";
+import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { conversationKey, listNames } from "./import.ts";
 
 /** Returns the messages of one payload; none if it has another shape. */
 export function messagesIn(payload: Uint8Array): Message[] {
-  const json = parseJson(payload);
+  return messagesOfJson(parseJson(payload));
+}
+
+function messagesOfJson(json: unknown): Message[] {
   const single = messageOf(json);
   if (single !== undefined) return [single];
-  const { system, input, messages, chat_messages, choices, output, usage, model } = asObject(json);
-  const items = [json, input, messages, chat_messages, choices, output].flatMap(asList);
+  const outer = asObject(json);
+  const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
+  const items = [json, ...lists].flatMap(asList);
   const found = items.map(messageOf);
   if (found.every((message) => message === undefined)) return [];
   const all = found.map(
     (message, at): Message => message ?? { role: "other", parts: [dataPart("item", items[at])] },
   );
   const last = all.at(-1);
-  if (last?.role === "assistant")
-    all[all.length - 1] = {
-      ...last,
-      tokens: last.tokens ?? tokensOf(usage),
-      model: last.model ?? firstText(model),
-    };
-  const instructions = partsOf(system);
+  if (last?.role === "assistant") all[all.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
+  const instructions = partsOf(outer["system"]);
   return instructions.length === 0 ? all : [{ role: "system", parts: instructions }, ...all];
 }
 
@@ -46,9 +47,16 @@ export class PlainReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
   /** The contents of the last list of messages, and of the single messages after it. */
   #known: string[] = [];
+  #user: string | undefined;
 
   add(value: StoredValue): Outcome {
-    const messages = messagesIn(value.payload);
+    const json = parseJson(value.payload);
+    const messages = messagesOfJson(json);
+    if (messages.length > 0 || value.key === conversationKey) {
+      // Claude's data export has an account.
+      const { metadata, account } = asObject(json);
+      this.#user ??= userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]);
+    }
     if (messages.length === 0) return "foreign";
     const keys = messages.map(contentKeyOf);
     // A log of requests repeats the whole history in each of them.
@@ -62,6 +70,6 @@ export class PlainReader implements FormatReader {
   }
 
   history(): History {
-    return { messages: [...this.#messages] };
+    return { messages: [...this.#messages], user: this.#user };
   }
 }

@@ -1,6 +1,6 @@
-import { encodeUtf8 } from "../../../core/utf8.ts";
-import { typeName } from "../../../core/readable-payload.ts";
-import type { Fields } from "./fields.ts";
+import { encodeUtf8 } from "../../core/utf8.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import type { Fields } from "./record-fields.ts";
 
 export type ShapeName = "records" | "messages" | "conversations" | "claude" | "entries";
 

@@ -1,6 +1,6 @@
-import { quote } from "../../../core/errors.ts";
-import { membersOf } from "../../../core/json-scan.ts";
-import { limits } from "../../../core/limits.ts";
+import { quote } from "../../core/errors.ts";
+import { membersOf } from "../../core/json-scan.ts";
+import { limits } from "../../core/limits.ts";
 
 /** The fields of a record, as JSON. A record that is no object has none. */
 export class Fields {

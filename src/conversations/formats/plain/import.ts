@@ -6,13 +6,14 @@
 
 import { itemsOf } from "../../../core/json-scan.ts";
 import { limits } from "../../../core/limits.ts";
-import { Fields } from "./fields.ts";
-import { type Draft, jsonContents, type Shape } from "./shape.ts";
+import { Fields } from "../record-fields.ts";
+import { type Draft, jsonContents, type Shape } from "../import-shape.ts";
 
 export const chatsPrefix = "chats/";
+/** The key of the entry with the fields of a conversation beside its messages. */
 export const conversationKey = "conversation";
 /** The second is that of Claude's data export. */
-const listNames = ["messages", "chat_messages"];
+export const listNames = ["messages", "chat_messages"];
 const conversationIdNames = ["conversationid", "sessionid", "threadid", "chatid"];
 export const contentNames = ["content", "tool_calls", "function_call", "parts", "text"];
 
