@@ -8,7 +8,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { explain, textOf } from "../shell/server.ts";
 
 export interface Counted {
-  /** The count or the sum of each group; null is the group of entries without the field. */
+  /** The count or the sum of each group; null is the group of entries without the field. Several values are a JSON list. */
   readonly groups: ReadonlyMap<string | null, number>;
   readonly total: number;
   /** Values of the summed field that are no numbers. */
@@ -30,7 +30,7 @@ interface Totals {
   readonly sums: Readonly<Record<string, number>>;
 }
 
-/** An answer of `GET /v1/count` with one `group_by` and at most one `sum`. */
+/** An answer of `GET /v1/count` with `group_by` and at most one `sum`. */
 interface Part extends Totals {
   readonly groups: readonly (Totals & { readonly group: Readonly<Record<string, string | null>> })[];
   readonly skipped: Readonly<Record<string, number>>;
@@ -81,7 +81,8 @@ function added(counted: Counted, part: Part): Counted {
   const amount = ({ count, sums }: Totals): number => Object.values(sums)[0] ?? count;
   const groups = new Map(counted.groups);
   for (const totals of part.groups) {
-    const name = Object.values(totals.group)[0] ?? null;
+    const values = Object.values(totals.group);
+    const name = values.length > 1 ? JSON.stringify(values) : (values[0] ?? null);
     groups.set(name, (groups.get(name) ?? 0) + amount(totals));
   }
   return {

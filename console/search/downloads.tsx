@@ -1,7 +1,15 @@
 import type { JSX } from "preact";
 import { serverUrl } from "../shell/server.ts";
-import { isAboutSpans, isField, type Question, selectionParameters, valueOf } from "./question.ts";
+import {
+  filtersSteps,
+  isAboutSpans,
+  isField,
+  type Question,
+  selectionParameters,
+  valueOf,
+} from "./question.ts";
 
+const stepColumns = ["conversation", "user", "kind", "status", "tool", "model", "total_tokens", "error"];
 const spanColumns = ["service", "name", "status", "duration_ms", "model", "total_tokens", "conversation"];
 
 /** Plain links: the browser streams the answer to a file, and sends the cookie. */
@@ -27,6 +35,7 @@ function columnsOf(question: Question): string {
   const columns = new Set([
     ...["context", "sequence", "time", "key", "by"],
     ...(isAboutSpans(question) ? spanColumns.map((name) => `span.${name}`) : []),
+    ...(filtersSteps(question) ? stepColumns.map((name) => `step.${name}`) : []),
     // Commas separate the columns.
     ...named.filter((name) => isField(name) && !name.includes(",")),
     ...["payload", "metadata"],

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { SearchHit } from "../../src/client/search.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { indexedFieldsOf } from "../../src/search/documents/fields.ts";
@@ -17,23 +18,37 @@ export const namedFields: ReadonlyMap<string, string> = new Map([
   ["key", "Key"],
   ["by", "Author"],
   ["context", "Context"],
+  ["step.kind", "Step"],
+  ["step.status", "Status"],
+  ["step.tool", "Tool"],
+  ["step.model", "Model"],
+  ["step.user", "User"],
+  ["step.source", "Source"],
+  ["step.conversation", "Conversation"],
   ["span.status", "Span status"],
   ["span.kind", "Span kind"],
-  ["span.tool", "Tool"],
-  ["span.model", "Model"],
+  ["span.tool", "Span tool"],
+  ["span.model", "Span model"],
   ["span.service", "Service"],
-  ["span.conversation", "Conversation"],
+  ["span.conversation", "Span conversation"],
   ["span.name", "Span name"],
 ]);
 
 export const namedSums: ReadonlyMap<string, string> = new Map([
-  ["span.total_tokens", "Tokens"],
-  ["span.input_tokens", "Input tokens"],
-  ["span.output_tokens", "Output tokens"],
+  ["step.total_tokens", "Tokens"],
+  ["step.input_tokens", "Input tokens"],
+  ["step.output_tokens", "Output tokens"],
+  ["step.cached_tokens", "Cached tokens"],
+  ["step.cost", "Reported cost"],
+  ["span.total_tokens", "Tokens of spans"],
+  ["span.input_tokens", "Input tokens of spans"],
+  ["span.output_tokens", "Output tokens of spans"],
   ["span.duration_ms", "Milliseconds of spans"],
 ]);
 
 const fixedValues: Readonly<Record<string, readonly string[]>> = {
+  "step.kind": ["user", "model", "tool", "run"],
+  "step.status": ["error", "ok", "pending"],
   "span.status": ["error", "ok"],
   "span.kind": ["llm", "tool", "agent", "chain", "retriever", "embedding", "reranker", "other"],
 };
@@ -44,10 +59,16 @@ export function fieldLabel(field: string): string {
   return namedFields.get(field) ?? namedSums.get(field) ?? field;
 }
 
-export function suggestionsOf(hits: readonly { context: string; entry: EntryMessage }[]): Suggestions {
+export function suggestionsOf(
+  hits: readonly (Pick<SearchHit, "context" | "steps"> & { entry: EntryMessage })[],
+): Suggestions {
   const suggestions = new Map(namedFields.keys().map((field) => [field, new Set(fixedValues[field])]));
-  for (const { context, entry } of hits)
-    for (const [field, value] of [["context", context] as const, ...indexedFieldsOf(searchedEntry(entry))]) {
+  for (const { context, entry, steps = [] } of hits)
+    for (const [field, value] of [
+      ["context", context] as const,
+      ...steps.flatMap((step) => Object.entries(step)),
+      ...indexedFieldsOf(searchedEntry(entry)),
+    ]) {
       const values = suggestions.get(field) ?? new Set();
       if (value === "" || values.size >= valuesMax) continue;
       if (suggestions.has(field) || suggestions.size < fieldsMax) suggestions.set(field, values.add(value));

@@ -1,14 +1,16 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
+import { frameworkOf } from "../../src/conversations/formats/recognise.ts";
 import { parseCauses } from "../../src/core/causes.ts";
 import { authorMetadataName, causesMetadataName } from "../../src/core/entry.ts";
+import type { StepFields } from "../../src/search/documents/step-fields.ts";
 import { parseQueryText } from "../../src/search/text/query-text.ts";
 import { duration } from "../payload/spans.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { contextLink, entryLink, tracesLink, whyLink } from "../shell/router.ts";
+import { contextLink, conversationLink, entryLink, whyLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { spanFields } from "./fields.ts";
 import { markedPieces } from "./marks.ts";
@@ -54,11 +56,19 @@ function Hit({
   terms,
   words,
 }: Marking & Pick<HitsProps, "words"> & { readonly hit: SearchHit }): JSX.Element {
-  const { context, entry, excerpt, before, after } = hit;
+  const { context, entry, excerpt, steps = [], before, after } = hit;
   const span = useSpanFields(hit);
   const author = entry.metadata[authorMetadataName];
   const causeCount = parseCauses(entry.metadata[causesMetadataName]).length;
-  const name = span.get("span.name") ?? "";
+  const step = steps.find((each) => "step.error" in each) ?? steps[0];
+  const name = step === undefined ? (span.get("span.name") ?? "") : stepTitle(step);
+  // A framework's keys, such as write::1f20, say nothing to a reader.
+  const isOfConversation = step !== undefined || frameworkOf(entry) !== undefined;
+  const place = isOfConversation
+    ? conversationLink(context, entry.sequence, { words })
+    : contextLink(context, entry.sequence, span.size > 0 ? {} : { words });
+  const conversation =
+    step?.["step.conversation"] ?? (span.size > 0 ? (span.get("span.conversation") ?? "") : undefined);
   const text = excerpt.startsWith(`${name} · `) ? excerpt.slice(`${name} · `.length) : excerpt;
   // A framework's bookkeeping has no text, and its copies repeat the hit. Spans are stored in order of arrival.
   const neighbour = (nearestFirst: readonly FoundEntry[]): JSX.Element | undefined => {
@@ -73,10 +83,10 @@ function Hit({
   return (
     <>
       <div class="hit-head">
-        <a class="hit-place" href={contextLink(context, entry.sequence, span.size > 0 ? {} : { words })}>
+        <a class="hit-place" href={place}>
           {name === "" ? <Text of={context} /> : <Marked text={name} terms={terms} />}
         </a>
-        {span.size > 0 && <SpanFacts span={span} />}
+        {(step !== undefined || span.size > 0) && <Facts span={span} step={step} />}
         <Time ns={entry.appendedAtNs} />
       </div>
       {neighbour(before.toReversed())}
@@ -85,7 +95,16 @@ function Hit({
       </p>
       {neighbour(after)}
       <div class="hit-foot">
-        {span.size > 0 ? <SpanOrigin span={span} /> : entry.key !== "" && <Text of={entry.key} />}
+        {span.size > 0 ? (
+          <Text of={span.has("span.service") ? `span of ${span.get("span.service")}` : "span"} />
+        ) : (
+          !isOfConversation && <Text of={entry.key} />
+        )}
+        {conversation !== undefined && (
+          <a class="hit-conversation" href={conversationLink(context, entry.sequence)}>
+            Conversation <Text of={conversation} />
+          </a>
+        )}
         {author !== undefined && <Text of={`by ${author}`} />}
         <span class="hit-links">
           <a href={entryLink(context, entry.sequence)}>Entry {String(entry.sequence)}</a>
@@ -113,31 +132,26 @@ function useSpanFields(hit: SearchHit): ReadonlyMap<string, string> {
   return useMemo(() => value ?? spanFields(entry), [value, entry]);
 }
 
-interface SpanProps {
-  readonly span: ReadonlyMap<string, string>;
+function stepTitle({ "step.kind": kind, "step.tool": tool, "step.model": model }: StepFields): string {
+  if (kind === "user") return "User's message";
+  return kind === "run"
+    ? "Failed run"
+    : (tool ?? model ?? (kind === "tool" ? "Tool call" : "Model's answer"));
 }
 
-function SpanFacts({ span }: SpanProps): JSX.Element {
-  const [durationMs, tokens] = [span.get("span.duration_ms"), span.get("span.total_tokens")];
+interface FactsProps {
+  readonly span: ReadonlyMap<string, string>;
+  readonly step: StepFields | undefined;
+}
+
+function Facts({ span, step }: FactsProps): JSX.Element {
+  const fact = (name: string): string | undefined => (step ? step[`step.${name}`] : span.get(`span.${name}`));
+  const [status, durationMs, tokens] = [fact("status"), span.get("span.duration_ms"), fact("total_tokens")];
   return (
     <>
-      {span.get("span.status") === "error" ? <Badge tone="bad">error</Badge> : <Badge tone="plain">ok</Badge>}
+      <Badge tone={status === "error" ? "bad" : "plain"}>{status}</Badge>
       {durationMs !== undefined && <span>{duration(Number(durationMs) * 1e6)}</span>}
       {tokens !== undefined && <span>{count(Number(tokens))} tokens</span>}
-    </>
-  );
-}
-
-function SpanOrigin({ span }: SpanProps): JSX.Element {
-  const [service, conversation] = [span.get("span.service"), span.get("span.conversation")];
-  return (
-    <>
-      <Text of={service === undefined ? "span" : `span of ${service}`} />
-      {conversation !== undefined && (
-        <a class="hit-conversation" href={tracesLink({ service, conversation })}>
-          Conversation <Text of={conversation} />
-        </a>
-      )}
     </>
   );
 }

@@ -5,6 +5,7 @@
  */
 
 import type { SelectionOptions } from "../../src/client/selection.ts";
+import { isStepField } from "../../src/search/documents/step-fields.ts";
 
 /** The values of each parameter. None is empty. */
 export type Question = ReadonlyMap<string, readonly string[]>;
@@ -15,7 +16,7 @@ const scopeNames: readonly string[] = ["q", "context", "prefix", "since", "until
 const viewNames: readonly string[] = ["page", "group_by", "sum"];
 
 export function isField(name: string): boolean {
-  return /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name);
+  return /^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name);
 }
 
 const idSeparators = /[-_.:/@#]+/;
@@ -55,6 +56,11 @@ export function withValue(question: Question, field: string, value: string): Cha
 
 export function isAboutSpans(question: Question): boolean {
   return valueOf(question, "key") === "span" || question.keys().some((name) => name.startsWith("span."));
+}
+
+/** True if the hits are entries that bring steps. */
+export function filtersSteps(question: Question): boolean {
+  return question.keys().some(isStepField);
 }
 
 /** `agents/*` means `agents/`. */

@@ -14,6 +14,7 @@ import { Hits } from "./hits.tsx";
 import { QuestionForm } from "./question-form.tsx";
 import {
   changed,
+  filtersSteps,
   idParts,
   isAboutSpans,
   type Question,
@@ -104,6 +105,9 @@ function summaryOf(question: Question, result: SearchResult | undefined): string
   if (length === 0) {
     if (question.has("page")) return "There are no more hits.";
     if (question.size === 0) return "There are no entries that you may read.";
+    if (result.nextPageToken !== "") return "No hit among the newest entries. The next page has older ones.";
+    if (filtersSteps(question))
+      return "No step of a conversation matches. Try a longer time or fewer filters.";
     return isAboutSpans(question)
       ? "No span matches. Spans come from OpenTelemetry traces; try a longer time or fewer filters."
       : "No entry matches. Try other words, a longer time or fewer filters.";

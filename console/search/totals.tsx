@@ -9,7 +9,15 @@ import { type Counting, useCounting } from "./counting.ts";
 import { FieldOptions } from "./field-options.tsx";
 import { fieldLabel, namedFields, namedSums, ownFields, type Suggestions, summableFields } from "./fields.ts";
 import { Gaps } from "./gaps.tsx";
-import { changed, type Changes, isField, type Question, selectionParameters, valueOf } from "./question.ts";
+import {
+  changed,
+  type Changes,
+  filtersSteps,
+  isField,
+  type Question,
+  selectionParameters,
+  valueOf,
+} from "./question.ts";
 import {
   barsMax,
   chosenUnit,
@@ -20,13 +28,14 @@ import {
   type TimeRange,
 } from "./time-bars.ts";
 
-const sums: ReadonlyMap<string, string> = new Map([["", "Entries"], ...namedSums]);
 const groupings: ReadonlyMap<string, string> = new Map([
   ["", "over time"],
   ...timeUnits.map((unit) => [unit, `per ${unit}`] as const),
+  ["day,step.model", "per day and model"],
   ...Array.from(namedFields, ([field, label]) => [field, `by ${label.toLowerCase()}`] as const),
 ]);
 const valueRowsMax = 20;
+const combinationRowsMax = 200;
 
 interface TotalsProps {
   readonly question: Question;
@@ -42,7 +51,10 @@ export function Totals({ question, suggestions }: TotalsProps): JSX.Element {
     <section class="card totals" aria-label="Totals">
       <div class="totals-choice">
         <select aria-label="Add up" value={sum} onChange={(event) => choose("sum", event.currentTarget)}>
-          <FieldOptions named={sums} found={[...summableFields(suggestions), sum]} />
+          <FieldOptions
+            named={new Map([["", countedName(question)], ...namedSums])}
+            found={[...summableFields(suggestions), sum]}
+          />
         </select>
         <select
           aria-label="Group"
@@ -57,6 +69,10 @@ export function Totals({ question, suggestions }: TotalsProps): JSX.Element {
   );
 }
 
+function countedName(question: Question): string {
+  return filtersSteps(question) || valueOf(question, "group_by").includes("step.") ? "Steps" : "Entries";
+}
+
 function Count({ question }: { readonly question: Question }): JSX.Element {
   const range = useMemo(() => rangeOf(question, Date.now()), []);
   const [sum, groupBy] = [valueOf(question, "sum"), valueOf(question, "group_by")];
@@ -66,13 +82,26 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
   if (sum !== "") parameters.set("sum", sum);
   parameters.set("allow_gaps", "true");
   const counting = useCounting(`/v1/count?${parameters.toString()}`);
-  const view = { question, counting, name: sum === "" ? "Entries" : fieldLabel(sum) };
+  const { overlaps = [], gaps = [] } = Object.groupBy(counting.gaps, (gap) =>
+    gap.includes("group by step.source") ? "overlaps" : "gaps",
+  );
+  const view = { question, counting, name: sum === "" ? countedName(question) : fieldLabel(sum) };
   return (
     <>
-      <Progress counting={counting} hasCopies={question.has("q")} />
+      <Progress counting={counting} hasCopies={question.has("q") && !filtersSteps(question)} />
       <Problem text={counting.problem} />
-      <Gaps title="Some entries were not counted" gaps={counting.gaps} />
-      {isOverTime ? <OverTime {...view} range={range} /> : <ByValue {...view} field={groupBy} />}
+      <Gaps title="Some entries were not counted" gaps={gaps} />
+      <Gaps title="The total may be too high" gaps={overlaps} />
+      {overlaps.length > 0 && (
+        <a href={searchLink(changed(question, { group_by: "step.source" }))}>Show the sums for each source</a>
+      )}
+      {isOverTime ? (
+        <OverTime {...view} range={range} />
+      ) : groupBy.includes(",") ? (
+        <ByValues {...view} fields={groupBy.split(",")} />
+      ) : (
+        <ByValue {...view} field={groupBy} />
+      )}
       {counting.skipped > 0 && (
         <p class="totals-note">Values that are not numbers, and were left out: {count(counting.skipped)}.</p>
       )}
@@ -183,6 +212,35 @@ function ByValue({ question, counting, name, field }: ViewProps & { field: strin
       {groups.length > valueRowsMax && (
         <p class="totals-note">
           The largest {valueRowsMax} of {count(groups.length)} groups.
+        </p>
+      )}
+    </>
+  );
+}
+
+/** The last value of the first field comes first: the newest day. */
+function ByValues({ counting, name, fields }: ViewProps & { fields: readonly string[] }): JSX.Element | null {
+  const rows = Array.from(counting.groups, ([values, amount]) => ({
+    values: JSON.parse(values ?? "[]") as (string | null)[],
+    amount,
+  })).toSorted((a, b) => (b.values[0] ?? "").localeCompare(a.values[0] ?? "") || b.amount - a.amount);
+  if (rows.length === 0) return null;
+  const labels = fields.map((field) => (field === "day" ? "Day (UTC)" : fieldLabel(field)));
+  return (
+    <>
+      <Table name={`${name} by ${labels.join(" and ")}`} columns={[...labels, [name, "number"]]}>
+        {rows.slice(0, combinationRowsMax).map(({ values, amount }) => (
+          <tr>
+            {values.map((value) => (
+              <td>{value === null ? <span class="muted">not reported</span> : <Text of={value} />}</td>
+            ))}
+            <td class="number">{count(amount)}</td>
+          </tr>
+        ))}
+      </Table>
+      {rows.length > combinationRowsMax && (
+        <p class="totals-note">
+          The first {combinationRowsMax} of {count(rows.length)} groups.
         </p>
       )}
     </>

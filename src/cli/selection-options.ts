@@ -29,7 +29,7 @@ export function addSelectionOptions(command: Command): Command {
     .option("--by <AUTHOR>", "only entries of this author; repeat it for any of several", collect)
     .option(
       "--where <FIELD=VALUE>",
-      "only entries with this meta.NAME, json.PATH, span.NAME or cause (CTX@SEQ); repeat a field for any of several values",
+      "only entries with this meta.NAME, json.PATH, span.NAME, step.NAME or cause (CTX@SEQ); repeat a field for any of several values",
       addFilter,
     )
     .option(

@@ -12,7 +12,7 @@ import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
 import { livelyStream } from "./lively-stream.ts";
 import { failoverOf, isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
-import { selectionMessage, type SelectionOptions } from "./selection.ts";
+import { explainedSteps, selectionMessage, type SelectionOptions, stepsMember } from "./selection.ts";
 
 export interface GapOptions {
   /** Called once for each damaged entry and each node that does not answer. Without it, these fail the call. */
@@ -28,6 +28,8 @@ export interface ScanOptions extends SelectionOptions, GapOptions {
 export interface ScannedEntry {
   readonly contextId: string;
   readonly entry: LedgerEntry;
+  /** With a filter on `step.NAME`: the fields of the selected steps that the entry brings. */
+  readonly steps?: readonly Readonly<Record<string, string>>[];
 }
 
 /** The server sends a message every second, unless it waits for its storage or another node. */
@@ -64,8 +66,8 @@ export async function* scan(
         failover,
       )) {
         tell(gaps);
-        for (const { contextId, entry = create(EntrySchema) } of entries)
-          yield { contextId, entry: ledgerEntry(entry, contextId) };
+        for (const { contextId, entry = create(EntrySchema), steps } of entries)
+          yield { contextId, entry: ledgerEntry(entry, contextId), ...stepsMember(steps) };
         request.resumeToken = resumeToken;
       }
       return;
@@ -106,7 +108,7 @@ export function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => v
 
 /** Says what UNIMPLEMENTED means here. */
 export function explained(error: unknown): unknown {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) return error;
+  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) return explainedSteps(error);
   return new ConnectError(
     "the server cannot scan or count entries: it is of an older version, or no ledger; update it, or check the address",
     Code.Unimplemented,

@@ -8,7 +8,7 @@ import type {
   SearchResponse,
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
-import { selectionMessage, type SelectionOptions } from "./selection.ts";
+import { explainedSteps, selectionMessage, type SelectionOptions, stepsMember } from "./selection.ts";
 import { checkedVector, type Embedding } from "./vector.ts";
 
 export interface SearchOptions extends SelectionOptions {
@@ -42,6 +42,8 @@ export interface FoundEntry {
 export interface SearchHit extends FoundEntry {
   readonly context: string;
   readonly score: number;
+  /** With a filter on `step.NAME`: the fields of up to 8 selected steps of the entry. */
+  readonly steps?: readonly Readonly<Record<string, string>>[];
   /** In the order of their sequences. */
   readonly before: FoundEntry[];
   readonly after: FoundEntry[];
@@ -81,9 +83,10 @@ export async function search(
   };
   const { hits, gaps, nextPageToken } = await send(request).catch(explain);
   return {
-    hits: hits.map(({ contextId, score, found, before, after }) => ({
+    hits: hits.map(({ contextId, score, steps, found, before, after }) => ({
       context: contextId,
       score,
+      ...stepsMember(steps),
       ...foundEntry(found, contextId),
       before: before.map((neighbour) => foundEntry(neighbour, contextId)),
       after: after.map((neighbour) => foundEntry(neighbour, contextId)),
@@ -100,7 +103,7 @@ function foundEntry(found: FoundEntryMessage | undefined, contextId: string): Fo
 }
 
 function explain(error: unknown): never {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
+  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw explainedSteps(error);
   throw new ConnectError(
     "the server cannot search: it is of an older version, or no ledger; update it, or check the address",
     Code.Unimplemented,

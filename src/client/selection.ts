@@ -5,10 +5,11 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.ts";
 import { quote } from "../core/errors.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
-import type { SelectionSchema } from "../gen/converge/ledger/v1/search_pb.ts";
+import type { SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
 import { type EntryReference, readReference } from "./causes.ts";
 
 export type FieldValue = string | number | bigint | boolean | null;
@@ -29,7 +30,7 @@ export interface SelectionOptions {
   readonly key?: string | readonly string[] | undefined;
   /** The author. */
   readonly by?: string | readonly string[] | undefined;
-  /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
+  /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, `step.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
   readonly where?: Readonly<Record<string, FilterValues>> | undefined;
   /** Inclusive. */
   readonly since?: PointInTime | undefined;
@@ -80,4 +81,21 @@ function nanosecondsOf(time: Date | bigint): bigint | undefined {
   return time instanceof Date && !Number.isNaN(time.getTime())
     ? BigInt(time.getTime()) * 1_000_000n
     : undefined;
+}
+
+export function stepsMember(steps: readonly StepFields[]): { steps?: StepFields["fields"][] } {
+  return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
+}
+
+/** Version 0.3.0 refuses a field of steps as unknown, and suggests others. */
+export function explainedSteps(error: unknown): unknown {
+  if (
+    !(error instanceof ConnectError) ||
+    !/(?:no field|grouped by) "step\..*span\.NAME/s.test(error.rawMessage)
+  )
+    return error;
+  return new ConnectError(
+    "the fields step.NAME need a server newer than 0.3.0; update it",
+    Code.Unimplemented,
+  );
 }

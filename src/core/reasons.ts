@@ -74,6 +74,7 @@ export const reasons = {
     RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received",
     SCOPE_INVALID:
       "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant",
+    SOURCES_OVERLAP: null,
     SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again",
     TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one",
     TOKEN_NAME_INVALID: "choose a short name, such as planner",

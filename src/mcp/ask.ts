@@ -100,19 +100,21 @@ function areMostlyNotes(hits: readonly SearchHit[]): boolean {
   return 2 * notes.length > hits.length;
 }
 
-function shownHit({ context, entry, excerpt, shortened, before, after }: SearchHit): object {
+function shownHit({ context, entry, excerpt, shortened, steps, before, after }: SearchHit): object {
   const neighbour = (found: FoundEntry): object => ({
     ...refField(context, found.entry.sequence),
     sequence: Number(found.entry.sequence),
     text: found.excerpt.slice(0, neighbourLengthMax).replace(/\p{Cs}$/u, ""),
   });
   const head = listedHead(entry);
-  const isWhole = !shortened && entry.payload.length <= limits.searchExcerptLengthMax;
+  // The excerpt of a failed step begins with its error.
+  const isWhole = steps === undefined && !shortened && entry.payload.length <= limits.searchExcerptLengthMax;
   const text = isWhole ? utf8Of(entry.payload) : undefined;
   return {
     context,
     ...head,
     text: text ?? excerpt,
+    ...(steps !== undefined && { steps }),
     ...(text === undefined && { read_on: { context, sequence: head.sequence, offset: 0 } }),
     ...(before.length > 0 && { before: before.map(neighbour) }),
     ...(after.length > 0 && { after: after.map(neighbour) }),

@@ -121,7 +121,7 @@ export const recall = tool(
         type: "string",
         maxLength: 1000,
         description:
-          "One filter FIELD=VALUE, such as json.role=user, meta.source=mail, by=planner, cause=memory@12 or span.status=error.",
+          "One filter FIELD=VALUE, such as json.role=user, meta.source=mail, by=planner, cause=memory@12 or step.status=error (failed tool and model calls).",
       },
       since: {
         type: "string",

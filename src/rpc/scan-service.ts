@@ -57,7 +57,7 @@ export function scanMethods(
   };
 }
 
-function scannedMessage({ contextId, entry, contentHash }: ScannedEntry): ScannedEntryMessage {
+function scannedMessage({ contextId, entry, contentHash, steps = [] }: ScannedEntry): ScannedEntryMessage {
   const { id, key, payload, appendedAtNs, lamport } = entry;
   const message = create(EntrySchema, {
     id,
@@ -69,7 +69,11 @@ function scannedMessage({ contextId, entry, contentHash }: ScannedEntry): Scanne
     contentHash,
   });
   message.metadata = Object.fromEntries(entry.metadata);
-  return create(ScannedEntrySchema, { contextId, entry: message });
+  return create(ScannedEntrySchema, {
+    contextId,
+    entry: message,
+    steps: steps.map((fields) => ({ fields })),
+  });
 }
 
 function totalsMessage({ count, sums }: Totals): TotalsMessage {

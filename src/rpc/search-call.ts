@@ -50,10 +50,11 @@ export async function search(
   };
   const { hits, gaps, nextPageToken } = await searcher.search(pass, request, context.signal);
   return {
-    hits: hits.map(({ contextId, found, score, before, after }) => ({
+    hits: hits.map(({ contextId, found, score, steps = [], before, after }) => ({
       contextId,
       found: foundMessage(found),
       score,
+      steps: steps.map((fields) => ({ fields })),
       before: before.map(foundMessage),
       after: after.map(foundMessage),
     })),

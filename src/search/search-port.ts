@@ -7,6 +7,7 @@
 import type { Entry } from "../core/entry.ts";
 import type { Vector } from "../core/vector.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
+import type { StepFields } from "./documents/step-fields.ts";
 import type { Selection } from "./selection.ts";
 
 export interface SearchRequest {
@@ -44,6 +45,8 @@ export interface Hit {
   readonly contextId: string;
   readonly found: FoundEntry;
   readonly score: number;
+  /** The first selected steps of the entry, if the selection is about steps. */
+  readonly steps?: readonly StepFields[] | undefined;
   /** In the order of their sequences. */
   readonly before: readonly FoundEntry[];
   readonly after: readonly FoundEntry[];

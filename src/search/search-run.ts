@@ -11,10 +11,12 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { excerptOf } from "./documents/excerpt.ts";
+import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/read-document.ts";
 import { Repeats } from "./documents/repeats.ts";
 import { partsKeyOf } from "./documents/split-values.ts";
+import { isAboutSteps, type StepFields } from "./documents/step-fields.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { HitReader } from "./hit-reader.ts";
 import type { EntryIndex, IndexQuery, Ranking } from "./index-port.ts";
@@ -25,6 +27,7 @@ import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
 import type { ContextPart } from "./selection.ts";
+import { StepMatcher } from "./steps/step-matcher.ts";
 import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {
@@ -32,7 +35,7 @@ export interface RunParts {
   readonly questions?: Pick<QuestionEmbedder, "embed"> | undefined;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   /** The caller's. */
-  readonly ledger: Pick<LedgerApi, "get">;
+  readonly ledger: Pick<LedgerApi, "get" | "list">;
   /** The selection's contexts that the caller may read. */
   readonly contexts: readonly ContextPart[];
   readonly holder?: IndexQuery["holder"];
@@ -42,6 +45,7 @@ export interface RunParts {
 const lanesMax = 10;
 const sliceMs = 2;
 const gapsMax = 8;
+const hitStepsMax = 8;
 const neighboursCutText =
   "the search ended at its limit of bytes to read or of time, and the later hits lack their neighbours: ask for fewer hits";
 const nsPerMs = 1_000_000n;
@@ -51,6 +55,7 @@ export class SearchRun {
   readonly #request: SearchRequest;
   readonly #signal: AbortSignal;
   readonly #matcher: Matcher;
+  readonly #steps: StepMatcher | undefined;
   readonly #repeats: Repeats;
   readonly #reader: HitReader;
   readonly #room = new AnswerRoom();
@@ -63,9 +68,10 @@ export class SearchRun {
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
-    this.#request = request;
+    if (isAboutSteps(request.selection)) this.#steps = this.#stepMatcher(request);
+    this.#request = { ...request, selection: this.#steps?.entries ?? request.selection };
     this.#signal = signal;
-    this.#matcher = new Matcher(request.selection);
+    this.#matcher = new Matcher(this.#request.selection);
     this.#repeats = new Repeats(this.#matcher.query);
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     this.#hasWords = this.#matcher.query.words.length > 0;
@@ -95,6 +101,17 @@ export class SearchRun {
     const hasNext = last !== undefined && !candidates.isExhausted && !(isCut && this.#isRanked);
     const nextPageToken = !hasNext ? "" : this.#isRanked ? rankToken(skipped + limit) : placeToken(last);
     return { hits, gaps: gaps.slice(0, gapsMax), nextPageToken };
+  }
+
+  #stepMatcher(request: SearchRequest): StepMatcher {
+    const { ledger, holder } = this.#parts;
+    let held = 0;
+    const hold = (bytes: number): void => {
+      request.hold(bytes - held);
+      held = bytes;
+    };
+    const onGap = (text: string): void => void this.#reader.gaps.add(text);
+    return new StepMatcher({ ledger, holder, pause: () => this.#pause(), hold, onGap }, request.selection);
   }
 
   /** Words are fused with the caller's vector, or else with the operator's embedding of the text. */
@@ -155,7 +172,7 @@ export class SearchRun {
       if (batch.length === 0) break;
       const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
       for (const [at, candidate] of batch.entries()) {
-        if (this.#time.isSpent) break;
+        if (this.#time.isSpent || this.#hasReadEnoughSteps) break;
         candidates.pass();
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
@@ -164,7 +181,8 @@ export class SearchRun {
         await this.#pause();
         if (accepted === undefined || (count += 1) <= skipped) continue;
         const found = this.#room.fit(accepted.value, accepted.excerpt);
-        hits.push({ contextId: candidate.contextId, found, score: candidate.score, before: [], after: [] });
+        const { contextId, score } = candidate;
+        hits.push({ contextId, found, score, steps: accepted.steps, before: [], after: [] });
       }
       this.#reader.release();
     }
@@ -175,7 +193,7 @@ export class SearchRun {
   async #accept(
     { contextId, isByMeaning = false }: FusedCandidate,
     read: ReadEntry,
-  ): Promise<{ readonly value: ReadEntry; readonly excerpt: string } | undefined> {
+  ): Promise<(Pick<Hit, "steps"> & { readonly value: ReadEntry; readonly excerpt: string }) | undefined> {
     const { entry } = read;
     const needsWord = this.#hasWords && !isByMeaning;
     const matches = (): boolean =>
@@ -187,6 +205,9 @@ export class SearchRun {
     const name = `${value?.entry.sequence} ${contextId}`;
     if (value === undefined || this.#taken.has(name)) return undefined;
     if (this.#request.newest && !(await this.#reader.isNewestOfKey(contextId, value))) return undefined;
+    // Words may be in the arguments of a tool call as well as in its result.
+    const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
+    if (steps?.length === 0) return undefined;
     const excerpt = this.#time.count(() =>
       this.#isRanked
         ? this.#repeats.take(contextId, entry, limits.searchExcerptLengthMax)
@@ -194,7 +215,7 @@ export class SearchRun {
     );
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
-    return { value, excerpt };
+    return { value, excerpt: withErrorFirst(excerpt, steps), steps: steps?.slice(0, hitStepsMax) };
   }
 
   async #withNeighbours(hit: Hit): Promise<Hit> {
@@ -223,7 +244,11 @@ export class SearchRun {
   }
 
   get #isSpent(): boolean {
-    return this.#reader.hasReadEnough || this.#time.isSpent;
+    return this.#reader.hasReadEnough || this.#time.isSpent || this.#hasReadEnoughSteps;
+  }
+
+  get #hasReadEnoughSteps(): boolean {
+    return (this.#steps?.reader.work.bytes ?? 0) >= limits.searchReadBytesMax;
   }
 
   #cutText(): string {
@@ -235,4 +260,16 @@ export class SearchRun {
     await this.#nextSlice();
     this.#signal.throwIfAborted();
   }
+}
+
+function withErrorFirst(excerpt: string, steps: readonly StepFields[] = []): string {
+  const {
+    "step.tool": tool,
+    "step.kind": kind,
+    "step.error": error,
+  } = steps.find((step) => "step.error" in step) ?? {};
+  if (error === undefined) return excerpt;
+  const text = error.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
+  const rest = excerpt.replace(text, "").replaceAll(/^[ ·]+|[ ·:]+$/g, "");
+  return beginningOf(`${tool ?? kind} failed: ${text}${rest && ` · ${rest}`}`, limits.searchExcerptLengthMax);
 }

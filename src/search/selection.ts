@@ -12,7 +12,7 @@ export interface ContextPart {
 
 /** Matches an entry in which `field` has one of `values`. */
 export interface FieldFilter {
-  /** `key`, `by`, `cause`, `meta.NAME`, `json.PATH` or `span.NAME`. */
+  /** `key`, `by`, `cause`, `meta.NAME`, `json.PATH`, `span.NAME` or `step.NAME`. */
   readonly field: string;
   readonly values: readonly string[];
 }

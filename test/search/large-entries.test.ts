@@ -96,6 +96,7 @@ test("neighbours count towards the bytes that a search reads", async () => {
   for (let count = 0; count < 100; count += 1) await append(ledger, "wide", { payload: "green tea" });
   let bytes = 0;
   const besideLarge: RunParts["ledger"] = {
+    list: (range) => ledger.list(range),
     async get(request) {
       const isHit = request.limit === 1;
       const page = await ledger.get(

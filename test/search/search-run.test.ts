@@ -80,6 +80,7 @@ test("a search that ends at its limit says so; without text it can go on", async
 
 test("a damaged or unreachable context is a gap, and an overloaded server an error", async () => {
   const failing = (error: Error): RunParts["ledger"] => ({
+    list: (range) => ledger.list(range),
     get: (request) => (request.contextId === "a" ? Promise.reject(error) : ledger.get(request)),
   });
   const index = indexOf([

@@ -1,4 +1,5 @@
 import { Command, Option } from "commander";
+import { readFailure } from "../../client/failure.ts";
 import { type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
 import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -18,11 +19,13 @@ type Cells = readonly (string | null)[];
 
 const examples = `
 Examples:
+  converge-ledger count --group-by day,step.model --sum step.total_tokens
   converge-ledger count 'agents/*' --group-by day --sum json.usage.total_tokens
   converge-ledger count --where json.status=failed --since 7d --group-by json.name
   converge-ledger count --group-by hour,context:2 --time-zone Europe/Berlin --format csv
 
 Text columns, separated by tabs: the groups, the count, the sums. A - stands for entries without the field.
+With a field step.NAME, it counts the steps of conversations: user messages, model calls and tool calls, each once.
 Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`;
 
 /** `count [CTX]`: prints counts and sums. */
@@ -31,7 +34,7 @@ export function countCommand(io: CliIo): Command {
     .description("count entries and add up their fields, by time, context, key or any field")
     .option(
       "--group-by <NAMES>",
-      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, cause, meta.NAME, json.PATH, span.NAME",
+      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME",
       nameList,
     )
     .option("--sum <FIELDS>", "add up these fields, such as json.usage.total_tokens", nameList)
@@ -39,7 +42,23 @@ export function countCommand(io: CliIo): Command {
     .addOption(
       new Option("--format <FORMAT>", "how to print the table").choices(["text", "csv"]).default("text"),
     );
-  return serverCommand(io, command, examples, count);
+  return serverCommand(io, command, examples, countApart);
+}
+
+/** Sources that may have the same calls are shown apart. */
+async function countApart(
+  session: Session,
+  contexts: string | undefined,
+  options: CountOptions,
+): Promise<void> {
+  try {
+    await count(session, contexts, options);
+  } catch (error) {
+    const { reason, message } = readFailure(error);
+    if (reason !== "SOURCES_OVERLAP") throw error;
+    await notify(session, "sources", escapeText(message));
+    await count(session, contexts, { ...options, groupBy: ["step.source", ...(options.groupBy ?? [])] });
+  }
 }
 
 async function count(session: Session, contexts: string | undefined, options: CountOptions): Promise<void> {

@@ -4,6 +4,7 @@ import { sortMetadata } from "../../core/entry.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { encodeUtf8, withoutControls } from "../../core/utf8.ts";
+import { filtersForColumns } from "../../search/documents/step-fields.ts";
 import { type DelimiterName, delimiterNames } from "../../search/scan/output/csv.ts";
 import type { EntryFormat } from "../../search/scan/output/entry-format.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -46,7 +47,7 @@ export function dumpCommand(io: CliIo): Command {
     )
     .option(
       "--columns <NAMES>",
-      "of CSV: context, sequence, time, payload, metadata, id, hash, lamport, key, by, cause, meta.NAME, json.PATH, span.NAME",
+      "of CSV: context, sequence, time, payload, metadata, id, hash, lamport, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME (a row for each step)",
       nameList,
     )
     .addOption(new Option("--delimiter <NAME>", "between the cells of CSV").choices(delimiterNames))
@@ -58,7 +59,11 @@ async function dump(session: Session, contexts: string | undefined, options: Dum
   const { io, client, signal } = session;
   const { output = "-", force = false, keepParts = false } = options;
   const format = await formatOf(options);
-  const selection = await scanSelection(session, contexts, options);
+  const selected = await scanSelection(session, contexts, options);
+  const allSteps = filtersForColumns(options.columns ?? []).map(
+    ({ field, values }) => [field, values] as const,
+  );
+  const selection = { ...selected, where: { ...Object.fromEntries(allSteps), ...selected.where } };
   const { openOutput, standardOutput } = await import("../output.ts");
   const { partListType } = await import("../../client/split-value.ts");
   await using file = standardOutput.has(output)
@@ -102,11 +107,11 @@ async function formatOf({ format, columns = [], delimiter, output = "" }: DumpOp
   }
 }
 
-function lineOf(format: EntryFormat, { contextId, entry: message }: ScannedEntry): string {
+function lineOf(format: EntryFormat, { contextId, entry: message, steps }: ScannedEntry): string {
   const { id, key, payload, appendedAtNs, lamport, contentHash } = message;
   const metadata = sortMetadata(Object.entries(message.metadata));
   const entry = { id, key, payload, sequence: Number(message.sequence), appendedAtNs, metadata, lamport };
-  return format.line({ contextId, entry, contentHash });
+  return format.line({ contextId, entry, contentHash, steps });
 }
 
 async function tellUnjoined(session: Session, { contextId, entry }: ScannedEntry): Promise<void> {

@@ -120,12 +120,12 @@ function causesColumn(stored: string | undefined): string[] {
 
 /** The form of `GET /v1/search`. */
 function hitJson(hit: SearchHit): string {
-  const { context, score, before, after } = hit;
+  const { context, score, steps, before, after } = hit;
   const neighbours = before.length + after.length > 0 && {
     before: before.map(readable),
     after: after.map(readable),
   };
-  return `${JSON.stringify({ context, score, ...readable(hit), ...neighbours })}\n`;
+  return `${JSON.stringify({ context, score, steps, ...readable(hit), ...neighbours })}\n`;
 }
 
 function readable({ entry, excerpt, shortened }: FoundEntry): object {

@@ -5,6 +5,7 @@ import type { Selection } from "../selection.ts";
 import { parseQueryText } from "../text/query-text.ts";
 import { documentLimits } from "./document-limits.ts";
 import { spanFieldNames } from "./span-fields.ts";
+import { isStepField, stepFieldNames } from "./step-fields.ts";
 
 export const filterLimits = { filtersMax: 16, valuesMax: 64, valueLengthMax: 4096 } as const;
 
@@ -38,6 +39,7 @@ export function checkFieldName(name: string, parameter: string): void {
   if (name.length > fieldNameLengthMax)
     throw tooMany(parameter, `the field name ${quote(name)}`, name.length, fieldNameLengthMax, "characters");
   if (/^(?:key$|by$|cause$|(?:meta|json)\..)/s.test(name) || spanFieldNames.includes(name)) return;
+  if (stepFieldNames.some((known) => known === name)) return;
   throw refused("PARAMETER_INVALID", `there is no field ${quote(name)}`, {
     field: parameter,
     value: name,
@@ -46,9 +48,10 @@ export function checkFieldName(name: string, parameter: string): void {
 }
 
 function fieldAdvice(name: string): string {
+  if (isStepField(name)) return `use one of ${stepFieldNames.join(", ")}`;
   if (name.startsWith("span."))
     return `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`;
-  const fields = "key, by, cause, meta.NAME, json.PATH or span.NAME";
+  const fields = "key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME";
   return /^(?!(?:json|meta)\b)\w[\w.-]*$/.test(name)
     ? `use json.${name} for a value in the payload, or one of ${fields}`
     : `use ${fields}`;

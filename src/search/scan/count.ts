@@ -11,13 +11,15 @@ import { Tally, totalsOf } from "../../core/tally.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkFieldName, checkSelection, fieldValues, Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
+import { isAboutSteps, isStepField } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
-import { Grouping } from "./grouping.ts";
+import { type Counted, Grouping } from "./grouping.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
+import { repeatedUsageIn } from "./repeated-usage.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 import type { ScanCall } from "./scan.ts";
 import {
@@ -31,6 +33,7 @@ import {
   type Unread,
 } from "./selection-reader.ts";
 import { matchesInSlot } from "./slot-match.ts";
+import { scanStepMatcher, StepCount } from "./step-count.ts";
 import { formatCountToken, parseCountToken } from "./tokens.ts";
 
 export interface CountRequest {
@@ -57,6 +60,7 @@ export type CountBounds = Readonly<Record<"countEntriesMax" | "countBytesMax" | 
 const contextWork = 4;
 /** Looking for words takes about this many times as long as parsing. */
 const textWork = 4;
+const spanTokens = /^span\.\w+_tokens$/;
 
 /** Rejects with LedgerError, or the reason of the signal. */
 export async function countEntries(
@@ -96,20 +100,29 @@ class Count {
   readonly #grouping: Grouping;
   readonly #times: ReturnType<typeof appendTimes>;
   readonly #readsPayloads: boolean;
+  /** Set if steps are counted in place of entries. */
+  readonly #steps: StepCount | undefined;
   #entries = 0;
   #bytes = 0;
 
   constructor(ledger: ScannedLedger, slot: ScanSlot, request: CountRequest, bounds: CountBounds) {
-    const { selection, groupBy, sums } = request;
+    const { groupBy, sums } = request;
     this.tally = new Tally(sums.length);
     this.gaps = new Gaps(request.allowGaps);
+    if (isAboutSteps(request.selection, [...groupBy, ...sums]))
+      this.#steps = new StepCount(
+        scanStepMatcher(ledger, slot, this.gaps, request.selection),
+        this.gaps,
+        request,
+      );
+    const selection = this.#steps?.matcher.entries ?? request.selection;
     this.#request = request;
     this.#bounds = bounds;
     this.#slot = slot;
     this.#reader = new SelectionReader(ledger, selection, slot, this.gaps);
     this.#matcher = new Matcher(selection);
     this.#joiner = new ValueJoiner(this.#reader, slot, selection);
-    this.#grouping = new Grouping(groupBy, request.timeZone, this.#matcher);
+    this.#grouping = new Grouping(groupBy, request.timeZone);
     this.#times = appendTimes(selection);
     const fields = [...groupBy, ...sums, selection.timeField, ...selection.filters.map(({ field }) => field)];
     this.#readsPayloads =
@@ -118,6 +131,7 @@ class Count {
 
   /** Counts from a place on. Returns the place at which it was cut, or undefined at the end. */
   async run(from: Unread | undefined): Promise<Unread | undefined> {
+    if (this.#steps !== undefined) return await this.#countSteps(this.#steps, from?.contextId);
     if (from !== undefined && from.after < from.through) {
       const cut = await this.#countContext({
         unread: from,
@@ -134,6 +148,34 @@ class Count {
           const cut = isSpent ? opened.unread : await this.#countContext(opened);
           if (cut !== undefined) return cut;
         }
+      }
+    return undefined;
+  }
+
+  /** A count of steps is cut only between contexts. */
+  async #countSteps(steps: StepCount, startAfter: string | undefined): Promise<Unread | undefined> {
+    const { reader, usesStepTime } = steps.matcher;
+    let last: Unread | undefined;
+    for await (const contexts of this.#reader.contexts(startAfter))
+      for (const { contextId, head } of contexts) {
+        if (last !== undefined && this.#isSpent) return last;
+        last = { contextId, after: head.latest, afterHash: undefined, through: head.latest };
+        const before = { ...reader.work };
+        for await (const [row, entry] of head.appendedAtNs < this.#times.fromNs
+          ? []
+          : steps.stepsFor(contextId)) {
+          if (this.#slot.mustPause) await this.#slot.pause();
+          this.#add({
+            ...row,
+            timeNs: () => (usesStepTime ? row.timeNs : entry && this.#matcher.timeOf(entry)),
+            valuesOf: (field) =>
+              entry === undefined || isStepField(field)
+                ? [row.fields[field] ?? []].flat()
+                : fieldValues(entry, field),
+          });
+        }
+        this.#entries += 1 + reader.work.entries - before.entries;
+        this.#bytes += reader.work.bytes - before.bytes;
       }
     return undefined;
   }
@@ -163,6 +205,18 @@ class Count {
   /** Returns the rest of the context if the count is cut in it. One entry at least is counted, so that every call gets further. */
   async #countContext({ unread, page: first }: Opened): Promise<Unread | undefined> {
     const [slot, reader, { contextId }] = [this.#slot, this.#reader, unread];
+    const sumsTokens = this.#request.sums.some((field) => spanTokens.test(field));
+    let repeated: ReadonlySet<number> | undefined;
+    const add = (entry: Entry): void =>
+      this.#add(
+        {
+          contextId,
+          sequence: entry.sequence,
+          timeNs: () => this.#matcher.timeOf(entry),
+          valuesOf: (field) => fieldValues(entry, field),
+        },
+        repeated?.has(entry.sequence),
+      );
     for (
       let page = first;
       page !== undefined;
@@ -171,12 +225,14 @@ class Count {
       for (const { entry, stored } of page.entries) {
         if (entry.appendedAtNs >= this.#times.untilNs) return undefined;
         if (slot.mustPause) await slot.pause();
+        if (sumsTokens && entry.key === "span")
+          repeated ??= await repeatedUsageIn(unread, reader, this.#matcher, slot);
         if (mayBeSplit(entry) && (this.#readsPayloads || isPart(entry))) {
           const whole = await this.#joiner.matching(contextId, entry);
-          if (whole !== undefined) this.#add(contextId, whole);
+          if (whole !== undefined) add(whole);
         } else if (needsSteps(this.#matcher, entry)) {
-          if (await matchesInSlot(this.#matcher, entry, slot)) this.#add(contextId, entry);
-        } else if (this.#matcher.matches(entry)) this.#add(contextId, entry);
+          if (await matchesInSlot(this.#matcher, entry, slot)) add(entry);
+        } else if (this.#matcher.matches(entry)) add(entry);
         this.#entries += 1;
         this.#bytes += stored.wire.length;
         if (this.#isSpent && stored.sequence < unread.through)
@@ -187,11 +243,15 @@ class Count {
     return undefined;
   }
 
-  #add(contextId: string, entry: Entry): void {
-    const totals = totalsOf(this.#request.sums.map((field) => fieldValues(entry, field)));
+  #add(counted: Counted, repeatsUsage = false): void {
+    const totals = totalsOf(
+      this.#request.sums.map((field) =>
+        repeatsUsage && spanTokens.test(field) ? [] : counted.valuesOf(field),
+      ),
+    );
     this.tally.addTotal(totals);
     if (this.#request.groupBy.length === 0) return;
-    const groups = this.#grouping.groupsOf(contextId, entry);
+    const groups = this.#grouping.groupsOf(counted);
     for (const values of groups) this.tally.addGroup(values, totals);
     // Each further group is as much work as another entry.
     this.#entries += groups.length - 1;

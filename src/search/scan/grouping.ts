@@ -4,31 +4,38 @@
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
-import { checkFieldName, fieldValues, type Matcher } from "../documents/matcher.ts";
+import { checkFieldName } from "../documents/matcher.ts";
 import { checkNames } from "./check-names.ts";
 import { timeUnits, TimeZone } from "./time-buckets.ts";
 
-type Dimension = (contextId: string, entry: Entry) => GroupValues;
+/** An entry, or a step. */
+export interface Counted {
+  readonly contextId: string;
+  readonly sequence: number;
+  timeNs(): bigint | undefined;
+  valuesOf(field: string): readonly string[];
+}
+
+type Dimension = (counted: Counted) => GroupValues;
 
 export class Grouping {
   readonly #dimensions: readonly Dimension[];
 
   /** Throws INVALID_ARGUMENT. */
-  constructor(groupBy: readonly string[], timeZone: string, matcher: Matcher) {
+  constructor(groupBy: readonly string[], timeZone: string) {
     checkNames("group_by", groupBy, limits.countGroupByMax);
     const zone = new TimeZone(timeZone);
-    this.#dimensions = groupBy.map((name) => dimensionOf(name, zone, matcher));
+    this.#dimensions = groupBy.map((name) => dimensionOf(name, zone));
   }
 
   /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
-  groupsOf(contextId: string, entry: Entry): GroupValues[] {
-    const dimensions = this.#dimensions.map((dimension) => dimension(contextId, entry));
-    checkGroups(dimensions, contextId, entry);
+  groupsOf(counted: Counted): GroupValues[] {
+    const dimensions = this.#dimensions.map((dimension) => dimension(counted));
+    checkGroups(dimensions, counted);
     let groups: GroupValues[] = [[]];
     for (const values of dimensions)
       groups = groups.flatMap((group) => values.map((next) => [...group, next]));
@@ -37,7 +44,7 @@ export class Grouping {
 }
 
 /** Throws INVALID_ARGUMENT if the combinations of an entry's values are too many, or too long together. */
-function checkGroups(dimensions: readonly GroupValues[], contextId: string, { sequence }: Entry): void {
+function checkGroups(dimensions: readonly GroupValues[], { contextId, sequence }: Counted): void {
   const groups = dimensions.reduce((product, { length }) => product * length, 1);
   if (groups === 1) return;
   const check = (value: number, limit: number, fault: string): void => {
@@ -61,26 +68,26 @@ function checkGroups(dimensions: readonly GroupValues[], contextId: string, { se
   );
 }
 
-function dimensionOf(name: string, zone: TimeZone, matcher: Matcher): Dimension {
+function dimensionOf(name: string, zone: TimeZone): Dimension {
   const unit = timeUnits.find((known) => known === name);
   if (unit !== undefined)
-    return (_, entry) => {
-      const timeNs = matcher.timeOf(entry);
+    return (counted) => {
+      const timeNs = counted.timeNs();
       return [(timeNs === undefined ? undefined : zone.label(unit, timeNs)) ?? null];
     };
-  if (name === "context") return (contextId) => [contextId];
+  if (name === "context") return ({ contextId }) => [contextId];
   const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
-  if (segments !== undefined) return (contextId) => [contextId.split("/", Number(segments)).join("/")];
-  if (!/^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name))
+  if (segments !== undefined) return ({ contextId }) => [contextId.split("/", Number(segments)).join("/")];
+  if (!/^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name))
     throw refused("PARAMETER_INVALID", `entries cannot be grouped by ${quote(name)}`, {
       field: "group_by",
       value: name.slice(0, 64),
-      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, cause, meta.NAME, json.PATH or span.NAME`,
+      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME`,
     });
   checkFieldName(name, "group_by");
-  return (_, entry) => {
+  return (counted) => {
     // JSON can escape half a character, which no answer can carry.
-    const values = fieldValues(entry, name).map((value) => value.toWellFormed());
+    const values = counted.valuesOf(name).map((value) => value.toWellFormed());
     return values.length === 0 ? [null] : [...new Set(values)];
   };
 }

@@ -30,7 +30,7 @@ export interface ScanSlot extends Disposable {
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
-  hold(use: "contexts" | "value", bytes: number): void;
+  hold(use: "contexts" | "value" | "steps", bytes: number): void;
   /** Notes that it waits for its client, until the next `pause`. */
   waitForClient(): void;
   /** Calls `release` if the scan is ended while it waits, since its client may never ask again. */
@@ -88,7 +88,7 @@ export class ScanPool {
     signal.addEventListener("abort", abort);
     take(this.#places, place, 1);
     for (const share of [place, memory]) share.onCut(() => end(displaced()));
-    const held = { contexts: 0, value: 0 };
+    const held = { contexts: 0, value: 0, steps: 0 };
     let sentMs = clock.monotonicMs();
     let sliceEndMs = sentMs + sliceMs;
     let workMs = 0;
@@ -117,7 +117,7 @@ export class ScanPool {
       },
       hold: (use, bytes) => {
         held[use] = bytes;
-        take(this.#memory, memory, held.contexts + held.value - memory.amount);
+        take(this.#memory, memory, held.contexts + held.value + held.steps - memory.amount);
       },
       waitForClient() {
         ended.signal.throwIfAborted();

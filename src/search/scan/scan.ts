@@ -12,8 +12,10 @@ import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkSelection, Matcher } from "../documents/matcher.ts";
+import { isAboutSteps, type StepFields } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
+import type { StepMatcher } from "../steps/step-matcher.ts";
 import { CursorTable } from "./cursor-table.ts";
 import { findStart, type Start } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
@@ -21,6 +23,7 @@ import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
 import { appendTimes, lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
 import { matchesInSlot } from "./slot-match.ts";
+import { scanStepMatcher } from "./step-count.ts";
 import { TimeMerge } from "./time-merge.ts";
 import { formatScanToken, parseScanToken, type Position } from "./tokens.ts";
 
@@ -45,6 +48,8 @@ export interface ScannedEntry {
   readonly contextId: string;
   readonly entry: Entry;
   readonly contentHash: Uint8Array;
+  /** The selected steps that the entry brings, if the selection is about steps. */
+  readonly steps?: readonly StepFields[] | undefined;
 }
 
 /** A batch without entries is a sign of life. */
@@ -89,6 +94,7 @@ class Scan {
   readonly #gaps: Gaps;
   readonly #reader: SelectionReader;
   readonly #matcher: Matcher;
+  readonly #steps: StepMatcher | undefined;
   readonly #table = new CursorTable();
   #merge: TimeMerge | undefined;
   #horizonNs = -1n;
@@ -99,12 +105,15 @@ class Scan {
   #last: Position | undefined;
 
   constructor(ledger: ScannedLedger, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
-    this.#request = request;
     this.#bounds = bounds;
     this.#slot = slot;
     this.#gaps = new Gaps(request.allowGaps);
-    this.#reader = new SelectionReader(ledger, request.selection, slot, this.#gaps);
-    this.#matcher = new Matcher(request.selection);
+    if (isAboutSteps(request.selection))
+      this.#steps = scanStepMatcher(ledger, slot, this.#gaps, request.selection);
+    const selection = this.#steps?.entries ?? request.selection;
+    this.#request = { ...request, selection };
+    this.#reader = new SelectionReader(ledger, selection, slot, this.#gaps);
+    this.#matcher = new Matcher(selection);
     slot.onEndWhileWaiting(() => {
       this.#table.clear();
       this.#merge?.clear();
@@ -190,9 +199,11 @@ class Scan {
         const entry = isJoined(merged.entry) ? await joiner.matching(contextId, merged.entry) : merged.entry;
         const isUnchecked = !isJoined(merged.entry) && needsSteps(matcher, merged.entry);
         const isMatch = !isUnchecked || (await matchesInSlot(matcher, merged.entry, slot));
+        const steps =
+          this.#steps && entry && isMatch ? await this.#steps.stepsAt(contextId, entry.sequence) : undefined;
         this.#last = { timeNs, contextId, sequence: stored.sequence };
-        if (entry !== undefined && isMatch) {
-          this.#entries.push({ contextId, entry, contentHash: stored.contentHash });
+        if (entry !== undefined && isMatch && steps?.length !== 0) {
+          this.#entries.push({ contextId, entry, contentHash: stored.contentHash, ...(steps && { steps }) });
           this.#bytes += Math.max(stored.wire.length, entry.payload.length);
         }
       }

@@ -1,4 +1,5 @@
 import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import { filtersForColumns } from "../../../search/documents/step-fields.ts";
 import { delimiterNames } from "../../../search/scan/output/csv.ts";
 import { csvFormat, type EntryFormat, jsonLinesFormat } from "../../../search/scan/output/entry-format.ts";
 import { type ScanBatch, scanEntries } from "../../../search/scan/scan.ts";
@@ -16,6 +17,7 @@ export async function answerScan(asked: Asked): Promise<Response> {
   const { query, request, ledger, holder, pass, scans } = asked;
   const format = formatOf(asked);
   const selection = await readSelection(ledger, query);
+  const filters = [...selection.filters, ...filtersForColumns(listValues(query, "columns"))];
   const ended = new AbortController();
   const signal = AbortSignal.any([request.signal, ended.signal]);
   signal.throwIfAborted();
@@ -26,7 +28,7 @@ export async function answerScan(asked: Asked): Promise<Response> {
   const [keepParts, allowGaps] = [query.text("keep_parts") === "true", query.text("allow_gaps") === "true"];
   const batches = scanEntries(
     { pool: scans, ledger, holder, signal },
-    { selection, keepParts, allowGaps, resumeToken: "" },
+    { selection: { ...selection, filters }, keepParts, allowGaps, resumeToken: "" },
   );
   const headers = {
     "content-type":

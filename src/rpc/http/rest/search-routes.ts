@@ -107,11 +107,11 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
   return new Response(body, { headers: { "content-type": "application/json", "cache-control": "no-store" } });
 }
 
-function hitJson({ contextId, found, score, before, after }: Hit, hasNeighbours: boolean): string {
+function hitJson({ contextId, found, score, steps, before, after }: Hit, hasNeighbours: boolean): string {
   const list = (entries: readonly FoundEntry[]): string =>
     entries.map((each) => `{${foundMembers(each)}}`).join(",");
   const neighbours = hasNeighbours ? `,"before":[${list(before)}],"after":[${list(after)}]` : "";
-  return `{${membersOf({ context: contextId, score })},${foundMembers(found)}${neighbours}}`;
+  return `{${membersOf({ context: contextId, score, steps })},${foundMembers(found)}${neighbours}}`;
 }
 
 function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): string {

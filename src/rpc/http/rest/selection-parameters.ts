@@ -59,6 +59,13 @@ export const selectionParameters: readonly QueryParameter[] = [
     isList: true,
     description: "span.NAME=VALUE filters OpenTelemetry spans",
   },
+  {
+    name: "step",
+    schema: text,
+    isFamily: true,
+    isList: true,
+    description: "step.NAME=VALUE filters the steps of conversations",
+  },
   { name: "since", schema: text, guesses: ["from", "start"], description: `only entries from ${timeForms}` },
   { name: "until", schema: text, guesses: ["to", "end"], description: `only entries before ${timeForms}` },
   {
@@ -71,7 +78,7 @@ export const selectionParameters: readonly QueryParameter[] = [
 
 /** A filter that is given several times matches any of its values. Rejects with INVALID_ARGUMENT. */
 export async function readSelection(ledger: LedgerApi, query: QueryValues): Promise<Selection> {
-  const fields = query.pairs.filter(([name]) => /^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name));
+  const fields = query.pairs.filter(([name]) => /^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name));
   return {
     contexts: await contextsOf(ledger, query),
     text: query.text("q") ?? "",

@@ -13,6 +13,7 @@ import { refused } from "../../../core/reasons.ts";
 import { splitCauses } from "../../../json-lines/line-causes.ts";
 import { readableLine, timeText } from "../../../json-lines/readable-line.ts";
 import { checkFieldName, fieldValues } from "../../documents/matcher.ts";
+import { isStepField, type StepFields } from "../../documents/step-fields.ts";
 import { checkNames } from "../check-names.ts";
 import type { ScannedEntry } from "../scan.ts";
 import { byteOrderMark, csvRecord, type DelimiterName } from "./csv.ts";
@@ -23,7 +24,7 @@ export interface EntryFormat {
   line(scanned: ScannedEntry): string;
 }
 
-type Column = (scanned: ScannedEntry) => string | null;
+type Column = (scanned: ScannedEntry, step: StepFields) => string | null;
 
 export const jsonLinesFormat: EntryFormat = {
   header: "",
@@ -43,31 +44,37 @@ const entryColumns: ReadonlyMap<string, Column> = new Map<string, Column>([
   ["lamport", ({ entry }) => String(entry.lamport)],
 ]);
 
-/** Without `columns` it has the usual ones. Throws INVALID_ARGUMENT. */
+/** Without `columns` it has the usual ones. With a field of steps, each step has a row. Throws INVALID_ARGUMENT. */
 export function csvFormat(columns: readonly string[], delimiter?: DelimiterName): EntryFormat {
   checkNames("columns", columns, limits.scanColumnsMax);
   const names = columns.length === 0 ? defaultColumns : columns;
+  const hasSteps = names.some(isStepField);
   const cells = names.map(columnOf);
   return {
     header: `${byteOrderMark}${csvRecord(names, delimiter)}`,
     line: (scanned) =>
-      csvRecord(
-        cells.map((cell) => cell(scanned)),
-        delimiter,
-      ),
+      (hasSteps ? (scanned.steps ?? []) : [{}])
+        .map((step) =>
+          csvRecord(
+            cells.map((cell) => cell(scanned, step)),
+            delimiter,
+          ),
+        )
+        .join(""),
   };
 }
 
 function columnOf(name: string): Column {
   const column = entryColumns.get(name);
   if (column !== undefined) return column;
-  if (!/^(?:key$|by$|cause$|(?:meta|json|span)\.)/.test(name))
+  if (!/^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name))
     throw refused("PARAMETER_INVALID", `there is no column ${quote(name)}`, {
       field: "columns",
       value: name.slice(0, 64),
-      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, cause, meta.NAME, json.PATH or span.NAME`,
+      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME`,
     });
   checkFieldName(name, "columns");
+  if (isStepField(name)) return (_, step) => step[name] ?? null;
   return ({ entry }) => {
     const values = fieldValues(entry, name);
     return values.length > 1 ? JSON.stringify(values) : (values[0] ?? null);

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/search.proto.
  */
 export const file_converge_ledger_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSIsCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAki3wEKDVNlYXJjaFJlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhINCgVsaW1pdBgCIAEoDRIOCgZhcm91bmQYAyABKA0SDgoGbmV3ZXN0GAQgASgIEhoKEndpdGhvdXRfbmVpZ2hib3VycxgFIAEoCBISCgpwYWdlX3Rva2VuGAYgASgJEg4KBnZlY3RvchgHIAEoDBIUCgx2ZWN0b3JfbW9kZWwYCCABKAkSFwoPd2l0aG91dF9tZWFuaW5nGAkgASgIImQKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJIrwBCglTZWFyY2hIaXQSEgoKY29udGV4dF9pZBgBIAEoCRItCgVmb3VuZBgCIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Eg0KBXNjb3JlGAMgASgBEi4KBmJlZm9yZRgEIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Ei0KBWFmdGVyGAUgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkiWwoKRm91bmRFbnRyeRIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSDwoHZXhjZXJwdBgCIAEoCRIRCglzaG9ydGVuZWQYAyABKAgihAEKElNjYW5FbnRyaWVzUmVxdWVzdBIwCglzZWxlY3Rpb24YASABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VsZWN0aW9uEhIKCmtlZXBfcGFydHMYAiABKAgSEgoKYWxsb3dfZ2FwcxgDIAEoCBIUCgxyZXN1bWVfdG9rZW4YBCABKAkibAoTU2NhbkVudHJpZXNSZXNwb25zZRIxCgdlbnRyaWVzGAEgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLlNjYW5uZWRFbnRyeRIMCgRnYXBzGAIgAygJEhQKDHJlc3VtZV90b2tlbhgDIAEoCSJNCgxTY2FubmVkRW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIpCgVlbnRyeRgCIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkiogEKE0NvdW50RW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhIQCghncm91cF9ieRgCIAMoCRIMCgRzdW1zGAMgAygJEhEKCXRpbWVfem9uZRgEIAEoCRISCgphbGxvd19nYXBzGAUgASgIEhIKCnBhZ2VfdG9rZW4YBiABKAkimQEKFENvdW50RW50cmllc1Jlc3BvbnNlEioKBnRvdGFscxgBIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5Ub3RhbHMSLgoGZ3JvdXBzGAIgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50R3JvdXASDAoEZ2FwcxgDIAMoCRIXCg9uZXh0X3BhZ2VfdG9rZW4YBCABKAkiaAoKQ291bnRHcm91cBIuCgZ2YWx1ZXMYASADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuR3JvdXBWYWx1ZRIqCgZ0b3RhbHMYAiABKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuVG90YWxzIigKCkdyb3VwVmFsdWUSEQoEdGV4dBgBIAEoCUgAiAEBQgcKBV90ZXh0IkMKBlRvdGFscxINCgVjb3VudBgBIAEoBBIqCgRzdW1zGAIgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZpZWxkU3VtIjgKCEZpZWxkU3VtEgsKA3N1bRgBIAEoCRIOCgZ2YWx1ZXMYAiABKAQSDwoHc2tpcHBlZBgDIAEoBGIGcHJvdG8z", [file_converge_context_v1_context]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSIsCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAki3wEKDVNlYXJjaFJlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhINCgVsaW1pdBgCIAEoDRIOCgZhcm91bmQYAyABKA0SDgoGbmV3ZXN0GAQgASgIEhoKEndpdGhvdXRfbmVpZ2hib3VycxgFIAEoCBISCgpwYWdlX3Rva2VuGAYgASgJEg4KBnZlY3RvchgHIAEoDBIUCgx2ZWN0b3JfbW9kZWwYCCABKAkSFwoPd2l0aG91dF9tZWFuaW5nGAkgASgIImQKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJIusBCglTZWFyY2hIaXQSEgoKY29udGV4dF9pZBgBIAEoCRItCgVmb3VuZBgCIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Eg0KBXNjb3JlGAMgASgBEi4KBmJlZm9yZRgEIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Gb3VuZEVudHJ5Ei0KBWFmdGVyGAUgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkSLQoFc3RlcHMYBiADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU3RlcEZpZWxkcyJ3CgpTdGVwRmllbGRzEjoKBmZpZWxkcxgBIAMoCzIqLmNvbnZlcmdlLmxlZGdlci52MS5TdGVwRmllbGRzLkZpZWxkc0VudHJ5Gi0KC0ZpZWxkc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiWwoKRm91bmRFbnRyeRIpCgVlbnRyeRgBIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSDwoHZXhjZXJwdBgCIAEoCRIRCglzaG9ydGVuZWQYAyABKAgihAEKElNjYW5FbnRyaWVzUmVxdWVzdBIwCglzZWxlY3Rpb24YASABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VsZWN0aW9uEhIKCmtlZXBfcGFydHMYAiABKAgSEgoKYWxsb3dfZ2FwcxgDIAEoCBIUCgxyZXN1bWVfdG9rZW4YBCABKAkibAoTU2NhbkVudHJpZXNSZXNwb25zZRIxCgdlbnRyaWVzGAEgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLlNjYW5uZWRFbnRyeRIMCgRnYXBzGAIgAygJEhQKDHJlc3VtZV90b2tlbhgDIAEoCSJ8CgxTY2FubmVkRW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIpCgVlbnRyeRgCIAEoCzIaLmNvbnZlcmdlLmNvbnRleHQudjEuRW50cnkSLQoFc3RlcHMYAyADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU3RlcEZpZWxkcyKiAQoTQ291bnRFbnRyaWVzUmVxdWVzdBIwCglzZWxlY3Rpb24YASABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VsZWN0aW9uEhAKCGdyb3VwX2J5GAIgAygJEgwKBHN1bXMYAyADKAkSEQoJdGltZV96b25lGAQgASgJEhIKCmFsbG93X2dhcHMYBSABKAgSEgoKcGFnZV90b2tlbhgGIAEoCSKZAQoUQ291bnRFbnRyaWVzUmVzcG9uc2USKgoGdG90YWxzGAEgASgLMhouY29udmVyZ2UubGVkZ2VyLnYxLlRvdGFscxIuCgZncm91cHMYAiADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRHcm91cBIMCgRnYXBzGAMgAygJEhcKD25leHRfcGFnZV90b2tlbhgEIAEoCSJoCgpDb3VudEdyb3VwEi4KBnZhbHVlcxgBIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Hcm91cFZhbHVlEioKBnRvdGFscxgCIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5Ub3RhbHMiKAoKR3JvdXBWYWx1ZRIRCgR0ZXh0GAEgASgJSACIAQFCBwoFX3RleHQiQwoGVG90YWxzEg0KBWNvdW50GAEgASgEEioKBHN1bXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRTdW0iOAoIRmllbGRTdW0SCwoDc3VtGAEgASgJEg4KBnZhbHVlcxgCIAEoBBIPCgdza2lwcGVkGAMgASgEYgZwcm90bzM", [file_converge_context_v1_context]);
 
 /**
  * The entries that a call is about. Erased entries and erasure records are never among them.
@@ -86,7 +86,8 @@ export const SelectionSchema: GenMessage<Selection> = /*@__PURE__*/
  */
 export type FieldFilter = Message<"converge.ledger.v1.FieldFilter"> & {
   /**
-   * key, by, cause, meta.NAME, json.PATH or span.NAME. A path has dots between names, and leaves out positions in lists.
+   * key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME. A path has dots between names, and leaves out positions in
+   * lists. All filters on step.NAME must hold for the same step of a conversation, and the bounds of time are then the step's.
    *
    * @generated from field: string field = 1;
    */
@@ -242,6 +243,13 @@ export type SearchHit = Message<"converge.ledger.v1.SearchHit"> & {
    * @generated from field: repeated converge.ledger.v1.FoundEntry after = 5;
    */
   after: FoundEntry[];
+
+  /**
+   * If the selection names a field step.NAME: up to 8 selected steps of the entry.
+   *
+   * @generated from field: repeated converge.ledger.v1.StepFields steps = 6;
+   */
+  steps: StepFields[];
 };
 
 /**
@@ -250,6 +258,27 @@ export type SearchHit = Message<"converge.ledger.v1.SearchHit"> & {
  */
 export const SearchHitSchema: GenMessage<SearchHit> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_search, 4);
+
+/**
+ * A user's message, a model call, or a tool call with its result.
+ *
+ * @generated from message converge.ledger.v1.StepFields
+ */
+export type StepFields = Message<"converge.ledger.v1.StepFields"> & {
+  /**
+   * By name, such as step.kind.
+   *
+   * @generated from field: map<string, string> fields = 1;
+   */
+  fields: { [key: string]: string };
+};
+
+/**
+ * Describes the message converge.ledger.v1.StepFields.
+ * Use `create(StepFieldsSchema)` to create a new message.
+ */
+export const StepFieldsSchema: GenMessage<StepFields> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 5);
 
 /**
  * @generated from message converge.ledger.v1.FoundEntry
@@ -280,7 +309,7 @@ export type FoundEntry = Message<"converge.ledger.v1.FoundEntry"> & {
  * Use `create(FoundEntrySchema)` to create a new message.
  */
 export const FoundEntrySchema: GenMessage<FoundEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 5);
+  messageDesc(file_converge_ledger_v1_search, 6);
 
 /**
  * @generated from message converge.ledger.v1.ScanEntriesRequest
@@ -319,7 +348,7 @@ export type ScanEntriesRequest = Message<"converge.ledger.v1.ScanEntriesRequest"
  * Use `create(ScanEntriesRequestSchema)` to create a new message.
  */
 export const ScanEntriesRequestSchema: GenMessage<ScanEntriesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 6);
+  messageDesc(file_converge_ledger_v1_search, 7);
 
 /**
  * A response may have no entries: one comes about every second.
@@ -350,7 +379,7 @@ export type ScanEntriesResponse = Message<"converge.ledger.v1.ScanEntriesRespons
  * Use `create(ScanEntriesResponseSchema)` to create a new message.
  */
 export const ScanEntriesResponseSchema: GenMessage<ScanEntriesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 7);
+  messageDesc(file_converge_ledger_v1_search, 8);
 
 /**
  * @generated from message converge.ledger.v1.ScannedEntry
@@ -365,6 +394,13 @@ export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
    * @generated from field: converge.context.v1.Entry entry = 2;
    */
   entry?: Entry | undefined;
+
+  /**
+   * If the selection names a field step.NAME: the selected steps that the entry brings.
+   *
+   * @generated from field: repeated converge.ledger.v1.StepFields steps = 3;
+   */
+  steps: StepFields[];
 };
 
 /**
@@ -372,9 +408,11 @@ export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
  * Use `create(ScannedEntrySchema)` to create a new message.
  */
 export const ScannedEntrySchema: GenMessage<ScannedEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 8);
+  messageDesc(file_converge_ledger_v1_search, 9);
 
 /**
+ * With a field step.NAME anywhere in the request, steps are counted in place of entries.
+ *
  * @generated from message converge.ledger.v1.CountEntriesRequest
  */
 export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesRequest"> & {
@@ -424,7 +462,7 @@ export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesReques
  * Use `create(CountEntriesRequestSchema)` to create a new message.
  */
 export const CountEntriesRequestSchema: GenMessage<CountEntriesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 9);
+  messageDesc(file_converge_ledger_v1_search, 10);
 
 /**
  * @generated from message converge.ledger.v1.CountEntriesResponse
@@ -462,7 +500,7 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
  * Use `create(CountEntriesResponseSchema)` to create a new message.
  */
 export const CountEntriesResponseSchema: GenMessage<CountEntriesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 10);
+  messageDesc(file_converge_ledger_v1_search, 11);
 
 /**
  * @generated from message converge.ledger.v1.CountGroup
@@ -486,7 +524,7 @@ export type CountGroup = Message<"converge.ledger.v1.CountGroup"> & {
  * Use `create(CountGroupSchema)` to create a new message.
  */
 export const CountGroupSchema: GenMessage<CountGroup> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 11);
+  messageDesc(file_converge_ledger_v1_search, 12);
 
 /**
  * @generated from message converge.ledger.v1.GroupValue
@@ -505,7 +543,7 @@ export type GroupValue = Message<"converge.ledger.v1.GroupValue"> & {
  * Use `create(GroupValueSchema)` to create a new message.
  */
 export const GroupValueSchema: GenMessage<GroupValue> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 12);
+  messageDesc(file_converge_ledger_v1_search, 13);
 
 /**
  * @generated from message converge.ledger.v1.Totals
@@ -529,7 +567,7 @@ export type Totals = Message<"converge.ledger.v1.Totals"> & {
  * Use `create(TotalsSchema)` to create a new message.
  */
 export const TotalsSchema: GenMessage<Totals> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 13);
+  messageDesc(file_converge_ledger_v1_search, 14);
 
 /**
  * @generated from message converge.ledger.v1.FieldSum
@@ -562,5 +600,5 @@ export type FieldSum = Message<"converge.ledger.v1.FieldSum"> & {
  * Use `create(FieldSumSchema)` to create a new message.
  */
 export const FieldSumSchema: GenMessage<FieldSum> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 14);
+  messageDesc(file_converge_ledger_v1_search, 15);
 

@@ -1,0 +1,41 @@
+/**
+ * Fields of the steps of conversations, the same for adapters, imported chats and traces. The index does not have them.
+ *
+ * @module
+ */
+
+import type { FieldFilter, Selection } from "../selection.ts";
+
+export const stepFieldNames = [
+  "step.conversation",
+  "step.user",
+  "step.source",
+  "step.kind",
+  "step.status",
+  "step.tool",
+  "step.model",
+  "step.input_tokens",
+  "step.output_tokens",
+  "step.cached_tokens",
+  "step.total_tokens",
+  "step.cost",
+  "step.time",
+  "step.error",
+] as const;
+
+/** A step lacks the fields that its source does not report. */
+export type StepFields = Readonly<Record<string, string>>;
+
+export function isStepField(name: string): boolean {
+  return name.startsWith("step.");
+}
+
+/** `fields` are those that are grouped by, summed or printed. */
+export function isAboutSteps({ filters, timeField }: Selection, fields: readonly string[] = []): boolean {
+  return [...fields, timeField, ...filters.map(({ field }) => field)].some(isStepField);
+}
+
+/** Returns a filter that selects all steps if a column is a field of steps. */
+export function filtersForColumns(columns: readonly string[]): FieldFilter[] {
+  return columns.some(isStepField) ? [{ field: "step.kind", values: ["user", "model", "tool", "run"] }] : [];
+}

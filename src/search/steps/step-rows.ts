@@ -1,0 +1,88 @@
+/**
+ * The steps of a conversation without their contents, as searches and counts keep them.
+ *
+ * @module
+ */
+
+import type { Conversation } from "../../conversations/conversation.ts";
+import { type Step, stepsOf } from "../../conversations/steps.ts";
+import { timeText } from "../../json-lines/readable-line.ts";
+import type { StepFields, stepFieldNames } from "../documents/step-fields.ts";
+
+export interface StepRow {
+  readonly contextId: string;
+  readonly sequence: number;
+  /** Of a tool call: the entry of the same context that has its arguments. */
+  readonly requestSequence: number | undefined;
+  readonly timeNs: bigint;
+  readonly fields: StepFields;
+  /** Hashes that are equal for a stored step and its traced copy: of the response id, of a tool call's id, and of the text. */
+  readonly marks: readonly (bigint | number | undefined)[];
+}
+
+const valueLengthMax = 1000;
+const timeNsMax = BigInt(Date.UTC(9999, 0)) * 1_000_000n;
+
+export function rowsOf(conversation: Conversation): StepRow[] {
+  return stepsOf(conversation).map((step) => {
+    const { contextId, sequence, timeNs = 0n } = step.message;
+    return {
+      contextId,
+      sequence: Number(sequence),
+      requestSequence: step.request?.contextId === contextId ? Number(step.request.sequence) : undefined,
+      timeNs,
+      fields: fieldsOf(conversation, step),
+      marks: marksOf(step).map((mark) => (mark ? Bun.hash(`${step.kind} ${mark}`) : undefined)),
+    };
+  });
+}
+
+function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
+  const { tokens, message } = step;
+  const { timeNs = 0n } = message;
+  const values: Record<(typeof stepFieldNames)[number], string | number | undefined> = {
+    "step.conversation": id,
+    "step.user": user?.slice(0, valueLengthMax),
+    "step.source": source,
+    "step.kind": step.kind,
+    "step.status": step.status,
+    "step.tool": step.tool?.slice(0, valueLengthMax),
+    "step.model": step.model?.slice(0, valueLengthMax),
+    "step.input_tokens": tokens?.input,
+    "step.output_tokens": tokens?.output,
+    "step.cached_tokens": tokens?.cached,
+    "step.total_tokens": tokens && tokens.input + tokens.output,
+    "step.cost": step.cost,
+    "step.time": timeNs < timeNsMax ? timeText(timeNs) : undefined,
+    "step.error": step.error,
+  };
+  const text = JSON.stringify(values, (_, value: unknown) =>
+    typeof value === "object" || value === undefined ? value : `${value as string | number}`.toWellFormed(),
+  );
+  // A value may be a slice that keeps its whole payload in memory.
+  return JSON.parse(text) as StepFields;
+}
+
+function marksOf({ kind, id, message: { parts } }: Step): (string | undefined)[] {
+  if (kind === "tool") return [undefined, id, undefined];
+  const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+  return [id, parts.find((part) => part.kind === "call")?.id, text];
+}
+
+/** Returns the traced copy of each stored step that has one. A traced step is the copy of one stored step at most. */
+export function tracedCopies(stored: readonly StepRow[], traced: readonly StepRow[]): Map<StepRow, StepRow> {
+  const copies = new Map<StepRow, StepRow>();
+  for (const mark of stored[0]?.marks.keys() ?? []) {
+    const taken = new Set(copies.values());
+    const free = Map.groupBy(
+      traced.filter((row) => !taken.has(row)).toReversed(),
+      ({ marks }) => marks[mark],
+    );
+    free.delete(undefined);
+    for (const row of stored) {
+      const copy = copies.has(row) ? undefined : free.get(row.marks[mark])?.pop();
+      if (copy !== undefined) copies.set(row, copy);
+    }
+  }
+  return copies;
+}

@@ -1,0 +1,230 @@
+/** The fields of steps in counts, scans and searches, for what the frameworks and instrumentations have stored. */
+
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import fc from "fast-check";
+import { runCli } from "../../src/cli/cli.ts";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { clientPort } from "../../src/conversations/client-port.ts";
+import { conversationIdOf } from "../../src/conversations/members.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { stepsOf } from "../../src/conversations/steps.ts";
+import type { JsonObject } from "../../src/search/documents/payload.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";
+import { allRecordings, readRecording } from "../console/recording.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { callTool } from "../support/mcp-call.ts";
+import { memoryIo } from "../support/memory-io.ts";
+import { sized } from "../support/sized.ts";
+import { patienceMs } from "../support/until.ts";
+
+setDefaultTimeout(patienceMs);
+
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+
+async function store(contextId: string, name: string): Promise<void> {
+  const entries = readRecording(name).entries.map(({ key, payload, metadata }) => ({
+    key,
+    payload,
+    metadata,
+  }));
+  await client.appendBatch(contextId, entries);
+}
+
+const whole = allRecordings().filter(({ entries }) => entries.every(({ erased }) => erased === undefined));
+for (const { name } of whole) await store(`all/${name}`, name);
+for (const [at, records] of Object.values(recordings).entries()) await send(url, records, `all/otel-${at}/`);
+
+async function cli(...args: string[]): Promise<{ stdout: string; stderr: string }> {
+  const { io, stdout, stderr } = memoryIo();
+  await runCli([...args, "--url", url], io, clientTools);
+  return { stdout: stdout(), stderr: stderr() };
+}
+
+let spans = 0;
+function span(
+  trace: number,
+  id: number,
+  parent: number,
+  attributes: JsonObject,
+  service = "shop",
+): JsonObject {
+  const start = 1_700_000_000_000_000_000n + BigInt((spans += 1)) * 1_000_000n;
+  return {
+    traceId: trace.toString(16).padStart(32, "0"),
+    spanId: spanIdOf(id),
+    parentSpanId: parent === 0 ? "" : spanIdOf(parent),
+    name: `span ${id}`,
+    startTimeUnixNano: `${start}`,
+    endTimeUnixNano: `${start + 1000n}`,
+    attributes,
+    resource: { attributes: { "service.name": service } },
+  };
+}
+
+const modelCall = (input: number, more: JsonObject = {}): JsonObject => ({
+  "gen_ai.operation.name": "chat",
+  "gen_ai.response.model": "m",
+  "gen_ai.usage.input_tokens": input,
+  "gen_ai.usage.output_tokens": 5,
+  ...more,
+});
+
+test("counts and scans equal a plain sum over the steps of all conversations", async () => {
+  const port = clientPort(client);
+  const steps: Record<string, string | number | undefined>[] = [];
+  for await (const id of port.contexts("all/")) {
+    const conversation =
+      (await conversationIdOf(port, id)) === id ? await readConversation(port, id) : undefined;
+    for (const { kind, status, tool, model, tokens } of conversation ? stepsOf(conversation) : [])
+      steps.push({ source: conversation?.source, kind, status, tool, model, input: tokens?.input });
+  }
+  expect(new Set(steps.map(({ source }) => source)).size).toBe(8);
+  const names = ["source", "kind", "status", "tool", "model"];
+  const question = [
+    fc.constantFrom(...steps),
+    fc.subarray(names, { minLength: 1 }),
+    fc.constantFrom(...names),
+  ] as const;
+  await fc.assert(
+    fc.asyncProperty(...question, async (sample, filtered, grouped) => {
+      const filters = [...filtered.filter((name) => sample[name] !== undefined), "kind"];
+      const where = Object.fromEntries(filters.map((name) => [`step.${name}`, sample[name] ?? ""]));
+      const wanted = steps.filter((step) => filters.every((name) => step[name] === sample[name]));
+      const expected = Array.from(
+        Map.groupBy(wanted, (step) => step[grouped] ?? null),
+        ([value, group]) =>
+          `${value} ${group.length} ${group.reduce((sum, { input = 0 }) => sum + Number(input), 0)}`,
+      );
+      const { groups } = await client.count({
+        prefix: "all/",
+        where,
+        groupBy: [`step.${grouped}`],
+        sum: ["step.input_tokens"],
+      });
+      const counted = groups.map(
+        ({ group, count, sums }) => `${group[`step.${grouped}`]} ${count} ${sums["step.input_tokens"]}`,
+      );
+      expect(counted.toSorted()).toEqual(expected.toSorted());
+      const scanned = await Array.fromAsync(client.scan({ prefix: "all/", where }));
+      expect(scanned.flatMap((each) => each.steps ?? []).length).toBe(wanted.length);
+    }),
+    { numRuns: sized(6, 100), seed: 45 },
+  );
+});
+
+test("the tokens and tool calls of each recording are those that its framework reports", async () => {
+  const { groups } = await client.count({
+    prefix: "all/",
+    groupBy: ["step.conversation", "step.kind"],
+    sum: ["step.input_tokens"],
+  });
+  for (const name of [
+    "adk",
+    "ai-sdk",
+    "claude",
+    "langgraph",
+    "langgraph-python",
+    "openai-agents",
+    "pydantic-ai",
+  ]) {
+    const { reported } = readRecording(name);
+    const of = (kind: string) =>
+      groups.find(({ group }) => group["step.conversation"] === `all/${name}` && group["step.kind"] === kind);
+    const tokens = reported.reduce((sum, line) => sum + Number(/^tokens (\d+)/.exec(line)?.[1] ?? 0), 0);
+    const calls = reported.filter((line) => line.startsWith("call ")).length;
+    expect([name, of("model")?.sums["step.input_tokens"], of("tool")?.count]).toEqual([name, tokens, calls]);
+  }
+});
+
+test("filters hold for the same step", async () => {
+  const where = { "step.kind": "user", "step.status": "error" };
+  expect((await client.count({ prefix: "all/", where })).count).toBe(0);
+  expect((await client.search({ prefix: "all/adk", where })).hits).toEqual([]);
+});
+
+test("a hit for a failed tool begins with its error, on every door", async () => {
+  const failed = 'water failed: {"error":"too wet"}';
+  expect((await cli("search", "--context", "all/adk", "--where", "step.status=error")).stdout).toContain(
+    "\twater failed: ",
+  );
+  const answer = await fetch(`${url}/v1/search?context=all/adk&step.status=error&q=cactus`);
+  expect(await answer.json()).toMatchObject({
+    hits: { 0: { excerpt: expect.stringContaining(failed), steps: [{ "step.tool": "water" }] } },
+  });
+  const found = await callTool(url, "search", { context: "all/adk", where: "step.status=error" });
+  expect(JSON.stringify(found)).toContain("water failed: ");
+});
+
+test("CSV with a column of steps has a row for each step", async () => {
+  const { count } = await client.count({ context: "all/adk", groupBy: ["step.kind"] });
+  const csv = await (
+    await fetch(`${url}/v1/entries?context=all/adk&columns=step.kind,step.tool,step.status`)
+  ).text();
+  expect(csv.trimEnd().split("\r\n").length).toBe(count + 1);
+  expect(csv).toContain("tool,water,error");
+  expect((await cli("dump", "all/adk", "--columns", "step.kind,step.tool,step.status")).stdout).toEndWith(
+    csv.slice(1),
+  );
+});
+
+test("a model's span inside another counts once, and a filter that selects either keeps its tokens", async () => {
+  const [outer, inner] = [span(1, 1, 0, modelCall(400)), span(1, 2, 1, modelCall(400))];
+  for (const record of [inner, outer]) await send(url, [record], "nested/");
+  for (const where of [{}, { "span.name": "span 1" }, { "span.name": "span 2" }])
+    for (const field of ["span.total_tokens", "step.total_tokens"].slice(0, "span.name" in where ? 1 : 2))
+      expect((await client.count({ prefix: "nested/", where, sum: [field] })).sums[field]).toBe(405);
+});
+
+test("times are the steps' own, and traces of several services or conversations count once in any part", async () => {
+  const named = (name: string): JsonObject => ({ "gen_ai.conversation.id": name });
+  for (const record of [
+    span(1, 1, 0, modelCall(1, named("a")), "front"),
+    span(2, 1, 0, modelCall(10, named("a")), "back"),
+    span(3, 1, 0, named("a"), "front"),
+    span(3, 2, 1, modelCall(100, named("a")), "back"),
+    span(3, 3, 1, modelCall(1000, named("b")), "back"),
+  ])
+    await send(url, [record], "parts/");
+  for (const prefix of ["parts/", "parts/traces/"]) {
+    const { groups } = await client.count({
+      prefix,
+      groupBy: ["day"],
+      sum: ["step.input_tokens"],
+      until: "2024-01-01",
+    });
+    expect(groups).toMatchObject([
+      { group: { day: "2023-11-14" }, count: 4, sums: { "step.input_tokens": 1111 } },
+    ]);
+    expect((await Array.fromAsync(client.scan({ prefix, timeField: "step.time" }))).length).toBe(4);
+  }
+  expect((await client.count({ prefix: "parts/", since: "1h", sum: ["step.cost"] })).count).toBe(0);
+});
+
+test("a thread that is stored and traced counts once, or is shown by source", async () => {
+  await store("both/adk/chat-7", "adk");
+  const request = { prefix: "both/", where: { "step.kind": "tool" } };
+  const { count } = await client.count(request);
+  const [, id = ""] =
+    readRecording("adk")
+      .reported.find((line) => line.startsWith("call "))
+      ?.split(" ") ?? [];
+  const tool = {
+    "gen_ai.operation.name": "execute_tool",
+    "gen_ai.tool.name": "water",
+    "gen_ai.conversation.id": "chat-7",
+  };
+  await send(url, [span(1, 1, 0, { ...tool, "gen_ai.tool.call.id": id })], "both/otel/");
+  expect((await client.count(request)).count).toBe(count);
+  expect((await client.count({ ...request, prefix: "both/adk/" })).count).toBe(count);
+  expect((await Array.fromAsync(client.scan(request))).flatMap(({ steps = [] }) => steps).length).toBe(count);
+
+  await send(url, [span(2, 1, 0, tool)], "both/otel/");
+  await expect(client.count(request)).rejects.toThrow("both stored and traced");
+  const { stdout, stderr } = await cli("count", "both/*", "--where", "step.kind=tool");
+  expect(stdout).toBe(`step.source\tcount\nadk\t${count - 1}\notel\t2\n`);
+  expect(stderr).toContain("both stored and traced");
+});
