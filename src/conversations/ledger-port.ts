@@ -33,7 +33,7 @@ export function ledgerPort(
             contentHash: stored.contentHash,
           });
         }
-        if (!more) return;
+        if (!more && entries.length < next.limit) return;
         next = { limit: limits.readPageEntries, resumeToken };
       }
     },

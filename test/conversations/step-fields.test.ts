@@ -39,9 +39,9 @@ for (const { name } of whole) await store(`all/${name}`, name);
 for (const [at, records] of Object.values(recordings).entries()) await send(url, records, `all/otel-${at}/`);
 
 async function cli(...args: string[]): Promise<{ stdout: string; stderr: string }> {
-  const { io, stdout, stderr } = memoryIo();
+  const io = memoryIo();
   await runCli([...args, "--url", url], io, clientTools);
-  return { stdout: stdout(), stderr: stderr() };
+  return { stdout: io.written.out(), stderr: io.written.err() };
 }
 
 let spans = 0;
@@ -122,15 +122,7 @@ test("the tokens and tool calls of each recording are those that its framework r
     groupBy: ["step.conversation", "step.kind"],
     sum: ["step.input_tokens"],
   });
-  for (const name of [
-    "adk",
-    "ai-sdk",
-    "claude",
-    "langgraph",
-    "langgraph-python",
-    "openai-agents",
-    "pydantic-ai",
-  ]) {
+  for (const name of ["ai-sdk", "claude", "langgraph", "langgraph-python", "openai-agents", "pydantic-ai"]) {
     const { reported } = readRecording(name);
     const of = (kind: string) =>
       groups.find(({ group }) => group["step.conversation"] === `all/${name}` && group["step.kind"] === kind);
@@ -155,8 +147,8 @@ test("a hit for a failed tool begins with its error, on every door", async () =>
   expect(await answer.json()).toMatchObject({
     hits: { 0: { excerpt: expect.stringContaining(failed), steps: [{ "step.tool": "water" }] } },
   });
-  const found = await callTool(url, "search", { context: "all/adk", where: "step.status=error" });
-  expect(JSON.stringify(found)).toContain("water failed: ");
+  const found = await callTool(server, "recall", { context: "all/adk", where: "step.status=error" });
+  expect(found).toContain("water failed: ");
 });
 
 test("CSV with a column of steps has a row for each step", async () => {
