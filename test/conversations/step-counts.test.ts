@@ -40,7 +40,7 @@ test("the parts of a count add up to the whole", async () => {
 
 test.each([
   ["RESOURCE_EXHAUSTED", { reason: "CONVERSATION_TOO_LARGE", limit: readLimits.entries }],
-  ["PERMISSION_DENIED", {}],
+  ["PERMISSION_DENIED", { reason: "SCOPE_MISSING" }],
 ] as const)("a conversation whose read ends in %s fails the count, or is a gap", async (code, facts) => {
   const ledger: ScannedLedger = {
     get: (range) =>

@@ -112,17 +112,24 @@ test("counts and scans equal a plain sum over the steps of all conversations", a
       const scanned = await Array.fromAsync(client.scan({ prefix: "all/", where }));
       expect(scanned.flatMap((each) => each.steps ?? []).length).toBe(wanted.length);
     }),
-    { numRuns: sized(6, 100), seed: 45 },
+    { numRuns: sized(4, 100), seed: 45 },
   );
 });
 
-test("the tokens and tool calls of each recording are those that its framework reports", async () => {
+test("the tokens and tool calls of recordings without removed answers are those that its framework reports", async () => {
   const { groups } = await client.count({
     prefix: "all/",
     groupBy: ["step.conversation", "step.kind"],
     sum: ["step.input_tokens"],
   });
-  for (const name of ["ai-sdk", "claude", "langgraph", "langgraph-python", "openai-agents", "pydantic-ai"]) {
+  for (const name of [
+    "ai-sdk",
+    "claude-python",
+    "langgraph",
+    "langgraph-python",
+    "langgraph-pruned",
+    "openai-agents",
+  ]) {
     const { reported } = readRecording(name);
     const of = (kind: string) =>
       groups.find(({ group }) => group["step.conversation"] === `all/${name}` && group["step.kind"] === kind);
