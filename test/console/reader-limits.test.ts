@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { entriesOf } from "../../console/context/rows.ts";
+import type { TranscriptState } from "../../console/context/transcript.ts";
 import { ConversationReader } from "../../src/conversations/formats/conversation-reader.ts";
 import { messagesIn, PlainReader } from "../../src/conversations/formats/plain/reader.ts";
 import { formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
@@ -173,9 +174,10 @@ test("a stream of plain text keeps the chunks that begin with a colon", () => {
 test("a streamed answer is no better proven than the weakest of its entries", () => {
   const entries = streamed(["Do not"], [" cut"], [" it"]);
   const { messages } = conversationOf(entries);
-  const bySequence = new Map(entries.map((entry) => [entry.sequence, entry]));
+  const bySequence: TranscriptState["entries"] = new Map(entries.map((entry) => [entry.sequence, entry]));
+  const state = { entries: bySequence } as TranscriptState;
   expect(
-    messages.flatMap((message) => entriesOf(message, bySequence)).map(({ sequence }) => sequence),
+    messages.flatMap((message) => entriesOf(message, state)).map(({ sequence }) => sequence),
   ).toEqual([3n, 1n, 2n]);
   for (const kind of ["does not match", "unchecked", "hashed"] as const)
     expect(weaker({ kind: "signed", reason: "" }, { kind, reason: "" }).kind).toBe(kind);
