@@ -12,6 +12,7 @@ import { type LedgerError, quote } from "../../core/errors.ts";
 import { type Hash, type Hasher, packHashes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Entry, Erased } from "../../gen/converge/context/v1/context_pb.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
 import { leafHash, parseEvidence, payloadFault } from "../../proofs/tlog/evidence.ts";
@@ -19,6 +20,7 @@ import { parseEntryRecord } from "../../proofs/tlog/records.ts";
 import { parseNote } from "../../proofs/tlog/signed-note.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import type { Conversation, ConversationPort } from "../conversation.ts";
+import { readTrace } from "../members.ts";
 import { readConversation } from "../read-conversation.ts";
 import type { ContextLines } from "./file.ts";
 
@@ -64,8 +66,12 @@ export async function openConversation(
   }
   const [id = ""] = opened.keys();
   const missing = new Set<string>();
-  const conversation = await readConversation(portOver(opened, missing), id);
+  const port = portOver(opened, missing);
+  const conversation = await readConversation(port, id);
   if (conversation === undefined) throw mismatch("member", id, "is not the main context of a conversation");
+  // For a reader who lacks its conversation, a trace is one of its own.
+  if (tracePrefixOf(id) !== undefined)
+    for (const named of (await readTrace(port, id)).conversations) missing.add(named);
   const contexts = new Set(conversation.members.flatMap(({ contextId }) => opened.get(contextId) ?? []));
   for (const context of opened.values())
     if (!contexts.has(context)) throw mismatch("member", context.contextId, `is no part of ${quote(id)}`);
