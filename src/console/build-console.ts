@@ -95,8 +95,10 @@ async function bundle(
 }
 
 async function inlineText(file: string, onBundle: OnBundle, options: BundleOptions = {}): Promise<string> {
-  const text = (await (await bundle(file, onBundle, options))[0]?.text()) ?? "";
-  if (/<\/(?:script|style)|<!--|[\0\r]/i.test(text))
+  const built = (await (await bundle(file, onBundle, options))[0]?.text()) ?? "";
+  // End tags stand only in strings, where the backslash changes nothing.
+  const text = built.replaceAll(/<\/(script|style)/gi, "<\\/$1");
+  if (/<!--|[\0\r]/i.test(text))
     throw new Error(`console/${file} has text that HTML would not pass on unchanged`);
   return text;
 }
