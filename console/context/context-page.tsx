@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ConversationEvidence } from "../proof/conversation-evidence.tsx";
 import { TrustedKey } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
@@ -152,6 +153,12 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
           <MemberLinks contextId={contextId} of={members} />
           {known === "conversation" && format !== "otel" && <TracesLink contextId={contextId} />}
           {!isTraced && <Actions wanted={wanted} state={state} open={open} />}
+          {known === "conversation" && (
+            <details>
+              <summary>Evidence for an outsider</summary>
+              <ConversationEvidence id={members.value?.mainId ?? contextId} />
+            </details>
+          )}
           <TrustedKey contextId={contextId} />
         </div>
         <Problem text={problem} />

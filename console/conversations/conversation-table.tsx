@@ -3,7 +3,7 @@ import type { ConversationSummary } from "../../src/client/conversations.ts";
 import { count } from "../shell/format.ts";
 import { Badge, Table, Text, Time } from "../shell/parts.tsx";
 import { contextLink, conversationsLink } from "../shell/router.ts";
-import { sourceNames } from "./listing.ts";
+import { sourceNames } from "./source-names.ts";
 
 interface TableProps {
   readonly of: readonly ConversationSummary[];

@@ -7,15 +7,16 @@ import { counted } from "../shell/format.ts";
 import { useAction } from "../shell/loading.ts";
 import { Heading, Problem, submitted } from "../shell/parts.tsx";
 import { conversationsLink, go, parameter } from "../shell/router.ts";
-import { caller, may, serverUrl } from "../shell/server.ts";
+import { caller, ledger, may, serverUrl } from "../shell/server.ts";
 import { ConversationTable } from "./conversation-table.tsx";
-import { joinedPages, listConversations, sourceNames } from "./listing.ts";
+import { sourceNames } from "./source-names.ts";
 
 const filterNames = ["user", "source", "failed", "since", "until", "prefix"] as const;
 type Query = Readonly<Record<(typeof filterNames)[number], string>>;
 
 const pageSize = 25;
-const serverPagesMax = 10;
+/** Of the server's pages for one click: a rare filter would otherwise read the whole ledger. */
+const pagesMax = 10;
 
 export function ConversationsPage(): JSX.Element {
   const [attempt, setAttempt] = useState(0);
@@ -48,23 +49,25 @@ export function ConversationsPage(): JSX.Element {
 function Conversations({ query }: { readonly query: Query }): JSX.Element {
   const [listed, setListed] = useState<ConversationPage>();
   const { run, isBusy, problem } = useAction();
+  const { conversations = [], gaps = [], nextPageToken = "" } = listed ?? {};
   const load = (): void =>
     run(async (signal) => {
       const filters = Object.fromEntries(Object.entries(query).filter(([, value]) => value !== ""));
-      const page = await listConversations(
-        {
-          ...filters,
-          failed: query.failed !== "",
-          limit: pageSize,
-          pageToken: listed?.nextPageToken,
-          signal,
-        },
-        serverPagesMax,
-      );
-      setListed(listed ? joinedPages([listed, page]) : page);
+      const page = await ledger.conversations({
+        ...filters,
+        failed: query.failed !== "",
+        limit: pageSize,
+        pagesMax,
+        pageToken: listed?.nextPageToken,
+        signal,
+      });
+      setListed({
+        ...page,
+        conversations: [...conversations, ...page.conversations],
+        gaps: [...new Set([...gaps, ...page.gaps])],
+      });
     });
   useEffect(load, []);
-  const { conversations = [], gaps = [], nextPageToken = "" } = listed ?? {};
   const hasMore = nextPageToken !== "";
   const isFiltered = filterNames.some((name) => query[name] !== "");
   const amount = counted(conversations.length, "conversation");

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import { useLoaded } from "../shell/loading.ts";
 import { conversationsLink } from "../shell/router.ts";
+import { ledger } from "../shell/server.ts";
 import { ConversationTable } from "./conversation-table.tsx";
-import { listConversations } from "./listing.ts";
 
 const shownMax = 3;
 const everyMs = 30_000;
@@ -10,7 +10,7 @@ const everyMs = 30_000;
 /** Shows nothing without conversations, and leaves it to the full list to report a failure. */
 export function NewestConversations({ prefix }: { readonly prefix: string }): JSX.Element | null {
   const { value } = useLoaded(
-    (signal) => listConversations({ prefix, limit: shownMax, signal }, 1),
+    (signal) => ledger.conversations({ prefix, limit: shownMax, pagesMax: 1, signal }),
     [prefix],
     everyMs,
   );

@@ -6,6 +6,8 @@ import { countingGraph, onThread } from "../adapters/langgraph/graphs.ts";
 import { supportGraph } from "../adapters/langgraph/support-graph.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { recordings, send } from "./recorded-traces.ts";
+import { readRecording } from "./recording.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -96,6 +98,75 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await countingGraph(saver).invoke({ said: 1 }, onThread("silent"));
     await page.goto(contextPage("langgraph/silent"));
     await page.getByRole("table", { name: "Entries" }).waitFor();
+  });
+
+  test("a traced conversation is live, leads to its spans and back, and loses an erased trace", async () => {
+    const spans = recordings["ai 7.1.5, OpenTelemetry"] ?? [];
+    const secondTrace = `otel/traces/${spans.at(-1)?.["traceId"] as string}`;
+    await send(server.url, spans.slice(0, 6));
+    await using tab = await open(contextPage("otel/ai7/chat-7"));
+    const { page } = tab;
+    await shows(page, "1 tool call ·");
+    await send(server.url, spans.slice(6, 9));
+    await shows(page, "Then send a reminder to Zoë");
+    // These spans add no pointer to the conversation's context.
+    await send(server.url, spans.slice(9));
+    await shows(page, "The mailbox refused the reminder.");
+    expect(await page.locator(".asks").count()).toBe(2);
+    await expectAccessible(page, "traced");
+
+    await page.getByRole("link", { name: "1 failed" }).press("Enter");
+    await page.locator(".message:focus .has-failed").getByRole("link", { name: "span" }).press("Enter");
+    await page.locator(".span-failure", { hasText: "mailbox full" }).waitFor();
+    await press(page, "In the conversation");
+    await page.locator(".message:focus .has-failed").waitFor();
+    await page.goBack();
+    await press(page, "Read the conversation");
+    await page.locator(".message:focus", { hasText: "Then send a reminder" }).waitFor();
+
+    await client.erase(secondTrace, { from: 1, to: 6 }, { reason: "on request" });
+    await shows(page, "Erased, with the messages in them: 6 entries.");
+    expect(await page.locator("main").textContent()).not.toContain("reminder");
+    await page.goto(`${contextPage("otel/ai7/chat-7")}#1`);
+    await page.locator("tr[aria-current=true]").waitFor();
+  });
+
+  test("the list filters and pages, and leads to a conversation and its subagent", async () => {
+    const session = "listed/claude/garden/s1";
+    for (const [name, id] of [
+      ["claude-python", session],
+      ["claude-python-subagent", `${session}/subagents%2Fagent-acdb7bce1263c8da9`],
+    ] as const)
+      await client.appendBatch(
+        id,
+        readRecording(name).entries.map(({ key, payload, metadata }) => ({ key, payload, metadata })),
+      );
+    for (let chat = 1; chat <= 26; chat += 1) await client.append(`listed/chat/${chat}`, said(`<b>${chat}?`));
+    await using tab = await open(`${server.url}/console/?prefix=listed/`);
+    const { page } = tab;
+    const questions = page.locator(".conversation-table th > a");
+    await press(page, "All conversations");
+    await shows(page, "The newest 25 conversations.");
+    expect(await questions.first().textContent()).toBe("<b>26?");
+    await press(page, "Load older conversations");
+    await shows(page, "27 conversations, newest first.");
+    await enter(page, "User", "nobody");
+    await shows(page, "No conversation matches.");
+    await enter(page, "Since", "yesteryear");
+    await page.getByRole("alert").getByText("yesteryear").waitFor();
+    await press(page, "Clear the filters");
+    await page.getByLabel("Source").selectOption("claude");
+    await page.getByLabel("Failures").selectOption("true");
+    await page.waitForURL("**/conversations?source=claude&failed=true");
+    await page.reload();
+    await shows(page, "1 conversation, newest first.");
+    await expectAccessible(page, "conversations");
+
+    await press(page, "Ask the botanist");
+    await page.getByRole("link", { name: "Subagent" }).press("Enter");
+    await shows(page, "File does not exist.");
+    await press(page, "Main conversation");
+    await shows(page, "Answer 4");
   });
 
   test("2,000 messages are shown in a window, and an erasure reaches a paused page", async () => {

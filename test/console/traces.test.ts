@@ -37,11 +37,10 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await page.getByRole("link", { name: "Show traces" }).click();
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
-    await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306$/);
-    await shows(page, ".conversation-links", "Search for its id");
+    await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306Conversation$/);
     for (const id of ["openai/chat-7", "langgraph/chat-70"]) await client.append(id, "note", "Hello");
     await page.reload();
-    await shows(page, ".conversation-links", /conversation:openai\/chat-7$/);
+    await shows(page, ".conversation-links", /conversation:otel\/ai7\/chat-7openai\/chat-7$/);
     await expectAccessible(page, "traces");
 
     await page.locator(".failed-trace th a").click();

@@ -1,0 +1,12 @@
+import type { ConversationSource } from "../../src/conversations/conversation.ts";
+
+export const sourceNames: Readonly<Record<string, string>> = {
+  langgraph: "LangGraph",
+  "openai-agents": "OpenAI Agents",
+  claude: "Claude Agent SDK",
+  "pydantic-ai": "Pydantic AI",
+  adk: "Google ADK",
+  "ai-sdk": "AI SDK",
+  otel: "OpenTelemetry",
+  plain: "Plain messages",
+} satisfies Record<ConversationSource, string>;
