@@ -95,17 +95,20 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await page.getByRole("link", { name: "Count all entries" }).waitFor();
     expect(await page.getByRole("region", { name: "Totals" }).count()).toBe(0);
     const today = await page.getByRole("link", { name: "failed today" }).getAttribute("href");
-    expect(today).toBe("/console/search?span.kind=tool&span.status=error&since=00%3A00");
+    expect(today).toBe("/console/search?step.kind=tool&step.status=error&since=00%3A00");
     await click(page, "Which tools fail most?");
     await says(page, /^1 in total/);
     await page.locator(".hit-place", { hasText: "pay" }).waitFor();
     expect(await rows(page)).toEqual(["pay\t\n1"]);
     expect(await page.locator(".hits > li").innerText()).toMatch(
-      /^pay\s+error\s+1.25 s[^]*Conversation chat-7/,
+      /^pay\s+error\s+1.25 s\s[^]*pay failed: [^]*Conversation otel\/billing\/chat-7/,
     );
-    await click(page, "Remove Span status: error");
+    await click(page, "Remove Status: error");
     await says(page, /^2 hits/);
 
+    await click(page, "How many tokens by day and model?");
+    await says(page, "1,234 in total");
+    expect((await rows(page)).map((row) => row.slice(10))).toEqual(["\tlarge\t1,200", "\tsmall\t34"]);
     await click(page, "How many tokens a day?");
     await says(page, "1,234 in total");
     await page.getByRole("button", { name: "Add a filter" }).click();

@@ -139,6 +139,14 @@ test("the tokens and tool calls of recordings without removed answers are those 
   }
 });
 
+test("the lines of one answer are one step, and an erased step is none", async () => {
+  await store("erased/claude", "claude");
+  const request = { context: "erased/claude", where: { "step.kind": "model" }, sum: ["step.input_tokens"] };
+  expect(await client.count(request)).toMatchObject({ count: 4, sums: { "step.input_tokens": 48 } });
+  await client.erase("erased/claude");
+  expect((await client.count(request)).count).toBe(0);
+});
+
 test("filters hold for the same step", async () => {
   const where = { "step.kind": "user", "step.status": "error" };
   expect((await client.count({ prefix: "all/", where })).count).toBe(0);
