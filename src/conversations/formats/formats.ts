@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
-import { telemetryEntry } from "../../search/documents/formats/telemetry.ts";
+import { telemetryEntry } from "./otel/words.ts";
 import { adk } from "./adk/format.ts";
 import { aiSdk } from "./ai-sdk/format.ts";
 import { claude } from "./claude/format.ts";

@@ -9,7 +9,9 @@ import type { SpanFacts } from "./span.ts";
 /** The spans of one call. The first is the one that counts. */
 export type Call<Span> = [Span, ...Span[]];
 
-const callKinds: ReadonlySet<string> = new Set(["llm", "embedding", "tool"]);
+export const callKinds: ReadonlySet<string> = new Set(["llm", "embedding", "tool"]);
+/** Bounds the comparisons for one span. */
+const candidatesMax = 32;
 
 /** Returns the parent of each span, parents first. A cycle is cut. */
 export function treeOf<Span extends SpanFacts>(spans: readonly Span[]): Map<Span, Span | undefined> {
@@ -29,7 +31,7 @@ export function treeOf<Span extends SpanFacts>(spans: readonly Span[]): Map<Span
   return parents;
 }
 
-export function byTime(one: SpanFacts, other: SpanFacts): number {
+function byTime(one: SpanFacts, other: SpanFacts): number {
   return Number(one.startNs - other.startNs || one.endNs - other.endNs);
 }
 
@@ -41,35 +43,50 @@ export function repeatingSpans<Span extends SpanFacts>(spans: readonly Span[]): 
 /** Returns each call of a model or tool once, in the order of time. */
 export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>[] {
   const calls: Call<Span>[] = [];
-  const latest = new Map<string, { call: Call<Span>; modelCalls: number }>();
-  let modelCalls = 0;
+  const byKey = new Map<string, Call<Span>[]>();
+  let modelCallNs = 0n;
   for (const call of nestedCalls(spans).toSorted(([one], [other]) => byTime(one, other))) {
     const [span] = call;
-    const id = call.find(({ callId }) => callId !== undefined)?.callId;
-    const key = `${span.kind} ${id}`;
-    const earlier = id === undefined ? undefined : latest.get(key);
-    if (earlier && isTracedTwice(earlier.call, span, earlier.modelCalls === modelCalls))
-      earlier.call.push(...call);
-    else {
-      if (span.kind === "llm") modelCalls += 1;
-      latest.set(key, { call, modelCalls });
-      calls.push(call);
-    }
+    const keys = [
+      `${span.kind} id ${idOf(call) ?? span.id}`,
+      `${span.kind} ${span.tool ?? span.tokens?.output}`,
+    ];
+    const earlier = keys
+      .flatMap((key) => byKey.get(key) ?? [])
+      .find((other) => isTracedTwice(other, call, modelCallNs));
+    for (const layer of call) earlier?.push(layer);
+    if (earlier !== undefined) continue;
+    if (span.kind === "llm") modelCallNs = span.startNs;
+    for (const key of keys) byKey.set(key, [...(byKey.get(key) ?? []).slice(1 - candidatesMax), call]);
+    calls.push(call);
   }
   // A layer may lack the usage, or may not have seen the failure.
   const weight = ({ tokens, isError }: Span): number => Number(tokens !== undefined || isError);
   return calls.map((call) => call.sort((one, other) => weight(other) - weight(one)));
 }
 
-/** Some providers use an id again, and a retry of a tool keeps its id. */
-function isTracedTwice(call: Call<SpanFacts>, span: SpanFacts, isSameTurn: boolean): boolean {
-  const [first] = call;
-  if (call.length >= layersMax || !agree(first, span)) return false;
-  if (span.kind === "tool" && !isSameTurn && span.startNs > first.endNs) return false;
-  return call.every(({ scope, traceId }) => scope !== span.scope || traceId !== span.traceId);
+/** Returns the response id, or the id of the tool call. */
+export function idOf(call: Call<SpanFacts>): string | undefined {
+  return call.slice(0, candidatesMax).find(({ callId }) => callId !== undefined)?.callId;
 }
 
-const layersMax = 8;
+/** Without ids, two instrumentations must have seen the same at the same time. A retry of a tool keeps its id. */
+function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCallNs: bigint): boolean {
+  const [[first], [span], id, otherId] = [earlier, later, idOf(earlier), idOf(later)];
+  if (earlier.length >= candidatesMax || !agree(first, span)) return false;
+  const layers = earlier.filter(({ scope }) => scope === span.scope);
+  const overlaps = span.startNs <= first.endNs;
+  if (id === undefined || otherId === undefined)
+    return (
+      layers.length === 0 &&
+      overlaps &&
+      first.tokens?.input === span.tokens?.input &&
+      (span.tool ?? span.tokens) !== undefined
+    );
+  // Some providers give a tool call of a later answer the same id.
+  if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
+  return layers.every(({ traceId }) => traceId !== span.traceId);
+}
 
 /** Layers differ in whether input tokens include cached ones, and in the names of tools. */
 function agree(one: SpanFacts, other: SpanFacts): boolean {

@@ -7,11 +7,15 @@
 import type { PlacedMessage } from "../../conversation.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import { noticeOf } from "../format-reader.ts";
-import { byTime, type Call, callsOf } from "./calls.ts";
+import { asObject, firstText } from "../values.ts";
+import { type Call, callKinds, callsOf, idOf } from "./calls.ts";
 import { conversationSegmentOf } from "./pointers.ts";
-import { contentsOf, type SpanContents } from "./span-contents.ts";
+import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";
+import { decoded, messagesOf } from "./span-messages.ts";
 import type { Span, Trace } from "./trace.ts";
 import { type Place, Transcript } from "./transcript.ts";
+
+type Action = readonly [timeNs: bigint, act: () => void];
 
 const notRecorded = "(not recorded)";
 
@@ -26,28 +30,48 @@ export function spansOfConversation(id: string, traces: readonly Trace[]): Span[
 /** Returns each message once, in order. Takes the result of {@link spansOfConversation}. */
 export function messagesOfSpans(spans: readonly Span[]): PlacedMessage[] {
   const messages: PlacedMessage[] = [];
-  const transcripts = new Map<string | undefined, Transcript>();
+  const main = new Transcript(messages);
   // A model that a tool calls has a history of its own.
+  const transcripts = new Map<string | undefined, Transcript>([[undefined, main]]);
   const agents = new Map<Span | undefined, string | undefined>();
   for (const span of spans) agents.set(span, span.tool ?? agents.get(span.parent));
-  for (const call of callsOf(spans).toSorted(([one], [other]) => byTime(one, other))) {
+  const calls = callsOf(spans);
+  const actions = calls.map((call): Action => {
     const [span] = call;
-    const agent = span.kind === "tool" ? agentOf(call, agents) : agents.get(span);
+    const agent = call.map(({ parent }) => agents.get(parent)).find((name) => name !== span.tool);
     const transcript = transcripts.get(agent) ?? new Transcript(messages);
     transcripts.set(agent, transcript);
-    const place = placeOf(call, agent);
-    if (span.kind === "tool") addToolCall(transcript, call, place);
-    else addModelCall(transcript, call, place);
-  }
+    const add = span.kind === "tool" ? addToolCall : addModelCall;
+    return [span.startNs, () => add(transcript, call, placeOf(call, agent))];
+  });
+  for (const [, act] of [...runActions(main, spans), ...actions].toSorted(([one], [other]) =>
+    Number(one - other),
+  ))
+    act();
   return messages;
 }
 
-function agentOf(
-  call: Call<Span>,
-  agents: ReadonlyMap<Span | undefined, string | undefined>,
-): string | undefined {
-  const names = call.map(({ parent }) => agents.get(parent));
-  return names.find((name) => name !== call[0].tool);
+/** The outermost span of an agent or chain tells what was said if no model is traced, and a failure that no call explains. */
+function* runActions(transcript: Transcript, spans: readonly Span[]): Generator<Action> {
+  const hasModel = spans.some(({ kind }) => kind === "llm");
+  const explained = new Set(
+    spans.filter(({ isError, kind }) => isError && callKinds.has(kind)).map(({ traceId }) => traceId),
+  );
+  const inRun = new Set<Span | undefined>();
+  for (const span of spans) {
+    const isRun = span.kind === "agent" || span.kind === "chain";
+    if (isRun || inRun.has(span.parent)) inRun.add(span);
+    if (!isRun || inRun.has(span.parent) || (hasModel && !span.isError)) continue;
+    const place = placeOf([span], undefined);
+    const contents = contentsOf(span, span.logs);
+    const said = ({ messages, value }: Side, role: string): readonly Message[] =>
+      hasModel ? [] : messages.length > 0 ? messages : messagesOf(value, role);
+    const ending = [...said(contents.output, "assistant")];
+    if (span.isError && !explained.has(span.traceId)) ending.push(noticeOf(errorOf(span, [contents]), true));
+    yield [span.startNs, () => transcript.addInput(said(contents.input, "user"), place)];
+    for (const message of ending)
+      yield [span.endNs, () => transcript.add(message, { ...place, timeNs: span.endNs })];
+  }
 }
 
 function placeOf(call: Call<Span>, agent: string | undefined): Place {
@@ -74,7 +98,7 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
     responseId: fact("callId"),
   };
   const layers = call.map((layer) => contentsOf(layer, layer.logs));
-  const failure = span.isError ? noticeOf(errorOf(call, layers), true).parts : [];
+  const failure = span.isError ? noticeOf(errorOf(span, layers), true).parts : [];
   if (span.kind === "embedding")
     return transcript.add(
       { role: "system", parts: span.isError ? failure : noticeOf("Embedding").parts },
@@ -82,32 +106,47 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
     );
   const fullest = (side: "input" | "output"): readonly Message[] =>
     layers.map((layer) => layer[side].messages).find((list) => list.some(({ parts }) => parts.length > 0)) ??
+    layers[0]?.[side].messages ??
     [];
-  transcript.addInput(fullest("input"), place);
+  const shown = (message: Message): Message =>
+    message.role === "user" && message.parts.length === 0
+      ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
+      : message;
+  transcript.addInput(fullest("input").map(shown), place);
   const parts: Part[] = [...fullest("output").flatMap((message) => message.parts), ...failure];
-  transcript.add(
-    { role: "assistant", parts: parts.length > 0 ? parts : noticeOf("The answer was not recorded.").parts },
-    facts,
-  );
+  transcript.add({ role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts }, facts);
 }
 
 function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): void {
-  const [{ tool: name = "", isError, endNs }] = call;
-  const id = call.find(({ callId }) => callId !== undefined)?.callId ?? "";
+  const [span] = call;
+  const { tool: name = "", isError } = span;
+  const id = idOf(call) ?? "";
   const layers = call.map((layer) => contentsOf(layer, layer.logs));
-  const [given, output] = (["input", "output"] as const).map(
-    (side) => layers.find((layer) => layer[side].value !== undefined)?.[side].value,
-  );
-  const value = isError ? errorOf(call, layers) : output;
+  const valueOf = (side: "input" | "output"): unknown =>
+    layers.find((layer) => layer[side].value !== undefined)?.[side].value;
+  const output = unwrapped(valueOf("output"));
+  const error = isError ? errorOf(span, layers) : undefined;
+  // ADK gives only a code, and has the error in the result.
+  const value = error === undefined || error === span.attributes["error.type"] ? output : error;
   transcript.addToolRun(
-    { kind: "call", id, name, arguments: jsonOf(given ?? notRecorded) },
-    { kind: "result", callId: id, name, value: jsonOf(value ?? notRecorded), isError },
+    { kind: "call", id, name, arguments: jsonOf(valueOf("input") ?? notRecorded) },
+    { kind: "result", callId: id, name, value: jsonOf(value ?? error ?? notRecorded), isError },
     value !== undefined,
-    { ...place, timeNs: endNs },
+    { ...place, timeNs: span.endNs },
   );
 }
 
-function errorOf(call: Call<Span>, layers: readonly SpanContents[]): string {
-  const told = layers.flatMap(({ failures }) => failures).find(({ message }) => message !== "")?.message;
-  return told ?? String(call[0].attributes["error.type"] ?? "The call failed.");
+/** Instrumentations of LangChain and ADK record the framework's message around a result. */
+function unwrapped(output: unknown): unknown {
+  const { data, output: inner, id, name, response } = asObject(output);
+  const message = asObject(data ?? asObject(inner)["kwargs"]);
+  if (message["tool_call_id"] !== undefined) return decoded(message["content"]);
+  return (id !== undefined && name !== undefined ? response : undefined) ?? output;
+}
+
+function errorOf({ attributes }: Span, layers: readonly SpanContents[]): string {
+  const told = layers
+    .flatMap(({ failures }) => failures)
+    .map(({ message }) => message.split("Traceback (most recent call last)", 1)[0]);
+  return firstText(told.find(Boolean), attributes["error.type"]) ?? "The call failed.";
 }

@@ -8,39 +8,39 @@ import type { Json } from "../../../core/json-view.ts";
 import type { ToolCall } from "../../message.ts";
 
 export interface Request {
-  readonly call: ToolCall;
-  /** False if the id of `call` is made up. */
-  readonly hasId: boolean;
+  /** A part of a message. It takes the id that its span has, because the framework stores that one. */
+  readonly call: ToolCall & { id: string };
+  readonly keys: readonly string[];
   /** The index of the message with its result. */
   resultAt?: number;
 }
 
 const decoder = new TextDecoder();
 
+/** From the most exact to the least. */
+export function callKeysOf(id: string, name = "", given?: Json): string[] {
+  return [...(id === "" ? [] : [`id ${id}`]), `arguments ${name} ${decoder.decode(given)}`, `name ${name}`];
+}
+
 export class OpenCalls {
   readonly #byKey = new Map<string, Set<Request>>();
 
-  /** The calls of one message replace earlier ones with the same id or name. */
+  /** The calls of one message replace earlier ones with the same key. */
   put(requests: readonly Request[]): void {
-    const keyed = requests.flatMap((request) => keysOf(request.call).map((key) => ({ key, request })));
-    for (const [key, same] of Map.groupBy(keyed, (item) => item.key))
-      this.#byKey.set(key, new Set(same.map(({ request }) => request)));
+    for (const key of requests.flatMap(({ keys }) => keys)) this.#byKey.set(key, new Set());
+    for (const request of requests) for (const key of request.keys) this.#byKey.get(key)?.add(request);
   }
 
-  take(id: string, name = "", given?: Json): Request | undefined {
-    const request = keysOf({ id, name, arguments: given })
-      .map((key) => this.#byKey.get(key)?.values().next().value)
-      .find((found) => found !== undefined && (id === "" || !found.hasId || found.call.id === id));
+  /** The id of a call that is taken already matches no other call. */
+  take(keys: readonly string[]): Request | undefined {
+    const sets = keys.map((key) => this.#byKey.get(key));
+    const isKnownId = keys[0]?.startsWith("id ") === true && sets[0] !== undefined;
+    const request = (isKnownId ? sets[0] : sets.find((set) => set?.size))?.values().next().value;
     if (request !== undefined) this.remove(request);
     return request;
   }
 
   remove(request: Request): void {
-    for (const key of keysOf(request.call)) this.#byKey.get(key)?.delete(request);
+    for (const key of request.keys) this.#byKey.get(key)?.delete(request);
   }
-}
-
-/** From the most exact to the least. */
-function keysOf(call: { id: string; name: string; arguments: Json | undefined }): string[] {
-  return [`id ${call.id}`, `arguments ${call.name} ${decoder.decode(call.arguments)}`, `name ${call.name}`];
 }

@@ -7,6 +7,7 @@
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
 import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
+import { asObject } from "../values.ts";
 import { attributesOf } from "./records.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
 
@@ -41,6 +42,7 @@ const inputNames = [
   "tool_arguments",
   "input.value",
   "traceloop.entity.input",
+  "gcp.vertex.agent.tool_call_args",
   "ai.values",
   "ai.value",
 ];
@@ -51,6 +53,7 @@ const outputNames = [
   "tool_response",
   "output.value",
   "traceloop.entity.output",
+  "gcp.vertex.agent.tool_response",
   "final_result",
 ];
 const flattenedDepthMax = 12;
@@ -95,6 +98,7 @@ function inputMessages(attributes: JsonObject): Message[] {
       unflattened(attributes, "llm.input_messages") ??
       unflattened(attributes, "gen_ai.prompt") ??
       attributes["gen_ai.prompt"] ??
+      asObject(decoded(attributes["gcp.vertex.agent.llm_request"]))["contents"] ??
       (isJsonObject(prompt) ? undefined : prompt),
     "user",
   );
@@ -109,7 +113,8 @@ function outputMessages(attributes: JsonObject): Message[] {
     attributes["gen_ai.output.messages"] ??
     unflattened(attributes, "llm.output_messages") ??
     unflattened(attributes, "gen_ai.completion") ??
-    attributes["gen_ai.completion"];
+    attributes["gen_ai.completion"] ??
+    asObject(decoded(attributes["gcp.vertex.agent.llm_response"]))["content"];
   if (listed !== undefined) return messagesOf(listed, "assistant");
   const reasoning = scalarText(attributes["ai.response.reasoning"]);
   const object = attributes["ai.response.object"];
@@ -128,7 +133,13 @@ function outputMessages(attributes: JsonObject): Message[] {
 function eventMessages(events: readonly SpanEvent[], name: RegExp): Message[] {
   return events.flatMap((event) => {
     const found = name.exec(event.name);
-    return found ? messageOf(decoded(event.body) ?? event.attributes, found[1] ?? "assistant") : [];
+    const role = found?.[1] ?? "assistant";
+    // Without a body, the attributes are the message, or nothing was recorded.
+    const body = decoded(event.body ?? event.attributes["gen_ai.event.content"]) ?? {
+      role,
+      ...event.attributes,
+    };
+    return found ? messageOf(body, role) : [];
   });
 }
 

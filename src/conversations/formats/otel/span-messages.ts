@@ -9,7 +9,14 @@ import { encodeUtf8 } from "../../../core/utf8.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../../search/documents/payload.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import * as provider from "../parts.ts";
-import { asObject, firstText, parseJson } from "../values.ts";
+import { asList, asObject, firstText, parseJson } from "../values.ts";
+
+const roles = new Map([
+  ["model", "assistant"],
+  ["ai", "assistant"],
+  ["human", "user"],
+  ["developer", "system"],
+]);
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {
@@ -26,15 +33,26 @@ export function messagesOf(value: unknown, role: string): Message[] {
 export function messageOf(value: unknown, defaultRole: string): Message {
   if (!isJsonObject(value)) return { role: defaultRole, parts: partsOf(value) };
   const message = asObject(value["message"] ?? value);
-  const role = firstText(message["role"]) ?? defaultRole;
+  const named = firstText(message["role"]) ?? defaultRole;
+  const role = roles.get(named) ?? named;
   const content = message["parts"] ?? message["contents"] ?? message["content"];
   const callId = firstText(message["tool_call_id"], role === "tool" && message["id"]);
-  if (callId !== undefined && message["parts"] === undefined)
-    return { role, parts: provider.resultParts(callId, firstText(message["name"]), decoded(content), false) };
+  if ((callId !== undefined || role === "tool") && message["parts"] === undefined && !hasResults(content))
+    return { role, parts: resultOf(callId, message["name"], content) };
   const calls = [decoded(message["tool_calls"]) ?? message["function_call"] ?? []].flat();
   if (content === undefined && calls.length === 0 && message["role"] === undefined)
     return { role, parts: partsOf(value) };
   return { role, parts: [...partsOf(blocksIn(content)), ...calls.filter(isJsonObject).map(callOf)] };
+}
+
+function hasResults(content: unknown): boolean {
+  return asList(content).some((block) => asObject(block)["type"] === "tool-result");
+}
+
+function resultOf(id: unknown, name: unknown, value: unknown): Part[] {
+  return value === undefined
+    ? []
+    : provider.resultParts(firstText(id) ?? "", firstText(name), decoded(value), false);
 }
 
 /** OpenLLMetry writes a list of content blocks as a string of JSON. */
@@ -52,8 +70,7 @@ export function partsOf(content: unknown): Part[] {
     if (typeof inner === "string" && (type === "text" || type === "reasoning" || type === "thinking"))
       return provider.prose(type === "text" ? type : "reasoning", inner);
     if (type === "tool_call") return [callOf(block)];
-    if (type === "tool_call_response")
-      return provider.resultParts(firstText(id) ?? "", firstText(name), decoded(response ?? result), false);
+    if (type === "tool_call_response") return resultOf(id, name, response ?? result);
     if (type === "blob" || type === "uri") return [provider.fileOf({ ...block, data: inner, url: uri })];
     // OpenInference nests the address of an image twice.
     return provider.partsOf({ ...block, image: asObject(image)["image"] ?? image });

@@ -42,7 +42,12 @@ const cachedTokenNames = [
 ];
 const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost"];
 const responseIdNames = ["gen_ai.response.id", "ai.response.id"];
-const toolCallIdNames = ["gen_ai.tool.call.id", "ai.toolCall.id", "tool.id"];
+const toolCallIdNames = [
+  "gen_ai.tool.call.id",
+  "ai.toolCall.id",
+  "tool.id",
+  "traceloop.association.properties.lc_tool_call_id",
+];
 const userNames = [
   "user.id",
   "enduser.id",

@@ -7,7 +7,7 @@
 import type { PlacedMessage } from "../../conversation.ts";
 import type { Message, Part, ToolCall, ToolResult } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
-import { OpenCalls, type Request } from "./open-calls.ts";
+import { callKeysOf, OpenCalls, type Request } from "./open-calls.ts";
 
 export type Place = Omit<PlacedMessage, "role" | "parts">;
 
@@ -46,9 +46,11 @@ export class Transcript {
         const own = keys[nth] ?? [];
         if (part.kind === "result") {
           const request =
-            isLatest || hasNewCalls ? this.#withoutValue.take(part.callId, part.name) : undefined;
+            isLatest || hasNewCalls ? this.#withoutValue.take(callKeysOf(part.callId, part.name)) : undefined;
           if (request !== undefined) this.#answer(request, part, place);
-          if (request !== undefined || part.callId === "") return false;
+          // A result stands alone only if the history was trimmed between it and its call.
+          if (request !== undefined || part.callId === "" || this.#seen.has(`call ${part.callId}`))
+            return false;
         }
         if (own.every((key) => unseen.has(key))) return true;
         return (
@@ -70,43 +72,41 @@ export class Transcript {
     const parts = message.parts.map((part, nth): Part => {
       if (part.kind !== "call") return part;
       const call = { ...part, id: part.id || `call-${at}-${nth}` };
-      requests.push({ call, hasId: part.id !== "" });
+      requests.push({ call, keys: callKeysOf(part.id, part.name, part.arguments) });
       return call;
     });
     this.#messages.push({ ...place, role: message.role, parts });
     this.#withoutSpan.put(requests);
     this.#withoutValue.put(requests);
     const keys = keysOf(message).flat();
-    for (const key of message.role === "assistant" ? new Set(keys) : keys) this.#count(key, at);
-    if (message.role === "assistant" && !parts.some((part) => part.kind === "notice" && part.isError))
-      this.#lastAnswerAt = at;
+    for (const key of message.role === "assistant" ? new Set(keys) : keys)
+      this.#seen.set(key, { count: (this.#seen.get(key)?.count ?? 0) + 1, at });
+    if (message.role === "assistant" && !parts.some(isFailure)) this.#lastAnswerAt = at;
   }
 
   /** Adds the result of a tool's span, and its call unless a model has asked for it. A later input may bring a missing value. */
   addToolRun(call: ToolCall, result: ToolResult, hasValue: boolean, place: Place): void {
-    let request = this.#withoutSpan.take(call.id, call.name, call.arguments);
-    if (request === undefined) {
-      this.add({ role: "tool", parts: [call] }, place);
-      request = this.#withoutSpan.take(call.id, call.name, call.arguments);
-    }
+    const keys = callKeysOf(call.id, call.name, call.arguments);
+    let request = this.#withoutSpan.take(keys);
+    if (request === undefined) this.add({ role: "tool", parts: [call] }, place);
+    request ??= this.#withoutSpan.take(keys);
     if (request === undefined) return;
     if (hasValue) this.#withoutValue.remove(request);
-    if (hasValue || request.resultAt === undefined) this.#answer(request, result, place);
+    if (call.id !== "") request.call.id = call.id;
+    this.#answer(request, result, place);
   }
 
+  /** A value from a later input leaves the result at the span of the tool, with its status. */
   #answer(request: Request, result: ToolResult, place: Place): void {
     const at = (request.resultAt ??= this.#messages.length);
-    const { id: callId, name } = request.call;
-    const earlier = result.isError ? undefined : this.#messages[at];
-    this.#messages[at] = { ...(earlier ?? place), role: "tool", parts: [{ ...result, callId, name }] };
-    // The value may come from another entry than the span of the tool.
-    if (earlier?.contextId === place.contextId)
-      this.#messages[at] = { ...this.#messages[at], alsoIn: [...(earlier.alsoIn ?? []), place.sequence] };
-    for (const id of new Set([callId, result.callId])) this.#count(`result ${id}`, at);
-  }
-
-  #count(key: string, at: number): void {
-    this.#seen.set(key, { count: (this.#seen.get(key)?.count ?? 0) + 1, at });
+    const earlier = this.#messages[at];
+    const isError = result.isError || earlier?.parts.some(isFailure) === true;
+    const parts = [{ ...result, callId: request.call.id, name: request.call.name, isError }];
+    const alsoIn =
+      earlier?.contextId === place.contextId
+        ? [...(earlier.alsoIn ?? []), place.sequence]
+        : (earlier ?? place).alsoIn;
+    this.#messages[at] = { ...(earlier ?? place), alsoIn, role: "tool", parts };
   }
 
   /**
@@ -118,6 +118,10 @@ export class Transcript {
     if (answerAt !== undefined) return at < answerAt;
     return at < this.#lastAnswerAt && this.#messages[at]?.contextId !== place.contextId;
   }
+}
+
+function isFailure(part: Part): boolean {
+  return "isError" in part && part.isError === true;
 }
 
 /** Returns the keys of each part. A part is known if one of them is. A history may join the texts of an answer, and drop its reasoning. */

@@ -6,10 +6,16 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { conversationOf } from "../../../core/span-conversation.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText, unquoted } from "../payload.ts";
-import { spanKindOf } from "../span-fields.ts";
-import { telemetryRecordOf } from "../telemetry-record.ts";
-import type { Content, FrameworkEntry } from "../../../conversations/formats/words.ts";
+import {
+  isJsonObject,
+  type JsonObject,
+  objectAt,
+  scalarText,
+  unquoted,
+} from "../../../search/documents/payload.ts";
+import { spanKindOf } from "../../../search/documents/span-fields.ts";
+import { telemetryRecordOf } from "../../../search/documents/telemetry-record.ts";
+import type { Content, FrameworkEntry } from "../words.ts";
 
 /** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
 const settings = new RegExp(

@@ -1,0 +1,86 @@
+/**
+ * Runs one chat through each instrumentation with a stand-in model, and writes the model's log and the stored traces to
+ * test/conversations/traces.
+ *
+ *   bun scripts/record-traces.ts PYTHON NODE_MODULES [SETUP...]
+ *
+ * PYTHON and NODE_MODULES have the packages that the files in scripts/trace-recorders name. A SETUP is an application, then its
+ * instrumentations and options, joined by `+`.
+ * The variable LEDGER names another executable than the built one.
+ *
+ * @module
+ */
+
+import { createLedgerClient } from "../src/client/index.ts";
+import { type TraceRecording, traceRecordingsFolder } from "../test/conversations/trace-recording.ts";
+import { temporaryDirectory } from "../test/store/temporary-directory.ts";
+import { startServerProcess } from "../test/support/server-process.ts";
+import { standInModel } from "./trace-recorders/stand-in-model.ts";
+
+const setups = [
+  "openai+genai",
+  "openai+genai-events",
+  "openai+genai-logs+retry",
+  "openai+genai-no-content",
+  "openai+openinference+trimmed",
+  "openai+openllmetry",
+  "openai+openinference+openllmetry+retry",
+  "pydantic-ai",
+  "pydantic-ai+openinference",
+  "langgraph+openinference-langchain",
+  "langgraph+openinference-langchain+openinference",
+  "langgraph+openllmetry-langchain+openllmetry",
+  "langgraph+openllmetry-langchain+openinference-langchain",
+  "openai-agents+openinference-agents",
+  "openai-agents+openinference-agents+openinference",
+  "openai-agents+openllmetry-agents+openllmetry",
+  "adk",
+  "adk+content",
+  "adk+schema-1",
+  "adk+openinference-adk",
+  "ai-sdk+current",
+  "ai-sdk+legacy",
+  "ai-sdk+current+legacy",
+];
+
+const [python, nodeModules, ...wanted] = process.argv.slice(2);
+if (python === undefined || nodeModules === undefined) throw new Error("give PYTHON and NODE_MODULES");
+
+for (const setup of wanted.length > 0 ? wanted : setups) {
+  const { log, contexts }: TraceRecording = { log: [], contexts: {} };
+  await using server = await startServerProcess({ executable: process.env["LEDGER"] });
+  using model = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: standInModel(log, setup.includes("+retry")),
+  });
+  using home = temporaryDirectory();
+  const env = {
+    HOME: home.path,
+    NODE_PATH: nodeModules,
+    OTEL_EXPORTER_OTLP_ENDPOINT: server.url,
+    OPENAI_BASE_URL: `${model.url.origin}/v1`,
+    OPENAI_API_KEY: "dummy",
+    GOOGLE_GEMINI_BASE_URL: model.url.origin,
+    GOOGLE_API_KEY: "dummy",
+  };
+  const folder = `${import.meta.dir}/trace-recorders`;
+  const program = setup.startsWith("ai-sdk")
+    ? [process.execPath, "--no-install", `${folder}/ai-sdk.mjs`]
+    : [python, `${folder}/chat.py`];
+  const run = Bun.spawn([...program, ...setup.split("+")], { cwd: home.path, env, timeout: 180_000 });
+  if ((await run.exited) !== 0) throw new Error(`${setup} has failed`);
+  const ledger = createLedgerClient({ url: server.url });
+  for await (const { contextId } of ledger.list({ prefix: "otel/" }))
+    contexts[contextId] = await Array.fromAsync(ledger.get(contextId), ({ key, payload }) => ({
+      key,
+      json: JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>,
+    }));
+  // Stack traces have the paths of this machine.
+  const text = JSON.stringify({ log, contexts }).replaceAll(
+    /(?<=[" (])\/[\w./-]*\/(?=site-packages|node_modules|trace-recorders|python3)/g,
+    "/app/",
+  );
+  await Bun.write(`${traceRecordingsFolder}/${setup}.json.gz`, Bun.gzipSync(text, { level: 9 }));
+  console.log(`${setup}: ${log.length} calls, ${Object.values(contexts).flat().length} entries`);
+}
