@@ -46,10 +46,7 @@ export function entriesOfRecording({ contexts }: Pick<TraceRecording, "contexts"
     Object.entries(contexts).map(([contextId, items]) => [
       contextId,
       items.map(({ key, json }, at) =>
-        create(EntrySchema, {
-          contextId,
-          key,
-          metadata,
+        create(EntrySchema, { key, metadata,
           sequence: BigInt(at + 1),
           payload: new TextEncoder().encode(JSON.stringify(json)),
         }),

@@ -105,9 +105,7 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
       facts,
     );
   const fullest = (side: "input" | "output"): readonly Message[] =>
-    layers.map((layer) => layer[side].messages).find((list) => list.some(({ parts }) => parts.length > 0)) ??
-    layers[0]?.[side].messages ??
-    [];
+    layers.map((layer) => layer[side].messages).toSorted((one, other) => weightOf(other) - weightOf(one))[0] ?? [];
   const shown = (message: Message): Message =>
     message.role === "user" && message.parts.length === 0
       ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
@@ -115,6 +113,11 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
   transcript.addInput(fullest("input").map(shown), place);
   const parts: Part[] = [...fullest("output").flatMap((message) => message.parts), ...failure];
   transcript.add({ role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts }, facts);
+}
+
+/** A layer that records no contents may still have the roles and the names of tools. */
+function weightOf(messages: readonly Message[]): number {
+  return messages.reduce((sum, { parts }) => sum + 1 + parts.length, 0);
 }
 
 function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): void {

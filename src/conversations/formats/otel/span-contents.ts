@@ -89,7 +89,8 @@ function eventOf(event: JsonObject): SpanEvent {
 function inputMessages(attributes: JsonObject): Message[] {
   const prompt = decoded(attributes["ai.prompt"]);
   const call = isJsonObject(prompt) ? prompt : {};
-  const instructions = partsOf(decoded(attributes["gen_ai.system_instructions"]) ?? call["system"]);
+  const request = asObject(decoded(attributes["gcp.vertex.agent.llm_request"]));
+const instructions = partsOf(decoded(attributes["gen_ai.system_instructions"]) ?? call["system"] ?? objectAt(request, "config")["system_instruction"]);
   const messages = messagesOf(
     attributes["gen_ai.input.messages"] ??
       attributes["ai.prompt.messages"] ??
@@ -98,7 +99,7 @@ function inputMessages(attributes: JsonObject): Message[] {
       unflattened(attributes, "llm.input_messages") ??
       unflattened(attributes, "gen_ai.prompt") ??
       attributes["gen_ai.prompt"] ??
-      asObject(decoded(attributes["gcp.vertex.agent.llm_request"]))["contents"] ??
+      request["contents"] ??
       (isJsonObject(prompt) ? undefined : prompt),
     "user",
   );
@@ -139,7 +140,7 @@ function eventMessages(events: readonly SpanEvent[], name: RegExp): Message[] {
       role,
       ...event.attributes,
     };
-    return found ? messageOf(body, role) : [];
+    return found && asObject(body)["content"] !== "<elided>" ? messageOf(body, role) : [];
   });
 }
 
