@@ -69,10 +69,17 @@ const tones: Partial<Record<ProofState["kind"], Tone>> = {
   "does not match": "bad",
 };
 
+const labels: Partial<Record<ProofState["kind"], string>> = {
+  unchecked: "not checked yet",
+  hashed: "signature not checked",
+  "erased, unchecked": "erased, not checked",
+};
+
 export function ProofBadge({ state: { kind, reason } }: { readonly state: ProofState }): JSX.Element {
+  const usual = kind === "hashed" || kind === "unchecked" ? " usual" : "";
   return (
-    <span class={`badge proof ${tones[kind] ?? "plain"}`} title={withoutControls(reason)}>
-      {kind}
+    <span class={`badge proof ${tones[kind] ?? "plain"}${usual}`} title={withoutControls(reason)}>
+      {labels[kind] ?? kind}
     </span>
   );
 }

@@ -108,7 +108,10 @@ type OpenStates = Readonly<Record<"unchecked" | "hashed" | "erased", ProofState>
 function openStates(why: string): OpenStates {
   const unsigned = `No signature was checked: ${why}.`;
   return {
-    unchecked: { kind: "unchecked", reason: `Not hashed yet. ${unsigned}` },
+    unchecked: {
+      kind: "unchecked",
+      reason: `The entry has not been compared with its hash yet. ${unsigned}`,
+    },
     hashed: { kind: "hashed", reason: `The entry has the hash that it came with. ${unsigned}` },
     erased: { kind: "erased, unchecked", reason: `The server says that it was erased. ${unsigned}` },
   };

@@ -110,7 +110,7 @@ describe.skipIf(lacksChromium)("a page of the console that stays open (needs Chr
     await page.getByRole("link", { name: "below/path" }).waitFor();
     await page.goto(`${proxy.url.origin}${base}/console/e/1/below/path`);
     await acceptKey(page);
-    await says(page, /^hashed .*proxy must pass/);
+    await says(page, /^signature not checked .*proxy must pass/);
     decodes = false;
     await says(page, /^signed /);
   });

@@ -56,7 +56,7 @@ async function paste(page: Page, key: string): Promise<void> {
 }
 
 async function acceptAfter(page: Page, warning: string): Promise<void> {
-  await says(page, /^hashed .*do not trust/);
+  await says(page, /^signature not checked .*do not trust/);
   await openKeys(page);
   await page.getByText(warning).waitFor();
   await press(page, "Accept this key");
@@ -122,7 +122,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     using proxy = startProxy(plan);
     await using tab = await open(entryAt(proxy.url.origin, 17));
     const { page } = tab;
-    await says(page, /^hashed .*do not trust a key yet/);
+    await says(page, /^signature not checked .*do not trust a key yet/);
     await paste(page, "hello");
     await page.getByRole("alert").getByText("This is not a key").waitFor();
     await expectAccessible(page, "entry-key");
@@ -147,7 +147,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await page.getByRole("alert").getByText("Not saved").waitFor();
     await openKeys(page);
     await press(page, "Forget");
-    await says(page, /^hashed /);
+    await says(page, /^signature not checked /);
     expect(await page.evaluate<string>("Object.values(localStorage).join('')")).toBe("");
   });
 
@@ -161,7 +161,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
         const kinds = await page.locator(".badge.proof").allTextContents();
         return kinds.length >= 20 && kinds.every((shown) => shown === kind);
       });
-    await allAre("hashed");
+    await allAre("signature not checked");
     expect(calls).toEqual([]);
     await openKeys(page);
     const began = performance.now();
@@ -187,7 +187,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
       "delete Crypto.prototype.subtle; Object.defineProperty(window, 'isSecureContext', { value: false })",
     );
     await page.goto(entryAt(server.url, 1));
-    await says(page, /^hashed .*no WebCrypto/);
+    await says(page, /^signature not checked .*no WebCrypto/);
     await downloaded(page.getByRole("button", { name: "Evidence", exact: true }));
   });
 
