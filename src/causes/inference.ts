@@ -43,12 +43,14 @@ export class Inference {
 
   /** Returns undefined for an entry that is no part of a conversation. */
   async nodeOf(contextId: string, sequence: number, entry: Entry): Promise<LinkNode | undefined> {
-    const isFrameworks = entryTextOf(entry).source !== undefined || partsKeyOf(entry) !== undefined;
+    const { source, passages } = entryTextOf(entry);
+    const isFrameworks = source !== undefined || partsKeyOf(entry) !== undefined;
     if (!isFrameworks && !formatOf([{ ...entry, metadata: Object.fromEntries(entry.metadata) }]))
       return undefined;
     const links = await this.#linksOf(contextId);
     const node = links?.nodeAt(contextId, sequence, this.#parts.effects);
-    return node ?? (isFrameworks ? links?.stateAt(contextId, sequence) : undefined);
+    if (node !== undefined || !isFrameworks) return node;
+    return links?.stateAt(contextId, sequence, new Set(passages.map(({ text }) => text)));
   }
 
   /** Returns the results of `recall` in the conversation of a context that list an entry. */

@@ -26,11 +26,11 @@ export function wordsOfNode({ role, parts, causes }: LinkNode, lengthMax: number
     const text = wordsOfPart(part, name, room);
     return partOf(text, 0, room).replaceAll(/\s+/g, " ").trim() + (text.length > room ? "…" : "");
   });
-  return `${role === "state" ? "Saved after: " : ""}${words.join(" · ")}`.toWellFormed();
+  return `${role === "state" ? "Saved with: " : ""}${words.join(" · ")}`.toWellFormed();
 }
 
 function wordsOfPart(part: Part, tool: string | undefined, room: number): string {
-  if (part.kind === "call") return `Called ${part.name} (${wordsOfValue(part.arguments, room)})`;
+  if (part.kind === "call") return `Called ${part.name} (${wordsOfValue(part.arguments, room)})`.replace(/ \((?:\{\})?\)$/, "");
   if (part.kind === "file") return `File ${part.name ?? part.mediaType ?? ""}`;
   if (part.kind === "data") return `${part.label}: ${wordsOfValue(part.value, room)}`;
   if (part.kind !== "result") return part.text;

@@ -87,18 +87,19 @@ export class ConversationLinks {
     return (effects ? nodes.find(leaves) : undefined) ?? nodes.at(-1);
   }
 
-  /** Returns a node for a framework's entry that brings no message, such as a checkpoint. It stands for the message before it. */
-  stateAt(contextId: string, sequence: number): LinkNode | undefined {
-    let latest: LinkNode | undefined;
-    for (const node of this.messages)
-      if (
-        node.contextId === contextId &&
-        node.sequence < sequence &&
-        node.sequence >= (latest?.sequence ?? 0)
-      )
-        latest = node;
-    if (latest === undefined) return undefined;
-    const state: LinkNode = { ...latest, sequence, role: "state", causes: [latest], recalled: [] };
+  /**
+   * Returns a node for a framework's entry that brings no message, such as a checkpoint. It stands for the message before it, or
+   * for a later one that is among its `texts`: LangGraph saves a run's input before it becomes a message.
+   */
+  stateAt(contextId: string, sequence: number, texts: ReadonlySet<string>): LinkNode | undefined {
+    const isHeld = (node: LinkNode | undefined): boolean =>
+      node?.parts.some((part) => part.kind === "text" && texts.has(part.text)) === true;
+    const own = this.messages.filter((node) => node.contextId === contextId);
+    const earlier = own.findLast((node) => node.sequence < sequence);
+    const later = own.find((node) => node.sequence > sequence && isHeld(node));
+    const message = isHeld(earlier) ? earlier : (later ?? earlier);
+    if (message === undefined) return undefined;
+    const state: LinkNode = { ...message, sequence, role: "state", causes: [message], recalled: [] };
     this.#nodesAt(contextId, sequence).push(state);
     return state;
   }

@@ -109,6 +109,12 @@ describe("a demo among the settings of a real ledger", () => {
       expect(effects).toContain(effect);
   });
 
+  test("an answer that names no causes leads to the wrong fact in a tool's result, and to the question", async () => {
+    expect((await lines(...printed("Why was the customer told"))).join("\n")).toMatch(
+      /^langgraph\/.*lost your parcel[^]*\(inferred\) tool.*lost all 38[^]*\(inferred\) user.*I paid invoice/,
+    );
+  });
+
   test("the printed address is the refund's, and the printed key verifies its chain", async () => {
     const [, refund = ""] = printed("Why was refund");
     expect(demo.child.stdout()).toContain(`/console/why/${refund.split("@")[1]}/billing%2Frefunds\n`);
