@@ -36,11 +36,22 @@ export class HeldContexts implements ConversationPort {
     const [known, last, isCurrent] = [[...held.entries.values()], held.last, held.isCurrent];
     yield* known.filter(({ sequence }) => sequence > after);
     if (isCurrent) return;
-    for await (const entry of this.#server.entries(contextId, last?.sequence ?? 0n, isProbe)) {
-      if (!held.entries.has(entry.sequence)) held.entries.set(entry.sequence, (held.last = entry));
-      if (entry.sequence > after) yield entry;
+    try {
+      for await (const entry of this.#server.entries(contextId, last?.sequence ?? 0n, isProbe)) {
+        if (!held.entries.has(entry.sequence)) held.entries.set(entry.sequence, (held.last = entry));
+        if (entry.sequence > after) yield entry;
+      }
+    } catch (error) {
+      // A context that the caller may not read must not be polled.
+      this.#held.delete(contextId);
+      throw error;
     }
     held.isCurrent = true;
+  }
+
+  /** In the order in which they were first read. */
+  contextIds(): string[] {
+    return [...this.#held.keys()];
   }
 
   entriesOf(contextId: string): ReadonlyMap<bigint, Entry> {
@@ -59,7 +70,8 @@ export class HeldContexts implements ConversationPort {
     const again = last && found.shift();
     if ((last && !(again && sameBytes(again.contentHash, last.contentHash))) || hasErasedContents(held)) {
       this.drops += 1;
-      return this.#held.delete(contextId);
+      this.#held.set(contextId, { entries: new Map(), isCurrent: false });
+      return true;
     }
     held.isCurrent &&= found.length === 0;
     return found.length > 0;

@@ -20,7 +20,6 @@ export class TracedTranscript {
   readonly state = signal<TranscriptState | undefined>(undefined);
   readonly #contextId: string;
   readonly #held: HeldContexts;
-  #members: readonly string[] = [];
   #idleCalls = 0;
   #polls = 0;
   #needsReading = true;
@@ -42,14 +41,11 @@ export class TracedTranscript {
     else if (before && before.through !== latest) this.state.value = { ...before, through: latest };
   }
 
+  /** Includes traces that are no members yet: a replica may have a pointer before the span that confirms it. */
   #polled(): Set<string> {
-    const members = this.#members;
-    const first = (this.#polls++ * olderPolled) % Math.max(1, members.length);
-    return new Set([
-      this.#contextId,
-      ...members.slice(-newestPolled),
-      ...members.slice(first, first + olderPolled),
-    ]);
+    const ids = this.#held.contextIds();
+    const first = (this.#polls++ * olderPolled) % Math.max(1, ids.length);
+    return new Set([this.#contextId, ...ids.slice(-newestPolled), ...ids.slice(first, first + olderPolled)]);
   }
 
   async #read(latest: bigint): Promise<void> {
@@ -62,7 +58,6 @@ export class TracedTranscript {
       lacksBeginning = false,
     } = (await readConversation(held, id, { marksWithheld: true })) ?? {};
     const erased = members.reduce((sum, member) => sum + member.erased, 0);
-    this.#members = members.filter(({ isWithheld }) => !isWithheld).map(({ contextId }) => contextId);
     this.#needsReading = false;
     this.state.value = {
       conversation: {
@@ -79,7 +74,7 @@ export class TracedTranscript {
       traced: {
         id,
         members,
-        entries: new Map(this.#members.map((contextId) => [contextId, held.entriesOf(contextId)])),
+        entries: new Map(members.map(({ contextId }) => [contextId, held.entriesOf(contextId)])),
       },
       damaged: [],
       erasing: 0,

@@ -23,7 +23,7 @@ export interface TranscriptSource {
 }
 
 export interface Traced extends Pick<WholeConversation, "id" | "members"> {
-  /** Those of each member that the caller may read. */
+  /** Those of each member. */
   readonly entries: ReadonlyMap<string, TranscriptState["entries"]>;
 }
 

@@ -10,7 +10,7 @@ const everyMs = 30_000;
 /** Shows nothing without conversations, and leaves it to the full list to report a failure. */
 export function NewestConversations({ prefix }: { readonly prefix: string }): JSX.Element | null {
   const { value } = useLoaded(
-    (signal) => ledger.conversations({ prefix, limit: shownMax, pagesMax: 1, signal }),
+    (signal) => ledger.conversations({ prefix, limit: shownMax, pagesMax: 3, signal }),
     [prefix],
     everyMs,
   );

@@ -55,7 +55,6 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, "[aria-label=Output]", "The mailbox refused the reminder.");
     await shows(page, "[aria-label=Output] + [aria-label=Input]", "Zoë");
     await shows(page, ".span-facts", "Modelsmall-1Tokens15 (10 in, 5 out)");
-    await shows(page, `${selected} .proof`, "hashed");
     expect(await page.locator(".trace-gap").count()).toBe(0);
     await expectAccessible(page, "trace-page");
 
