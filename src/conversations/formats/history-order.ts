@@ -9,6 +9,7 @@ import type { Dropped, StoredMessage } from "./format-reader.ts";
 
 const decoder = new TextDecoder();
 const droppedCopies = new WeakMap<StoredMessage, StoredMessage>();
+const contentKeys = new WeakMap<Message, string>();
 
 /** Returns each item once. `current` keeps its order; any other item follows the items of `current` that are older than it. */
 export function interleaved<Item>(byAge: Iterable<Item>, current: ReadonlySet<Item>): Item[] {
@@ -34,7 +35,13 @@ export function marked(message: StoredMessage, dropped: Dropped | undefined): St
 }
 
 /** Is equal for messages with the same role and parts. */
-export function contentKeyOf({ role, parts }: Message): string {
+export function contentKeyOf(message: Message): string {
+  const key = contentKeys.get(message) ?? newContentKey(message);
+  contentKeys.set(message, key);
+  return key;
+}
+
+function newContentKey({ role, parts }: Message): string {
   const values = parts.map((part) =>
     Object.values(part).map((value: unknown) =>
       value instanceof Uint8Array ? decoder.decode(value) : value,

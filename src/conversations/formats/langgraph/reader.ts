@@ -49,6 +49,7 @@ interface Write {
 
 export class LangGraphReader implements FormatReader {
   readonly #slots = new Slots();
+  readonly #items = new Map<string, ChannelItem[]>();
   readonly #pieces = new Map<string, Piece>();
   /** The root graph's, by id. */
   readonly #checkpoints = new Map<string, Checkpoint>();
@@ -76,7 +77,7 @@ export class LangGraphReader implements FormatReader {
     const namespace = idOf(name) ?? name;
     if (kind === "checkpoint") return this.#addCheckpoint(namespace, content, value);
     if (kind === "write") this.#addWrite(namespace, idOf(subject) ?? subject, content, value);
-    else this.#pieces.set(value.key, pieceOf(itemsIn(idOf(subject) ?? subject, content), value));
+    else this.#pieces.set(value.key, pieceOf(itemsIn(idOf(subject) ?? subject, content, this.#items), value));
     return "read";
   }
 
@@ -113,7 +114,7 @@ export class LangGraphReader implements FormatReader {
     const { id = "", parent } = value.metadata;
     const channels = new Map<string, readonly (Piece | undefined)[]>();
     for (const [channel, small] of Object.entries(asObject(checkpoint["channel_values"]))) {
-      const items = itemsIn(channel, small);
+      const items = itemsIn(channel, small, this.#items);
       if (items.length > 0 || Array.isArray(small)) channels.set(channel, [pieceOf(items, value)]);
     }
     for (const [channel, keys] of Object.entries(asObject(values)))
@@ -194,7 +195,7 @@ export class LangGraphReader implements FormatReader {
     const { channel = "", task = "", idx = "" } = value.metadata;
     const notice = namespace === "" ? noticeIn(channel, content) : undefined;
     if (notice !== undefined) mapIn(this.#notices, checkpointId).set(task, storedMessage(notice, value));
-    const changes = itemsIn(channel, content).map(({ id, message }) => {
+    const changes = itemsIn(channel, content, this.#items).map(({ id, message }) => {
       if (message === undefined) return id ?? "";
       const version = versionOf(this.#slots.slotOf(id), contentKeyOf(message), message, value);
       // The reducer gives a message its id, so one without counts only until a checkpoint has the result.
