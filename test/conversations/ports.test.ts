@@ -1,0 +1,43 @@
+import { expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { clientPort } from "../../src/conversations/client-port.ts";
+import { type ConversationPort, sampleEntries } from "../../src/conversations/conversation.ts";
+import { ledgerPort } from "../../src/conversations/ledger-port.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
+
+/** The sizes around a first page, and entries that fill pages by their bytes. */
+const contexts = [
+  ...[1, sampleEntries, sampleEntries + 1, 300].map((size) => ({ size, payload: "text" })),
+  { size: 5, payload: "x".repeat(200_000) },
+].map(({ size, payload }, at) => ({
+  id: `chats/${at}`,
+  batch: Array.from({ length: size }, () => ({ key: "note", payload })),
+}));
+
+async function expectAllEntries(port: ConversationPort): Promise<void> {
+  const sequences = async (id: string, after: bigint): Promise<number[]> =>
+    await Array.fromAsync(port.entries(id, after), ({ sequence }) => Number(sequence));
+  for (const { id, batch } of contexts) {
+    const all = batch.map((_, at) => at + 1);
+    expect(await sequences(id, 0n)).toEqual(all);
+    expect(await sequences(id, 1n)).toEqual(all.slice(1));
+  }
+  expect(await sequences("missing", 0n)).toEqual([]);
+  expect(await Array.fromAsync(port.contexts("chats/"))).toEqual(contexts.map(({ id }) => id));
+}
+
+test("the server's port yields each entry once", async () => {
+  const { ledger } = ledgerWorld();
+  for (const { id, batch } of contexts) await appendBatch(ledger, id, batch);
+  await expectAllEntries(ledgerPort(ledger));
+});
+
+test("the client's port yields each entry once", async () => {
+  await using server = await startInProcessServer(
+    new URL("../../src/server/store-writer.ts", import.meta.url),
+  );
+  const client = createLedgerClient({ url: server.url });
+  for (const { id, batch } of contexts) await client.appendBatch(id, batch);
+  await expectAllEntries(clientPort(client));
+});
