@@ -11,6 +11,7 @@ import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts
 
 const depthMax = 512;
 const valuesMax = 1_000_000;
+const year10000Ms = 253_402_300_800_000;
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
@@ -41,11 +42,11 @@ export function firstText(...values: unknown[]): string | undefined {
 export function timeNsOf(value: unknown): bigint | undefined {
   const fromNumber = typeof value === "number" ? value * (value < 1e11 ? 1000 : 1) : Number.NaN;
   const ms = typeof value === "string" ? isoMs(value) : fromNumber;
-  return ms > 0 && ms < Date.UTC(10_000) ? BigInt(Math.floor(ms)) * 1_000_000n : undefined;
+  return ms > 0 && ms < year10000Ms ? BigInt(Math.floor(ms)) * 1_000_000n : undefined;
 }
 
 /** A time without an offset is UTC, as it is for `import`. */
 function isoMs(text: string): number {
   const match = /^\d{4}-\d\d-\d\d[T ][\d:.]{5,18}(Z|[+-]\d\d:?\d\d)?$/.exec(text);
-  return match === null ? Number.NaN : Date.parse(match[1] === undefined ? `${text}Z` : text);
+  return match === null ? Number.NaN : new Date(match[1] === undefined ? `${text}Z` : text).getTime();
 }
