@@ -24,9 +24,9 @@ export function welcomeText({ url, directory, live, refund, answer, verifierKey 
     [`Which conversation mentioned invoice ${storyInvoice}?`, `search '"${storyInvoice}"'`],
     [
       "Which tool calls failed today?",
-      "search --where span.kind=tool --where span.status=error --since 00:00",
+      "search --where step.kind=tool --where step.status=error --since 00:00",
     ],
-    ["How many tokens were used each day?", "count --group-by day --sum span.total_tokens"],
+    ["How many tokens were used each day?", "count --group-by day --sum step.total_tokens"],
     [`Why was refund ${storyRefund} made?`, `why ${refund}`],
     ["Why was the customer told that the parcel was lost? No causes were named.", `why ${answer}`],
   ];

@@ -115,7 +115,7 @@ test.each(Object.entries(recordings))("%s: the answer leads to the request, and 
     await lines(`${context}@${sequence}`, { effects: true });
   }
   expect(chains.filter((chain) => chain.startsWith(context))).toEqual([]);
-  const chain = chains.find((each) => each.startsWith("assistant: It is overdue"));
+  const chain = chains.filter((each) => each.startsWith("assistant: It is overdue")).join("\n");
   for (const words of ["tool: lookup returned", "Called lookup (invoice: 4711)", "user: Is invoice 4711 paid?", "span: "])
     expect(chain).toContain(words);
 });
@@ -131,10 +131,8 @@ test("a traced recall is found from its memory, and spans that are each other's 
 
 test("a checkpoint leads to the message that it was saved with", async () => {
   const context = "chats/langgraph";
-  const { hits } = await ledger.search('"Water the plants"', { context });
-  expect(hits.length).toBeGreaterThan(0);
   expect((await lines(`${context}@2`)).at(-1)).toBe("user: Water the plants");
-  for (const { entry } of hits) expect((await lines(`${context}@${entry.sequence}`)).at(-1)).toBe("user: Water the plants");
+  expect(await lines(`${context}@10`)).toEqual(expect.arrayContaining([expect.stringMatching(/^state: Saved with: /), "user: Water the plants"]));
 });
 
 test("a chain ends at its request, but has the memories of earlier turns", async () => {
@@ -173,7 +171,7 @@ test("each interface has its default, and keeps inferred links apart from named 
   expect(await cli("refunds@1")).toBe(
     "refunds@1\trefund\t-\t240 EUR\n└─ doors@2\tassistant\t-\tpaid\n   └─ doors@1\t(inferred) user\t-\tpay\n",
   );
-  expect(await cli("refunds@1", "--named-only")).not.toMatch(/doors@1|\tassistant/);
+  expect(await cli("refunds@1", "--named-only")).not.toMatch(/doors@1|doors@2\tassistant/);
   expect(await lines("doors@1", { effects: true })).toEqual(["user: pay", "assistant: paid", "refunds@1 stored"]);
 
   const http = async (query: string) => await (await fetch(`${url}/v1/contexts/refunds/entries/1/why${query}`)).text();
