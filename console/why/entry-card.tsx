@@ -74,7 +74,7 @@ export function EntryCard({
         )}
         {by !== "" && (
           <span class="why-author">
-            by <Text of={by} />
+            {role === undefined ? "by" : "stored by"} <Text of={by} />
           </span>
         )}
       </p>

@@ -52,7 +52,8 @@ export function WhyPage({
       <p class="muted">
         A solid arrow is a cause that the author named, which need not be the true reason or the only one.{" "}
         {!isNamedOnly && "A dashed arrow is inferred from the conversation or trace. "}
-        Effects that were erased, or that you may not read, are not listed.{" "}
+        Effects that were erased, or that you may not read, are not listed. This page shows the server's
+        answer; to check named causes, save the evidence below.{" "}
         <a href={whyLink(contextId, sequence) + (isNamedOnly ? "" : "?links=named")}>
           {isNamedOnly ? "Show inferred links too" : "Show only named causes"}
         </a>

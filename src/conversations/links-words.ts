@@ -30,7 +30,8 @@ export function wordsOfNode({ role, parts, causes }: LinkNode, lengthMax: number
 }
 
 function wordsOfPart(part: Part, tool: string | undefined, room: number): string {
-  if (part.kind === "call") return `Called ${part.name} (${wordsOfValue(part.arguments, room)})`.replace(/ \((?:\{\})?\)$/, "");
+  if (part.kind === "call")
+    return `Called ${part.name} (${wordsOfValue(part.arguments, room)})`.replace(/ \((?:\{\})?\)$/, "");
   if (part.kind === "file") return `File ${part.name ?? part.mediaType ?? ""}`;
   if (part.kind === "data") return `${part.label}: ${wordsOfValue(part.value, room)}`;
   if (part.kind !== "result") return part.text;

@@ -40,6 +40,7 @@ interface Thread {
 const distanceMax = 12;
 /** The results of `recall` in earlier turns that the first answer of a turn links to. */
 const earlierRecallsMax = 3;
+const repeatedTurnsMax = 5;
 
 export class ConversationLinks {
   /** The nodes of messages, in their order. */
@@ -89,7 +90,8 @@ export class ConversationLinks {
 
   /**
    * Returns a node for a framework's entry that brings no message, such as a checkpoint. It stands for the message before it, or
-   * for a later one that is among its `texts`: LangGraph saves a run's input before it becomes a message.
+   * for a later one that is among its `texts`: LangGraph saves a run's input before it becomes a message. It also links to the
+   * earlier turns that it repeats, since a search may have found it by their words.
    */
   stateAt(contextId: string, sequence: number, texts: ReadonlySet<string>): LinkNode | undefined {
     const isHeld = (node: LinkNode | undefined): boolean =>
@@ -99,7 +101,11 @@ export class ConversationLinks {
     const later = own.find((node) => node.sequence > sequence && isHeld(node));
     const message = isHeld(earlier) ? earlier : (later ?? earlier);
     if (message === undefined) return undefined;
-    const state: LinkNode = { ...message, sequence, role: "state", causes: [message], recalled: [] };
+    const answers = own.filter(
+      (node) => node.sequence < sequence && node.effects.length === 0 && isHeld(node),
+    );
+    const causes = [...new Set([message, ...answers.slice(-repeatedTurnsMax)])];
+    const state: LinkNode = { ...message, sequence, role: "state", causes, recalled: [] };
     this.#nodesAt(contextId, sequence).push(state);
     return state;
   }

@@ -95,7 +95,13 @@ async function fill(shop: Shop, clock: DemoClock, nowMs: number, stopping: Abort
 }
 
 async function lostParcelAnswer({ operator }: Shop): Promise<string> {
-  const [hit] = (await operator.search(`"${storyAnswer}"`, { prefix: "langgraph/", limit: 1 })).hits;
+  const [hit] = (
+    await operator.search(`"${storyAnswer}"`, {
+      prefix: "langgraph/",
+      where: { "meta.channel": "messages" },
+      limit: 1,
+    })
+  ).hits;
   if (hit === undefined) throw new Error("the demo has no answer about the lost parcel");
   return `${hit.context}@${hit.entry.sequence}`;
 }

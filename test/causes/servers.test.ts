@@ -1,5 +1,6 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
+import recalls from "../conversations/recorded-recalls.json";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
@@ -11,6 +12,26 @@ setDefaultTimeout(4 * patienceMs);
 
 function clientOf({ url }: InProcessServer): LedgerClient {
   return createLedgerClient({ url });
+}
+
+async function expectInferredLinks(writer: LedgerClient, reader: LedgerClient): Promise<void> {
+  const { entry } = await writer.append("memory", "note", "Ferns need full sun.");
+  await writer.appendBatch(
+    "openai/recall",
+    recalls["openai/recall"].map((each) => ({
+      ...each,
+      payload: each.payload.replace(/[\d-]{10}T[\d:.]+Z/, entry.time.toISOString()),
+    })),
+  );
+  const causes = await reader.why("openai/recall@4", { inferred: true });
+  expect(causes.entries.map(({ role, key }) => role ?? key).join(" ")).toBe(
+    "assistant tool assistant note user",
+  );
+  await until(
+    "the memory leads to the answer",
+    async () =>
+      (await reader.why(entry, { inferred: true, effects: true })).entries[2]?.text === "In full sun.",
+  );
 }
 
 test("on a file, walks agree with random graphs", async () => {
@@ -59,6 +80,7 @@ describePostgres("on two servers with one database", (database) => {
     await using first = await startInProcessServer(workerUrl, store);
     await using second = await startInProcessServer(workerUrl, store);
     await expectWalksAgreeWithGraphs([first, second].map(clientOf));
+    await expectInferredLinks(clientOf(first), clientOf(second));
   });
 });
 
@@ -73,4 +95,5 @@ test("on three nodes with two replicas, walks agree with random graphs", async (
       (await (await fetch(`${url}/metrics`)).text()).includes("\nconverge_ledger_members_placed 3\n"),
     );
   await expectWalksAgreeWithGraphs([a, b, c].map(clientOf));
+  await expectInferredLinks(clientOf(a), clientOf(c));
 });

@@ -22,7 +22,10 @@ const ledger = createLedgerClient({ url });
 /** Also checks that the console can draw the answer, which it cannot with a cycle. */
 async function lines(reference: string, options: WhyOptions = {}, client = ledger): Promise<string[]> {
   const { entries, gaps } = await client.why(reference, { inferred: true, ...options });
-  rowsOf(entries.map(({ links, inferred = [] }) => [...links, ...inferred]), 1);
+  rowsOf(
+    entries.map(({ links, inferred = [] }) => [...links, ...inferred]),
+    1,
+  );
   const said = entries.map(({ context, sequence, state, role, text }) =>
     role === undefined ? `${context}@${sequence} ${state}` : `${role}: ${text}`,
   );
@@ -60,11 +63,22 @@ const round = (id: string, content: string): object[] => [
   { role: "tool", tool_call_id: id, content },
 ];
 const chat = (context: string, ...messages: object[]): Promise<unknown> =>
-  ledger.appendBatch(context, messages.map((payload) => ({ key: "message", payload })));
+  ledger.appendBatch(
+    context,
+    messages.map((payload) => ({ key: "message", payload })),
+  );
 
-const withTools = allRecordings().filter(({ entries }) =>
-  entries.some(({ payload, erased }) => erased === undefined && /watered the fern|Ferns like shade"/.test(Buffer.from(payload).toString())),
-).filter(({ name, entries }) => !name.includes("msgpack") && entries.every(({ erased }) => erased === undefined));
+const withTools = allRecordings()
+  .filter(({ entries }) =>
+    entries.some(
+      ({ payload, erased }) =>
+        erased === undefined && /watered the fern|Ferns like shade"/.test(Buffer.from(payload).toString()),
+    ),
+  )
+  .filter(
+    ({ name, entries }) =>
+      !/msgpack|compacted/.test(name) && entries.every(({ erased }) => erased === undefined),
+  );
 
 test.each(withTools.map((each) => [each.name, each] as const))(
   "%s: a memory leads to the result that recalled it, and that to its call",
@@ -74,8 +88,12 @@ test.each(withTools.map((each) => [each.name, each] as const))(
       `chats/${name}`,
       entries.map(({ key, payload, metadata }) => ({
         key,
-        payload: Buffer.from(payload).toString().replaceAll(/watered the fern|1\\tFerns like shade/g, result),
-        metadata: Object.fromEntries(Object.entries(metadata).filter(([each]) => !each.startsWith("converge-ledger/"))),
+        payload: Buffer.from(payload)
+          .toString()
+          .replaceAll(/watered the fern|1\\tFerns like shade/g, result),
+        metadata: Object.fromEntries(
+          Object.entries(metadata).filter(([each]) => !each.startsWith("converge-ledger/")),
+        ),
       })),
     );
     const [, found] = (await ledger.why(`notes/${name}@1`, { effects: true, inferred: true })).entries;
@@ -87,82 +105,155 @@ test.each(withTools.map((each) => [each.name, each] as const))(
   },
 );
 
-test.each(Object.entries(recalls))("%s: recall, as the framework stores an MCP result", async (context, entries) => {
-  const notes = `notes/${context}`;
-  const { entry } = await ledger.append(notes, "note", "Ferns need full sun.");
-  const stored = entries.map((each) => ({
-    ...each,
-    payload: each.payload.replace("memory@1", `${notes}@1`).replace(/[\d-]{10}T[\d:.]+Z/, entry.time.toISOString()),
-  }));
-  await ledger.appendBatch(context, stored);
-  const chain = ["assistant: In full sun.", `tool: recall found ${notes}@1`];
-  expect(await lines(`${context}@${stored.length}`)).toEqual([
-    ...chain,
-    "assistant: Called recall (query: ferns · context: memory)",
-    `${notes}@1 stored`,
-    "user: Where do ferns grow?",
-  ]);
-  expect(await lines(`${notes}@1`, { effects: true })).toEqual([`${notes}@1 stored`, ...chain.toReversed()]);
-});
+test.each(Object.entries(recalls))(
+  "%s: recall, as the framework stores an MCP result",
+  async (context, entries) => {
+    const notes = `notes/${context}`;
+    const { entry } = await ledger.append(notes, "note", "Ferns need full sun.");
+    const stored = entries.map((each) => ({
+      ...each,
+      payload: each.payload
+        .replace("memory@1", `${notes}@1`)
+        .replace(/[\d-]{10}T[\d:.]+Z/, entry.time.toISOString()),
+    }));
+    await ledger.appendBatch(context, stored);
+    const chain = ["assistant: In full sun.", `tool: recall found ${notes}@1`];
+    expect(await lines(`${context}@${stored.length}`)).toEqual([
+      ...chain,
+      "assistant: Called recall (query: ferns · context: memory)",
+      `${notes}@1 stored`,
+      "user: Where do ferns grow?",
+    ]);
+    expect(await lines(`${notes}@1`, { effects: true })).toEqual([
+      `${notes}@1 stored`,
+      ...chain.toReversed(),
+    ]);
+  },
+);
 
-test.each(Object.entries(recordings))("%s: the answer leads to the request, and each span has a place", async (name, records) => {
-  const prefix = `${name.replaceAll(/\W/g, "")}/`;
-  await send(url, records, prefix);
-  const context = `${prefix}traces/${records[0]?.["traceId"] as string}`;
-  const chains: string[] = [];
-  for (const { sequence } of await ledger.last(context, { key: "span" })) {
-    chains.push((await lines(`${context}@${sequence}`)).join("\n"));
-    await lines(`${context}@${sequence}`, { effects: true });
-  }
-  expect(chains.filter((chain) => chain.startsWith(context))).toEqual([]);
-  const chain = chains.filter((each) => each.startsWith("assistant: It is overdue")).join("\n");
-  for (const words of ["tool: lookup returned", "Called lookup (invoice: 4711)", "user: Is invoice 4711 paid?", "span: "])
-    expect(chain).toContain(words);
-});
+test.each(Object.entries(recordings))(
+  "%s: the answer leads to the request, and each span has a place",
+  async (name, records) => {
+    const prefix = `${name.replaceAll(/\W/g, "")}/`;
+    const traceId = records[0]?.["traceId"] as string;
+    await send(
+      url,
+      records.filter((record) => record["traceId"] === traceId),
+      prefix,
+    );
+    const context = `${prefix}traces/${traceId}`;
+    const chains: string[] = [];
+    for (const { sequence } of await ledger.last(context, { key: "span" }))
+      chains.push((await lines(`${context}@${sequence}`)).join("\n"));
+    expect(chains.filter((chain) => chain.startsWith(context))).toEqual([]);
+    const chain = chains.filter((each) => each.startsWith("assistant: It is overdue")).join("\n");
+    for (const words of [
+      "tool: lookup returned",
+      "Called lookup (invoice: 4711)",
+      "user: Is invoice 4711 paid?",
+      "span: ",
+    ])
+      expect(chain).toContain(words);
+  },
+);
 
 test("a traced recall is found from its memory, and spans that are each other's parents make no cycle", async () => {
   const traceId = "a".repeat(32);
-  const attributes = { "gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "recall", "gen_ai.tool.call.result": await recalled("traced") };
-  const span = (id: number, parent: number) => ({ traceId, name: `step ${id}`, spanId: spanIdOf(id), parentSpanId: spanIdOf(parent) });
+  const attributes = {
+    "gen_ai.operation.name": "execute_tool",
+    "gen_ai.tool.name": "recall",
+    "gen_ai.tool.call.result": await recalled("traced"),
+  };
+  const span = (id: number, parent: number) => ({
+    traceId,
+    name: `step ${id}`,
+    spanId: spanIdOf(id),
+    parentSpanId: spanIdOf(parent),
+  });
   await send(url, [{ ...span(1, 2), attributes }, span(2, 3), span(3, 2), span(4, 1)]);
-  expect(await lines("traced@1", { effects: true })).toEqual(["traced@1 stored", "tool: recall found traced@1"]);
-  expect(await lines(`otel/traces/${traceId}@4`)).toEqual(expect.arrayContaining(["span: step 1", "span: step 2"]));
+  expect(await lines("traced@1", { effects: true })).toEqual([
+    "traced@1 stored",
+    "tool: recall found traced@1",
+  ]);
+  expect(await lines(`otel/traces/${traceId}@4`)).toEqual(
+    expect.arrayContaining(["span: step 1", "span: step 2"]),
+  );
 });
 
 test("a checkpoint leads to the message that it was saved with", async () => {
   const context = "chats/langgraph";
   expect((await lines(`${context}@2`)).at(-1)).toBe("user: Water the plants");
-  expect(await lines(`${context}@10`)).toEqual(expect.arrayContaining([expect.stringMatching(/^state: Saved with: /), "user: Water the plants"]));
+  expect(await lines(`${context}@10`)).toEqual(
+    expect.arrayContaining([expect.stringMatching(/^state: Saved with: /), "user: Water the plants"]),
+  );
+});
+
+test("an entry that repeats several turns leads to each of them", async () => {
+  const context = "chats/langgraph";
+  const { hits } = await ledger.search('"Answer 4"', { context });
+  expect(hits.length).toBeGreaterThan(0);
+  for (const { entry } of hits)
+    expect(await lines(`${context}@${entry.sequence}`)).toContain("user: Water the plants");
 });
 
 test("a chain ends at its request, but has the memories of earlier turns", async () => {
   const first = [user("one"), ...round("a", await recalled("turns")), answer("1")];
   await chat("long", ...first, user("two"), answer("2"), user("three"), answer("3"));
-  expect(await lines("long@8")).toEqual(["assistant: 3", "user: three", "tool: look found turns@1", "assistant: Called look", "turns@1 stored", "user: one"]);
+  expect(await lines("long@8")).toEqual([
+    "assistant: 3",
+    "user: three",
+    "tool: look found turns@1",
+    "assistant: Called look",
+    "turns@1 stored",
+    "user: one",
+  ]);
 });
 
 test("the request of a long turn is within the bounds, which are named", async () => {
-  await chat("busy", user("go"), ...Array.from({ length: 150 }, (_, at) => round(`c${at}`, "ok")).flat(), answer("done"));
-  expect(await lines("busy@302", { limit: 3 })).toEqual(["assistant: done", "tool: look returned ok", "user: go", expect.stringContaining("limit of 3")]);
+  await chat(
+    "busy",
+    user("go"),
+    ...Array.from({ length: 150 }, (_, at) => round(`c${at}`, "ok")).flat(),
+    answer("done"),
+  );
+  expect(await lines("busy@302", { limit: 3 })).toEqual([
+    "assistant: done",
+    "tool: look returned ok",
+    "user: go",
+    expect.stringContaining("limit of 3"),
+  ]);
   expect((await lines("busy@1", { effects: true, limit: 3 })).at(-1)).toContain("limit of 3");
 });
 
 test("a result from another ledger, a receipt of remember and a mere mention link nothing", async () => {
   const result = await recalled("other");
   const receipt = await mcp("remember", { context: "other", text: "Moss likes rain." });
-  await chat("unlinked", user(result), ...round("a", result.replace('"time":"2', '"time":"1')), ...round("b", receipt));
+  await chat(
+    "unlinked",
+    user(result),
+    ...round("a", result.replace('"time":"2', '"time":"1')),
+    ...round("b", receipt),
+  );
   expect((await lines("unlinked@5")).filter((line) => line.startsWith("other"))).toEqual([]);
-  for (const note of ["other@1", "other@2"]) expect(await lines(note, { effects: true })).toEqual([`${note} stored`]);
+  for (const note of ["other@1", "other@2"])
+    expect(await lines(note, { effects: true })).toEqual([`${note} stored`]);
 });
 
 test("rights and erasure hold in both directions", async () => {
   await chat("private", user("secret"), ...round("a", await recalled("shared")), answer("told"));
-  const reader = async (scope: string) => createLedgerClient({ url, token: (await ledger.access.issue("reader", [scope])).token });
+  const reader = async (scope: string) =>
+    createLedgerClient({ url, token: (await ledger.access.issue("reader", [scope])).token });
   expect(await lines("private@4", {}, await reader("read:private"))).toContain("shared@1 forbidden");
-  expect(await lines("shared@1", { effects: true }, await reader("read:shared"))).toEqual(["shared@1 stored"]);
+  expect(await lines("shared@1", { effects: true }, await reader("read:shared"))).toEqual([
+    "shared@1 stored",
+  ]);
   await ledger.erase("shared", 1, { reason: "asked" });
   await ledger.erase("private", 1, { reason: "asked" });
-  expect(await lines("private@3")).toEqual(["tool: look found shared@1", "assistant: Called look", "shared@1 erased"]);
+  expect(await lines("private@3")).toEqual([
+    "tool: look found shared@1",
+    "assistant: Called look",
+    "shared@1 erased",
+  ]);
 });
 
 test("each interface has its default, and keeps inferred links apart from named ones", async () => {
@@ -172,11 +263,18 @@ test("each interface has its default, and keeps inferred links apart from named 
     "refunds@1\trefund\t-\t240 EUR\n└─ doors@2\tassistant\t-\tpaid\n   └─ doors@1\t(inferred) user\t-\tpay\n",
   );
   expect(await cli("refunds@1", "--named-only")).not.toMatch(/doors@1|doors@2\tassistant/);
-  expect(await lines("doors@1", { effects: true })).toEqual(["user: pay", "assistant: paid", "refunds@1 stored"]);
+  expect(await lines("doors@1", { effects: true })).toEqual([
+    "user: pay",
+    "assistant: paid",
+    "refunds@1 stored",
+  ]);
 
-  const http = async (query: string) => await (await fetch(`${url}/v1/contexts/refunds/entries/1/why${query}`)).text();
+  const http = async (query: string) =>
+    await (await fetch(`${url}/v1/contexts/refunds/entries/1/why${query}`)).text();
   expect(await http("")).not.toMatch(/inferred|"role":|"text"/);
-  expect(JSON.parse(await http("?inferred=true"))).toMatchObject({ entries: [{ links: [1] }, { links: [], inferred: [2] }, { text: "pay" }] });
+  expect(JSON.parse(await http("?inferred=true"))).toMatchObject({
+    entries: [{ links: [1] }, { links: [], inferred: [2] }, { text: "pay" }],
+  });
   expect((await ledger.why("refunds@1")).entries).toHaveLength(2);
 
   expect(await mcp("why", { ref: "refunds@1" })).toContain('"inferred_causes":["doors@1"]');

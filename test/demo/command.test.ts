@@ -90,7 +90,7 @@ describe("a demo among the settings of a real ledger", () => {
     const search = printed("Which tool calls failed").map((word) =>
       word === "00:00" ? (days[29]?.[0] ?? "") : word,
     );
-    expect((await lines(...search)).join("\n")).toContain("execute_tool track_parcel · error: 503");
+    expect((await lines(...search)).join("\n")).toContain("track_parcel failed: 503");
   });
 
   test("the refund leads across three agents to a wrong fact, which has other effects", async () => {
