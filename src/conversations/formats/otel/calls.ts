@@ -61,7 +61,7 @@ export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Sp
     calls.push(call);
   }
   // A layer may lack the usage, or may not have seen the failure.
-  const weight = ({ tokens, isError }: Span): number => Number(tokens !== undefined || isError);
+  const weight = ({ tokens, isError }: Span): number => (tokens === undefined ? Number(isError) : 2);
   return calls.map((call) => call.sort((one, other) => weight(other) - weight(one)));
 }
 
@@ -85,17 +85,18 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
     );
   // Some providers give a tool call of a later answer the same id.
   if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
-  return layers.every(({ traceId }) => traceId !== span.traceId);
+  // One instrumentation sees an id again when a cache answers. A scope without a name may be any instrumentation.
+  return layers.every(({ traceId }) => traceId !== span.traceId && (overlaps || span.scope === ""));
 }
 
-/** Layers differ in whether input tokens include cached ones, and in the names of tools. */
+/** Layers differ in whether they count cached and reasoning tokens, and in the names of tools. */
 function agree(one: SpanFacts, other: SpanFacts): boolean {
   if (one.kind === "tool")
     return one.callId && other.callId ? one.callId === other.callId : one.tool === other.tool;
   if (one.tokens === undefined || other.tokens === undefined) return true;
   return (
-    one.tokens.output === other.tokens.output &&
-    (one.tokens.output > 0 || one.tokens.input === other.tokens.input)
+    one.tokens.input === other.tokens.input ||
+    (one.tokens.output === other.tokens.output && one.tokens.output > 0)
   );
 }
 
@@ -114,7 +115,8 @@ function nestedCalls<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>
     const sum = (side: "input" | "output"): number =>
       inner.reduce((total, [{ tokens }]) => total + (tokens?.[side] ?? 0), 0);
     const isSum = span.tokens?.input === sum("input") && span.tokens.output === sum("output");
-    const repeated = inner.findLast(([first]) => isSum || agree(first, span));
+    const mayRepeat = ({ kind, isError }: Span): boolean => kind === "tool" || !isError || span.isError;
+    const repeated = inner.findLast(([first]) => mayRepeat(first) && (isSum || agree(first, span)));
     const call = repeated ?? [span];
     if (repeated === undefined) calls.push(call);
     else repeated.push(span);

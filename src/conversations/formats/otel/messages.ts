@@ -70,7 +70,7 @@ function* runActions(transcript: Transcript, spans: readonly Span[]): Generator<
     if (span.isError && !explained.has(span.traceId)) ending.push(noticeOf(errorOf(span, [contents]), true));
     yield [span.startNs, () => transcript.addInput(said(contents.input, "user"), place)];
     for (const message of ending)
-      yield [span.endNs, () => transcript.add(message, { ...place, timeNs: span.endNs })];
+      yield [span.endNs, () => transcript.addAnswer(message, { ...place, timeNs: span.endNs })];
   }
 }
 
@@ -98,21 +98,26 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
     responseId: fact("callId"),
   };
   const layers = call.map((layer) => contentsOf(layer, layer.logs));
-  const failure = span.isError ? noticeOf(errorOf(span, layers), true).parts : [];
+  const failure = call.some(({ isError }) => isError) ? noticeOf(errorOf(span, layers), true).parts : [];
   if (span.kind === "embedding")
     return transcript.add(
-      { role: "system", parts: span.isError ? failure : noticeOf("Embedding").parts },
+      { role: "system", parts: failure.length > 0 ? failure : noticeOf("Embedding").parts },
       facts,
     );
   const fullest = (side: "input" | "output"): readonly Message[] =>
-    layers.map((layer) => layer[side].messages).toSorted((one, other) => weightOf(other) - weightOf(one))[0] ?? [];
+    layers
+      .map((layer) => layer[side].messages)
+      .toSorted((one, other) => weightOf(other) - weightOf(one))[0] ?? [];
   const shown = (message: Message): Message =>
     message.role === "user" && message.parts.length === 0
       ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
       : message;
   transcript.addInput(fullest("input").map(shown), place);
   const parts: Part[] = [...fullest("output").flatMap((message) => message.parts), ...failure];
-  transcript.add({ role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts }, facts);
+  transcript.addAnswer(
+    { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
+    facts,
+  );
 }
 
 /** A layer that records no contents may still have the roles and the names of tools. */

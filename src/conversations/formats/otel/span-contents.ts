@@ -90,7 +90,11 @@ function inputMessages(attributes: JsonObject): Message[] {
   const prompt = decoded(attributes["ai.prompt"]);
   const call = isJsonObject(prompt) ? prompt : {};
   const request = asObject(decoded(attributes["gcp.vertex.agent.llm_request"]));
-const instructions = partsOf(decoded(attributes["gen_ai.system_instructions"]) ?? call["system"] ?? objectAt(request, "config")["system_instruction"]);
+  const instructions = partsOf(
+    decoded(attributes["gen_ai.system_instructions"]) ??
+      call["system"] ??
+      objectAt(request, "config")["system_instruction"],
+  );
   const messages = messagesOf(
     attributes["gen_ai.input.messages"] ??
       attributes["ai.prompt.messages"] ??

@@ -64,8 +64,8 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const { record, attributes } = span;
   const fields = new Map(fieldsOfSpan(span));
   // ADK adds a span for the joined results of parallel calls.
-const isMerged = fields.get("span.tool") === "(merged tools)";
-const kind = isMerged ? "other" : (fields.get("span.kind") ?? "");
+  const isMerged = fields.get("span.tool") === "(merged tools)";
+  const kind = isMerged ? "other" : (fields.get("span.kind") ?? "");
   const [input, output] = [fields.get("span.input_tokens"), fields.get("span.output_tokens")];
   const cached = amountOf(attributes, cachedTokenNames);
   const endNs = nanosecondsOf(scalarText(record["endTimeUnixNano"]));

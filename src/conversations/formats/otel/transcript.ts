@@ -18,6 +18,8 @@ export class Transcript {
   readonly #seen = new Map<string, { readonly count: number; readonly at: number }>();
   readonly #withoutSpan = new OpenCalls();
   readonly #withoutValue = new OpenCalls();
+  /** The indexes of the answers of traced calls. */
+  readonly #answers = new Set<number>();
   #lastAnswerAt = -1;
 
   constructor(messages: PlacedMessage[]) {
@@ -32,37 +34,49 @@ export class Transcript {
       counts.set(key, count);
       return count > (this.#seen.get(key)?.count ?? 0);
     };
-    const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
-    let answerAt: number | undefined;
-    let hasNewCalls = false;
-    for (const [at, message] of history.entries()) {
-      const { role } = message;
+    const read = history.map((message) => {
       const keys = keysOf(message);
-      const unseen = new Set(
-        (role === "assistant" ? [...new Set(keys.flat())] : keys.flat()).filter(isUnseen),
-      );
-      const isLatest = at > lastAnswer;
+      const unseen = new Set(countedKeys(message, keys).filter(isUnseen));
+      const last = keys.at(-1)?.at(-1) ?? "";
+      const at = unseen.has(last) ? -1 : (this.#seen.get(last)?.at ?? -1);
+      // An example in a prompt is no answer of a traced call.
+      return {
+        ...message,
+        keys,
+        unseen,
+        answerAt: message.role === "assistant" && this.#answers.has(at) ? at : undefined,
+      };
+    });
+    const lastAnswer = read.findLastIndex(({ role }) => role === "assistant");
+    const lastKnown = read.findLastIndex(({ answerAt }) => answerAt !== undefined);
+    let hasNewCalls = false;
+    for (const [at, { role, keys, unseen, ...message }] of read.entries()) {
       const parts = message.parts.filter((part, nth) => {
         const own = keys[nth] ?? [];
         if (part.kind === "result") {
-          const request =
-            isLatest || hasNewCalls ? this.#withoutValue.take(callKeysOf(part.callId, part.name)) : undefined;
+          const isOpen = at > lastAnswer || hasNewCalls;
+          const request = isOpen ? this.#withoutValue.take(callKeysOf(part.callId, part.name)) : undefined;
           if (request !== undefined) this.#answer(request, part, place);
           // A result stands alone only if the history was trimmed between it and its call.
           if (request !== undefined || part.callId === "" || this.#seen.has(`call ${part.callId}`))
             return false;
         }
+        // A program may add documents to a question when it is asked, and keep it in the history without them.
+        if (role === "user" && at < lastKnown) return false;
         if (own.every((key) => unseen.has(key))) return true;
-        return (
-          role === "user" && isLatest && part.kind !== "result" && this.#isSaidAgain(own, answerAt, place)
-        );
+        if (role !== "user" || at < lastAnswer || part.kind === "result") return false;
+        const answerAt = read[lastAnswer]?.answerAt;
+        return (answerAt !== undefined || at === read.length - 1) && this.#isSaidAgain(own, answerAt, place);
       });
-      const isNews = parts.some(({ kind }) => kind !== "reasoning");
-      if (isNews) this.add({ role, parts }, place);
-      if (role !== "assistant") continue;
-      hasNewCalls = parts.some(({ kind }) => kind === "call");
-      answerAt = this.#seen.get(keys.flat().at(-1) ?? "")?.at;
+      if (parts.some(({ kind }) => kind !== "reasoning")) this.add({ role, parts }, place);
+      if (role === "assistant") hasNewCalls = parts.some(({ kind }) => kind === "call");
     }
+  }
+
+  /** Adds the answer of a traced call. */
+  addAnswer(message: Message, place: Place): void {
+    if (!message.parts.some(isFailure)) this.#answers.add((this.#lastAnswerAt = this.#messages.length));
+    this.add(message, place);
   }
 
   /** Adds a message that is new. A tool call without an id gets one, so that its result can name it. */
@@ -78,10 +92,8 @@ export class Transcript {
     this.#messages.push({ ...place, role: message.role, parts });
     this.#withoutSpan.put(requests);
     this.#withoutValue.put(requests);
-    const keys = keysOf(message).flat();
-    for (const key of message.role === "assistant" ? new Set(keys) : keys)
+    for (const key of countedKeys(message, keysOf(message)))
       this.#seen.set(key, { count: (this.#seen.get(key)?.count ?? 0) + 1, at });
-    if (message.role === "assistant" && !parts.some(isFailure)) this.#lastAnswerAt = at;
   }
 
   /** Adds the result of a tool's span, and its call unless a model has asked for it. A later input may bring a missing value. */
@@ -122,6 +134,10 @@ export class Transcript {
 
 function isFailure(part: Part): boolean {
   return "isError" in part && part.isError === true;
+}
+
+function countedKeys({ role }: Message, keys: readonly string[][]): string[] {
+  return role === "assistant" ? [...new Set(keys.flat())] : keys.flat();
 }
 
 /** Returns the keys of each part. A part is known if one of them is. A history may join the texts of an answer, and drop its reasoning. */

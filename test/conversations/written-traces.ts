@@ -1,0 +1,76 @@
+/**
+ * Spans for what no recording has, laid out in contexts by the server's own code.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { splitValue } from "../../src/client/split-value.ts";
+import type { Message } from "../../src/conversations/message.ts";
+import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { layOut, listingsOf } from "../../src/otel/layout.ts";
+import { Outcome } from "../../src/otel/outcome.ts";
+import { traces } from "../../src/otel/schema.ts";
+
+export interface WrittenSpan {
+  readonly trace?: number;
+  /** Also its start, in milliseconds. */
+  readonly id: number;
+  readonly end?: number;
+  readonly parent?: number;
+  readonly service?: string;
+  readonly scope?: string;
+  readonly error?: string;
+  readonly attributes?: Record<string, unknown>;
+}
+
+const hex = (number: number, digits: number): string => number.toString(16).padStart(digits, "0");
+export const traceContext = (trace: number, prefix = "otel/"): string => `${prefix}traces/${hex(trace, 32)}`;
+
+export async function storedSpans(
+  spans: readonly WrittenSpan[],
+  prefix = "otel/",
+): Promise<Map<string, Entry[]>> {
+  const resourceSpans = spans.map(
+    ({ trace = 1, id, end = id, parent, service = "shop", scope = "app", error, attributes }) => {
+      const span = {
+        traceId: hex(trace, 32),
+        spanId: hex(id, 16),
+        parentSpanId: parent && hex(parent, 16),
+        name: "span",
+        startTimeUnixNano: `${id}000000`,
+        endTimeUnixNano: `${end}500000`,
+        status: error && { code: 2, message: error },
+        attributes,
+      };
+      return {
+        resource: { attributes: { "service.name": service } },
+        scopeSpans: [{ scope: { name: scope }, spans: [span] }],
+      };
+    },
+  );
+  const steps = layOut({ resourceSpans }, traces, prefix, new Outcome(), Infinity);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  const contexts = new Map<string, Entry[]>();
+  for (const { contextId, items } of [...step.value, ...listingsOf(step.value)]) {
+    const entries: Entry[] = [];
+    for (const item of items)
+      for await (const { key, payload, metadata } of splitValue({ key: item.key, payload: item.payload }))
+        entries.push(create(EntrySchema, { key, payload, metadata, sequence: BigInt(entries.length + 1) }));
+    contexts.set(contextId, entries);
+  }
+  return contexts;
+}
+
+/** Returns a line for each part. */
+export function linesOf(messages: readonly Message[]): string[] {
+  const decoder = new TextDecoder();
+  return messages.flatMap(({ role, parts }) =>
+    parts.map((part) => {
+      if (part.kind === "call") return `call ${part.name} ${decoder.decode(part.arguments)}`;
+      if (part.kind === "result") return `${part.isError ? "error" : "result"} ${decoder.decode(part.value)}`;
+      return `${part.kind === "text" ? role : part.kind}: ${"text" in part ? part.text : ""}`;
+    }),
+  );
+}
