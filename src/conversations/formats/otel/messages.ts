@@ -27,9 +27,14 @@ export function spansOfConversation(id: string, traces: readonly Trace[]): Span[
   );
 }
 
-/** Returns each message once, in order. Takes the result of {@link spansOfConversation}. */
 export function messagesOfSpans(spans: readonly Span[]): PlacedMessage[] {
   const messages: PlacedMessage[] = [];
+  Array.from(collectMessages(spans, messages));
+  return messages;
+}
+
+/** Adds each message once, in order, and yields after each call. Takes the result of {@link spansOfConversation}. */
+export function* collectMessages(spans: readonly Span[], messages: PlacedMessage[]): Generator<void> {
   const main = new Transcript(messages);
   // A model that a tool calls has a history of its own.
   const transcripts = new Map<string | undefined, Transcript>([[undefined, main]]);
@@ -47,8 +52,7 @@ export function messagesOfSpans(spans: readonly Span[]): PlacedMessage[] {
   for (const [, act] of [...runActions(main, spans), ...actions].toSorted(([one], [other]) =>
     Number(one - other),
   ))
-    act();
-  return messages;
+    yield act();
 }
 
 /** The outermost span of an agent or chain tells what was said if no model is traced, and a failure that no call explains. */

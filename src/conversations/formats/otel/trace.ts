@@ -38,6 +38,13 @@ export interface Trace {
 }
 
 export function traceOf(contextId: string, entries: Iterable<Entry>): Trace {
+  const reader = traceReader(contextId);
+  for (const entry of entries) reader.add(entry);
+  return reader.trace();
+}
+
+/** Parses each entry when it is added, so a caller can pause between entries. */
+export function traceReader(contextId: string): { add(entry: Entry): void; trace(): Trace } {
   const records = { span: [] as PlacedRecord[], log: [] as PlacedRecord[] };
   const add = ({ key, payload, sequence, alsoIn, timeNs }: StoredValue): Outcome => {
     if (key !== "span" && key !== "log") return "foreign";
@@ -47,9 +54,16 @@ export function traceOf(contextId: string, entries: Iterable<Entry>): Trace {
   };
   const unlimited = { entries: Infinity, bytes: Infinity };
   const reader = new ConversationReader(() => ({ add, history: () => ({ messages: [] }) }), unlimited);
-  for (const entry of entries) reader.add(entry);
-  const { erased, unreadable } = reader.conversation();
+  const trace = (): Trace => {
+    const { erased, unreadable } = reader.conversation();
+    return { contextId, erased, unreadable, ...arranged(records) };
+  };
+  return { add: (entry) => reader.add(entry), trace };
+}
 
+function arranged(
+  records: Record<"span" | "log", readonly PlacedRecord[]>,
+): Pick<Trace, "spans" | "conversations"> {
   const logs = Map.groupBy(records.log, ({ record }) => firstText(record["spanId"]) ?? "");
   const parsed = records.span.map((record): Span => {
     const facts = factsOf(record, record.timeNs);
@@ -61,7 +75,7 @@ export function traceOf(contextId: string, entries: Iterable<Entry>): Trace {
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   const conversations = [...new Set([...spans, ...records.log].flatMap((record) => listedIn(record) ?? []))];
   inheritConversations(spans, [...spans, ...records.log].map(namedBy));
-  return { contextId, spans, conversations, erased, unreadable };
+  return { spans, conversations };
 }
 
 /** Returns the first user that a span names. */

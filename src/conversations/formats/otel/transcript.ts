@@ -58,7 +58,8 @@ export class Transcript {
           const request = isOpen ? this.#withoutValue.take(callKeysOf(part.callId, part.name)) : undefined;
           if (request !== undefined) this.#answer(request, part, place);
           // A result stands alone only if the history was trimmed between it and its call.
-          if (request !== undefined || part.callId === "" || this.#seen.has(`call ${part.callId}`))
+          const call = `call ${part.callId}`;
+          if (request !== undefined || part.callId === "" || counts.has(call) || this.#seen.has(call))
             return false;
         }
         // A program may add documents to a question when it is asked, and keep it in the history without them.
