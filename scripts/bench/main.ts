@@ -22,6 +22,7 @@ import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
 import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
+import { appendAgainstOlder } from "./rows/append-against-older.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
@@ -34,6 +35,7 @@ import { appendStream } from "./rows/append-stream.ts";
 import { client } from "./rows/client.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
+import { conversationsList, conversationsRead } from "./rows/conversations.ts";
 import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
 import { langgraphRows } from "./rows/langgraph.ts";
@@ -59,6 +61,9 @@ const rows: readonly Row[] = [
   ...agentRows,
   search,
   why,
+  conversationsList,
+  conversationsRead,
+  appendAgainstOlder,
   appendConnect,
   appendGrpc,
   appendStream,
@@ -99,15 +104,16 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
+  --older-server FILE  row append-against-older: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
   --failovers N      rows cluster-failover (for each timing), postgres-failover and -pause: how many faults; default 5
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
-  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries; default 100000
+  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; default 10
-  --turns N          rows python-langgraph and python-langgraph-chat: turns of the thread; default 1000, with --report 300
+  --turns N          rows python-langgraph, python-langgraph-chat and conversations-read: turns of the thread; default 1000, with --report 300
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
@@ -121,6 +127,7 @@ export async function main(): Promise<number> {
     allowPositionals: true,
     options: {
       server: { type: "string", default: join(import.meta.dir, "../../dist/converge-ledger") },
+      "older-server": { type: "string" },
       dir: { type: "string", default: tmpdir() },
       rounds: { type: "string", default: "3" },
       seconds: { type: "string", default: "2" },
@@ -175,6 +182,7 @@ export async function main(): Promise<number> {
   const bench = {
     scratch: scratch.path,
     server,
+    olderServer: values["older-server"],
     load: needsLoad && Bun.which("gcc") !== null ? await buildLoad(scratch.path) : "",
     rounds: Number(values.rounds),
     seconds: Number(values.seconds),

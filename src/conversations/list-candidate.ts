@@ -7,22 +7,14 @@
 import { LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
-import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { ConversationPort } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import type { ReadLimits } from "./formats/conversation-reader.ts";
-import { identify } from "./members.ts";
+import { cannotMatch, type Filters } from "./list-rejection.ts";
 import { readConversation } from "./read-conversation.ts";
 import type { ScanReader } from "./scan-reader.ts";
 import { type Summary, summaryOf } from "./summary.ts";
-
-/** An empty text matches all. */
-export interface Filters {
-  readonly user: string;
-  readonly source: string;
-  readonly failed: boolean;
-}
 
 /** Neither field: the context is not listed. */
 export interface Verdict {
@@ -36,8 +28,6 @@ interface Reading {
   readonly isCut: boolean;
 }
 
-/** The frameworks name the user in one of their first entries, if at all. */
-const userEntries = 4;
 const listLimits: ReadLimits = { entries: limits.summaryEntriesMax, bytes: limits.summaryBytesMax };
 
 /** Throws only what ends the whole call. */
@@ -64,22 +54,10 @@ function gapOf(id: string, problem: string): Verdict {
   return { gap: `${quote(id)} may be a conversation that belongs in the list: ${problem}` };
 }
 
-async function isRejectedEarly(reader: ScanReader, id: string, { user, source }: Filters): Promise<boolean> {
-  if (tracePrefixOf(id) !== undefined) {
-    const firstRecords = shortPort(reader, (contextId) => tracePrefixOf(contextId) !== undefined);
-    const identity = await identify(firstRecords, id);
-    return identity !== undefined && (identity.id !== id || (source !== "" && identity.source !== source));
-  }
-  if (user === "" && source === "") return false;
-  const port = shortPort(
-    reader,
-    (contextId, { key, sequence }) => contextId === id && (key === "trace" || sequence >= userEntries),
-  );
-  const { summary } = await readUpTo(reader, id, listLimits, port);
-  if (summary === undefined) return false;
-  // Later entries may show that plain messages belong to a framework.
-  const isOtherSource = source !== "" && summary.source !== source && summary.source !== "plain";
-  return isOtherSource || (user !== "" && summary.user !== "" && summary.user !== user);
+async function isRejectedEarly(reader: ScanReader, id: string, filters: Filters): Promise<boolean> {
+  const port = new CutPort(reader, listLimits);
+  // The full read meets the same failure, and can tell what it means.
+  return (await cannotMatch(port, id, filters).catch(() => false)) && !port.isCut;
 }
 
 /** Returns undefined if the entries that were not read may decide. */
@@ -91,46 +69,45 @@ function matches({ summary, isCut }: Reading, { user, source, failed }: Filters)
   return summary.problem === "" ? false : undefined;
 }
 
-async function readUpTo(
-  reader: ScanReader,
-  id: string,
-  max: ReadLimits,
-  source: ConversationPort = reader,
-): Promise<Reading> {
-  const counted = new Map<string, bigint>();
-  let [entries, bytes, isCut] = [0, 0, false];
-  const port: ConversationPort = {
-    contexts: (prefix) => source.contexts(prefix),
-    async *entries(contextId, after) {
-      if (isCut && !counted.has(contextId)) return;
-      for await (const entry of source.entries(contextId, after)) {
-        if (entry.sequence > (counted.get(contextId) ?? 0n)) {
-          isCut ||= (entries += 1) > max.entries || (bytes += sizeOf(entry)) > max.bytes;
-          if (isCut) return;
-          counted.set(contextId, entry.sequence);
-        }
-        yield entry;
-      }
-    },
-  };
+async function readUpTo(reader: ScanReader, id: string, max: ReadLimits): Promise<Reading> {
+  const port = new CutPort(reader, max);
   const conversation = await readConversation(port, id, reader.options);
   const summary = conversation && summaryOf(conversation);
-  const problem = `it is large, and only its first ${entries - 1} entries were read`;
+  const { isCut, count } = port;
+  const problem = `it is large, and only its first ${count} entries were read`;
   const hasMessages = (conversation?.messages.length ?? 0) > 0;
   return { summary: isCut && summary ? { ...summary, problem } : summary, hasMessages, isCut };
 }
 
-function shortPort(
-  port: ConversationPort,
-  isLast: (contextId: string, entry: Entry) => boolean,
-): ConversationPort {
-  return {
-    contexts: (prefix) => port.contexts(prefix),
-    async *entries(contextId, after) {
-      for await (const entry of port.entries(contextId, after)) {
-        yield entry;
-        if (isLast(contextId, entry)) return;
+/** Gives no further entries once it has reached a limit. */
+class CutPort implements ConversationPort {
+  isCut = false;
+  count = 0;
+  #bytes = 0;
+  readonly #source: ConversationPort;
+  readonly #max: ReadLimits;
+  /** By context: the last entry that was given. */
+  readonly #given = new Map<string, bigint>();
+
+  constructor(source: ConversationPort, max: ReadLimits) {
+    this.#source = source;
+    this.#max = max;
+  }
+
+  contexts(prefix: string): AsyncIterable<string> {
+    return this.#source.contexts(prefix);
+  }
+
+  async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
+    if (this.isCut && !this.#given.has(contextId)) return;
+    for await (const entry of this.#source.entries(contextId, after)) {
+      if (entry.sequence > (this.#given.get(contextId) ?? 0n)) {
+        this.isCut ||= this.count === this.#max.entries || (this.#bytes += sizeOf(entry)) > this.#max.bytes;
+        if (this.isCut) return;
+        this.count += 1;
+        this.#given.set(contextId, entry.sequence);
       }
-    },
-  };
+      yield entry;
+    }
+  }
 }

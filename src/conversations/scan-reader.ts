@@ -8,6 +8,7 @@ import { quote } from "../core/errors.ts";
 import { shares } from "../core/memory-shares.ts";
 import { refused } from "../core/reasons.ts";
 import { checkContextId } from "../core/validate.ts";
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
@@ -24,6 +25,13 @@ export interface ConversationCall extends ScanCall {
   readonly ledger: LedgerApi;
 }
 
+interface OpenContext {
+  readonly entries: Entry[];
+  readonly rest: AsyncIterator<Entry>;
+  /** The read that is running. It stays once it has found the end, or has failed. */
+  next?: Promise<boolean> | undefined;
+}
+
 const holdStepBytes = 256 * 1024;
 
 export class ScanReader implements Disposable {
@@ -38,8 +46,7 @@ export class ScanReader implements Disposable {
     pause: () => (this.slot.mustPause ? this.slot.pause() : undefined),
   };
   readonly #port: ConversationPort;
-  /** By context: the last entry that is counted in `#bytes`. */
-  readonly #counted = new Map<string, bigint>();
+  readonly #contexts = new Map<string, OpenContext>();
   #bytes = 0;
   #heldBytes = 0;
 
@@ -55,27 +62,43 @@ export class ScanReader implements Disposable {
     return this.#port.contexts(prefix);
   }
 
-  /** The entries count as held until `release`. */
-  async *entries(contextId: string, after: bigint): ReturnType<ConversationPort["entries"]> {
-    for await (const entry of this.#port.entries(contextId, after)) {
+  /** Each entry is read once, and held until `release`. */
+  async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
+    const context = this.#contexts.get(contextId) ?? {
+      entries: [],
+      rest: this.#port.entries(contextId, 0n)[Symbol.asyncIterator](),
+    };
+    this.#contexts.set(contextId, context);
+    for (
+      let at = 0;
+      at < context.entries.length || (await (context.next ??= this.#readNext(context)));
+      at++
+    ) {
       if (this.slot.mustPause) await this.slot.pause();
-      if (entry.sequence > (this.#counted.get(contextId) ?? 0n)) {
-        this.#counted.set(contextId, entry.sequence);
-        this.#bytes += sizeOf(entry);
-      }
-      if (this.#bytes > this.#heldBytes)
-        this.slot.hold("value", (this.#heldBytes = this.#bytes + holdStepBytes));
-      yield entry;
+      const entry = context.entries[at];
+      if (entry !== undefined && entry.sequence > after) yield entry;
     }
   }
 
+  async #readNext(context: OpenContext): Promise<boolean> {
+    const next = await context.rest.next();
+    if (next.done === true) return false;
+    this.#bytes += sizeOf(next.value);
+    if (this.#bytes > this.#heldBytes)
+      this.slot.hold("value", (this.#heldBytes = this.#bytes + holdStepBytes));
+    context.entries.push(next.value);
+    context.next = undefined;
+    return true;
+  }
+
   release(): void {
-    this.#counted.clear();
+    this.#contexts.clear();
     this.#bytes = this.#heldBytes = 0;
     this.slot.hold("value", 0);
   }
 
   [Symbol.dispose](): void {
+    this.#contexts.clear();
     this.slot[Symbol.dispose]();
   }
 }
@@ -99,7 +122,10 @@ export async function* streamConversation(
       },
     );
   }
-  reader.slot.onEndWhileWaiting(() => responses.return());
+  reader.slot.onEndWhileWaiting(() => {
+    responses.return();
+    reader[Symbol.dispose]();
+  });
   for (const response of responses) {
     if (response.summary?.problem === "") response.summary.problem = unansweredGaps(reader).join("; ");
     reader.slot.waitForClient();

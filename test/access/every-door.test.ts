@@ -31,9 +31,9 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|Search|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|ListConversations|Search|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -77,6 +77,8 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "POST /v1/search": { "POST /v1/search": "read:*" },
   "GET /v1/entries": { "GET /v1/entries": "read:*", "GET /v1/entries?context=c": "read:c" },
   "GET /v1/count": { "GET /v1/count": "read:*", "GET /v1/count?context=c": "read:c" },
+  "GET /v1/conversations": { "GET /v1/conversations": "read:*" },
+  "GET /v1/conversations/{context}": { "GET /v1/conversations/c": "read:c" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },
   "GET /v1/overview/preview": { "GET /v1/overview/preview?context=c": "read:c" },
@@ -178,7 +180,7 @@ for (const method of services.flatMap(({ methods }) => methods))
 
 /** The one request that all methods get makes no sense to some. */
 const pastTheGuard =
-  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|CONSUMER_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
+  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|CONSUMER_NOT_FOUND|CONVERSATION_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
 
 async function firstAnswer(transport: Transport, method: DescMethod, token: string): Promise<string> {
   const isAppend = method.name.startsWith("Append");
@@ -231,8 +233,8 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         };
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...ping });
         await answer.body?.cancel();
-        // This server has no witnesses, and is none.
-        const allowed = /add-checkpoint|witness|cosigned/.test(request) ? 404 : 200;
+        // This server has no witnesses, is none, and has no conversation.
+        const allowed = /add-checkpoint|witness|cosigned|conversations\/c/.test(request) ? 404 : 200;
         expect(answer.ok ? 200 : answer.status).toBe({ allowed, SCOPE_MISSING: 403 }[expected] ?? 401);
         expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);
         expect(answer.headers.get("access-control-allow-origin")).toBe(origin);

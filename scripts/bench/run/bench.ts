@@ -7,6 +7,8 @@ export interface Bench {
   readonly scratch: string;
   /** The command that starts our server, without arguments. */
   readonly server: readonly string[];
+  /** The executable of an earlier release. */
+  readonly olderServer?: string | undefined;
   /** The built load generator. A row that uses it must need gcc. */
   readonly load: string;
   /** How often a pair of measurements is repeated. */

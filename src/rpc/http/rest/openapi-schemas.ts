@@ -285,6 +285,13 @@ export const schemas = {
         items: whole,
         description: "Its causes, or its effects, as positions in entries.",
       },
+      inferred: {
+        type: "array",
+        items: whole,
+        description: "Like links, for those that no author has named.",
+      },
+      role: { ...text, description: "With inferred=true, of an entry of a conversation." },
+      text: { ...text, description: "With a role: the message, tool call or result in words." },
       more: { type: "boolean", description: "True if a bound may have cut off further links." },
       key: text,
       time,

@@ -1,0 +1,129 @@
+import { AIMessage, type BaseMessage, HumanMessage } from "@langchain/core/messages";
+import { emptyCheckpoint, uuid6 } from "@langchain/langgraph-checkpoint";
+import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
+import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { reservedMetadataPrefix } from "../../../src/core/entry.ts";
+import { readRecording } from "../../../test/console/recording.ts";
+import type { Line } from "../line.ts";
+import { alternate } from "../measure/alternate.ts";
+import { median } from "../measure/statistics.ts";
+import { startLedger } from "../peers/ledger.ts";
+import type { Row } from "../run/bench.ts";
+import { updateLogOfLogs } from "./agents/ledger-state.ts";
+
+const callsPerTurn = 9;
+const pageSize = 20;
+const entriesEach = 12;
+const fillsAtOnce = 64;
+
+/** The first page of the list must not cost more in a larger ledger. */
+export const conversationsList: Row = {
+  name: "conversations-list",
+  needs: [],
+  onRequest: true,
+  run: async (bench): Promise<readonly Line[]> => {
+    const [many, few] = [bench.agentContexts, Math.max(pageSize, Math.round(bench.agentContexts / 100))];
+    await using large = await startLedger(bench);
+    await using small = await startLedger(bench);
+    const [ofMany, ofFew] = [createLedgerClient({ url: large.url }), createLedgerClient({ url: small.url })];
+    await fill(ofMany, many);
+    await fill(ofFew, few);
+    for (const ledger of [large, small]) await updateLogOfLogs(ledger);
+    const pageMs = (client: LedgerClient) => (): Promise<number> =>
+      medianMs(pageSize, async () => (await client.conversations({ limit: pageSize })).conversations.length);
+    const { ours, theirs, ratio } = await alternate(bench.rounds, pageMs(ofMany), pageMs(ofFew));
+    const beganMs = performance.now();
+    const { gaps } = await ofMany.conversations({ user: "nobody", byId: true });
+    if (gaps.length > 0) throw new Error(`the list has gaps: ${gaps.join("; ")}`);
+    return [
+      {
+        what: `the first page of conversations among ${many.toLocaleString("en")}`,
+        ours: { value: ours, unit: "ms" },
+        against: { name: `among ${few.toLocaleString("en")}`, value: theirs, unit: "ms" },
+        bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 2, aim: 1.2 },
+      },
+      {
+        what: "searching them all for a user",
+        ours: { value: (performance.now() - beganMs) / 1000, unit: "s" },
+      },
+    ];
+  },
+};
+
+/** Reading must take time in proportion to the turns. */
+export const conversationsRead: Row = {
+  name: "conversations-read",
+  needs: [],
+  onRequest: true,
+  run: async (bench): Promise<readonly Line[]> => {
+    await using ledger = await startLedger(bench);
+    const client = createLedgerClient({ url: ledger.url });
+    const [long, short] = [bench.turns, Math.ceil(bench.turns / 10)];
+    for (const turns of [long, short]) await storeThread(client, turns);
+    const turnUs = (turns: number) => async (): Promise<number> =>
+      (1000 * (await medianMs(turns, async () => (await client.conversation(`threads/${turns}`)).turns))) /
+      turns;
+    const { ours, theirs, ratio } = await alternate(bench.rounds, turnUs(long), turnUs(short));
+    return [
+      {
+        what: `reading a LangGraph thread of ${long.toLocaleString("en")} turns, for each turn`,
+        ours: { value: ours, unit: "µs" },
+        against: { name: `of ${short} turns`, value: theirs, unit: "µs" },
+        bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 1.5, aim: 1 },
+      },
+    ];
+  },
+};
+
+/** Stores the beginnings of recorded conversations, of each framework in turn. */
+async function fill(client: LedgerClient, count: number): Promise<void> {
+  const batches = ["langgraph", "openai-agents", "adk", "langgraph-python"].map((name) =>
+    readRecording(name)
+      .entries.slice(0, entriesEach)
+      .map(({ key, payload, metadata }) => {
+        const own = Object.entries(metadata).filter(([each]) => !each.startsWith(reservedMetadataPrefix));
+        return { key, payload, metadata: Object.fromEntries(own) };
+      }),
+  );
+  let next = 0;
+  const lane = async (): Promise<void> => {
+    for (let at = next++; at < count; at = next++)
+      await client.appendBatch(
+        `chats/${Bun.MD5.hash(String(at), "hex")}`,
+        batches[at % batches.length] ?? [],
+      );
+  };
+  await Promise.all(Array.from({ length: fillsAtOnce }, lane));
+}
+
+/** Gives the checkpointer a write and a checkpoint for each message, as a graph does. */
+async function storeThread(client: LedgerClient, turns: number): Promise<void> {
+  const saver = new LedgerSaver({ client, prefix: "threads/" });
+  const put = (config: object, messages: readonly BaseMessage[]): Promise<object> => {
+    const step = messages.length;
+    const channels = { channel_values: { messages }, channel_versions: { messages: step + 1 } };
+    const checkpoint = { ...emptyCheckpoint(), id: uuid6(step), ...channels };
+    return saver.put(config, checkpoint, { source: "loop", step, parents: {} });
+  };
+  let messages: BaseMessage[] = [];
+  let config = await put({ configurable: { thread_id: String(turns), checkpoint_ns: "" } }, messages);
+  for (let at = 0; at < 2 * turns; at++) {
+    const fields = { id: crypto.randomUUID(), content: `Message ${at}. ${"Ferns like shade. ".repeat(12)}` };
+    const message = at % 2 === 0 ? new HumanMessage(fields) : new AIMessage(fields);
+    await saver.putWrites(config, [["messages", [message]]], crypto.randomUUID());
+    messages = [...messages, message];
+    config = await put(config, messages);
+  }
+}
+
+/** Throws unless each call returns the expected number. */
+async function medianMs(expected: number, call: () => Promise<number>): Promise<number> {
+  const times: number[] = [];
+  while (times.length < callsPerTurn) {
+    const beganMs = performance.now();
+    const found = await call();
+    times.push(performance.now() - beganMs);
+    if (found !== expected) throw new Error(`a call has found ${found} of ${expected}`);
+  }
+  return median(times);
+}

@@ -1,0 +1,200 @@
+/** Listing and reading conversations with the client, over plain HTTP, and on the command line. */
+
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { runCli } from "../../src/cli/cli.ts";
+import {
+  type ConversationsOptions,
+  createLedgerClient,
+  type LedgerClient,
+  readFailure,
+} from "../../src/client/index.ts";
+import { limits } from "../../src/core/limits.ts";
+import { clientTools } from "../cli/client-tools.ts";
+import { damage } from "../search/scan/scanning.ts";
+import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
+import { type Listening, startListeners } from "../support/ledger-listeners.ts";
+import { memoryIo } from "../support/memory-io.ts";
+import { expectConversations, fillLedger, spans, storeRecording, storeTraced } from "./listed-ledger.ts";
+
+const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
+let server: InProcessServer;
+let url: string;
+let client: LedgerClient;
+
+beforeAll(async () => {
+  server = await startInProcessServer(workerUrl, { index: "none", drainMs: "0" });
+  url = server.url;
+  client = createLedgerClient({ url, attemptsMax: 1 });
+  await fillLedger(client, url);
+});
+afterEach(async () => {
+  for await (const { contextId } of client.list({ prefix: "own/" })) await client.erase(contextId, "all");
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+async function fill({ httpPort }: Listening): Promise<LedgerClient> {
+  const address = `http://127.0.0.1:${httpPort}`;
+  const filled = createLedgerClient({ url: address });
+  await fillLedger(filled, address);
+  return filled;
+}
+
+async function cli(...args: string[]): Promise<{ code: number; out: string; err: string }> {
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
+  const code = await runCli(args, io, clientTools);
+  return { code, out: io.written.out(), err: io.written.err() };
+}
+
+async function idsOf(options: ConversationsOptions): Promise<string[]> {
+  return (await client.conversations(options)).conversations.map(({ id }) => id);
+}
+
+const jsonAt = async (path: string): Promise<Record<string, unknown>> =>
+  (await (await fetch(`${url}${path}`)).json()) as Record<string, unknown>;
+const reasonOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(
+    () => "OK",
+    (error: unknown) => readFailure(error).reason ?? "",
+  );
+
+describe("the list", () => {
+  test("has each conversation once, and neither its traces nor other contexts", () =>
+    expectConversations(client));
+
+  test("filters", async () => {
+    await storeTraced(url, "own/team/", "user-8");
+    expect(await idsOf({ user: "user-8" })).toEqual(["own/team/books/chat"]);
+    expect(await idsOf({ user: "user" })).toEqual([]);
+    expect(await idsOf({ source: "langgraph" })).toEqual(["threads/garden"]);
+    expect(await idsOf({ prefix: "sessions/" })).toEqual(["sessions/garden"]);
+    expect(await idsOf({ prefix: "threads/", failed: true })).toEqual(["threads/garden"]);
+    await client.append("own/calm", "message", { role: "user", content: "hello" });
+    expect(await idsOf({ failed: true })).not.toContain("own/calm");
+    const { lastAppendedAtNs: time } = await client.describe("sessions/garden");
+    for (const byId of [false, true]) {
+      expect(await idsOf({ until: time, byId })).toEqual(["threads/garden"]);
+      expect(await idsOf({ since: time, until: time + 1n, byId })).toEqual(["sessions/garden"]);
+    }
+  });
+
+  test.each([false, true])("continues after each page, by id: %p", async (byId) => {
+    const paged: string[] = [];
+    let pageToken = "";
+    do {
+      const page = await client.conversations({ limit: 1, pageToken, byId });
+      paged.push(...page.conversations.map(({ id }) => id));
+      pageToken = page.nextPageToken;
+    } while (pageToken !== "");
+    expect(paged).toEqual(await idsOf({ byId }));
+  });
+
+  test("ends a page after a number of contexts, and the client continues", async () => {
+    await using memory = await startListeners();
+    const other = await fill(memory);
+    const input = {
+      key: "k",
+      payload: new Uint8Array(1),
+      metadata: [],
+      receivedLamport: 0n,
+      idempotencyKey: "",
+    };
+    const ids = Array.from({ length: limits.conversationsExaminedMax + 10 }, (_, at) => `a/${at}`);
+    await Promise.all(ids.map((id) => memory.ledger.append(id, input, { minCopies: 0 })));
+    const sizes: number[] = [];
+    const { conversations: found } = await other.conversations({
+      byId: true,
+      onPage: ({ conversations }) => sizes.push(conversations.length),
+    });
+    expect([sizes[0], found.length]).toEqual([0, 3]);
+  });
+
+  test("leaves out what is erased", async () => {
+    await storeRecording(client, "langgraph", "own/thread");
+    await storeTraced(url, "own/erased/", "user-9");
+    await client.erase("own/thread", "all");
+    const { members } = await client.conversation("own/erased/books/chat");
+    for (const { context, role } of members) if (role === "trace") await client.erase(context, "all");
+    expect(await idsOf({ prefix: "own/" })).toEqual([]);
+    expect(await reasonOf(client.conversation("own/thread"))).toBe("CONVERSATION_NOT_FOUND");
+  });
+
+  test("names a damaged conversation as a gap, also to a filter", async () => {
+    await using memory = await startListeners();
+    const other = await fill(memory);
+    damage(memory, "Both are dry.");
+    for (const user of [undefined, "user-7"]) {
+      const { conversations, gaps } = await other.conversations({ user });
+      expect(conversations.map(({ id }) => id)).toContain("otel/books/chat");
+      expect(gaps).toEqual([expect.stringContaining("sessions/garden")]);
+    }
+  });
+
+  test("marks a large conversation, which is still read whole", async () => {
+    const content = "word ".repeat(limits.summaryBytesMax / 20);
+    for (let turn = 0; turn < 5; turn++)
+      await client.append("own/large", "message", { role: "user", content: turn + content });
+    const [large] = (await client.conversations({ limit: 1 })).conversations;
+    expect(large).toMatchObject({
+      id: "own/large",
+      turns: 3,
+      problem: expect.stringContaining("first 3 entries"),
+    });
+    expect(await client.conversations({ user: "nobody" })).toMatchObject({ conversations: [], gaps: [] });
+    const whole = await client.conversation("own/large");
+    expect([whole.turns, whole.messages.length, whole.problem]).toEqual([5, 5, ""]);
+    expect(await jsonAt("/v1/conversations/own/large")).toEqual(JSON.parse(JSON.stringify(whole)) as never);
+  });
+
+  test("is the same over plain HTTP and on the command line", async () => {
+    const first = await jsonAt("/v1/conversations?limit=2&since=2020-01-01");
+    const second = await jsonAt(String(first["next"]));
+    const lines = (await cli("conversations", "--json")).out.trimEnd().split("\n");
+    expect([first, second].flatMap((page) => page["conversations"])).toEqual(
+      lines.map((line) => JSON.parse(line)),
+    );
+    const { out, err } = await cli("conversations", "threads/*");
+    expect([out, err]).toEqual([
+      expect.stringMatching(/^threads\/garden\t.*\tlanggraph\t.*\tWater the plants\n$/),
+      "",
+    ]);
+    expect((await cli("conversations", "-n", "1")).err).toContain("--page-token");
+  });
+
+  test("refuses wrong parameters", async () => {
+    const wrong = { source: "langchain", user: "", after: "x", since: "soon", limit: "1001" };
+    for (const [field, value] of Object.entries(wrong))
+      expect(await jsonAt(`/v1/conversations?${field}=${value}`)).toMatchObject({ status: 400, field });
+  });
+});
+
+describe("one conversation", () => {
+  test("has each result beside its call, with the entries of both", async () => {
+    const { out } = await cli("show", "threads/garden");
+    expect(out.match(/Water the plants/g)).toHaveLength(1);
+    expect(out).toMatch(
+      / {2}call water\n {4}\{"plant":"cactus"\}\n {2}FAILED {2}threads\/garden@\d+\n {4}Error: too wet/,
+    );
+  });
+
+  test("is found from one of its traces", async () => {
+    const { out } = await cli("show", `otel/traces/${String(spans[0]?.["traceId"])}`, "--json");
+    expect(JSON.parse(out)).toEqual(await jsonAt("/v1/conversations/otel/books/chat"));
+  });
+
+  test("has a gap in the place of erased entries, and harmless text", async () => {
+    const texts = ["first", "secret", "secret too", "\u{1B}[2J\u{202E}\rlast\nuser  forged@1"];
+    for (const content of texts) await client.append("own/chat", "message", { role: "user", content });
+    await client.erase("own/chat", { from: 2, to: 3 });
+    const { out } = await cli("show", "own/chat");
+    expect(out).toMatch(/first\n\n\[own\/chat: entries 2 to 3 are erased\]\n\nuser .* own\/chat@4\n/);
+    expect(out).toEndWith("    \\u{1b}[2J\\u{202e}\\u{d}last\n    user  forged@1\n");
+  });
+
+  test("is not found for other contexts", async () => {
+    expect(await reasonOf(client.conversation("notes"))).toBe("CONVERSATION_NOT_FOUND");
+    expect(await jsonAt("/v1/conversations/none")).toMatchObject({
+      status: 404,
+      reason: "CONTEXT_NOT_FOUND",
+    });
+  });
+});

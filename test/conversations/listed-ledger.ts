@@ -1,0 +1,53 @@
+/**
+ * A ledger with a thread, a session and a traced conversation, as the real frameworks wrote them.
+ *
+ * @module
+ */
+
+import { expect } from "bun:test";
+import type { LedgerClient } from "../../src/client/ledger-client.ts";
+import { reservedMetadataPrefix } from "../../src/core/entry.ts";
+import { objectAt } from "../../src/search/documents/payload.ts";
+import { recordings, send } from "../console/recorded-traces.ts";
+import { readRecording } from "../console/recording.ts";
+
+export const spans = recordings["openinference-instrumentation-openai 0.1.81"] ?? [];
+
+export async function storeRecording(client: LedgerClient, name: string, contextId: string): Promise<void> {
+  const values = readRecording(name).entries.map(({ key, payload, metadata }) => {
+    const own = Object.entries(metadata).filter(([each]) => !each.startsWith(reservedMetadataPrefix));
+    return { key, payload, metadata: Object.fromEntries(own) };
+  });
+  await client.putBatch(contextId, values);
+}
+
+/** Stores the recorded spans as the conversation `chat` of a user. */
+export async function storeTraced(url: string, prefix: string, user: string): Promise<void> {
+  const named = spans.map((span) => ({
+    ...span,
+    resource: { attributes: { "service.name": "books" } },
+    attributes: { ...objectAt(span, "attributes"), "session.id": "chat", "user.id": user },
+  }));
+  await send(url, named, prefix);
+}
+
+export async function fillLedger(client: LedgerClient, url: string): Promise<void> {
+  await storeRecording(client, "langgraph", "threads/garden");
+  await storeRecording(client, "openai-agents", "sessions/garden");
+  await storeTraced(url, "otel/", "user-7");
+  await client.append("notes", "facts", "no conversation");
+}
+
+/** Lists and reads what `fillLedger` has stored. */
+export async function expectConversations(client: LedgerClient): Promise<void> {
+  const { conversations, gaps } = await client.conversations();
+  expect(gaps).toEqual([]);
+  expect(conversations.map(({ id, source }) => `${id} ${source}`)).toEqual([
+    "otel/books/chat otel",
+    "sessions/garden openai-agents",
+    "threads/garden langgraph",
+  ]);
+  const ofUser = await client.conversations({ user: "user-7", byId: true, limit: Infinity });
+  expect(ofUser.conversations).toEqual(conversations.slice(0, 1));
+  for (const summary of conversations) expect(await client.conversation(summary.id)).toMatchObject(summary);
+}
