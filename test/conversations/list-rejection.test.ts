@@ -1,0 +1,13 @@
+import { expect, test } from "bun:test";
+import { cannotMatch } from "../../src/conversations/list-rejection.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { portOf } from "./contexts-port.ts";
+import { chatNames, readChat } from "./recorded-chats.ts";
+
+test.each([...chatNames])("the chat of %s is not ruled out for its own user and source", async (name) => {
+  const { contexts, context } = readChat(name);
+  const port = portOf(contexts);
+  const { user = "", source = "" } = (await readConversation(port, context)) ?? {};
+  expect(await cannotMatch(port, context, { user, source, failed: false })).toBe(false);
+  expect(await cannotMatch(port, context, { user, source: "otel", failed: false })).toBe(source !== "otel");
+});
