@@ -49,7 +49,8 @@ export class Inference {
       return undefined;
     const links = await this.#linksOf(contextId);
     const node = links?.nodeAt(contextId, sequence, this.#parts.effects);
-    if (node !== undefined || !isFrameworks) return node;
+    const mayRepeat = !this.#parts.effects && /^(?:value|checkpoint):/.test(entry.key);
+    if (!isFrameworks || (node !== undefined && !mayRepeat)) return node;
     return links?.stateAt(contextId, sequence, new Set(passages.map(({ text }) => text)));
   }
 

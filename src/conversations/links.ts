@@ -89,22 +89,25 @@ export class ConversationLinks {
   }
 
   /**
-   * Returns a node for a framework's entry that brings no message, such as a checkpoint. It stands for the message before it, or
-   * for a later one that is among its `texts`: LangGraph saves a run's input before it becomes a message. It also links to the
-   * earlier turns that it repeats, since a search may have found it by their words.
+   * Returns a node for a framework's saved state, such as a checkpoint. It stands for its own message, else for the one before it
+   * or a later one among its `texts`: LangGraph saves a run's input before it becomes a message. It also links to the earlier
+   * turns that it repeats, since a search may have found it by their words.
    */
   stateAt(contextId: string, sequence: number, texts: ReadonlySet<string>): LinkNode | undefined {
+    const known = this.#nodesAt(contextId, sequence).at(-1);
+    if (known?.role === "state") return known;
     const isHeld = (node: LinkNode | undefined): boolean =>
       node?.parts.some((part) => part.kind === "text" && texts.has(part.text)) === true;
     const own = this.messages.filter((node) => node.contextId === contextId);
     const earlier = own.findLast((node) => node.sequence < sequence);
     const later = own.find((node) => node.sequence > sequence && isHeld(node));
-    const message = isHeld(earlier) ? earlier : (later ?? earlier);
+    const message = known ?? (isHeld(earlier) ? earlier : (later ?? earlier));
     if (message === undefined) return undefined;
     const answers = own.filter(
       (node) => node.sequence < sequence && node.effects.length === 0 && isHeld(node),
     );
     const causes = [...new Set([message, ...answers.slice(-repeatedTurnsMax)])];
+    if (known !== undefined && causes.length === 1) return known;
     const state: LinkNode = { ...message, sequence, role: "state", causes, recalled: [] };
     this.#nodesAt(contextId, sequence).push(state);
     return state;
