@@ -147,8 +147,19 @@ export function readableSummary(summary: WireSummary): ConversationSummary {
   const { id, source, user, firstQuestion, turns, toolCalls, failures, cost, erasedEntries, problem } =
     summary;
   return {
-    ...{ id, source, user, firstQuestion, turns, toolCalls, failures, ...tokensOf(summary), cost },
-    ...{ started: dateOf(summary.startedAtNs), updated: dateOf(summary.updatedAtNs), erasedEntries, problem },
+    id,
+    source,
+    user,
+    firstQuestion,
+    turns,
+    toolCalls,
+    failures,
+    ...tokensOf(summary),
+    cost,
+    started: dateOf(summary.startedAtNs),
+    updated: dateOf(summary.updatedAtNs),
+    erasedEntries,
+    problem,
   };
 }
 
@@ -167,7 +178,11 @@ export function readableTranscript(responses: readonly ReadConversationResponse[
 export function readableMessage(message: WireMessage): TranscriptMessage {
   const { contextId, sequence, role, timeNs, model, agent, dropped } = message;
   const parts = message.parts.map(({ kind, text, name, callId, failed, result }) => ({
-    ...{ kind, text, name, callId, failed },
+    kind,
+    text,
+    name,
+    callId,
+    failed,
     result:
       result && withJsonNumbers({ context: result.contextId, sequence: result.sequence, text: result.text }),
   }));

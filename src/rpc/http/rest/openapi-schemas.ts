@@ -76,23 +76,19 @@ function listOf(properties: Json): Json {
 const entryPlace = { context: text, sequence: whole };
 const tokens = { inputTokens: { type: "integer" }, outputTokens: { type: "integer" } };
 const conversationSummary = {
-  ...{
-    id: text,
-    source: text,
-    user: text,
-    firstQuestion: text,
-    turns: whole,
-    toolCalls: whole,
-    failures: whole,
-  },
-  ...{
-    ...tokens,
-    cost: { type: "number" },
-    started: time,
-    updated: time,
-    erasedEntries: whole,
-    problem: text,
-  },
+  id: text,
+  source: text,
+  user: text,
+  firstQuestion: text,
+  turns: whole,
+  toolCalls: whole,
+  failures: whole,
+  ...tokens,
+  cost: { type: "number" },
+  started: time,
+  updated: time,
+  erasedEntries: whole,
+  problem: text,
 };
 
 export const schemas = {
@@ -145,9 +141,19 @@ export const schemas = {
       ...conversationSummary,
       members: listOf({ context: text, role: text, size: whole, sharedWith: { type: "array", items: text } }),
       messages: listOf({
-        ...{ ...entryPlace, role: text, time, model: text, agent: text, dropped: text, ...tokens },
+        ...entryPlace,
+        role: text,
+        time,
+        model: text,
+        agent: text,
+        dropped: text,
+        ...tokens,
         parts: listOf({
-          ...{ kind: text, text, name: text, callId: text, failed: { type: "boolean" } },
+          kind: text,
+          text,
+          name: text,
+          callId: text,
+          failed: { type: "boolean" },
           result: { type: "object", properties: { ...entryPlace, text } },
         }),
       }),
