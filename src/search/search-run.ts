@@ -215,7 +215,11 @@ export class SearchRun {
     );
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
-    return { value, excerpt: withErrorFirst(excerpt, steps), steps: steps?.slice(0, hitStepsMax) };
+    return {
+      value,
+      excerpt: withErrorFirst(excerpt, steps, this.#isRanked),
+      steps: steps?.slice(0, hitStepsMax),
+    };
   }
 
   async #withNeighbours(hit: Hit): Promise<Hit> {
@@ -262,14 +266,16 @@ export class SearchRun {
   }
 }
 
-function withErrorFirst(excerpt: string, steps: readonly StepFields[] = []): string {
-  const {
-    "step.tool": tool,
-    "step.kind": kind,
-    "step.error": error,
-  } = steps.find((step) => "step.error" in step) ?? {};
-  if (error === undefined) return excerpt;
-  const text = error.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
-  const rest = excerpt.replace(text, "").replaceAll(/^[ ·]+|[ ·:]+$/g, "");
-  return beginningOf(`${tool ?? kind} failed: ${text}${rest && ` · ${rest}`}`, limits.searchExcerptLengthMax);
+/** The entry's own excerpt follows the error only to show the words that were searched for. */
+function withErrorFirst(
+  excerpt: string,
+  steps: readonly StepFields[] | undefined,
+  isRanked: boolean,
+): string {
+  const failures = (steps ?? []).flatMap(({ "step.tool": tool, "step.kind": kind, "step.error": error }) =>
+    error === undefined ? [] : `${tool ?? kind} failed: ${error}`,
+  );
+  if (failures.length === 0) return excerpt;
+  const text = [...failures, ...(isRanked ? [excerpt] : [])].join(" · ").replaceAll(/[\s\p{Cc}]+/gu, " ");
+  return beginningOf(text, limits.searchExcerptLengthMax);
 }

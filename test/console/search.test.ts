@@ -113,7 +113,7 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await says(page, "1,234 in total");
     await page.getByRole("button", { name: "Add a filter" }).click();
     await page.getByRole("combobox", { name: "Field" }).selectOption({ label: "Model" });
-    await click(page, "small");
+    await page.getByRole("form", { name: "New filter" }).getByRole("link", { name: "small" }).click();
     await says(page, /^34 in total/);
     await page.getByText("Values as a table").click();
     expect(await rows(page)).toEqual([expect.stringMatching(/^\d{4}-\d\d-\d\d\t34$/)]);

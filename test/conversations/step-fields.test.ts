@@ -143,7 +143,7 @@ test("the lines of one answer are one step, and an erased step is none", async (
   await store("erased/claude", "claude");
   const request = { context: "erased/claude", where: { "step.kind": "model" }, sum: ["step.input_tokens"] };
   expect(await client.count(request)).toMatchObject({ count: 4, sums: { "step.input_tokens": 48 } });
-  await client.erase("erased/claude");
+  await cli("erase", "erased/claude");
   expect((await client.count(request)).count).toBe(0);
 });
 

@@ -83,8 +83,7 @@ export class StepReader {
   async ownerOf(contextId: string): Promise<string | undefined> {
     if (this.#owners.has(contextId)) return this.#owners.get(contextId);
     const owner = await this.#read(contextId, () => conversationIdOf(this.#port, contextId));
-    if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
-    this.#owners.set(contextId, owner);
+    this.#keepOwner(contextId, owner);
     return owner;
   }
 
@@ -129,6 +128,11 @@ export class StepReader {
     return (await this.#call.ledger.list({ prefix, startAfter, limit: 1 })).contexts[0];
   }
 
+  #keepOwner(contextId: string, owner: string | undefined): void {
+    if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
+    this.#owners.set(contextId, owner);
+  }
+
   async #readSteps(id: string): Promise<ConversationSteps> {
     const conversation = await this.#read(id, () => readConversation(this.#port, id));
     const members = conversation?.members ?? [];
@@ -150,9 +154,10 @@ export class StepReader {
   /** Each service of a trace has a context for the conversation. The trace counts for one of them. */
   async #foreignTraces(id: string, members: readonly Member[]): Promise<Set<string>> {
     const foreign = new Set<string>();
-    const traces = members.filter(({ role }) => role === "trace");
-    for (const { contextId } of members.some(({ role }) => role === "service") ? traces : []) {
-      const owner = (await this.ownerOf(contextId)) ?? id;
+    const hasServices = members.some(({ role }) => role === "service");
+    for (const { contextId, role, sharedWith } of members) {
+      if (!hasServices && sharedWith.length === 0) this.#keepOwner(contextId, id);
+      const owner = (hasServices && role === "trace" ? await this.ownerOf(contextId) : undefined) ?? id;
       if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) foreign.add(contextId);
     }
     return foreign;

@@ -52,7 +52,8 @@ function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
     "step.output_tokens": tokens?.output,
     "step.cached_tokens": tokens?.cached,
     "step.total_tokens": tokens && tokens.input + tokens.output,
-    "step.cost": step.cost,
+    // The difference of two reported totals has the noise of binary fractions.
+    "step.cost": step.cost && Number(step.cost.toPrecision(12)),
     "step.time": timeNs < timeNsMax ? timeText(timeNs) : undefined,
     "step.error": step.error,
   };
