@@ -110,7 +110,7 @@ export class SearchRun {
       request.hold(bytes - held);
       held = bytes;
     };
-    const onGap = (text: string): void => void this.#reader.gaps.add(text);
+    const onGap = (text: string): unknown => this.#reader.gaps.add(text);
     return new StepMatcher({ ledger, holder, pause: () => this.#pause(), hold, onGap }, request.selection);
   }
 

@@ -1,5 +1,4 @@
 import { Command, Option } from "commander";
-import { readFailure } from "../../client/failure.ts";
 import { type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
 import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -54,6 +53,7 @@ async function countApart(
   try {
     await count(session, contexts, options);
   } catch (error) {
+    const { readFailure } = await import("../../client/failure.ts");
     const { reason, message } = readFailure(error);
     if (reason !== "SOURCES_OVERLAP") throw error;
     await notify(session, "sources", escapeText(message));

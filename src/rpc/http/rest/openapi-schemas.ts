@@ -253,6 +253,7 @@ export const schemas = {
     properties: {
       context: text,
       score: { type: "number" },
+      steps: { type: "array", items: { type: "object", additionalProperties: text } },
       before: { type: "array", items: ref("Found") },
       after: { type: "array", items: ref("Found") },
     },
