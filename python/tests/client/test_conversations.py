@@ -31,6 +31,11 @@ def test_list(filled: Ledger, prefix: str) -> None:
         sources(user="")
 
 
+def test_a_hit_has_its_steps(filled: Ledger, prefix: str) -> None:
+    [hit] = filled.search(context=prefix + "adk", where={"step.status": "error", "step.kind": "tool"})
+    assert [step["step.tool"] for step in hit.steps] == ["water"]
+
+
 def test_read(filled: Ledger, prefix: str) -> None:
     chat = filled.conversation(prefix + "langgraph-python")
     assert (chat.first_question, chat.members[0].context) == ("Water the plants", chat.id)

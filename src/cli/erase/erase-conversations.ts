@@ -32,11 +32,11 @@ export async function eraseConversations(session: Session, options: Conversation
   const { conversation = "", user } = options;
   if (user === "") throw new UsageError("--user is empty; give the user's id");
   const gaps = new Set<string>();
-  const onGap = (gap: string): void => void gaps.add(gap);
+  const onGap = gaps.add.bind(gaps);
   const onUnanswered = (nodes: readonly string[]): void => {
     for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
   };
-  const reader = { client, signal, onGap, onUnanswered };
+  const reader: Reader = { client, signal, onGap, onUnanswered };
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
   const plans: Plan[] = [];
   for (const id of user === undefined ? [conversation] : await conversationsOf(reader, user))
@@ -55,7 +55,7 @@ export async function eraseConversations(session: Session, options: Conversation
     let parts = first.parts.filter((part) => !part.isErased || mayErase(scopes, part));
     for (let round = 0; parts.length > 0; round += 1) {
       if (round === roundsMax)
-        return onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
+        return reader.onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
       await eraseParts(reader, erasures, parts);
       const next = await planOf(reader, first.id, { ...options, earlier: first });
       requireScopes(scopes, [next]);

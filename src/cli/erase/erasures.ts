@@ -55,8 +55,9 @@ export class Erasures {
   /** Names the places where bytes can stay. Ends the command with 1 if a node has not finished. */
   async finish(): Promise<void> {
     const { io, json } = this.#session;
-    for (const { place, remedy } of json ? [] : this.#remnants)
-      await io.stderr.write(`${escapeText(`the bytes can stay in ${place}: ${remedy}`)}\n`);
+    if (!json)
+      for (const { place, remedy } of this.#remnants)
+        await io.stderr.write(`${escapeText(`the bytes can stay in ${place}: ${remedy}`)}\n`);
     if (!this.#isFinished) throw new Ended(1);
   }
 }

@@ -55,8 +55,9 @@ export async function planOf(reader: Reader, id: string, options: PlanOptions): 
         : await membersOfKnown(clientPort(reader.client, reader), { id, source: layout }, withWithheld);
     for (const part of found) members.set(part.contextId, part);
   }
-  const copies = (await copiesOf(reader, id, name)).filter(({ contextId }) => !members.has(contextId));
-  const parts = [...copies, ...(source === "otel" ? await logsOf(reader, id) : [])];
+  const parts = source === "otel" ? await logsOf(reader, id) : [];
+  if (source === undefined || source === "adk" || source === "pydantic-ai")
+    parts.push(...(await copiesOf(reader, id, name)).filter(({ contextId }) => !members.has(contextId)));
   const withheld: string[] = [];
   for (const part of [...members.values()].toReversed()) {
     if (part.isWithheld === true) withheld.push(part.contextId);

@@ -82,6 +82,10 @@ test("no node of a cluster has a word afterwards", async () => {
   for (const { url } of nodes)
     await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
   await eraseBesideNeighbours(first.url, createLedgerClient({ url: first.url }), (word) =>
-    nodes.flatMap(({ data }) => filesWith(data, word)),
+    nodes
+      .values()
+      .flatMap(({ data }) => filesWith(data, word))
+      .take(1)
+      .toArray(),
   );
 });

@@ -315,14 +315,23 @@ class AsyncLedger:
         return await read_conversation(self._transport, context)
 
     async def why(
-        self, entry: EntryLike, *, effects: bool = False, depth: int | None = None, limit: int | None = None
+        self,
+        entry: EntryLike,
+        *,
+        effects: bool = False,
+        inferred: bool = False,
+        depth: int | None = None,
+        limit: int | None = None,
     ) -> CauseGraph:
         """Returns the entries that led to an entry, or with `effects` those that were built on it.
 
         The walk ends after `depth` links (default: 100) or `limit` entries (200). Each may be up to 10,000.
         Erased effects have lost their links, so they and their own effects are not listed.
+        With `inferred`, it also follows the links that the server infers from conversations, traces and `recall`.
         """
-        return await why(self._transport, cause_of("entry", entry), bool(effects), depth, limit)
+        return await why(
+            self._transport, cause_of("entry", entry), bool(effects), depth, limit, inferred=bool(inferred)
+        )
 
     def watch(
         self,

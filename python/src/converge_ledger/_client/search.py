@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .._wire.protobuf import Message
 from .entry import Entry, read_entry
@@ -24,6 +24,8 @@ class SearchHit(FoundEntry):
     score: float
     before: list[FoundEntry]
     after: list[FoundEntry]
+    steps: list[dict[str, str]] = field(default_factory=list)
+    """If a filter names a field `step.NAME`: the fields of up to 8 selected steps of the entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +61,8 @@ def read_result(answer: Message) -> SearchResult:
 def _read_hit(hit: Message) -> SearchHit:
     context = hit["contextId"]
     before, after = ([FoundEntry(*_found(context, each)) for each in hit.get(side, ())] for side in ("before", "after"))
-    return SearchHit(*_found(context, hit["found"]), context, float(hit.get("score", 0)), before, after)
+    steps = [step.get("fields", {}) for step in hit.get("steps", ())]
+    return SearchHit(*_found(context, hit["found"]), context, float(hit.get("score", 0)), before, after, steps)
 
 
 def _found(context: str, message: Message) -> tuple[Entry, str, bool]:

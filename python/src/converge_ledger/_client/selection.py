@@ -31,7 +31,7 @@ class Selection(TypedDict, total=False):
     by: str | Sequence[str] | None
     """The author."""
     where: Mapping[str, FieldValue | Sequence[FieldValue]] | None
-    """By field: `meta.NAME`, `json.PATH`, `span.NAME` or `cause`. All must match."""
+    """By field: `meta.NAME`, `json.PATH`, `span.NAME`, `step.NAME` or `cause`. All must match."""
     since: PointInTime | None
     """Inclusive."""
     until: PointInTime | None
