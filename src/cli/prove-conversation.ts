@@ -1,4 +1,5 @@
 import { proveConversation } from "../conversations/evidence/make.ts";
+import { turnsOf } from "../conversations/turns.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { OutputOptions } from "./options.ts";
 import { writeOutput } from "./output.ts";
@@ -18,7 +19,8 @@ export async function writeConversation(
   const { text, conversation, contexts, missing, keys } = await tellingOfWaits(session, (onWait) =>
     proveConversation(client, contextId, { ...options, hasher, signal, onWait }),
   );
-  const { id, messages, members } = conversation;
+  const { id, members } = conversation;
+  const messages = turnsOf(conversation.messages);
   const entries = contexts.reduce((sum, context) => sum + context.entries.length, 0);
   const erased = members.reduce((sum, member) => sum + member.erased, 0);
   const sharedWith = [...new Set(members.flatMap((member) => member.sharedWith))];

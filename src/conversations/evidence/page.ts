@@ -6,6 +6,7 @@
  */
 
 import { hex } from "../../core/hex.ts";
+import { parseHashedOrigin } from "../../proofs/tlog/hashed-origin.ts";
 import type { MemberRole } from "../formats/format.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext, ProvenConversation } from "./open.ts";
@@ -147,7 +148,7 @@ export function recordOf(proven: ProvenConversation, unproven: readonly string[]
       "It is stored as ",
       quoted(id),
       user && [", for the user ", quoted(user)],
-      `. Its newest record is of ${timeOf(newestNs)}.`,
+      `. Its newest record was stored on ${timeOf(newestNs)}.`,
     ),
     ...transcriptOf(proven),
     element("h2", "What this does not prove"),
@@ -177,17 +178,18 @@ function signaturesOf(context: ProvenContext): Child {
     signatures,
     proven: { stamp, generation, checkpoint },
   } = context;
-  const isOperator = (name: string): boolean => name.startsWith(`${checkpoint.origin}+`);
+  const ledgerName = parseHashedOrigin(checkpoint.origin)?.ledgerName;
+  const operator = ledgerName === undefined ? `${checkpoint.origin}+` : `${ledgerName}/`;
   return [
     element(
       "p",
-      `Records 1 to ${entries.length}, the last of ${timeOf(lastTimeOf(context))}. Fingerprint: `,
+      `Records 1 to ${entries.length}, the last stored on ${timeOf(lastTimeOf(context))}. Fingerprint: `,
       element("code", hex(root)),
     ),
     signatures.map((name) =>
       element(
         "p",
-        isOperator(name) ? "Operator's signature: " : "Further signature, as of a witness: ",
+        name.startsWith(operator) ? "Operator's signature: " : "Further signature, as of a witness: ",
         element("code", name),
       ),
     ),

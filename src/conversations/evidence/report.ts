@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Findings, inWords } from "../../proofs/tlog/in-words.ts";
+import { inWords } from "../../proofs/tlog/in-words.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import { element, type Markup } from "./markup.ts";
 import { caveatsOf, recordOf } from "./page.ts";
@@ -21,13 +21,21 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
   const { contexts, missing, isPageIntact } = verified;
   const evidence = contexts.map(({ proven }) => proven);
   const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
-  const stamp: Findings["stamp"] = timeMs === Infinity ? undefined : { timeMs, isTrusted: trustsStamps };
-  const words = evidence.map(({ generation, checkpoint: { origin }, cosigners = [] }) =>
-    inWords({ isEntry: false, generation, origin, cosigners: cosigners.map(({ name }) => name), stamp }),
+  const isTrusted = trustsStamps && timeMs !== Infinity;
+  const words = evidence.map(({ generation, checkpoint: { origin }, cosigners = [], stamp }) =>
+    inWords({
+      isEntry: false,
+      generation,
+      origin,
+      cosigners: cosigners.map(({ name }) => name),
+      stamp: stamp && { timeMs, isTrusted },
+    }),
   );
   // The first sentence of each list is about one context. The verdict and the record have their own.
   const shown = words[0]?.shown.slice(1).filter((each) => words.every((other) => other.shown.includes(each)));
   const notShown = new Set(words.flatMap((each) => each.notShown.slice(1)));
+  for (const name of evidence.flatMap(({ unknown }) => unknown))
+    notShown.add(`the signature of ${name}, whose key was not given`);
   const signers = new Set(evidence.flatMap((each) => each.signers.map(signerName)));
   const faults = [missing.length > 0 && "Incomplete. ", !isPageIntact && "The file's page differs. "];
   const verdict = element(
