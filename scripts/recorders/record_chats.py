@@ -1,4 +1,4 @@
-"""One chat with a failing tool through each framework for Python: see `ChatReport` in test/conversations/recorded-chats.ts."""
+"""One chat with a failing tool through each framework for Python."""
 
 import asyncio
 import json

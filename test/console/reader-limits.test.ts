@@ -176,9 +176,11 @@ test("a streamed answer is no better proven than the weakest of its entries", ()
   const { messages } = conversationOf(entries);
   const bySequence: TranscriptState["entries"] = new Map(entries.map((entry) => [entry.sequence, entry]));
   const state = { entries: bySequence } as TranscriptState;
-  expect(
-    messages.flatMap((message) => entriesOf(message, state)).map(({ sequence }) => sequence),
-  ).toEqual([3n, 1n, 2n]);
+  expect(messages.flatMap((message) => entriesOf(message, state)).map(({ sequence }) => sequence)).toEqual([
+    3n,
+    1n,
+    2n,
+  ]);
   for (const kind of ["does not match", "unchecked", "hashed"] as const)
     expect(weaker({ kind: "signed", reason: "" }, { kind, reason: "" }).kind).toBe(kind);
 });

@@ -19,6 +19,7 @@ import {
   type StoredValue,
 } from "../format-reader.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
+import { PieceDecoder } from "./piece-decoder.ts";
 import { type Place, type Slot, Slots, type Version, versionOf } from "./slots.ts";
 import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
 import { userIn } from "../message-of.ts";
@@ -49,7 +50,7 @@ interface Write {
 
 export class LangGraphReader implements FormatReader {
   readonly #slots = new Slots();
-  readonly #items = new Map<string, ChannelItem[]>();
+  readonly #decoder = new PieceDecoder();
   readonly #pieces = new Map<string, Piece>();
   /** The root graph's, by id. */
   readonly #checkpoints = new Map<string, Checkpoint>();
@@ -72,19 +73,23 @@ export class LangGraphReader implements FormatReader {
           ? "call" in value.metadata
           : kind === "value" && subject !== "";
     if (!isOwn) return "foreign";
+    if (kind === "value") {
+      const items = this.#decoder.itemsOf(idOf(subject) ?? subject, value);
+      if (items !== undefined) this.#pieces.set(value.key, pieceOf(items, value));
+      return items === undefined ? "unreadable" : "read";
+    }
     const content = decoded(value);
     if (content === undefined) return "unreadable";
     const namespace = idOf(name) ?? name;
     if (kind === "checkpoint") return this.#addCheckpoint(namespace, content, value);
-    if (kind === "write") this.#addWrite(namespace, idOf(subject) ?? subject, content, value);
-    else this.#pieces.set(value.key, pieceOf(itemsIn(idOf(subject) ?? subject, content, this.#items), value));
+    this.#addWrite(namespace, idOf(subject) ?? subject, content, value);
     return "read";
   }
 
   history(): History {
     const ancestry = this.#ancestry();
     const { current, lacksBeginning } = this.#state(ancestry);
-    const [ancestors, oldest = ""] = [new Set(ancestry), ancestry.at(-1)];
+    const [ancestors, oldest] = [new Set(ancestry), ancestry.at(-1) ?? ""];
     const origins = this.#slots.origins();
     const messages = interleaved(origins.keys(), new Set(current.keys())).flatMap((slot) => {
       const version = current.get(slot) ?? slot.latest;
@@ -114,7 +119,7 @@ export class LangGraphReader implements FormatReader {
     const { id = "", parent } = value.metadata;
     const channels = new Map<string, readonly (Piece | undefined)[]>();
     for (const [channel, small] of Object.entries(asObject(checkpoint["channel_values"]))) {
-      const items = itemsIn(channel, small, this.#items);
+      const items = itemsIn(channel, small);
       if (items.length > 0 || Array.isArray(small)) channels.set(channel, [pieceOf(items, value)]);
     }
     for (const [channel, keys] of Object.entries(asObject(values)))
@@ -178,9 +183,10 @@ export class LangGraphReader implements FormatReader {
         if (message === undefined) return [];
         const content = contentKeyOf(message);
         // Without ids, the second "yes" of a list is the second "yes" of every other list.
-        const repeats = pieces.reduce((sum, each) => sum + (each?.repeats.get(content) ?? 0), 0);
+        const slotId =
+          id ?? `${pieces.reduce((sum, each) => sum + (each?.repeats.get(content) ?? 0), 0)} ${content}`;
         if (id === undefined) piece.repeats.set(content, (piece.repeats.get(content) ?? 0) + 1);
-        const version = versionOf(this.#slots.slotOf(id ?? `${repeats} ${content}`), content, message, {
+        const version = versionOf(this.#slots.slotOf(slotId), content, message, {
           ...piece.source,
           timeNs: timeNs ?? piece.source.timeNs,
         });
@@ -195,7 +201,7 @@ export class LangGraphReader implements FormatReader {
     const { channel = "", task = "", idx = "" } = value.metadata;
     const notice = namespace === "" ? noticeIn(channel, content) : undefined;
     if (notice !== undefined) mapIn(this.#notices, checkpointId).set(task, storedMessage(notice, value));
-    const changes = itemsIn(channel, content, this.#items).map(({ id, message }) => {
+    const changes = itemsIn(channel, content).map(({ id, message }) => {
       if (message === undefined) return id ?? "";
       const version = versionOf(this.#slots.slotOf(id), contentKeyOf(message), message, value);
       // The reducer gives a message its id, so one without counts only until a checkpoint has the result.

@@ -29,22 +29,14 @@ export function decoded({ metadata, payload }: StoredValue): unknown {
   return type === "msgpack" ? unpacked(payload) : type === "json" ? parseJson(payload) : undefined;
 }
 
-/** `known` has the items that were read before, by their JSON: a long thread stores each message more often than a short one. */
-export function itemsIn(channel: string, stored: unknown, known: Map<string, ChannelItem[]>): ChannelItem[] {
+export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
   // LangGraph's own channels have copies of inputs, and triggers.
   if (/^(?:__|branch:|join:)/.test(channel)) return [];
   const value = unwrapped(stored);
   const overwritten = asObject(value)["__overwrite__"];
   if (overwritten !== undefined)
     return [{ id: removeAllId, message: undefined }, ...asList(overwritten).flatMap(itemOf)];
-  if (Array.isArray(value) && channel !== mainChannel) return value.flatMap(itemOf);
-  if (Array.isArray(value))
-    return value.flatMap((item: unknown) => {
-      const json = JSON.stringify(item);
-      const items = known.get(json) ?? itemOf(expanded(item));
-      known.set(json, items);
-      return items;
-    });
+  if (Array.isArray(value)) return (channel === mainChannel ? value.map(expanded) : value).flatMap(itemOf);
   return channel === mainChannel ? itemOf(expanded(value)) : "lc" in asObject(value) ? itemOf(value) : [];
 }
 
