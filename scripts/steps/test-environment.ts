@@ -22,6 +22,8 @@ const shortLived = {
   // And the first tier, for code that runs only during a start.
   BUN_JSC_thresholdForJITAfterWarmUp: "3000",
   BUN_JSC_thresholdForJITSoon: "1000",
+  // Freed memory stays with the process of a test file, which saves a third of its time in the kernel.
+  MIMALLOC_PURGE_DELAY: "-1",
   // The linter, tsc, buf and the Go compiler.
   GOGC: "400",
 };

@@ -192,6 +192,7 @@ const releaseFiles = [
   // Tools.
   "bench/**/*",
   "project/check",
+  "project/platform-trial",
   "python/checks",
   "release/release",
   "sim/ledger/mutants/mutants",

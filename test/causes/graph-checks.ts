@@ -3,6 +3,7 @@
 import { expect } from "bun:test";
 import fc from "fast-check";
 import type { LedgerClient, LedgerEntry, WhyResult } from "../../src/client/index.ts";
+import { isReleaseTier } from "../support/release-tier.ts";
 
 /** An entry of a graph. Its causes and its server are chosen by these numbers, modulo how many there are. */
 const step = fc.record({
@@ -17,7 +18,7 @@ type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 /** By `context@sequence`, the entries that each has a link to. */
 type Links = Map<string, string[]>;
 
-const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 50 : 3;
+const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 50 : isReleaseTier ? 3 : 1;
 
 /** Appends random graphs through all clients, erases one entry of each, and compares every walk with the graph. */
 export async function expectWalksAgreeWithGraphs(clients: readonly LedgerClient[]): Promise<void> {

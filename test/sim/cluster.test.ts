@@ -28,11 +28,16 @@ describe("among 1,000 nodes", () => {
     },
     limitMs,
   );
+});
 
+/** The release tier repeats these tests at the full size. */
+const many = isReleaseTier ? 1000 : 300;
+
+describe(`among ${many} nodes`, () => {
   test(
     "a join is known by 99 of 100 within 2 s and by all within 4 s",
     () => {
-      const { knownBy99Ms, knownByAllMs, newcomerKnowsAllMs } = join(converged(1000, 11));
+      const { knownBy99Ms, knownByAllMs, newcomerKnowsAllMs } = join(converged(many, 11));
       expect(knownBy99Ms).toBeLessThanOrEqual(2000);
       expect(knownByAllMs).toBeLessThanOrEqual(4000);
       expect(newcomerKnowsAllMs).toBeLessThanOrEqual(1000);
@@ -43,7 +48,7 @@ describe("among 1,000 nodes", () => {
   test(
     "a good-bye is known by 99 of 100 within 2 s, and nobody takes it for a death",
     () => {
-      const { knownBy99Ms, takenForDead } = leave(converged(1000, 21));
+      const { knownBy99Ms, takenForDead } = leave(converged(many, 21));
       expect(knownBy99Ms).toBeLessThanOrEqual(2000);
       expect(takenForDead).toBe(0);
     },
@@ -54,7 +59,7 @@ describe("among 1,000 nodes", () => {
     "5 percent of lost packets kills nobody, and every suspicion is refuted",
     () => {
       const lossy = { conditions: { lossRate: 0.05 } };
-      const { falseDeaths, unrefuted, refutationP99Ms } = alarmsIn(converged(1000, 31, lossy), sized(15, 30));
+      const { falseDeaths, unrefuted, refutationP99Ms } = alarmsIn(converged(many, 31, lossy), sized(15, 30));
       expect({ falseDeaths, unrefuted }).toEqual({ falseDeaths: 0, unrefuted: 0 });
       expect(refutationP99Ms).toBeLessThanOrEqual(5000);
     },
@@ -64,7 +69,7 @@ describe("among 1,000 nodes", () => {
   test(
     "nothing but probes is sent while nothing happens, and no more by each than among 100",
     () => {
-      const large = idleLoad(converged(1000, 41), sized(10, 20));
+      const large = idleLoad(converged(many, 41), sized(10, 20));
       const small = idleLoad(converged(100, 41), sized(10, 20));
       expect(large.otherPackets).toBe(0);
       expect(large.probeMessages).toBeLessThanOrEqual(2.2);

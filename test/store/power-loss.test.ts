@@ -16,6 +16,7 @@ import type { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { withRepeats } from "../support/release-tier.ts";
 
 const timeoutMs = 240_000;
 const commits = commitsPerSession * sessions;
@@ -32,10 +33,11 @@ describe.skipIf(!canRecord)("after a power failure (needs Linux and gcc)", () =>
     timeoutMs,
   );
 
-  test.each([
-    ["without syncs", { synchronous: "OFF", fakeSync: false }],
-    ["on a disk that only says it has synced", { synchronous: "FULL", fakeSync: true }],
-  ] as const)(
+  const controls = withRepeats(
+    [["without syncs", { synchronous: "OFF", fakeSync: false }]],
+    [["on a disk that only says it has synced", { synchronous: "FULL", fakeSync: true }]],
+  );
+  test.each(controls)(
     "commits are lost %s, and the check above sees it",
     async (_name, options) => {
       const { losses } = await failPower({ ...options, randomCuts: 5 });
