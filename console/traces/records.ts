@@ -9,6 +9,7 @@ import { scalarText } from "../../src/search/documents/payload.ts";
 import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
 import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
 import { nanosecondsOf, recordOf, storedRecordOf } from "../../src/conversations/formats/otel/records.ts";
+import { factsOf, type SpanFacts } from "../../src/conversations/formats/otel/span.ts";
 import { shortened, trimmed } from "../../src/core/json-view.ts";
 import { readingOf } from "../payload/reading.ts";
 import { type Span, spansOf } from "../payload/spans.ts";
@@ -24,6 +25,8 @@ export interface TraceSpan extends Span {
   readonly inputTokens: number | undefined;
   readonly outputTokens: number | undefined;
   readonly totalTokens: number | undefined;
+  /** Tells which spans record the same call. */
+  readonly facts: SpanFacts;
 }
 
 export interface TraceLog {
@@ -77,6 +80,7 @@ function withFields(span: Span, entry: Entry, record: TelemetryRecord): TraceSpa
     inputTokens: number("input_tokens"),
     outputTokens: number("output_tokens"),
     totalTokens: number("total_tokens"),
+    facts: factsOf(record, entry.appendedAtNs),
   };
 }
 

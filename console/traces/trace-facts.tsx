@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
 import { duration } from "../payload/spans.ts";
 import { counted } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
@@ -23,7 +24,8 @@ export function TraceFacts({ contextId, rows, traces, hasTitle }: FactsProps): J
     const axis = rows[0]?.axis;
     if (axis === undefined) return null;
     const spans = rows.map(({ span }) => span);
-    const tokens = spans.reduce((sum, { totalTokens = 0 }) => sum + totalTokens, 0);
+    const repeating = repeatingSpans(spans.map(({ facts }) => facts));
+    const tokens = spans.reduce((sum, { facts, totalTokens = 0 }) => sum + (repeating.has(facts) ? 0 : totalTokens), 0);
     const prefix = tracePrefixOf(contextId);
     const services = [...new Set(spans.map(({ service }) => service))].filter(Boolean).slice(0, linksMax);
     const named = spans.find(({ conversation }) => conversation !== "");

@@ -162,7 +162,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await shows(page, "1 conversation, newest first.");
     await expectAccessible(page, "conversations");
 
-    await press(page, "Ask the botanist");
+    await questions.press("Enter");
     await page.getByRole("link", { name: "Subagent" }).press("Enter");
     await shows(page, "File does not exist.");
     await press(page, "Main conversation");
