@@ -14,8 +14,9 @@ import { sha256Of } from "../../core/sha256.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
 import { segmentOf, tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { TelemetryRecord } from "../../search/documents/telemetry-record.ts";
 import { ifAllowed, type Reader } from "./reads.ts";
+
+type TelemetryRecord = ReturnType<typeof recordOf>;
 
 interface Range {
   from: bigint;
