@@ -113,7 +113,8 @@ async def with_langgraph():
     from langgraph.prebuilt import ToolNode, create_react_agent
 
     tools = ToolNode([find_order, refund_order], handle_tool_errors=True)
-    agent = create_react_agent(ChatOpenAI(model=MODEL), tools, prompt=INSTRUCTIONS, checkpointer=InMemorySaver())
+    model = ChatOpenAI(model=MODEL, streaming="stream" in OPTIONS)
+    agent = create_react_agent(model, tools, prompt=INSTRUCTIONS, checkpointer=InMemorySaver())
     for question in QUESTIONS:
         agent.invoke({"messages": [("user", question)]}, {"configurable": {"thread_id": CHAT}})
 
@@ -123,7 +124,7 @@ async def with_openai_agents():
     from openai import AsyncOpenAI
 
     tools = [function_tool(find_order), function_tool(refund_order)]
-    model = OpenAIChatCompletionsModel(MODEL, AsyncOpenAI())
+    model = MODEL if "responses" in OPTIONS else OpenAIChatCompletionsModel(MODEL, AsyncOpenAI())
     agent = Agent(name="support", instructions=INSTRUCTIONS, tools=tools, model=model)
     history = []
     for question in QUESTIONS:

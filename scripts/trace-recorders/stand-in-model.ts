@@ -19,7 +19,7 @@ export function standInModel(log: ModelLog, failsOnce: boolean): (request: Reque
   let answers = 0;
   return async (request) => {
     const { pathname } = new URL(request.url);
-    await request.arrayBuffer();
+    const { stream } = (await request.json()) as { stream?: boolean };
     // Some tracers have times in milliseconds.
     await Bun.sleep(5);
     if (pathname.endsWith("/embeddings")) {
@@ -55,26 +55,50 @@ export function standInModel(log: ModelLog, failsOnce: boolean): (request: Reque
           totalTokenCount: input + output,
         },
       });
-    const calls = call && [
-      {
-        id: `call_${answers}`,
-        type: "function",
-        function: { name: call.name, arguments: JSON.stringify(call.args) },
-      },
-    ];
+    const called = call && { name: call.name, arguments: JSON.stringify(call.args) };
+    if (pathname.endsWith("/responses")) {
+      const item = called
+        ? { type: "function_call", call_id: `call_${answers}`, ...called }
+        : { type: "message", role: "assistant", content: [{ type: "output_text", text, annotations: [] }] };
+      return Response.json({
+        id,
+        object: "response",
+        created_at: 1_798_000_000,
+        model: "small-1",
+        status: "completed",
+        tools: [],
+        tool_choice: "auto",
+        parallel_tool_calls: true,
+        output: [{ id: `item_${answers}`, status: "completed", ...item }],
+        usage: {
+          input_tokens: input,
+          output_tokens: output,
+          total_tokens: input + output,
+          input_tokens_details: { cached_tokens: cached, cache_write_tokens: 0 },
+          output_tokens_details: { reasoning_tokens: 0 },
+        },
+      });
+    }
+    const calls = called && [{ index: 0, id: `call_${answers}`, type: "function", function: called }];
     const message = { role: "assistant", content: text ?? null, tool_calls: calls };
-    return Response.json({
+    const completion = {
       id,
-      object: "chat.completion",
+      object: stream ? "chat.completion.chunk" : "chat.completion",
       created: 1_798_000_000,
       model: "small-1",
-      choices: [{ index: 0, message, finish_reason: call ? "tool_calls" : "stop" }],
+      choices: [
+        { index: 0, [stream ? "delta" : "message"]: message, finish_reason: call ? "tool_calls" : "stop" },
+      ],
       usage: {
         prompt_tokens: input,
         completion_tokens: output,
         total_tokens: input + output,
         prompt_tokens_details: { cached_tokens: cached },
       },
-    });
+    };
+    const headers = { "content-type": "text/event-stream" };
+    return stream
+      ? new Response(`data: ${JSON.stringify(completion)}\n\ndata: [DONE]\n\n`, { headers })
+      : Response.json(completion);
   };
 }

@@ -85,8 +85,8 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
     );
   // Some providers give a tool call of a later answer the same id.
   if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
-  // One instrumentation sees an id again when a cache answers. A scope without a name may be any instrumentation.
-  return layers.every(({ traceId }) => traceId !== span.traceId && (overlaps || span.scope === ""));
+  // One instrumentation sees an id again when a cache answers.
+  return layers.every(({ traceId }) => traceId !== span.traceId && overlaps);
 }
 
 /** Layers differ in whether they count cached and reasoning tokens, and in the names of tools. */

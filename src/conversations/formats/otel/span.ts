@@ -17,7 +17,7 @@ export interface SpanFacts {
   readonly traceId: string;
   readonly id: string;
   readonly parentId: string;
-  /** The name of the instrumentation. */
+  /** Tells instrumentations apart: the name of the scope, and the conventions that the span follows. */
   readonly scope: string;
   /** As in `span.kind`. */
   readonly kind: string;
@@ -40,6 +40,7 @@ const cachedTokenNames = [
   "ai.usage.inputTokenDetails.cacheReadTokens",
   "ai.usage.cachedInputTokens",
 ];
+const conventionNames = ["openinference.span.kind", "ai.operationId", "gen_ai.operation.name"];
 const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost"];
 const responseIdNames = ["gen_ai.response.id", "ai.response.id"];
 const toolCallIdNames = [
@@ -74,7 +75,7 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     traceId: firstText(record["traceId"]) ?? "",
     id: firstText(record["spanId"]) ?? "",
     parentId: firstText(record["parentSpanId"]) ?? "",
-    scope: firstText(objectAt(record, "scope")["name"]) ?? "",
+    scope: `${firstText(objectAt(record, "scope")["name"])} ${conventionNames.find((name) => name in attributes)}`,
     kind,
     startNs,
     endNs: endNs ?? startNs,

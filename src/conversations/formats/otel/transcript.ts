@@ -49,6 +49,7 @@ export class Transcript {
     });
     const lastAnswer = read.findLastIndex(({ role }) => role === "assistant");
     const lastKnown = read.findLastIndex(({ answerAt }) => answerAt !== undefined);
+    const firstCall = read.findIndex(({ parts }) => parts.some(({ kind }) => kind === "call"));
     let hasNewCalls = false;
     for (const [at, { role, keys, unseen, ...message }] of read.entries()) {
       const parts = message.parts.filter((part, nth) => {
@@ -58,8 +59,12 @@ export class Transcript {
           const request = isOpen ? this.#withoutValue.take(callKeysOf(part.callId, part.name)) : undefined;
           if (request !== undefined) this.#answer(request, part, place);
           // A result stands alone only if the history was trimmed between it and its call.
-          const call = `call ${part.callId}`;
-          if (request !== undefined || part.callId === "" || counts.has(call) || this.#seen.has(call))
+          if (
+            request !== undefined ||
+            part.callId === "" ||
+            (firstCall >= 0 && at >= firstCall) ||
+            this.#seen.has(`call ${part.callId}`)
+          )
             return false;
         }
         // A program may add documents to a question when it is asked, and keep it in the history without them.
@@ -87,7 +92,8 @@ export class Transcript {
     const parts = message.parts.map((part, nth): Part => {
       if (part.kind !== "call") return part;
       const call = { ...part, id: part.id || `call-${at}-${nth}` };
-      requests.push({ call, keys: callKeysOf(part.id, part.name, part.arguments) });
+      // OpenLLMetry writes results that have neither the name nor the id of their call.
+      requests.push({ call, keys: [...callKeysOf(part.id, part.name, part.arguments), "name "] });
       return call;
     });
     this.#messages.push({ ...place, role: message.role, parts });
