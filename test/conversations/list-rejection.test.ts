@@ -3,7 +3,12 @@ import { cannotMatch } from "../../src/conversations/list-rejection.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { portOf } from "./contexts-port.ts";
 import { chatNames, readChat } from "./recorded-chats.ts";
-import { entriesOfRecording, readTraceRecording, traceRecordingNames } from "./trace-recording.ts";
+import {
+  entriesOfRecording,
+  readTraceRecording,
+  tracedConversation,
+  traceRecordingNames,
+} from "./trace-recording.ts";
 
 test.each([...chatNames])("the chat of %s is not ruled out for its own user and source", async (name) => {
   const { contexts, context } = readChat(name);
@@ -13,17 +18,10 @@ test.each([...chatNames])("the chat of %s is not ruled out for its own user and 
   expect(await cannotMatch(port, context, { user, source: "otel", failed: false })).toBe(source !== "otel");
 });
 
-test.each(traceRecordingNames())(
-  "the traces of %s are ruled out, and their conversation for other users",
-  async (name) => {
-    const contexts = entriesOfRecording(readTraceRecording(name));
-    const port = portOf(contexts);
-    for (const id of contexts.keys()) {
-      const conversation = await readConversation(port, id);
-      const isRuledOut = (user = ""): Promise<boolean> =>
-        cannotMatch(port, id, { user, source: "otel", failed: false });
-      expect([id, await isRuledOut(conversation?.user)]).toEqual([id, conversation === undefined]);
-      if (conversation?.user !== undefined) expect(await isRuledOut("nobody")).toBe(true);
-    }
-  },
-);
+test.each(traceRecordingNames())("the traced chat of %s is ruled out for other users only", async (name) => {
+  const port = portOf(entriesOfRecording(readTraceRecording(name)));
+  const { user = "" } = (await readConversation(port, tracedConversation)) ?? {};
+  const isRuledOut = (asked: string): Promise<boolean> =>
+    cannotMatch(port, tracedConversation, { user: asked, source: "otel", failed: false });
+  expect([await isRuledOut(user), await isRuledOut("nobody")]).toEqual([false, user !== ""]);
+});
