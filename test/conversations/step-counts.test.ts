@@ -2,6 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
+import { decimalText } from "../../src/core/decimal.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { countEntries } from "../../src/search/scan/count.ts";
@@ -9,6 +10,7 @@ import type { ScannedLedger } from "../../src/search/scan/selection-reader.ts";
 import { readRecording } from "../console/recording.ts";
 import { callOf, selection } from "../search/scan/scanning.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
+import { readTraceRecording, traceRecordingNames } from "./trace-recording.ts";
 
 const world = ledgerWorld();
 for (const name of ["adk", "langgraph", "pydantic-ai"])
@@ -55,3 +57,25 @@ test.each([
   const { gaps, tally } = await countEntries(callOf(world, { ledger }), { ...request, allowGaps: true });
   expect([gaps, tally.size]).toEqual([[text], 2]);
 });
+
+/** Their layers write separate traces, and sums of spans compare only those of one trace. */
+const tracedTwice = ["ai-sdk+current+legacy", "langgraph+openinference-langchain+openinference"];
+
+test.each(traceRecordingNames())(
+  "the tokens of steps and of spans are those of the model's log: %s",
+  async (name) => {
+    const { log, contexts } = readTraceRecording(name);
+    const traced = ledgerWorld();
+    for (const [contextId, items] of Object.entries(contexts))
+      for (const { key, json } of items)
+        await append(traced.ledger, contextId, { key, payload: JSON.stringify(json) });
+    const logged = `${log.reduce((sum, { output }) => sum + output, 0)}`;
+    for (const field of [
+      "step.output_tokens",
+      ...(tracedTwice.includes(name) ? [] : ["span.output_tokens"]),
+    ]) {
+      const { tally } = await countEntries(callOf(traced), { ...request, groupBy: [], sums: [field] });
+      expect([field, ...tally.total.sums.map(({ sum }) => decimalText(sum))]).toEqual([field, logged]);
+    }
+  },
+);

@@ -122,14 +122,7 @@ test("the tokens and tool calls of recordings without removed answers are those 
     groupBy: ["step.conversation", "step.kind"],
     sum: ["step.input_tokens"],
   });
-  for (const name of [
-    "ai-sdk",
-    "claude-python",
-    "langgraph",
-    "langgraph-python",
-    "langgraph-pruned",
-    "openai-agents",
-  ]) {
+  for (const name of ["ai-sdk", "claude-python", "langgraph", "langgraph-python", "openai-agents"]) {
     const { reported } = readRecording(name);
     const of = (kind: string) =>
       groups.find(({ group }) => group["step.conversation"] === `all/${name}` && group["step.kind"] === kind);
