@@ -89,19 +89,15 @@ export function Omissions({
 
 function TraceOmissions({
   of: { members },
-  conversation: { messages, erased },
+  conversation: { erased },
 }: { readonly of: Traced } & Pick<TranscriptState, "conversation">): JSX.Element | null {
   const withheld = members.filter(({ isWithheld }) => isWithheld).length;
   const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
-  const hasText = messages.some(({ parts }) => parts.some(({ kind }) => kind === "text"));
   const sentences = [
     withheld > 0 &&
       `Your token may not read ${counted(withheld, "trace")} of this conversation, so messages may be missing.`,
     erased > 0 && `Erased, with the messages in them: ${counted(erased, "entry", "entries")}.`,
     unreadable > 0 && `${counted(unreadable, "span")} could not be read.`,
-    !hasText &&
-      withheld + erased === 0 &&
-      "The traces hold no text of messages. Many instrumentations record it only if you turn that on.",
   ].filter(Boolean);
   return sentences.length === 0 ? null : <p class="notice warn">{sentences.join(" ")}</p>;
 }

@@ -36,7 +36,7 @@ export function ConversationTable({ of, query }: TableProps): JSX.Element {
           </p>
           {problem && (
             <p class="notice warn">
-              <Text of={problem} />
+              <Text of={`Incomplete: ${problem}.`} />
             </p>
           )}
         </th>

@@ -85,7 +85,8 @@ function Conversations({ query }: { readonly query: Query }): JSX.Element {
           <p class="card">None was found among the newest contexts. There are older ones.</p>
         ) : isFiltered ? (
           <p class="card">
-            No conversation matches. A user's id must match as a whole, and not every source stores one.
+            No conversation matches.{" "}
+            {query.user !== "" && "A user's id must match as a whole, and not every source stores one."}
           </p>
         ) : (
           <Beginning />

@@ -25,7 +25,10 @@ export function TraceFacts({ contextId, rows, traces, hasTitle }: FactsProps): J
     if (axis === undefined) return null;
     const spans = rows.map(({ span }) => span);
     const repeating = repeatingSpans(spans.map(({ facts }) => facts));
-    const tokens = spans.reduce((sum, { facts, totalTokens = 0 }) => sum + (repeating.has(facts) ? 0 : totalTokens), 0);
+    const tokens = spans.reduce(
+      (sum, { facts, totalTokens = 0 }) => sum + (repeating.has(facts) ? 0 : totalTokens),
+      0,
+    );
     const prefix = tracePrefixOf(contextId);
     const services = [...new Set(spans.map(({ service }) => service))].filter(Boolean).slice(0, linksMax);
     const named = spans.find(({ conversation }) => conversation !== "");
