@@ -20,7 +20,7 @@ import { sizeOf } from "./entry-size.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
-import { type Trace, traceOf } from "./formats/otel/trace.ts";
+import { type Trace, traceReader } from "./formats/otel/trace.ts";
 import { formatOf, frameworkOf } from "./formats/recognise.ts";
 
 export interface MemberOptions {
@@ -98,10 +98,10 @@ export async function membersOfKnown(
       if (isOwned) add({ contextId, role, sharedWith: [] });
       return;
     }
-    const entries = await Array.fromAsync(port.entries(contextId, 0n));
-    const trace = traceOf(contextId, entries);
+    const trace = await readTrace(port, contextId);
     // An erased trace names no conversation any more, but is a gap in this one.
-    if (!trace.conversations.includes(ownerId) && (entries.length === 0 || entries.some(hasContents))) return;
+    const isErased = trace.erased > 0 && (await sampleOf(port, contextId)).length === 0;
+    if (!trace.conversations.includes(ownerId) && !isErased) return;
     const { own = [], other = [] } = Object.groupBy(trace.conversations, (named) =>
       isSameConversation(named, id) ? "own" : "other",
     );
@@ -167,7 +167,9 @@ async function tracedMainOf(
 }
 
 export async function readTrace(port: ConversationPort, contextId: string): Promise<Trace> {
-  return traceOf(contextId, await Array.fromAsync(port.entries(contextId, 0n)));
+  const reader = traceReader(contextId);
+  for await (const entry of port.entries(contextId, 0n)) reader.add(entry);
+  return reader.trace();
 }
 
 function isSameConversation(one: string, other: string): boolean {

@@ -13,7 +13,7 @@ import { sizeOf } from "./entry-size.ts";
 import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
-import { messagesOfSpans, spansOfConversation } from "./formats/otel/messages.ts";
+import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
 import { type Trace, userOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { identify, type Identity, type MemberOptions, membersOfKnown, readTrace } from "./members.ts";
@@ -57,7 +57,7 @@ export async function readConversation(
 async function readTraced(
   port: ConversationPort,
   identity: Identity,
-  options: MemberOptions,
+  options: ReadOptions,
 ): Promise<Conversation> {
   const { id } = identity;
   const traces = new Map<string, Trace>();
@@ -72,9 +72,11 @@ async function readTraced(
     members.push({ ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable });
   }
   const spans = spansOfConversation(id, [...traces.values()]);
+  const messages: PlacedMessage[] = [];
+  for (const _ of collectMessages(spans, messages)) await options.pause?.();
   const [first] = traces.values();
   const lacksBeginning = first?.spans.length === 0 && first.erased > 0;
-  return { ...identity, user: userOfSpans(spans), members, messages: messagesOfSpans(spans), lacksBeginning };
+  return { ...identity, user: userOfSpans(spans), members, messages, lacksBeginning };
 }
 
 function entriesOf(

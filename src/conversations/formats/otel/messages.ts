@@ -27,12 +27,6 @@ export function spansOfConversation(id: string, traces: readonly Trace[]): Span[
   );
 }
 
-export function messagesOfSpans(spans: readonly Span[]): PlacedMessage[] {
-  const messages: PlacedMessage[] = [];
-  Array.from(collectMessages(spans, messages));
-  return messages;
-}
-
 /** Adds each message once, in order, and yields after each call. Takes the result of {@link spansOfConversation}. */
 export function* collectMessages(spans: readonly Span[], messages: PlacedMessage[]): Generator<void> {
   const main = new Transcript(messages);
