@@ -75,7 +75,9 @@ async function readUpTo(reader: ScanReader, id: string, max: ReadLimits): Promis
   const summary = conversation && summaryOf(conversation);
   const { isCut, count } = port;
   const problem = `it is large, and only its first ${count} entries were read`;
-  const hasMessages = (conversation?.messages.length ?? 0) > 0;
+  // Some tracers record the creation of an agent, with its instructions, as a trace of its own.
+  const hasMessages =
+    conversation?.messages.some(({ role, parts }) => role !== "system" || parts[0]?.kind !== "text") ?? false;
   return { summary: isCut && summary ? { ...summary, problem } : summary, hasMessages, isCut };
 }
 
