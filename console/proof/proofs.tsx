@@ -39,7 +39,10 @@ export function useProofs(contextId: string, entries: readonly Entry[]): (entry:
   useLayoutEffect(() => () => stop.abort(), [stop]);
   useLayoutEffect(() => prover.show(entries));
   useLayoutEffect(() => {
-    alarm.value = prover.alarm?.reason;
+    // A page may have several provers. One without an alarm must not clear that of another.
+    if (prover.alarm === undefined) return undefined;
+    alarm.value = prover.alarm.reason;
+    return () => (alarm.value = undefined);
   }, [prover.alarm]);
   return useCallback((entry) => prover.stateOf(entry), [prover, version]);
 }

@@ -70,6 +70,7 @@ export function VerifyPage(): JSX.Element {
           hint="For an entry: its content, compared byte for byte"
         />
       </div>
+      <p class="muted">The file and the key are enough. The choices below are for special cases.</p>
       <ChoiceFields
         choices={choices}
         choose={(change) => setChoices((before) => ({ ...before, ...change }))}

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LedgerError, quote } from "../../core/errors.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
 import type { Hash } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { refused } from "../../core/reasons.ts";
@@ -50,8 +50,7 @@ export function isPage(text: string): boolean {
 export function checkFileLimit(unit: keyof typeof fileLimits, count: number): void {
   const limit = fileLimits[unit];
   if (count <= limit) return;
-  throw new LedgerError("RESOURCE_EXHAUSTED", `evidence of a conversation has at most ${limit} ${unit}`, {
-    reason: "CONVERSATION_TOO_LARGE",
+  throw refused("CONVERSATION_TOO_LARGE", `evidence of a conversation has at most ${limit} ${unit}`, {
     limit,
     remedy: "use export for each of its contexts",
   });

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { create } from "@bufbuild/protobuf";
 import type { ProvenEvidence } from "../../client/evidence.ts";
 import { treeOf } from "../../client/chain.ts";
 import { compareCodePoints } from "../../core/entry.ts";
@@ -13,7 +14,7 @@ import { type Hash, type Hasher, packHashes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { Entry, Erased } from "../../gen/converge/context/v1/context_pb.ts";
+import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
 import { leafHash, parseEvidence, payloadFault } from "../../proofs/tlog/evidence.ts";
 import { parseEntryRecord } from "../../proofs/tlog/records.ts";
@@ -96,8 +97,8 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
   if (lines.length !== size)
     throw mismatch("entries", contextId, `was signed with ${size} entries, and the file has ${lines.length}`);
   const entries = lines.map((line, index): Entry => {
-    const common = { $typeName: "converge.context.v1.Entry", sequence: BigInt(index + 1) } as const;
-    if ("erased" in line) return { ...common, ...tombstone, contentHash: line.erased };
+    const sequence = BigInt(index + 1);
+    if ("erased" in line) return create(EntrySchema, { sequence, contentHash: line.erased, erased: {} });
     const { payload } = line;
     const record = parseEntryRecord(line.record);
     if (payloadFault({ kind: "entry", record }, payload, hasher) !== undefined)
@@ -105,7 +106,7 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
     const { id, key, appendedAtNs, lamport } = record;
     const metadata = Object.fromEntries(record.metadata);
     const contentHash = leafHash(line.record, hasher);
-    return { ...common, id, key, payload, appendedAtNs, lamport, metadata, contentHash };
+    return create(EntrySchema, { sequence, id, key, payload, appendedAtNs, lamport, metadata, contentHash });
   });
   const leaves = packHashes(entries.map(({ contentHash }) => contentHash));
   if (!sameBytes(frontierRoot(hasher.extend(emptyFrontier, leaves, "rfc6962"), "rfc6962", hasher), root))
@@ -113,16 +114,6 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
   const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
   return { contextId, proven, root, signatures, entries, gaps: gapsOf(contextId, entries) };
 }
-
-const nothing = new Uint8Array(0);
-/** Only the hash of an erased entry can be proven. */
-const tombstone = {
-  ...{ id: "", key: "", payload: nothing, metadata: {}, appendedAtNs: 0n, lamport: 0n },
-  erased: {
-    ...{ $typeName: "converge.context.v1.Erased", erasedAtNs: 0n, by: "", reason: "", recordSequence: 0n },
-    ...{ retryHash: nothing, checksum: nothing },
-  } satisfies Erased,
-};
 
 /** An entry counts as erased only if a proven erasure record says so: anybody can replace an entry with its hash. */
 function gapsOf(contextId: string, entries: readonly Entry[]): Gap[] {
