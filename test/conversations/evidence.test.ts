@@ -10,6 +10,7 @@ import {
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { leafHash } from "../../src/proofs/tlog/evidence.ts";
 import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { savedText } from "../support/saved-text.ts";
@@ -63,8 +64,11 @@ function withEntries(file: string, edit: (entries: readonly EntryLine[]) => read
   return edited(file, (contexts) => contexts.map((each) => ({ ...each, entries: edit(each.entries) })));
 }
 
-const hashed = (line: EntryLine): EntryLine =>
-  "erased" in line ? line : { erased: leafHash(line.record, hasher) };
+function withoutSecond(entries: readonly EntryLine[]): EntryLine[] {
+  return entries.map((line, at) =>
+    at === 1 && "record" in line ? { erased: leafHash(line.record, hasher) } : line,
+  );
+}
 
 describe("a file", () => {
   test.each(whole)("of $name verifies, and has each text", async ({ name, reported }) => {
@@ -96,7 +100,7 @@ describe("a file", () => {
 
   test("proves that a whole trace was erased", async () => {
     const [pointer] = await Array.fromAsync(client.get(erasedTraced));
-    await client.erase(pointer!.json<{ context: string }>().context, "all");
+    await client.erase(pointer?.json<{ context: string }>().context ?? "", "all");
     const { code, out } = await check((await prove(erasedTraced)).out);
     expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/of part 2 were erased[^]*\n1\. /) });
   });
@@ -121,11 +125,15 @@ describe("a file", () => {
 describe("verify notices", () => {
   const payload = new TextEncoder().encode('{"role":"user","content":"Refund 940 EUR"}');
   test.each<[string, (entries: readonly EntryLine[]) => readonly EntryLine[], string]>([
-    ["a changed word", (all) => all.with(0, { ...all[0]!, payload }), "other contents in entry 1"],
+    [
+      "a changed word",
+      (all) => all.map((line, at) => (at === 0 ? { ...line, payload } : line)),
+      "other contents in entry 1",
+    ],
     ["a left-out message", (all) => all.toSpliced(1, 1), "signed with 3 entries, and the file has 2"],
     ["a left-out last message", (all) => all.slice(0, -1), "signed with 3 entries, and the file has 2"],
     ["another order", (all) => all.toReversed(), "another order"],
-    ["a message passed off as erased", (all) => all.with(1, hashed(all[1]!)), "no record of its erasure"],
+    ["a message passed off as erased", withoutSecond, "no record of its erasure"],
   ])("%s", async (_, edit, message) => {
     const file = withEntries(chat, edit);
     expect(await check(file)).toEqual({ code: 1, out: "", err: expect.stringContaining(message) });
@@ -137,14 +145,14 @@ describe("verify notices", () => {
     await say("beside", "two");
     await say("beside", "three");
     await client.erase("beside", 1);
-    const file = withEntries((await prove("beside")).out, (all) => all.with(1, hashed(all[1]!)));
+    const file = withEntries((await prove("beside")).out, withoutSecond);
     expect((await check(file)).err).toContain("lacks entry 2");
   });
 
   test("a trace that is swapped for a signed one of another conversation", async () => {
-    const other = parseConversationFile((await prove(otherTraced)).out).contexts[1]!;
+    const other = parseConversationFile((await prove(otherTraced)).out).contexts.slice(1, 2);
     const { code, err } = await check(
-      edited(traces, (all) => all.with(1, other)),
+      edited(traces, (all) => all.toSpliced(1, 1, ...other)),
       "--accept-incomplete",
       "--ignore-page",
     );
@@ -203,6 +211,23 @@ describe("verify notices", () => {
   test("another key of the same name", async () => {
     const other = formatVerifierKey(key.split("+")[0] ?? "", new Uint8Array(32).fill(7), hasher);
     expect(await verify(chat, "--key", other)).toMatchObject({ code: 1, out: "" });
+  });
+});
+
+test("the command names a conversation whose spans are in a shared trace", async () => {
+  const span = (number: number, id: string) => ({
+    traceId: "cd".repeat(16),
+    spanId: spanIdOf(number),
+    name: "chat",
+    attributes: { "gen_ai.conversation.id": id },
+    resource: { attributes: { "service.name": "shop" } },
+  });
+  await send(url, [span(1, "one"), span(2, "two")], "shared/");
+  const { out, err } = await prove("shared/shop/one");
+  expect(err).toContain("spans of the conversation shared/shop/two");
+  expect(await check(out)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("records of “shared/shop/two”"),
   });
 });
 
