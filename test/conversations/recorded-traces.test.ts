@@ -3,16 +3,14 @@
 import { describe, expect, test } from "bun:test";
 import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
 import { traceOf } from "../../src/conversations/formats/otel/trace.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
-import { portOf } from "./contexts-port.ts";
 import {
   entriesOfRecording,
   readTraceRecording,
   tracedConversation,
   traceRecordingNames,
 } from "./trace-recording.ts";
-import { linesOf } from "./written-traces.ts";
+import { conversationIn, linesOf } from "./written-traces.ts";
 
 /** What an instrumentation does not record. */
 const lacks = {
@@ -27,7 +25,7 @@ describe.each(traceRecordingNames())("%s", (name) => {
   const recording = readTraceRecording(name);
   const { log } = recording;
   const contexts = entriesOfRecording(recording);
-  const read = async () => (await readConversation(portOf(contexts), tracedConversation))!;
+  const read = () => conversationIn(contexts, tracedConversation);
 
   test("has each call of the model once, with its usage", async () => {
     const steps = stepsOf(await read()).filter(({ kind }) => kind === "model");

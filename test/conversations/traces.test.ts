@@ -4,11 +4,10 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
 import { conversationIdOf } from "../../src/conversations/members.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { sha256Of } from "../../src/core/sha256.ts";
 import { portOf } from "./contexts-port.ts";
-import { linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
+import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
 
 const named = (name = "chat") => ({ "gen_ai.conversation.id": name });
 const said = (role: string, content: string) => ({ role, parts: [{ type: "text", content }] });
@@ -33,7 +32,7 @@ const tool = (name: string, id?: string) => ({
 });
 
 async function read(spans: readonly WrittenSpan[], id = "otel/shop/chat") {
-  return (await readConversation(portOf(await storedSpans(spans)), id))!;
+  return await conversationIn(await storedSpans(spans), id);
 }
 
 /** Each span names the conversation. */
@@ -72,7 +71,7 @@ describe("pointers", () => {
         );
         const id = await conversationIdOf(portOf(contexts), traceContext(1, "team/traces/"));
         expect(id).toBe([...contexts.keys()].at(-1));
-        expect((await readConversation(portOf(contexts), id!))?.messages).toHaveLength(1);
+        expect((await conversationIn(contexts, id ?? "")).messages).toHaveLength(1);
       }),
       { numRuns: 40 },
     );
@@ -86,9 +85,9 @@ describe("pointers", () => {
     }));
     const contexts = await storedSpans(spans);
     const [own = "", other = ""] = [...contexts.keys()].slice(-2);
-    contexts.get(own)?.push({ ...contexts.get(other)![0]!, sequence: 2n });
-    const conversation = await readConversation(portOf(contexts), own);
-    expect(conversation?.members.map(({ contextId }) => contextId)).toEqual([own, traceContext(1)]);
+    for (const entry of contexts.get(other) ?? []) contexts.get(own)?.push({ ...entry, sequence: 2n });
+    const conversation = await conversationIn(contexts, own);
+    expect(conversation.members.map(({ contextId }) => contextId)).toEqual([own, traceContext(1)]);
   });
 
   test("the hash of a name is SHA-256", () => {

@@ -6,11 +6,14 @@
 
 import { create } from "@bufbuild/protobuf";
 import { splitValue } from "../../src/client/split-value.ts";
+import type { Conversation } from "../../src/conversations/conversation.ts";
 import type { Message } from "../../src/conversations/message.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { layOut, listingsOf } from "../../src/otel/layout.ts";
 import { Outcome } from "../../src/otel/outcome.ts";
 import { traces } from "../../src/otel/schema.ts";
+import { portOf } from "./contexts-port.ts";
 
 export interface WrittenSpan {
   readonly trace?: number;
@@ -61,6 +64,15 @@ export async function storedSpans(
     contexts.set(contextId, entries);
   }
   return contexts;
+}
+
+export async function conversationIn(
+  contexts: ReadonlyMap<string, readonly Entry[]>,
+  id: string,
+): Promise<Conversation> {
+  const conversation = await readConversation(portOf(contexts), id);
+  if (conversation === undefined) throw new Error(`${id} is no conversation`);
+  return conversation;
 }
 
 /** Returns a line for each part. */
