@@ -119,7 +119,7 @@ async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?
     return { text, origin };
   } catch (cause) {
     throw new Error(
-      `${asError(cause).message}. Give the whole .tlog-proof, .chain or .html file, unchanged.`,
+      `${asError(cause).message}. Give the whole .tlog-proof file, .chain file or .html file, unchanged.`,
       {
         cause,
       },
