@@ -76,6 +76,7 @@ export class Inference {
     const { pass, graph, hold, signal } = this.#parts;
     const source = ledgerPort(pass.ledger, { signal, holder: pass.caller });
     const contexts = new Map<string, EntryMessage[]>();
+    const pause = async (): Promise<void> => await pass.ledger.turns.share(pass.caller);
     let heldBytes = 0;
     const port: ConversationPort = {
       contexts: (prefix) => source.contexts(prefix),
@@ -98,11 +99,11 @@ export class Inference {
       const id = await conversationIdOf(port, contextId);
       if (id === undefined || this.#byId.has(id)) return this.#byId.get(id ?? "");
       this.#byId.set(id, undefined);
-      const conversation = await readConversation(port, id, { marksWithheld: true });
+      const conversation = await readConversation(port, id, { marksWithheld: true, pause });
       if (conversation === undefined) return undefined;
       const spans: (readonly Span[])[] = [];
       for (const member of conversation.source === "otel" ? conversation.members : []) {
-        await pass.ledger.turns.share(pass.caller);
+        await pause();
         spans.push(traceOf(member.contextId, contexts.get(member.contextId) ?? []).spans);
       }
       const links = new ConversationLinks(conversation, spans.flat());
