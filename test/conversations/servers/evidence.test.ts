@@ -82,11 +82,13 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
         return outcome.code === 0 && outcome;
       });
       expect(out).toMatch(/first shown to outsider[^]*it existed before/);
-      const alone = await verify(
-        (await prove(url, "session", "--cosign-context")).out,
-        "--key",
-        `${folder}/logs`,
+      const key = await Bun.file(`${folder}/logs`).text();
+      await Bun.write(`${folder}/logs`, `${key}contexts ${key}`);
+      const cosigned = await until(
+        "the witness cosigns contexts",
+        async () => (await prove(url, "session", "--cosign-context")).out || false,
       );
+      const alone = await verify(cosigned, "--key", key);
       expect(alone.out).toMatch(/whose key was not given[^]*Operator's signature[^]*Further signature/);
 
       await using tab = await open(`${url}/console/c/session`);
