@@ -21,6 +21,8 @@ export interface ProvenChain extends OpenedChain {
 }
 /** Returns what evidence of a chain proves. Rejects like {@link verifyEvidence}, or with CHAIN_INCOMPLETE or CHAIN_TOO_LARGE. */
 export declare function verifyChain(text: string, { acceptIncomplete, payload, ...options }: VerifyChainOptions): Promise<ProvenChain>;
+/** Verifies the evidence of each context of a file. An error names the context. */
+export declare function verifyContexts(texts: readonly string[], options: VerifyEvidenceOptions): Promise<ProvenEvidence[]>;
 /** Checks a file against the verified evidence of its contexts. Throws LedgerError. */
 export declare function provenChain(file: ChainFile, contexts: readonly ProvenEvidence[], hasher: Hasher): ProvenChain;
 export declare function treeOf({ subject, leaf, head, checkpoint }: ProvenEvidence): ContextTree;

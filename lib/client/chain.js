@@ -14,18 +14,21 @@ export async function verifyChain(text, { acceptIncomplete = false, payload, ...
     checkChainBound(file.evidence.length, limits.walkEntriesMax, "contexts");
     // Each erased entry may bring a record of its own.
     checkChainBound(file.entries.length + file.erased.length, 2 * limits.walkEntriesMax, "entries and records");
-    const contexts = [];
-    for (const evidence of file.evidence)
-        contexts.push(await verifyEvidence(evidence, options).catch((error) => {
-            throw error instanceof LedgerError ? inContext(error, evidence) : error;
-        }));
-    const chain = provenChain(file, contexts, options.hasher);
+    const chain = provenChain(file, await verifyContexts(file.evidence, options), options.hasher);
     const fault = payload && payloadFault({ kind: "entry", record: chain.subject }, payload, options.hasher);
     if (fault !== undefined)
         throw refused("EVIDENCE_MISMATCH", fault, { field: "payload" });
     if (!acceptIncomplete)
         checkComplete(chain);
     return chain;
+}
+export async function verifyContexts(texts, options) {
+    const contexts = [];
+    for (const evidence of texts)
+        contexts.push(await verifyEvidence(evidence, options).catch((error) => {
+            throw error instanceof LedgerError ? inContext(error, evidence) : error;
+        }));
+    return contexts;
 }
 export function provenChain(file, contexts, hasher) {
     return { ...openChain(file, contexts.map(treeOf), hasher), contexts };

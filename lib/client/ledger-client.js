@@ -6,6 +6,7 @@ import { limits } from "../core/limits.js";
 import { ContextService, EntrySchema, } from "../gen/converge/context/v1/context_pb.js";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.js";
 import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
+import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.js";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.js";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.js";
@@ -18,6 +19,7 @@ import { checkedAppendOptions, explainedAppend } from "./causes.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
+import { conversationCalls } from "./conversations.js";
 import { count } from "./count.js";
 import { contextProperty, ledgerEntry, payloadOf } from "./entry.js";
 import { erasureCalls } from "./erasure-calls.js";
@@ -154,6 +156,7 @@ export function clientWithRotation(options, rotation) {
             acknowledged.note(contextId, answer.latestSequence);
             return answer;
         },
+        ...conversationCalls(createClient(ConversationService, transport), call),
         ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),

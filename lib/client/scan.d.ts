@@ -20,6 +20,8 @@ export interface ScanOptions extends SelectionOptions, GapOptions {
 export interface ScannedEntry {
     readonly contextId: string;
     readonly entry: LedgerEntry;
+    /** With a filter on `step.NAME`: the fields of the selected steps that the entry brings. */
+    readonly steps?: readonly Readonly<Record<string, string>>[];
 }
 /** A scan that has begun outlasts a restart of the server: it is given up by the time since it last got further, not by attempts. */
 export declare function scan(ledger: Pick<Client<typeof LedgerService>, "scanEntries">, options: ScanOptions, policy: RetryPolicy): AsyncGenerator<ScannedEntry, void>;

@@ -5,7 +5,7 @@ import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
 import { livelyStream } from "./lively-stream.js";
 import { failoverOf, isEnough, waitBefore } from "./retry.js";
-import { selectionMessage } from "./selection.js";
+import { explainedSteps, selectionMessage, stepsMember } from "./selection.js";
 const silenceMs = 60_000;
 const resumeMs = 30_000;
 export async function* scan(ledger, options, policy) {
@@ -26,8 +26,8 @@ export async function* scan(ledger, options, policy) {
         try {
             for await (const { entries, gaps, resumeToken } of livelyStream((cut) => ledger.scanEntries(request, { signal: cut }), silenceMs, signal, failover)) {
                 tell(gaps);
-                for (const { contextId, entry = create(EntrySchema) } of entries)
-                    yield { contextId, entry: ledgerEntry(entry, contextId) };
+                for (const { contextId, entry = create(EntrySchema), steps } of entries)
+                    yield { contextId, entry: ledgerEntry(entry, contextId), ...stepsMember(steps) };
                 request.resumeToken = resumeToken;
             }
             return;
@@ -68,6 +68,6 @@ export function gapTeller({ onGap }) {
 }
 export function explained(error) {
     if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        return error;
+        return explainedSteps(error);
     return new ConnectError("the server cannot scan or count entries: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
 }

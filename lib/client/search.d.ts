@@ -32,6 +32,8 @@ export interface FoundEntry {
 export interface SearchHit extends FoundEntry {
     readonly context: string;
     readonly score: number;
+    /** With a filter on `step.NAME`: the fields of up to 8 selected steps of the entry. */
+    readonly steps?: readonly Readonly<Record<string, string>>[];
     /** In the order of their sequences. */
     readonly before: FoundEntry[];
     readonly after: FoundEntry[];

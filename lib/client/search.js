@@ -3,7 +3,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { vectorBytes } from "../core/vector.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
-import { selectionMessage } from "./selection.js";
+import { explainedSteps, selectionMessage, stepsMember } from "./selection.js";
 import { checkedVector } from "./vector.js";
 export async function search(options, send) {
     const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
@@ -25,9 +25,10 @@ export async function search(options, send) {
     };
     const { hits, gaps, nextPageToken } = await send(request).catch(explain);
     return {
-        hits: hits.map(({ contextId, score, found, before, after }) => ({
+        hits: hits.map(({ contextId, score, steps, found, before, after }) => ({
             context: contextId,
             score,
+            ...stepsMember(steps),
             ...foundEntry(found, contextId),
             before: before.map((neighbour) => foundEntry(neighbour, contextId)),
             after: after.map((neighbour) => foundEntry(neighbour, contextId)),
@@ -43,6 +44,6 @@ function foundEntry(found, contextId) {
 }
 function explain(error) {
     if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        throw error;
+        throw explainedSteps(error);
     throw new ConnectError("the server cannot search: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { SelectionSchema } from "../gen/converge/ledger/v1/search_pb.js";
+import type { SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.js";
 import { type EntryReference } from "./causes.js";
 export type FieldValue = string | number | bigint | boolean | null;
 /** Entries are values of the field `cause` only. */
@@ -21,7 +21,7 @@ export interface SelectionOptions {
     readonly key?: string | readonly string[] | undefined;
     /** The author. */
     readonly by?: string | readonly string[] | undefined;
-    /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
+    /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, `step.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
     readonly where?: Readonly<Record<string, FilterValues>> | undefined;
     /** Inclusive. */
     readonly since?: PointInTime | undefined;
@@ -32,4 +32,10 @@ export interface SelectionOptions {
 }
 /** Throws RangeError for a time that cannot be read, and TypeError for a cause that names no entry. */
 export declare function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema>;
+export declare function boundOf(name: string, time: PointInTime | undefined): bigint;
+export declare function stepsMember(steps: readonly StepFields[]): {
+    steps?: StepFields["fields"][];
+};
+/** Version 0.3.0 refuses a field of steps as unknown, and suggests others. */
+export declare function explainedSteps(error: unknown): unknown;
 export {};

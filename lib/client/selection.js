@@ -1,3 +1,4 @@
+import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.js";
 import { quote } from "../core/errors.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
@@ -24,7 +25,7 @@ function valueText(field, value) {
         ? referenceText(readReference(value, "where.cause"))
         : String(value);
 }
-function boundOf(name, time) {
+export function boundOf(name, time) {
     if (time === undefined)
         return 0n;
     const ns = typeof time === "string" ? parseTime(time, Date.now()) : nanosecondsOf(time);
@@ -39,4 +40,13 @@ function nanosecondsOf(time) {
     return time instanceof Date && !Number.isNaN(time.getTime())
         ? BigInt(time.getTime()) * 1000000n
         : undefined;
+}
+export function stepsMember(steps) {
+    return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
+}
+export function explainedSteps(error) {
+    if (!(error instanceof ConnectError) ||
+        !/(?:no field|grouped by) "step\..*span\.NAME/s.test(error.rawMessage))
+        return error;
+    return new ConnectError("the fields step.NAME need a server newer than 0.3.0; update it", Code.Unimplemented);
 }

@@ -18,10 +18,11 @@ const states = {
 };
 export async function why(reference, options, send) {
     const named = readReference(reference, "the entry");
-    const { entries, gaps, depth, limit } = await send({
+    const { entries, gaps, depth, limit, inferred } = await send({
         contextId: named.contextId,
         sequence: BigInt(named.sequence),
         effects: options.effects ?? false,
+        inferred: options.inferred ?? false,
         depth: boundOf("depth", options.depth, limits.walkDepthMax),
         limit: boundOf("limit", options.limit, limits.walkEntriesMax),
     }).catch((error) => {
@@ -30,7 +31,14 @@ export async function why(reference, options, send) {
     const [first] = entries;
     if (first && named.contentHash && !sameBytes(first.contentHash, named.contentHash))
         throw refused("CAUSE_DIFFERS", `the entry ${quote(referenceText(named))} has another hash`);
-    return { entries: entries.map(linkedEntry), complete: gaps.length === 0, gaps, depth, limit };
+    return {
+        entries: entries.map(linkedEntry),
+        complete: gaps.length === 0,
+        gaps,
+        depth,
+        limit,
+        ...(options.inferred === true && !inferred && { namedOnly: true }),
+    };
 }
 function boundOf(name, value, max) {
     if (value === undefined || (Number.isInteger(value) && value >= 1 && value <= max))
@@ -46,12 +54,14 @@ function linkedEntry(message) {
         state: states[message.state] ?? "unavailable",
         depth,
         links,
+        ...(message.inferred.length > 0 && { inferred: message.inferred }),
         more,
         key,
         time: isRead ? new Date(Number(appendedAtNs / 1000000n)) : undefined,
         lamport: isRead ? message.lamport : undefined,
         by,
         excerpt,
+        ...(message.role !== "" && { role: message.role, text: message.text }),
         hash: hex(message.contentHash),
         erased: erased && readableMark(erased),
     });

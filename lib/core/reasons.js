@@ -59,6 +59,7 @@ export const reasons = {
         RECEIVED_LAMPORT_JUMP: "check that the sender's clock is a Lamport time and not a wall-clock time",
         RECEIVED_LAMPORT_OUT_OF_RANGE: "send the Lamport time of an entry you received",
         SCOPE_INVALID: "write read:, append:, load: or erase: and a context id or a prefix with * at its end, or operate, or grant",
+        SOURCES_OVERLAP: null,
         SNAPSHOT_ROOT_MISMATCH: "do not trust this snapshot; take or transfer it again",
         TILE_PATH_INVALID: "use tile/<level>/<index> or tile/entries/<index>, with .p/<width> for a partial one",
         TOKEN_NAME_INVALID: "choose a short name, such as planner",
@@ -85,6 +86,7 @@ export const reasons = {
     NOT_FOUND: {
         CONSUMER_NOT_FOUND: "list the consumers",
         CONTEXT_NOT_FOUND: "check the id, or append its first entry",
+        CONVERSATION_NOT_FOUND: "list the conversations, or read the entries of this context with get",
         ENTRY_UNKNOWN: "read /entries to see which entries there are",
         GENERATION_GONE: null,
         GENERATION_NOT_FOUND: "use the origin of the newest checkpoint",
@@ -154,6 +156,7 @@ export const reasons = {
         BATCH_TOO_LARGE: "send several batches",
         CONNECTION_STREAMS_FULL: "open another connection for further watches and other streams",
         CONSUMERS_TOO_MANY: "delete consumers that are not used",
+        CONVERSATION_TOO_LARGE: "read its entries with get or export",
         COSIGNINGS_TOO_MANY: ["try again", 1000],
         DISK_FULL: ["retry when the operator has made space", 5000],
         GOSSIP_KEYS_TOO_MANY: "remove a key that is no longer used",

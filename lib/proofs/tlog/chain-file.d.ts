@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Cause, type EntryReference } from "../../core/causes.js";
+import type { Cause, EntryReference } from "../../core/causes.js";
 import { type Hash } from "../../core/hasher.js";
 export interface EntryLine {
     readonly record: Uint8Array;

@@ -38,6 +38,12 @@ export type WalkCausesRequest = Message<"converge.ledger.v1.WalkCausesRequest"> 
      * @generated from field: uint32 limit = 5;
      */
     limit: number;
+    /**
+     * Also follow the links that the server infers from conversations, traces and results of the tool recall.
+     *
+     * @generated from field: bool inferred = 6;
+     */
+    inferred: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.WalkCausesRequest.
@@ -49,7 +55,8 @@ export declare const WalkCausesRequestSchema: GenMessage<WalkCausesRequest>;
  */
 export type WalkCausesResponse = Message<"converge.ledger.v1.WalkCausesResponse"> & {
     /**
-     * The entry of the request, then the others by their distance from it. Each is listed once for a hash and a state.
+     * The entry of the request, then the others by their distance from it. Each is listed once for a hash and a state; with
+     * inferred links, once for each of its messages that the walk has reached.
      *
      * @generated from field: repeated converge.ledger.v1.LinkedEntry entries = 1;
      */
@@ -70,6 +77,12 @@ export type WalkCausesResponse = Message<"converge.ledger.v1.WalkCausesResponse"
      * @generated from field: repeated string gaps = 4;
      */
     gaps: string[];
+    /**
+     * True if inferred links were followed. Servers before 0.4.0 ignore the request for them.
+     *
+     * @generated from field: bool inferred = 5;
+     */
+    inferred: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.WalkCausesResponse.
@@ -105,7 +118,7 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
      */
     depth: number;
     /**
-     * Its causes, or with effects its effects, as positions in WalkCausesResponse.entries.
+     * Its named causes, or with effects its effects, as positions in WalkCausesResponse.entries.
      *
      * @generated from field: repeated uint32 links = 6;
      */
@@ -144,6 +157,24 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
      * @generated from field: converge.context.v1.Erased erased = 13;
      */
     erased?: Erased | undefined;
+    /**
+     * Like links, for those that no author has named. Only with WalkCausesRequest.inferred, like role and text.
+     *
+     * @generated from field: repeated uint32 inferred = 14;
+     */
+    inferred: number[];
+    /**
+     * Of an entry of a conversation: user, assistant, tool, notice, span or state.
+     *
+     * @generated from field: string role = 15;
+     */
+    role: string;
+    /**
+     * With a role: the beginning of the message, tool call or result, in words.
+     *
+     * @generated from field: string text = 16;
+     */
+    text: string;
 };
 /**
  * Describes the message converge.ledger.v1.LinkedEntry.

@@ -66,7 +66,8 @@ export declare const SelectionSchema: GenMessage<Selection>;
  */
 export type FieldFilter = Message<"converge.ledger.v1.FieldFilter"> & {
     /**
-     * key, by, cause, meta.NAME, json.PATH or span.NAME. A path has dots between names, and leaves out positions in lists.
+     * key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME. A path has dots between names, and leaves out positions in
+     * lists. All filters on step.NAME must hold for the same step of a conversation, and the bounds of time are then the step's.
      *
      * @generated from field: string field = 1;
      */
@@ -198,12 +199,38 @@ export type SearchHit = Message<"converge.ledger.v1.SearchHit"> & {
      * @generated from field: repeated converge.ledger.v1.FoundEntry after = 5;
      */
     after: FoundEntry[];
+    /**
+     * If the selection names a field step.NAME: up to 8 selected steps of the entry.
+     *
+     * @generated from field: repeated converge.ledger.v1.StepFields steps = 6;
+     */
+    steps: StepFields[];
 };
 /**
  * Describes the message converge.ledger.v1.SearchHit.
  * Use `create(SearchHitSchema)` to create a new message.
  */
 export declare const SearchHitSchema: GenMessage<SearchHit>;
+/**
+ * A user's message, a model call, or a tool call with its result.
+ *
+ * @generated from message converge.ledger.v1.StepFields
+ */
+export type StepFields = Message<"converge.ledger.v1.StepFields"> & {
+    /**
+     * By name, such as step.kind.
+     *
+     * @generated from field: map<string, string> fields = 1;
+     */
+    fields: {
+        [key: string]: string;
+    };
+};
+/**
+ * Describes the message converge.ledger.v1.StepFields.
+ * Use `create(StepFieldsSchema)` to create a new message.
+ */
+export declare const StepFieldsSchema: GenMessage<StepFields>;
 /**
  * @generated from message converge.ledger.v1.FoundEntry
  */
@@ -301,6 +328,12 @@ export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
      * @generated from field: converge.context.v1.Entry entry = 2;
      */
     entry?: Entry | undefined;
+    /**
+     * If the selection names a field step.NAME: the selected steps that the entry brings.
+     *
+     * @generated from field: repeated converge.ledger.v1.StepFields steps = 3;
+     */
+    steps: StepFields[];
 };
 /**
  * Describes the message converge.ledger.v1.ScannedEntry.
@@ -308,6 +341,8 @@ export type ScannedEntry = Message<"converge.ledger.v1.ScannedEntry"> & {
  */
 export declare const ScannedEntrySchema: GenMessage<ScannedEntry>;
 /**
+ * With a field step.NAME anywhere in the request, steps are counted in place of entries.
+ *
  * @generated from message converge.ledger.v1.CountEntriesRequest
  */
 export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesRequest"> & {

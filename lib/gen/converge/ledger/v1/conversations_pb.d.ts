@@ -1,0 +1,414 @@
+import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import type { Message } from "@bufbuild/protobuf";
+/**
+ * Describes the file converge/ledger/v1/conversations.proto.
+ */
+export declare const file_converge_ledger_v1_conversations: GenFile;
+/**
+ * @generated from message converge.ledger.v1.ListConversationsRequest
+ */
+export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversationsRequest"> & {
+    /**
+     * Only conversations whose ids begin with these bytes.
+     *
+     * @generated from field: string prefix = 1;
+     */
+    prefix: string;
+    /**
+     * Only those of this user; empty means all.
+     *
+     * @generated from field: string user = 2;
+     */
+    user: string;
+    /**
+     * Only those of this source, as in ConversationSummary; empty means all.
+     *
+     * @generated from field: string source = 3;
+     */
+    source: string;
+    /**
+     * Only those whose updated_at_ns is at least since_ns and less than until_ns; 0 means no bound.
+     *
+     * @generated from field: uint64 since_ns = 4;
+     */
+    sinceNs: bigint;
+    /**
+     * @generated from field: uint64 until_ns = 5;
+     */
+    untilNs: bigint;
+    /**
+     * Only those with a failure.
+     *
+     * @generated from field: bool failed = 6;
+     */
+    failed: boolean;
+    /**
+     * At most this many, up to 1,000; 0 means 20.
+     *
+     * @generated from field: uint32 limit = 7;
+     */
+    limit: number;
+    /**
+     * next_page_token of the page before; empty for the first page.
+     *
+     * @generated from field: string page_token = 8;
+     */
+    pageToken: string;
+    /**
+     * List in the byte order of ids. By time, a conversation that grows between two pages moves to a page that was already read.
+     *
+     * @generated from field: bool by_id = 9;
+     */
+    byId: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.ListConversationsRequest.
+ * Use `create(ListConversationsRequestSchema)` to create a new message.
+ */
+export declare const ListConversationsRequestSchema: GenMessage<ListConversationsRequest>;
+/**
+ * @generated from message converge.ledger.v1.ListConversationsResponse
+ */
+export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversationsResponse"> & {
+    /**
+     * The work for one page is bounded, so a page before the last may be short or empty.
+     *
+     * @generated from field: repeated converge.ledger.v1.ConversationSummary conversations = 1;
+     */
+    conversations: ConversationSummary[];
+    /**
+     * Empty on the last page.
+     *
+     * @generated from field: string next_page_token = 2;
+     */
+    nextPageToken: string;
+    /**
+     * Why conversations may be lacking: a node did not answer, or a context could not be read far enough to apply the filters.
+     *
+     * @generated from field: repeated string gaps = 3;
+     */
+    gaps: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ListConversationsResponse.
+ * Use `create(ListConversationsResponseSchema)` to create a new message.
+ */
+export declare const ListConversationsResponseSchema: GenMessage<ListConversationsResponse>;
+/**
+ * @generated from message converge.ledger.v1.ConversationSummary
+ */
+export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummary"> & {
+    /**
+     * The id of its main context.
+     *
+     * @generated from field: string id = 1;
+     */
+    id: string;
+    /**
+     * langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel.
+     *
+     * @generated from field: string source = 2;
+     */
+    source: string;
+    /**
+     * Empty if the source names none.
+     *
+     * @generated from field: string user = 3;
+     */
+    user: string;
+    /**
+     * The beginning of the user's first message.
+     *
+     * @generated from field: string first_question = 4;
+     */
+    firstQuestion: string;
+    /**
+     * The number of the user's messages.
+     *
+     * @generated from field: uint32 turns = 5;
+     */
+    turns: number;
+    /**
+     * @generated from field: uint32 tool_calls = 6;
+     */
+    toolCalls: number;
+    /**
+     * Failed tool calls, model calls and runs.
+     *
+     * @generated from field: uint32 failures = 7;
+     */
+    failures: number;
+    /**
+     * @generated from field: uint64 input_tokens = 8;
+     */
+    inputTokens: bigint;
+    /**
+     * @generated from field: uint64 output_tokens = 9;
+     */
+    outputTokens: bigint;
+    /**
+     * Only as the source reports it.
+     *
+     * @generated from field: optional double cost = 10;
+     */
+    cost?: number | undefined;
+    /**
+     * The time of its first message; 0 if it has none.
+     *
+     * @generated from field: uint64 started_at_ns = 11;
+     */
+    startedAtNs: bigint;
+    /**
+     * The time of the newest entry of its main context.
+     *
+     * @generated from field: uint64 updated_at_ns = 12;
+     */
+    updatedAtNs: bigint;
+    /**
+     * @generated from field: uint32 erased_entries = 13;
+     */
+    erasedEntries: number;
+    /**
+     * Why the other fields may be incomplete: the conversation is too large for a list, or entries cannot be read. Usually empty.
+     *
+     * @generated from field: string problem = 14;
+     */
+    problem: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ConversationSummary.
+ * Use `create(ConversationSummarySchema)` to create a new message.
+ */
+export declare const ConversationSummarySchema: GenMessage<ConversationSummary>;
+/**
+ * @generated from message converge.ledger.v1.ReadConversationRequest
+ */
+export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversationRequest"> & {
+    /**
+     * Any context of the conversation, such as one of its traces.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ReadConversationRequest.
+ * Use `create(ReadConversationRequestSchema)` to create a new message.
+ */
+export declare const ReadConversationRequestSchema: GenMessage<ReadConversationRequest>;
+/**
+ * @generated from message converge.ledger.v1.ReadConversationResponse
+ */
+export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversationResponse"> & {
+    /**
+     * In the first response only, like members.
+     *
+     * @generated from field: converge.ledger.v1.ConversationSummary summary = 1;
+     */
+    summary?: ConversationSummary | undefined;
+    /**
+     * The main context is the first.
+     *
+     * @generated from field: repeated converge.ledger.v1.ConversationMember members = 2;
+     */
+    members: ConversationMember[];
+    /**
+     * The next messages, in order.
+     *
+     * @generated from field: repeated converge.ledger.v1.ConversationMessage messages = 3;
+     */
+    messages: ConversationMessage[];
+};
+/**
+ * Describes the message converge.ledger.v1.ReadConversationResponse.
+ * Use `create(ReadConversationResponseSchema)` to create a new message.
+ */
+export declare const ReadConversationResponseSchema: GenMessage<ReadConversationResponse>;
+/**
+ * A context that belongs to a conversation.
+ *
+ * @generated from message converge.ledger.v1.ConversationMember
+ */
+export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * main, subagent, history, run, trace or service.
+     *
+     * @generated from field: string role = 2;
+     */
+    role: string;
+    /**
+     * The last sequence that was read.
+     *
+     * @generated from field: uint64 size = 3;
+     */
+    size: bigint;
+    /**
+     * Of a trace: the other conversations that its records name.
+     *
+     * @generated from field: repeated string shared_with = 4;
+     */
+    sharedWith: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ConversationMember.
+ * Use `create(ConversationMemberSchema)` to create a new message.
+ */
+export declare const ConversationMemberSchema: GenMessage<ConversationMember>;
+/**
+ * @generated from message converge.ledger.v1.ConversationMessage
+ */
+export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessage"> & {
+    /**
+     * The entry that first stored it.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * user, assistant, system, tool, or another role as the source wrote it.
+     *
+     * @generated from field: string role = 3;
+     */
+    role: string;
+    /**
+     * @generated from field: repeated converge.ledger.v1.MessagePart parts = 4;
+     */
+    parts: MessagePart[];
+    /**
+     * @generated from field: uint64 time_ns = 5;
+     */
+    timeNs: bigint;
+    /**
+     * @generated from field: string model = 6;
+     */
+    model: string;
+    /**
+     * The subgraph or subagent; empty in the main conversation.
+     *
+     * @generated from field: string agent = 7;
+     */
+    agent: string;
+    /**
+     * removed or branch, if the framework's history no longer has the message.
+     *
+     * @generated from field: string dropped = 8;
+     */
+    dropped: string;
+    /**
+     * @generated from field: uint64 input_tokens = 9;
+     */
+    inputTokens: bigint;
+    /**
+     * @generated from field: uint64 output_tokens = 10;
+     */
+    outputTokens: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.ConversationMessage.
+ * Use `create(ConversationMessageSchema)` to create a new message.
+ */
+export declare const ConversationMessageSchema: GenMessage<ConversationMessage>;
+/**
+ * @generated from message converge.ledger.v1.MessagePart
+ */
+export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
+    /**
+     * text, reasoning, call, result (one without a call), file, data, notice, or gap (entries that are erased or withheld).
+     *
+     * @generated from field: string kind = 1;
+     */
+    kind: string;
+    /**
+     * Of a call its arguments, of a result or data its value: a string's contents, or else JSON as it was written. Of a file its
+     * address, which may be a data: URL.
+     *
+     * @generated from field: string text = 2;
+     */
+    text: string;
+    /**
+     * Of the tool or the file, or the label of data.
+     *
+     * @generated from field: string name = 3;
+     */
+    name: string;
+    /**
+     * @generated from field: string call_id = 4;
+     */
+    callId: string;
+    /**
+     * Of a result, a notice, or a call whose result is an error.
+     *
+     * @generated from field: bool failed = 5;
+     */
+    failed: boolean;
+    /**
+     * Of a call that has been answered.
+     *
+     * @generated from field: converge.ledger.v1.ToolResult result = 6;
+     */
+    result?: ToolResult | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.MessagePart.
+ * Use `create(MessagePartSchema)` to create a new message.
+ */
+export declare const MessagePartSchema: GenMessage<MessagePart>;
+/**
+ * @generated from message converge.ledger.v1.ToolResult
+ */
+export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
+    /**
+     * The entry that first stored it.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * @generated from field: string text = 3;
+     */
+    text: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ToolResult.
+ * Use `create(ToolResultSchema)` to create a new message.
+ */
+export declare const ToolResultSchema: GenMessage<ToolResult>;
+/**
+ * Both calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
+ *
+ * @generated from service converge.ledger.v1.ConversationService
+ */
+export declare const ConversationService: GenService<{
+    /**
+     * Lists conversations by the time of the newest entry of their main context, the newest first.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.ListConversations
+     */
+    listConversations: {
+        methodKind: "unary";
+        input: typeof ListConversationsRequestSchema;
+        output: typeof ListConversationsResponseSchema;
+    };
+    /**
+     * Streams one conversation, which is whole if the stream ends with OK. NOT_FOUND if the context belongs to none.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.ReadConversation
+     */
+    readConversation: {
+        methodKind: "server_streaming";
+        input: typeof ReadConversationRequestSchema;
+        output: typeof ReadConversationResponseSchema;
+    };
+}>;
