@@ -144,11 +144,11 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     const { page } = tab;
     const first = ".trace-table tbody tr:first-child";
     await shows(page, "[role=status]", "The newest 50 traces. Sorting covers only these");
-    await shows(page, first, /ok11 ms11$/);
+    await shows(page, first, /ok11 ms11Conversation$/);
     await click(page, "Load 50 more");
     await shows(page, "[role=status]", "All 60 traces, 1 failed.");
     await page.getByRole("link", { name: "Duration" }).click();
-    await shows(page, first, /ok60 ms60$/);
+    await shows(page, first, /ok60 ms60Conversation$/);
     await page.getByLabel("Status").selectOption("error");
     await shows(page, "[role=status]", "1 trace of this filter, 1 failed.");
     await page.getByLabel("Until").fill("2020-01-01");
