@@ -6,7 +6,6 @@
  */
 
 import { hex } from "../../core/hex.ts";
-import { parseHashedOrigin } from "../../proofs/tlog/hashed-origin.ts";
 import type { MemberRole } from "../formats/format.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext, ProvenConversation } from "./open.ts";
@@ -176,10 +175,10 @@ function signaturesOf(context: ProvenContext): Child {
     entries,
     root,
     signatures,
-    proven: { stamp, generation, checkpoint },
+    proven: { stamp, generation, signers },
   } = context;
-  const ledgerName = parseHashedOrigin(checkpoint.origin)?.ledgerName;
-  const operator = ledgerName === undefined ? `${checkpoint.origin}+` : `${ledgerName}/`;
+  // The name is that of the log, whichever of its keys the reader has.
+  const operator = `${signers[0]?.name}+`;
   return [
     element(
       "p",
