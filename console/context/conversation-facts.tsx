@@ -34,7 +34,7 @@ export function Totals({
     [conversation],
   );
   const facts = [
-    conversation.user !== undefined && `User ${shortened(conversation.user)}`,
+    conversation.users.length > 0 && `User ${shortened(conversation.users.join(", "))}`,
     counted(messages, "message"),
     calls > 0 && counted(calls, "tool call"),
     input + output > 0 && tokensText(input, output),

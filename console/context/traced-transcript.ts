@@ -53,7 +53,7 @@ export class TracedTranscript {
     const id = (await conversationIdOf(held, this.#contextId)) ?? this.#contextId;
     const {
       members = [],
-      user,
+      users = [],
       messages = [],
       lacksBeginning = false,
     } = (await readConversation(held, id, { marksWithheld: true })) ?? {};
@@ -62,7 +62,7 @@ export class TracedTranscript {
     this.state.value = {
       conversation: {
         messages,
-        user,
+        users,
         lacksBeginning,
         erased,
         unreadable: [],

@@ -57,7 +57,10 @@ export interface Conversation {
   /** The id of its main context. */
   readonly id: string;
   readonly source: ConversationSource;
+  /** The first of `users`. */
   readonly user: string | undefined;
+  /** The id of each person that an entry names, once. */
+  readonly users: readonly string[];
   /** The main context is the first. */
   readonly members: readonly ReadMember[];
   /** Each message once, in order. Only one message has the tokens of a model call. */

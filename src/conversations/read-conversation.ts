@@ -14,7 +14,7 @@ import { type Conversation as Contents, type ReadLimits, readLimits } from "./fo
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
-import { type Trace, userOfSpans } from "./formats/otel/trace.ts";
+import { type Trace, usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { identify, type Identity, type MemberOptions, membersOfKnown, readTrace } from "./members.ts";
 
@@ -43,11 +43,14 @@ export async function readConversation(
   const read: MemberContents[] = [];
   for (const member of await membersOfKnown(port, identity, options))
     read.push(await readMember(port, member, identity.source));
+  const named = [...new Set(read.flatMap(({ users }) => users))];
+  const owner =
+    read[0]?.owner ?? (identity.source === "plain" ? undefined : frameworks[identity.source].userOf?.(id));
+  const users = named.length > 0 || owner === undefined ? named : [owner];
   return {
     ...identity,
-    user:
-      read.find(({ user }) => user !== undefined)?.user ??
-      (identity.source === "plain" ? undefined : frameworks[identity.source].userOf?.(id)),
+    user: users[0],
+    users,
     members: read.map(({ member }) => member),
     messages: merged(read),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
@@ -76,7 +79,8 @@ async function readTraced(
   for (const _ of collectMessages(spans, messages)) await options.pause?.();
   const [first] = traces.values();
   const lacksBeginning = first?.spans.length === 0 && first.erased > 0;
-  return { ...identity, user: userOfSpans(spans), members, messages, lacksBeginning };
+  const users = usersOfSpans(spans);
+  return { ...identity, user: users[0], users, members, messages, lacksBeginning };
 }
 
 function entriesOf(

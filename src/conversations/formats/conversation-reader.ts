@@ -9,13 +9,14 @@ import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { sizeOf } from "../entry-size.ts";
-import type { FormatReader, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
+import type { FormatReader, History, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
 import { asObject, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */
   readonly messages: readonly StoredMessage[];
-  readonly user: string | undefined;
+  readonly users: readonly string[];
+  readonly owner?: string | undefined;
   /** The number of erased entries. */
   readonly erased: number;
   /** The sequences of the framework's entries that cannot be decoded, such as encrypted ones. */
@@ -82,10 +83,12 @@ export class ConversationReader {
 
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
-    const { messages, user, lacksBeginning = false } = this.#format.history();
+    const history: History = this.#isStale ? { messages: [] } : this.#format.history();
+    const { messages, users = [], owner, lacksBeginning = false } = history;
     this.#conversation = {
-      messages: this.#isStale ? [] : messages,
-      user: this.#isStale ? undefined : user,
+      messages,
+      users: [...users].filter((user) => user !== undefined),
+      owner,
       erased: this.#erased,
       unreadable: [...this.#skipped.unreadable],
       foreign: [...this.#skipped.foreign],

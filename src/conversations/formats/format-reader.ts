@@ -30,8 +30,10 @@ export type Outcome = "read" | "foreign" | "unreadable";
 
 export interface History {
   readonly messages: readonly StoredMessage[];
-  /** The id of the person, where the framework stores one. */
-  readonly user?: string | undefined;
+  /** The ids of the people, where the framework stores them. */
+  readonly users?: Iterable<string | undefined>;
+  /** Stands in for the user if no context of the conversation names one. */
+  readonly owner?: string | undefined;
   /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */
   readonly lacksBeginning?: boolean;
 }

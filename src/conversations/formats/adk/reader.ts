@@ -57,7 +57,7 @@ export class AdkReader implements FormatReader {
     const live = new Set(this.#live);
     return {
       messages: this.#messages.map((message, at) => marked(message, live.has(at) ? undefined : "removed")),
-      user: this.#user,
+      users: [this.#user],
     };
   }
 

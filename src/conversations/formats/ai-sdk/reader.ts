@@ -42,7 +42,7 @@ export class AiSdkReader implements FormatReader {
   /** The latest step with each call, by the call's id. */
   readonly #calls = new Map<string, Step>();
   readonly #messageIds = new Set<string>();
-  #user: string | undefined;
+  readonly #users = new Set<string | undefined>();
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -69,7 +69,7 @@ export class AiSdkReader implements FormatReader {
       };
       return step.message;
     });
-    return { messages: messages.filter(({ parts }) => parts.length > 0), user: this.#user };
+    return { messages: messages.filter(({ parts }) => parts.length > 0), users: this.#users };
   }
 
   /** The page's copy of a message adds the results of the tools that ran in the page. */
@@ -143,7 +143,7 @@ export class AiSdkReader implements FormatReader {
     if (typeof messageId === "string") this.#messageIds.add(messageId);
     if (!isJsonObject(messageMetadata)) return;
     const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
-    this.#user ??= userIn(messageMetadata);
+    this.#users.add(userIn(messageMetadata));
     change(step, value).facts = {
       tokens:
         tokensOf((step.followsTokens ? undefined : totalUsage) ?? usage ?? messageMetadata) ??

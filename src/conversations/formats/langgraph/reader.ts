@@ -61,7 +61,7 @@ export class LangGraphReader implements FormatReader {
   #newestId = "";
   /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
-  #user: string | undefined;
+  readonly #users = new Set<string | undefined>();
 
   add(value: StoredValue): Outcome {
     const [kind = "", name = "", subject = ""] = value.key.split(":");
@@ -104,7 +104,7 @@ export class LangGraphReader implements FormatReader {
     });
     return {
       messages: [...messages, ...(this.#notices.get(this.#newestId)?.values() ?? [])],
-      user: this.#user,
+      users: this.#users,
       lacksBeginning,
     };
   }
@@ -112,10 +112,9 @@ export class LangGraphReader implements FormatReader {
   #addCheckpoint(namespace: string, content: unknown, value: StoredValue): Outcome {
     const { checkpoint, metadata, values } = asObject(content);
     if (!isJsonObject(checkpoint)) return "unreadable";
-    // LangGraph for JavaScript gives a saver nothing of the config's metadata, so there only the state can name the user.
-    this.#user ??=
-      userIn(metadata, checkpoint["channel_values"]) ??
-      firstText(asObject(metadata)["langgraph_auth_user_id"]);
+    // In JavaScript a checkpoint's metadata has nothing of the config, so there only the state can name the user.
+    const authenticated = firstText(asObject(metadata)["langgraph_auth_user_id"]);
+    this.#users.add(userIn(metadata, checkpoint["channel_values"]) ?? authenticated);
     const { id = "", parent } = value.metadata;
     const channels = new Map<string, readonly (Piece | undefined)[]>();
     for (const [channel, small] of Object.entries(asObject(checkpoint["channel_values"]))) {

@@ -80,11 +80,13 @@ function arranged(
 
 /** Returns the first user that a span names. */
 export function userOfSpans(spans: readonly Span[]): string | undefined {
-  return spans
-    .values()
-    .flatMap((span) => [span, ...span.logs])
-    .map(userOf)
-    .find(Boolean);
+  return usersOfSpans(spans)[0];
+}
+
+export function usersOfSpans(spans: readonly Span[]): string[] {
+  return [
+    ...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => userOf(record) ?? [])),
+  ];
 }
 
 function namedBy({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {

@@ -47,7 +47,7 @@ export class PlainReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
   /** The contents of the last list of messages, and of the single messages after it. */
   #known: string[] = [];
-  #user: string | undefined;
+  readonly #users = new Set<string | undefined>();
 
   add(value: StoredValue): Outcome {
     const json = parseJson(value.payload);
@@ -55,7 +55,7 @@ export class PlainReader implements FormatReader {
     if (messages.length > 0 || value.key === conversationKey) {
       // Claude's data export has an account.
       const { metadata, account } = asObject(json);
-      this.#user ??= userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]);
+      this.#users.add(userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]));
     }
     if (messages.length === 0) return "foreign";
     const keys = messages.map(contentKeyOf);
@@ -70,6 +70,6 @@ export class PlainReader implements FormatReader {
   }
 
   history(): History {
-    return { messages: [...this.#messages], user: this.#user };
+    return { messages: [...this.#messages], users: this.#users };
   }
 }

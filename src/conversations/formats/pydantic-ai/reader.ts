@@ -41,7 +41,9 @@ export class PydanticAiReader implements FormatReader {
   #head: Link | undefined;
   /** Snapshots of independent runs share a context, and do not replace each other. */
   #hasSnapshots = false;
-  #user: string | undefined;
+  readonly #users = new Set<string | undefined>();
+  /** The application decides whether a scope is a person, a team or a channel. */
+  #scope: string | undefined;
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -51,7 +53,8 @@ export class PydanticAiReader implements FormatReader {
     const fields = asObject(json);
     const agent = this.#subagents.get(idOf(metadata["run"] ?? "") ?? "");
     this.#hasSnapshots ||= "run" in metadata;
-    this.#user ??= userIn(fields["metadata"]) ?? firstText(fields["scope"]);
+    this.#users.add(userIn(fields["metadata"]));
+    this.#scope ??= firstText(fields["scope"]);
     if (key === "run") {
       const { run_id, parent_run_id, agent_name } = fields;
       if (parent_run_id) this.#subagents.set(firstText(run_id) ?? "", firstText(agent_name) ?? "subagent");
@@ -82,7 +85,7 @@ export class PydanticAiReader implements FormatReader {
       if (this.#rootIds.get(message) === this.#head?.rootId) return marked(message, "branch");
       return marked(message, this.#hasSnapshots || lacksBeginning ? undefined : "removed");
     });
-    return { messages, user: this.#user, lacksBeginning };
+    return { messages, users: this.#users, owner: this.#scope, lacksBeginning };
   }
 
   #addLink(id: string, parentId: string | undefined, messages: readonly StoredMessage[]): void {
