@@ -5,6 +5,7 @@
  * @module
  */
 
+import { compareCodePoints } from "../core/entry.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { ContextPart } from "./selection.ts";
 import type { Vector } from "./vectors/vector.ts";
@@ -102,4 +103,14 @@ export interface EntryIndex {
   statistics(scope: IndexScope, words: readonly string[], signal: AbortSignal): Promise<WordStatistics>;
   find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer>;
   histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram>;
+}
+
+/** Puts the best first, and of equal ones the newest. */
+export function compareCandidates(a: Candidate, b: Candidate): number {
+  return (
+    b.score - a.score ||
+    b.timeMs - a.timeMs ||
+    compareCodePoints(b.contextId, a.contextId) ||
+    b.sequence - a.sequence
+  );
 }

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { compareCodePoints } from "../../core/entry.ts";
-import type { Candidate, WordStatistics } from "../../search/index-port.ts";
+import { type Candidate, compareCandidates, type WordStatistics } from "../../search/index-port.ts";
 
 export function sumOfStatistics(parts: readonly WordStatistics[], words: readonly string[]): WordStatistics {
   const sum = (valueOf: (part: WordStatistics) => number): number =>
@@ -25,13 +24,4 @@ export function bestCandidates(candidates: readonly Candidate[], limit: number):
     best.getOrInsert(`${candidate.sequence} ${candidate.contextId}`, candidate);
   }
   return [...best.values()];
-}
-
-function compareCandidates(a: Candidate, b: Candidate): number {
-  return (
-    b.score - a.score ||
-    b.timeMs - a.timeMs ||
-    compareCodePoints(b.contextId, a.contextId) ||
-    b.sequence - a.sequence
-  );
 }

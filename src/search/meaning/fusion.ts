@@ -5,8 +5,7 @@
  * @module
  */
 
-import { compareCodePoints } from "../../core/entry.ts";
-import type { Candidate } from "../index-port.ts";
+import { type Candidate, compareCandidates } from "../index-port.ts";
 
 export interface FusedCandidate extends Candidate {
   /** True if only the ranking by meaning has the entry, which then needs no word of the query. */
@@ -54,18 +53,9 @@ export function fused(
       ...each,
       score: each.score + meaningWeight * ((similarities[at] ?? 0) / bestSimilarity),
     }))
-    .sort(bestFirst);
+    .sort(compareCandidates);
 }
 
 function nameOf({ contextId, sequence }: Candidate, distance: number = 0): string {
   return `${sequence + distance} ${contextId}`;
-}
-
-function bestFirst(a: Candidate, b: Candidate): number {
-  return (
-    b.score - a.score ||
-    b.timeMs - a.timeMs ||
-    compareCodePoints(b.contextId, a.contextId) ||
-    b.sequence - a.sequence
-  );
 }

@@ -1,5 +1,4 @@
-import { compareCodePoints } from "../../../core/entry.ts";
-import type { Candidate } from "../../index-port.ts";
+import { type Candidate, compareCandidates } from "../../index-port.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches } from "../read/batches.ts";
 import { entryAt } from "../read/ordinals.ts";
@@ -67,13 +66,4 @@ export class BestEntries {
     );
     return candidates.sort(compareCandidates).slice(0, this.limit);
   }
-}
-
-function compareCandidates(a: Candidate, b: Candidate): number {
-  return (
-    b.score - a.score ||
-    b.timeMs - a.timeMs ||
-    compareCodePoints(b.contextId, a.contextId) ||
-    b.sequence - a.sequence
-  );
 }
