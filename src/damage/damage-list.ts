@@ -5,6 +5,7 @@
  * @module
  */
 
+import { firstIndexWhere } from "../core/bisect.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Committer } from "../ledger/committer.ts";
@@ -274,12 +275,5 @@ export class DamageList implements KnownDamage {
 
 /** Returns the index of the first of ascending numbers that is above `value`. */
 function positionAfter(ascending: readonly number[], value: number): number {
-  let low = 0;
-  let high = ascending.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((ascending[middle] ?? 0) > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstIndexWhere(ascending.length, (index) => (ascending[index] ?? 0) > value);
 }

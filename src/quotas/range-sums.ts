@@ -4,6 +4,7 @@
  * @module
  */
 
+import { firstIndexWhere } from "../core/bisect.ts";
 import { compareCodePoints } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
@@ -85,13 +86,9 @@ export class RangeSums {
   }
 
   #indexOf(contextId: string): number {
-    let [low, high] = [0, this.#ranges.length - 1];
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if (compareCodePoints(this.#ranges[middle]?.after ?? "", contextId) < 0) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    const isLater = (index: number): boolean =>
+      compareCodePoints(this.#ranges[index]?.after ?? "", contextId) >= 0;
+    return firstIndexWhere(this.#ranges.length - 1, (index) => isLater(index + 1));
   }
 
   /** Adjacent ranges are listed together. */

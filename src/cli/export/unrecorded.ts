@@ -1,3 +1,5 @@
+import { firstIndexWhere } from "../../core/bisect.ts";
+
 interface Span {
   readonly from: number;
   readonly to: number;
@@ -29,12 +31,6 @@ export class Unrecorded {
   }
 
   #firstWith(holds: (run: Span) => boolean): number {
-    let [low, high] = [0, this.#runs.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (holds(this.#runs[middle] as Span)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndexWhere(this.#runs.length, (index) => holds(this.#runs[index] as Span));
   }
 }

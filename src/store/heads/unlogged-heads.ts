@@ -5,6 +5,7 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
+import { firstIndexWhere } from "../../core/bisect.ts";
 import { nodeLogId, type UnloggedContext } from "../../ledger/store-port.ts";
 import { storedFrontier } from "../heap/log-merger.ts";
 import { firstAfter } from "../heap/log-pointers.ts";
@@ -42,7 +43,7 @@ export class UnloggedHeads {
     const inTail = (this.#inTail ??= this.#tail.grownLogs());
     const page: UnloggedContext[] = [];
     for (let after = afterLog ?? -1; page.length < limit;) {
-      const start = countThrough(inTail, after);
+      const start = firstIndexWhere(inTail.length, (index) => (inTail[index] as number) > after);
       const flagged = this.#sql.flagged.values(after, limit).flat() as number[];
       const logs = [...new Set([...flagged, ...inTail.subarray(start, start + limit)])].sort((a, b) => a - b);
       if (logs.length === 0) break;
@@ -76,15 +77,4 @@ export class UnloggedHeads {
     const leaves = tail.hashesOf(blocks.slice(firstAfter(tail, blocks, merged)));
     return { contextId, head, generation, tree: { frontier, leaves } };
   }
-}
-
-/** Returns how many of ascending numbers are at most `bound`. */
-function countThrough(sorted: Float64Array, bound: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) <= bound) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
