@@ -9,9 +9,10 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import { errorCode } from "../core/errors.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { numberOf, ofKind } from "./file-names.ts";
-import { hasCode, type ListedFile, type Place, tidy } from "./places/place.ts";
+import { type ListedFile, type Place, tidy } from "./places/place.ts";
 
 const aliveMs = 10_000;
 const goneMs = 60_000;
@@ -98,7 +99,7 @@ async function isGone(
     if (where === machine()) process.kill(Number(pid), 0);
     return false;
   } catch (error) {
-    return hasCode(error, "ESRCH");
+    return errorCode(error) === "ESRCH";
   }
 }
 

@@ -6,7 +6,7 @@
 
 import { create, toJsonString } from "@bufbuild/protobuf";
 import { statSync } from "node:fs";
-import { quote } from "../core/errors.ts";
+import { errorCode, quote } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
@@ -26,7 +26,7 @@ import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest, sha256
 import { withoutErased } from "./piece-eraser.ts";
 import { withSmallMerged } from "./piece-merger.ts";
 import { lockPlace, type PlaceLock } from "./place-lock.ts";
-import { hasCode, type ListedFile, type Place, tidy } from "./places/place.ts";
+import { type ListedFile, type Place, tidy } from "./places/place.ts";
 import { type BackupSummary, openBackup, type SavedBackup, summaryOf } from "./saved-backup.ts";
 import { sealText } from "./seal.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
@@ -102,7 +102,8 @@ export async function takeBackup(
 
 /** The server may need the space of a full disk. A run that has taken over may need the pieces. */
 async function mustFreeDisk(error: unknown, lock: PlaceLock): Promise<boolean> {
-  const isFull = error instanceof Error && ["ENOSPC", "EDQUOT"].some((code) => hasCode(error.cause, code));
+  const isFull =
+    error instanceof Error && ["ENOSPC", "EDQUOT"].some((code) => errorCode(error.cause) === code);
   return isFull && (await Promise.allSettled([lock.requireHeld()]))[0].status === "fulfilled";
 }
 

@@ -1,7 +1,7 @@
 import { constants, type Stats } from "node:fs";
 import { type FileHandle, open, readlink, rename, rm, stat } from "node:fs/promises";
 import { isatty } from "node:tty";
-import { asError } from "../core/errors.ts";
+import { asError, errorCode } from "../core/errors.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { inheritRights, linkTarget } from "../system/replace-file.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
@@ -81,15 +81,11 @@ async function statOf(path: string): Promise<Stats | undefined> {
   try {
     return await stat(path);
   } catch (error) {
-    if (!isMissing(error)) throw new OutputError(path, error);
+    if (errorCode(error) !== "ENOENT") throw new OutputError(path, error);
   }
   const target = await readlink(path).catch(() => undefined);
   if (target === undefined) return undefined;
   throw new Error(`${path} is a symbolic link to ${target}, which does not exist; name the file itself`);
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ENOENT";
 }
 
 function refuseUnlessFile(path: string, existing: Stats | undefined, replace: boolean): void {

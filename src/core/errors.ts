@@ -70,3 +70,8 @@ export function systemErrorText(error: unknown): string {
   const { message } = asError(error);
   return /^E[A-Z0-9]+: [^,]*(?=, \w+)/.exec(message)?.[0] ?? message;
 }
+
+/** Returns the code of an error that the system or a driver threw, such as `ENOENT` or `SQLITE_FULL`; otherwise "". */
+export function errorCode(error: unknown): string {
+  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "";
+}

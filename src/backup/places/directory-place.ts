@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { systemErrorText } from "../../core/errors.ts";
+import { errorCode, systemErrorText } from "../../core/errors.ts";
 import { syncDirectory } from "../../system/replace-file.ts";
-import { hasCode, type Place } from "./place.ts";
+import type { Place } from "./place.ts";
 
 export function directoryPlace(directory: string): Place {
   const at = async <T>(action: string, name: string, work: (path: string) => Promise<T>): Promise<T> => {
@@ -53,6 +53,6 @@ async function writeDurably(path: string, bytes: Uint8Array): Promise<void> {
 }
 
 function unlessMissing(error: unknown): undefined {
-  if (hasCode(error, "ENOENT")) return undefined;
+  if (errorCode(error) === "ENOENT") return undefined;
   throw error;
 }

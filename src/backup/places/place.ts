@@ -40,7 +40,3 @@ export function tidy(place: Place, names: readonly string[]): Promise<boolean> {
     () => false,
   );
 }
-
-export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
-}

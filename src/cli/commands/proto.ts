@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { mkdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { systemErrorText } from "../../core/errors.ts";
+import { errorCode, systemErrorText } from "../../core/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { OutputError, UsageError } from "../errors.ts";
 import type { OutputOptions } from "../options.ts";
@@ -69,8 +69,7 @@ async function textOf(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error && ["ENOENT", "ENOTDIR"].includes(String(error.code)))
-      return undefined;
+    if (["ENOENT", "ENOTDIR"].includes(errorCode(error))) return undefined;
     throw new OutputError(path, error);
   }
 }

@@ -3,7 +3,7 @@ import { isIPv4, isIPv6 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
 import { type Endpoint, normalAddress, sameEndpoint } from "../swim/endpoint.ts";
 import { assert } from "../../core/assert.ts";
-import { asError, LedgerError, quote, systemErrorText } from "../../core/errors.ts";
+import { asError, errorCode, LedgerError, quote, systemErrorText } from "../../core/errors.ts";
 import type { PeerAddress } from "../../core/peer-address.ts";
 import { refused } from "../../core/reasons.ts";
 
@@ -222,7 +222,7 @@ export async function bindBoth<Udp, Tcp extends { readonly port: number; stop():
       return { udp: await openUdp({ ...local, port: tcp.port }), tcp };
     } catch (error) {
       await tcp.stop();
-      const mayRetry = local.port === 0 && codeOf(error) === "EADDRINUSE" && attempt < attemptsMax;
+      const mayRetry = local.port === 0 && errorCode(error) === "EADDRINUSE" && attempt < attemptsMax;
       if (!mayRetry) throw cannotListen({ ...local, port: tcp.port }, "UDP", error);
     }
   }
@@ -231,7 +231,7 @@ export async function bindBoth<Udp, Tcp extends { readonly port: number; stop():
 function cannotListen(local: Endpoint, protocol: "TCP" | "UDP", error: unknown): LedgerError {
   const value = formatEndpoint(local);
   const text = `Cannot use --gossip ${value} for ${protocol}`;
-  if (codeOf(error) === "EADDRINUSE") {
+  if (errorCode(error) === "EADDRINUSE") {
     const remedy = "stop the program that listens there, or choose another address or port with --gossip";
     const facts = { reason: "GOSSIP_ADDRESS_IN_USE", value, remedy };
     return new LedgerError("FAILED_PRECONDITION", `${text}: it is in use`, facts, { cause: error });
@@ -241,9 +241,4 @@ function cannotListen(local: Endpoint, protocol: "TCP" | "UDP", error: unknown):
   return new LedgerError("FAILED_PRECONDITION", `${text}: ${systemErrorText(error)}`, facts, {
     cause: error,
   });
-}
-
-function codeOf(error: unknown): unknown {
-  const failure = asError(error);
-  return "code" in failure ? failure.code : undefined;
 }

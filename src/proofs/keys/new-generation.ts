@@ -7,7 +7,7 @@
 
 import { readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { asError, LedgerError, systemErrorText } from "../../core/errors.ts";
+import { errorCode, LedgerError, systemErrorText } from "../../core/errors.ts";
 import { parseDecimal } from "../tlog/checkpoint.ts";
 import { firstGeneration } from "../tlog/origin.ts";
 import { replaceFile, syncDirectory } from "../../system/replace-file.ts";
@@ -39,8 +39,7 @@ export function askedGeneration(directory: string): number | undefined {
   try {
     text = readFileSync(path, "latin1");
   } catch (error) {
-    const cause = asError(error);
-    if ("code" in cause && cause.code === "ENOENT") return undefined;
+    if (errorCode(error) === "ENOENT") return undefined;
     throw failed(`${path} cannot be read`, "give this user the right to read it", error);
   }
   const generation = parseDecimal(text.trim());

@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import { generateKeyPairSync } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { asError, type ErrorFacts, LedgerError, systemErrorText } from "../../core/errors.ts";
+import { errorCode, type ErrorFacts, LedgerError, systemErrorText } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { formatKeyText, KeyTextError, type NodeKeySet, parseKeyText, signingKey } from "./ed25519.ts";
@@ -146,7 +146,7 @@ function readKeyFile(path: string): { text: string; identity: string } {
     return { text: keyFileText(readFileSync(descriptor)), identity: identityFrom(stat) };
   } catch (error) {
     if (error instanceof LedgerError) throw error;
-    if (isMissing(error)) {
+    if (errorCode(error) === "ENOENT") {
       const remedy =
         "name the data directory of a ledger; if this is it, restore the file from a backup, or make a new key with " +
         "`converge-ledger keygen` and give it to all who verify";
@@ -197,10 +197,6 @@ async function change(
     const remedy = "make its directory writable, see that its disk has space, and try again";
     throw keyError(text, { reason: "NODE_KEY_UNWRITABLE", remedy }, error);
   }
-}
-
-function isMissing(error: unknown): boolean {
-  return "code" in asError(error) && (error as { code: unknown }).code === "ENOENT";
 }
 
 function unreadable(path: string, error: unknown): LedgerError {

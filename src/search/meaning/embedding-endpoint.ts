@@ -4,6 +4,7 @@
  * @module
  */
 
+import { errorCode } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { Vector } from "../../core/vector.ts";
@@ -72,7 +73,7 @@ export class EmbeddingEndpoint {
       throw new EndpointError(
         ended.signal.aborted
           ? `has not answered within ${timeoutMs} ms`
-          : `cannot be reached${codeOf(error)}`,
+          : `cannot be reached${errorCode(error) && ` (${errorCode(error)})`}`,
       );
     } finally {
       cancelTimeout();
@@ -127,10 +128,4 @@ function hintFor(status: number, dimensions: number | undefined): string {
   if (status === 401 || status === 403) return " (check --embed-key-file)";
   if (status === 400 || status === 404) return " (check --embed-url and --embed-model)";
   return status >= 300 && status < 400 ? " (redirects are not followed: check --embed-url)" : "";
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error && typeof error.code === "string"
-    ? ` (${error.code})`
-    : "";
 }
