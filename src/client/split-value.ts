@@ -6,6 +6,7 @@
  */
 
 import { quote } from "../core/errors.ts";
+import { joinBytes } from "../core/join-bytes.ts";
 import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { encodeUtf8, utf8Length } from "../core/utf8.ts";
@@ -14,6 +15,8 @@ import type { CauseMessage, EntryReference } from "./causes.ts";
 import { type Payload, payloadOf } from "./entry.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { randomId } from "./random-id.ts";
+
+export { joinBytes };
 
 /** A payload of any size, or a source of one: a file, a web stream, a stream of Node. */
 export type Value = Payload | Blob | ReadableStream<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
@@ -133,16 +136,6 @@ function checkBeforeParts({ key, metadata, idempotencyKey, receivedLamport = 0n 
     throw new RangeError(
       `idempotencyKey has ${bytes} bytes: use at most ${idempotencyKeyBytesMax} for a value that is split`,
     );
-}
-
-export function joinBytes(pieces: readonly Uint8Array[]): Uint8Array {
-  const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    joined.set(piece, at);
-    at += piece.length;
-  }
-  return joined;
 }
 
 function typeOfBlob(value: Value | undefined): Record<string, string> {

@@ -10,7 +10,6 @@
 import { sameBytes } from "../core/same-bytes.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { OrderedChange, Store, WholeStore } from "../ledger/store-port.ts";
-import { compareBytes } from "../store/facts.ts";
 import { orderRemedy, startOf } from "../store/order-damage.ts";
 
 export type AuditedStore = Pick<Store, "order" | "changes"> & Pick<WholeStore, "contexts">;
@@ -105,7 +104,7 @@ class OrderAudit {
 }
 
 function isAfter(id: string, other: string): boolean {
-  return compareBytes(encodeUtf8(id), encodeUtf8(other)) > 0;
+  return Buffer.compare(encodeUtf8(id), encodeUtf8(other)) > 0;
 }
 
 /** Returns 32 bits, and 0 for the size 0. */

@@ -18,7 +18,6 @@ import { type Head, nodeLogId, StoreError, type WholeStore } from "../ledger/sto
 import { signedHeadOf } from "../proofs/checkpoints.ts";
 import type { DataLog, DataStep } from "../proofs/integrity.ts";
 import { firstGeneration } from "../proofs/tlog/origin.ts";
-import { compareBytes } from "../store/facts.ts";
 import { type OfflineStore, openOfflineStore } from "../store/offline-store.ts";
 
 const contextsPerPage = 256;
@@ -145,7 +144,7 @@ class DataVerification {
       }
       for (const context of page) {
         // Else a damaged file could lead round and round.
-        if (compareBytes(encodeUtf8(context.contextId), encodeUtf8(after)) <= 0)
+        if (Buffer.compare(encodeUtf8(context.contextId), encodeUtf8(after)) <= 0)
           return yield {
             contextId: "",
             head: `the contexts after ${JSON.stringify(after)} are not in order`,

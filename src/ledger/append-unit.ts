@@ -3,6 +3,7 @@ import { assert } from "../core/assert.ts";
 import { causesOf, referenceText } from "../core/causes.ts";
 import { clientMetadata, type Entry } from "../core/entry.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import type { CheckedInput } from "../core/validate.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { Unit } from "./commit-unit.ts";
@@ -276,13 +277,6 @@ function checkSameContent(
 /** In a fixed order and without hashes, which a restore may have changed since the first attempt. */
 function causeNames(entry: Pick<Entry, "metadata">): string {
   return causesOf(entry).map(referenceText).sort().join("\n");
-}
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a.length !== b.length) return false;
-  // Several times as fast as every() on a payload of megabytes.
-  for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false;
-  return true;
 }
 
 function newInputs(slots: readonly Slot[]): CheckedInput[] {

@@ -1,4 +1,5 @@
 import { hashBytes, type Hasher, packHashes, unpackHashes } from "../core/hasher.ts";
+import { joinBytes } from "../core/join-bytes.ts";
 import { type NewRow, type NewSubtree, type Store, StoreError } from "../ledger/store-port.ts";
 
 /** Leaves of a subtree on level 1, and children of one on any level above. */
@@ -71,7 +72,7 @@ async function fullGroups({ log, first, hashes }: Run, read: Read): Promise<Run 
     if (before === undefined) {
       start += subtreeWidth;
       children = hashes.subarray(hashBytes * (subtreeWidth - lead));
-    } else children = joined([before, hashes]);
+    } else children = joinBytes([before, hashes]);
   }
   const bytes = children.length - (children.length % (hashBytes * subtreeWidth));
   return bytes === 0 ? undefined : { log, first: start, hashes: children.subarray(0, bytes) };
@@ -80,7 +81,7 @@ async function fullGroups({ log, first, hashes }: Run, read: Read): Promise<Run 
 /** Hashes each level of all groups in one call, so that the lanes of the Merkle core are shared between logs. */
 function rootsAbove(groups: readonly Run[], hasher: Hasher): Run[] {
   if (groups.length === 0) return [];
-  let nodes = joined(groups.map(({ hashes }) => hashes));
+  let nodes = joinBytes(groups.map(({ hashes }) => hashes));
   for (let width = subtreeWidth; width > 1; width /= 2) nodes = hasher.parents(nodes, "rfc6962");
   let end = 0;
   return groups.map(({ log, first, hashes }) => {
@@ -88,16 +89,6 @@ function rootsAbove(groups: readonly Run[], hasher: Hasher): Run[] {
     end += hashes.length / subtreeWidth;
     return { log, first: first / subtreeWidth, hashes: nodes.subarray(start, end) };
   });
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
 }
 
 async function readAll(

@@ -8,6 +8,7 @@
 import type { Database, Statement } from "bun:sqlite";
 import { assert } from "../core/assert.ts";
 import { hashBytes } from "../core/hasher.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { CommitExtras, RepeatedId, SignedHead, Store } from "../ledger/store-port.ts";
 import { ConsumersWriter } from "./sqlite-consumers.ts";
@@ -108,21 +109,11 @@ export const idsLookedAtMax = 8192;
 export function repeatedAmong(ids: readonly Uint8Array[]): RepeatedId {
   let before: Uint8Array | undefined;
   for (const id of ids) {
-    if (before !== undefined && compareBytes(before, id) === 0) return { kind: "found", id: decodeUtf8(id) };
+    if (before !== undefined && sameBytes(before, id)) return { kind: "found", id: decodeUtf8(id) };
     before = id;
   }
   if (before === undefined || ids.length < idsLookedAtMax) return { kind: "none" };
   return { kind: "more", after: decodeUtf8(before) };
-}
-
-/** Returns a negative number, 0 or a positive number, as `left` sorts before, with or after `right`. */
-export function compareBytes(left: Uint8Array, right: Uint8Array): number {
-  const length = Math.min(left.length, right.length);
-  for (let i = 0; i < length; i += 1) {
-    const difference = (left[i] ?? 0) - (right[i] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return left.length - right.length;
 }
 
 export class FactsWriter {

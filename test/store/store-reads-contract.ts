@@ -7,7 +7,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import { compareBytes } from "../../src/store/facts.ts";
 import { append, sampleHead, sampleRows, wholeLog } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -115,7 +114,7 @@ export function testStoreReads(withStore: WithStore): void {
         const idText = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 3 });
         const ids = [...new Set(fc.sample(idText, { numRuns: 60, seed: 1 }))];
         for (const id of ids) await append(store, id, 1);
-        const sorted = ids.toSorted((left, right) => compareBytes(encodeUtf8(left), encodeUtf8(right)));
+        const sorted = ids.toSorted((left, right) => Buffer.compare(encodeUtf8(left), encodeUtf8(right)));
         const bound = fc.oneof(fc.constant(""), fc.constantFrom(...ids), idText);
         await fc.assert(
           fc.asyncProperty(
@@ -127,7 +126,7 @@ export function testStoreReads(withStore: WithStore): void {
               const wanted = sorted.filter(
                 (id) =>
                   id.startsWith(prefix) &&
-                  (startAfter === "" || compareBytes(encodeUtf8(id), encodeUtf8(startAfter)) > 0),
+                  (startAfter === "" || Buffer.compare(encodeUtf8(id), encodeUtf8(startAfter)) > 0),
               );
               expect(page.map(({ contextId }) => contextId)).toEqual(wanted.slice(0, limit));
             },

@@ -2,6 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
 import { assert } from "../../core/assert.ts";
 import { type ErrorCode, type ErrorFacts, LedgerError, quote } from "../../core/errors.ts";
+import { joinBytes } from "../../core/join-bytes.ts";
 import {
   commonVersion,
   encodeHello,
@@ -13,7 +14,6 @@ import {
   type VersionRange,
 } from "./hello.ts";
 import type { Keyring } from "../swim/wire/keyring.ts";
-import { joined } from "../swim/wire/stream-codec.ts";
 import { gossipKeyId } from "../membership/key-holder.ts";
 import type { Shared } from "./shared.ts";
 import { recordKey, RecordCipher, type Side, tagBytes } from "./record-cipher.ts";
@@ -95,7 +95,7 @@ export class Handshake {
   }
 
   receive(bytes: Uint8Array): HandshakeStep {
-    this.#unread = joined(this.#unread, bytes);
+    this.#unread = joinBytes([this.#unread, bytes]);
     const step = this.#agreed === undefined ? this.#readOpening() : this.#readProof();
     // The acceptor's hello and proof mostly come together.
     return step.kind === "wait" && this.#side === "dialer" && this.#agreed !== undefined
@@ -146,7 +146,7 @@ export class Handshake {
     if (isDialer) return { kind: "wait" };
     // It cannot prove yet what it has not read.
     if (this.#unread.length > 0) return failed("proof");
-    return { kind: "wait", send: joined(ownBytes, proofOf(this.#agreed)) };
+    return { kind: "wait", send: joinBytes([ownBytes, proofOf(this.#agreed)]) };
   }
 
   #readProof(): HandshakeStep {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { joinBytes } from "../../core/join-bytes.ts";
 import { refused } from "../../core/reasons.ts";
 import { assert } from "../../core/assert.ts";
 import { base64, unbase64 } from "../../core/base64.ts";
@@ -78,10 +79,7 @@ export function keyIdOf(
   type: KeyType = keyTypes.log,
 ): number {
   assert(publicKey.length === publicKeyBytes, "an Ed25519 public key has 32 bytes");
-  const nameLine = encodeUtf8(`${name}\n`);
-  const named = new Uint8Array(nameLine.length + 1 + publicKey.length);
-  named.set(nameLine);
-  named.set(typedKey(publicKey, type), nameLine.length);
+  const named = joinBytes([encodeUtf8(`${name}\n`), typedKey(publicKey, type)]);
   return new DataView(hasher.sha256(named).buffer).getUint32(0);
 }
 
@@ -96,10 +94,7 @@ export function isKeyName(name: string): boolean {
 }
 
 function typedKey(publicKey: Uint8Array, type: KeyType): Uint8Array {
-  const typed = new Uint8Array(1 + publicKey.length);
-  typed[0] = type;
-  typed.set(publicKey, 1);
-  return typed;
+  return joinBytes([Uint8Array.of(type), publicKey]);
 }
 
 function invalidKey(text: string, fault: string): LedgerError {

@@ -1,4 +1,5 @@
 import { assert } from "../../../core/assert.ts";
+import { joinBytes } from "../../../core/join-bytes.ts";
 import { limits } from "../../../core/limits.ts";
 import { inflate } from "./compression.ts";
 import { type Fields, fieldSet, readFields } from "./fields.ts";
@@ -15,7 +16,7 @@ export type StreamRole = "dialler" | "acceptor";
 export function wrapStream(codec: PacketCodec, body: Uint8Array, role: StreamRole): Uint8Array {
   const header = role === "dialler" ? codec.labelHeader : noHeader;
   const [key] = codec.keyring.keys;
-  if (key === undefined) return header.length === 0 ? body : joined(header, body);
+  if (key === undefined) return header.length === 0 ? body : joinBytes([header, body]);
   const sealedBytes = sealOverhead + body.length;
   assert(sealedBytes <= limits.gossipStreamBytesMax, "what others would refuse is not sent");
   const bytes = new Uint8Array(header.length + sealHeaderBytes + sealedBytes);
@@ -23,7 +24,7 @@ export function wrapStream(codec: PacketCodec, body: Uint8Array, role: StreamRol
   const sealHeader = bytes.subarray(header.length, header.length + sealHeaderBytes);
   sealHeader[0] = messageTypes.encrypt;
   new DataView(sealHeader.buffer, sealHeader.byteOffset).setUint32(1, sealedBytes);
-  const additional = joined(sealHeader, codec.label);
+  const additional = joinBytes([sealHeader, codec.label]);
   const { cipher, random } = codec;
   sealInto(bytes, header.length + sealHeaderBytes, body, { key, additional, cipher, random });
   return bytes;
@@ -113,7 +114,7 @@ export class StreamDecoder {
     if (bytes.length < this.#wanted) return more;
     const { label, keyring, cipher } = this.#codec;
     const sealed = bytes.subarray(sealHeaderBytes, this.#wanted);
-    const additional = joined(bytes.subarray(0, sealHeaderBytes), label);
+    const additional = joinBytes([bytes.subarray(0, sealHeaderBytes), label]);
     const plain = open(sealed, additional, keyring, cipher);
     if (plain === undefined) return refused("key");
     return whole(this.#message.read(this.#input.over(plain, 0, plain.length)));
@@ -146,14 +147,6 @@ const more: StreamProgress = { kind: "more" };
 
 function refused(refusal: Refusal): StreamProgress {
   return { kind: "refused", refusal };
-}
-
-/** Returns both behind each other. */
-export function joined(one: Uint8Array, other: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(one.length + other.length);
-  bytes.set(one);
-  bytes.set(other, one.length);
-  return bytes;
 }
 
 export type StreamProgress =
