@@ -16,10 +16,6 @@ export interface Log {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** Returns a log that adds `bindings` to every line. */
-  child(bindings: LogFields): Log;
-  /** Tells if lines of `level` are written, for fields that are dear to make. */
-  isEnabled(level: LogLevel): boolean;
 }
 
 /** What somebody should look after. */

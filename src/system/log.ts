@@ -13,7 +13,6 @@ export interface LogOptions {
 
 const category = "converge-ledger";
 const logtapeLevels = { debug: "debug", info: "info", warn: "warning", error: "error" } as const;
-const order = { debug: 0, info: 1, warn: 2, error: 3 } as const;
 
 /** Returns the process's log. LogTape keeps one configuration a process: a later call replaces it for all logs. */
 export function createLog({ level, format, colour, write }: LogOptions): Log {
@@ -36,7 +35,7 @@ export function createLog({ level, format, colour, write }: LogOptions): Log {
       { category: ["logtape", "meta"], sinks: [], lowestLevel: null },
     ],
   });
-  return wrap(getLogger(category), level);
+  return wrap(getLogger(category));
 }
 
 /** Returns how lines look where the operator did not say: text for people, JSON for programs. */
@@ -51,14 +50,12 @@ export function logStyle(options: {
   return { format, colour: format === "text" && isTerminal && noColor === "" };
 }
 
-function wrap(logger: Logger, lowest: LogLevel): Log {
+function wrap(logger: Logger): Log {
   return {
     debug: (message, fields) => logger.debug(message, { ...fields }),
     info: (message, fields) => logger.info(message, { ...fields }),
     warn: (message, fields) => logger.warn(message, { ...fields }),
     error: (message, fields) => logger.error(message, { ...fields }),
-    child: (bindings) => wrap(logger.with({ ...bindings }), lowest),
-    isEnabled: (level) => order[level] >= order[lowest],
   };
 }
 

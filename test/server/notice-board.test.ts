@@ -5,7 +5,7 @@ import { NoticeBoard } from "../../src/server/notice-board.ts";
 test("a NoticeBoard shows a notice as long as it lasts, and logs it when it changes and once a minute", () => {
   const lines: unknown[] = [];
   const put = (message: string, fields: unknown): void => void lines.push([message, fields]);
-  const log: Log = { debug: put, info: put, warn: put, error: put, child: () => log, isEnabled: () => true };
+  const log: Log = { debug: put, info: put, warn: put, error: put };
   let nowMs = 0;
   let changes = 0;
   const board = new NoticeBoard(log, () => nowMs);

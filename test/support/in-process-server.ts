@@ -61,6 +61,6 @@ export async function startInProcessServer(
 
 function collectingLog(logged: string[]): Log {
   const put = (message: string): void => void logged.push(message);
-  const log: Log = { debug: put, info: put, warn: put, error: put, child: () => log, isEnabled: () => true };
+  const log: Log = { debug: put, info: put, warn: put, error: put };
   return log;
 }

@@ -209,8 +209,6 @@ function quietLog(failures: string[]): Log {
     info: () => {},
     warn: (message) => void failures.push(message),
     error: (message) => void failures.push(message),
-    child: () => log,
-    isEnabled: () => true,
   };
   return log;
 }

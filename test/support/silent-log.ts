@@ -6,6 +6,4 @@ export const silentLog: Log = {
   info() {},
   warn() {},
   error() {},
-  child: () => silentLog,
-  isEnabled: () => false,
 };

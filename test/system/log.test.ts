@@ -36,15 +36,8 @@ describe("createLog()", () => {
       const { lines, log } = logTo({ level });
       for (const each of levels) log[each]("x");
       expect(lines.map((line) => JSON.parse(line).level)).toEqual(levels.slice(index));
-      expect(levels.filter((each) => log.isEnabled(each))).toEqual(levels.slice(index));
     });
   }
-
-  test("child() adds its fields to every line; a line's own fields win", () => {
-    const { lines, log } = logTo();
-    log.child({ part: "store", try: 1 }).child({ try: 2 }).warn("slow", { try: 3, ms: 5n });
-    expect(fieldsOf(lines)).toEqual({ level: "warn", message: "slow", part: "store", try: 3, ms: "5" });
-  });
 
   test("fields cannot replace time, level and message", () => {
     const { lines, log } = logTo();

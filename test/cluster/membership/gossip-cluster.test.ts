@@ -13,7 +13,7 @@ import { patienceMs, until } from "../../support/until.ts";
 
 setDefaultTimeout(2 * patienceMs);
 
-const quiet = { debug() {}, info() {}, warn() {}, error() {}, child: () => quiet, isEnabled: () => true };
+const quiet = { debug() {}, info() {}, warn() {}, error() {} };
 const running: { stop(): Promise<unknown> }[] = [];
 
 afterEach(async () => {

@@ -166,8 +166,6 @@ function logOf(now: { ms: number }) {
       void lines.push([level, ...rest]);
   const log: Log = {
     ...{ debug: line("debug"), info: line("info"), warn: line("warn"), error: line("error") },
-    child: () => log,
-    isEnabled: () => true,
   };
   return { lines, seeds: seedLog(log, () => now.ms) };
 }

@@ -14,8 +14,6 @@ const log: Log = {
   info: quiet,
   warn: quiet,
   error: quiet,
-  child: () => log,
-  isEnabled: () => false,
 };
 
 /** A node with gossip, which may end and begin anew at the same port. */

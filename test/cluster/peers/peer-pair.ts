@@ -137,6 +137,6 @@ export async function failure(promise: Promise<unknown>): Promise<LedgerError> {
 
 function recordingLog(lines: TestNode["lines"]): Log {
   const add = (message: string, fields = {}): void => void lines.push({ message, fields });
-  const log: Log = { debug: add, info: add, warn: add, error: add, child: () => log, isEnabled: () => true };
+  const log: Log = { debug: add, info: add, warn: add, error: add };
   return log;
 }
