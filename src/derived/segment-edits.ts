@@ -6,6 +6,7 @@
 
 import { assert } from "../core/assert.ts";
 import type { Clock } from "../core/ports.ts";
+import { within } from "../tasks/within.ts";
 import type { IndexEdit } from "./manifest-writer.ts";
 import { type Manifest, segmentSet, type StoredSegment } from "./manifest.ts";
 import { SegmentError, type SequenceRange } from "./segments.ts";
@@ -72,16 +73,10 @@ export async function dropFrom(edit: IndexEdit, damaged: number): Promise<boolea
 }
 
 /** Settles like `work`, or rejects if that takes too long. */
-export async function inTime<Result>(clock: Clock, work: Promise<Result>): Promise<Result> {
-  const late = Promise.withResolvers<never>();
-  const cancel = clock.after(engineCallMsMax, () =>
-    late.reject(new Error(`the engine of an index has not answered within ${engineCallMsMax / 1000} s`)),
+export function inTime<Result>(clock: Clock, work: Promise<Result>): Promise<Result> {
+  return within(clock, engineCallMsMax, work, () =>
+    Promise.reject(new Error(`the engine of an index has not answered within ${engineCallMsMax / 1000} s`)),
   );
-  try {
-    return await Promise.race([work, late.promise]);
-  } finally {
-    cancel();
-  }
 }
 
 function manifestOf({ manifest }: IndexEdit): Manifest {

@@ -17,6 +17,7 @@ import { accessService } from "../rpc/access-service.ts";
 import { accessLines } from "../rpc/metrics.ts";
 import { noteAdminPort } from "../system/admin-port.ts";
 import { startJob } from "../tasks/background-job.ts";
+import { within } from "../tasks/within.ts";
 import type { Feature } from "./feature.ts";
 import { keepFirstToken } from "./first-token.ts";
 import type { Foundation } from "./foundation.ts";
@@ -75,10 +76,7 @@ export function accessFeature(
         log.warn(
           "anyone who reaches the proxy of --allow-host may do everything; give --auth always to require tokens",
         );
-      const late = Promise.withResolvers<void>();
-      const cancel = clock.after(isLocalMemory ? tokenFileMs : startMs, late.resolve);
-      await Promise.race([prepare(), late.promise]);
-      cancel();
+      await within(clock, isLocalMemory ? tokenFileMs : startMs, prepare(), () => {});
     },
   };
 

@@ -6,6 +6,7 @@ import { consumerService } from "../rpc/consumer-service.ts";
 import { by, metricLines } from "../rpc/exposition.ts";
 import { sqliteConsumers } from "../store/sqlite-consumers.ts";
 import { singleFlight } from "../tasks/serial.ts";
+import { within } from "../tasks/within.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 
@@ -43,9 +44,7 @@ export function consumersFeature({
     consumers,
     services: [consumerService(consumers)],
     async measure() {
-      const late = Promise.withResolvers<void>();
-      const cancel = clock.after(measureMs, late.resolve);
-      await Promise.race([refresh().catch(reportError), late.promise]).finally(cancel);
+      await within(clock, measureMs, refresh().catch(reportError), () => {});
     },
     metrics: () => (reading === undefined ? "" : consumerLines(reading)),
   };

@@ -15,6 +15,7 @@ import { metricLines } from "../rpc/exposition.ts";
 import type { Check } from "../rpc/health-service.ts";
 import { systemRandom } from "../system/system-clock.ts";
 import { singleFlight } from "../tasks/serial.ts";
+import { within } from "../tasks/within.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 
@@ -71,11 +72,7 @@ export function derivedIndexFeature<Entry extends LedgerEntry>(
       () => {},
     ),
   );
-  const measure = async (): Promise<void> => {
-    const late = Promise.withResolvers<void>();
-    const cancel = clock.after(measureMs, late.resolve);
-    await Promise.race([refresh(), late.promise]).finally(cancel);
-  };
+  const measure = (): Promise<void> => within(clock, measureMs, refresh(), () => {});
   return {
     derived,
     early: [

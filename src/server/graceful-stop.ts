@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.ts";
 import { shuttingDown } from "../rpc/shutdown.ts";
 import type { SupervisionTree } from "../supervisor/supervision-tree.ts";
-import type { Clock } from "../core/ports.ts";
+import { within } from "../tasks/within.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import type { Listeners } from "./listening.ts";
@@ -31,7 +31,8 @@ export interface RunningServer {
 export async function stopGracefully(server: RunningServer): Promise<void> {
   const { features, listening, tree, draining, over } = server;
   const { config, log, clock, local, extension } = server.foundation;
-  await endsWithin(clock, closeMs, Promise.all(features.map(async (feature) => await feature.close?.())));
+  const closed = Promise.all(features.map(async (feature) => await feature.close?.()));
+  await within<unknown>(clock, closeMs, closed, () => {});
   draining.abort(shuttingDown());
   const goingAway = refused("SHUTTING_DOWN", "the server is shutting down");
   const cancelSweep = repeatedly(clock, watchSweepMs, () => {
@@ -47,14 +48,8 @@ export async function stopGracefully(server: RunningServer): Promise<void> {
   ]);
   const graceMs = Math.max(config.drainMs, extension?.goodByeMs ?? 0);
   // No acknowledged entry depends on an orderly end.
-  if (!(await endsWithin(clock, graceMs + lastStepsMs, stopped)))
+  if ((await within<unknown>(clock, graceMs + lastStepsMs, stopped, () => "late")) === "late")
     log.warn("the stop was cut short: a part did not end in time", { tree: tree.state() });
   cancelCut();
   cancelSweep();
-}
-
-async function endsWithin(clock: Clock, limitMs: number, work: Promise<unknown>): Promise<boolean> {
-  const late = Promise.withResolvers<false>();
-  const cancel = clock.after(limitMs, () => late.resolve(false));
-  return await Promise.race([work.then(() => true), late.promise]).finally(cancel);
 }

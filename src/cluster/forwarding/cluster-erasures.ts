@@ -22,6 +22,7 @@ import {
   RecordErasureSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { eraseMessage } from "../../rpc/erasure-service.ts";
+import { within } from "../../tasks/within.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
@@ -189,9 +190,7 @@ export class ClusterErasures implements Erasures {
     const finishing =
       this.#finishing.get(name) ?? this.#finish(place).finally(() => this.#finishing.delete(name));
     this.#finishing.set(name, finishing);
-    const late = Promise.withResolvers<false>();
-    const cancel = this.#parts.clock.after(workMs, () => late.resolve(false));
-    return await Promise.race([finishing, late.promise]).finally(cancel);
+    return await within(this.#parts.clock, workMs, finishing, () => false);
   }
 
   async #finish({ contextId, sequence }: RecordPlace): Promise<true> {

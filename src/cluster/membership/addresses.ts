@@ -1,6 +1,8 @@
 import { lookup as systemLookup } from "node:dns/promises";
 import { isIPv4, isIPv6 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
+import { createSystemClock } from "../../system/system-clock.ts";
+import { within } from "../../tasks/within.ts";
 import { type Endpoint, normalAddress, sameEndpoint } from "../swim/endpoint.ts";
 import { assert } from "../../core/assert.ts";
 import { asError, errorCode, LedgerError, quote, systemErrorText } from "../../core/errors.ts";
@@ -96,7 +98,7 @@ export async function resolveEndpoints(
   const literal = parseIp(host);
   if (literal !== undefined) return [{ address: literal, port }];
   const late = (): Promise<never> => Promise.reject(new Error(`no answer in ${lookupMsMax} ms`));
-  const texts = await within(lookupMsMax, lookup(host), late).catch((error: unknown) => {
+  const texts = await within(createSystemClock(), lookupMsMax, lookup(host), late).catch((error: unknown) => {
     throw unknown(host, ofWhat, asError(error).message, error);
   });
   const found = new Map<string, Endpoint>();
@@ -106,13 +108,6 @@ export async function resolveEndpoints(
   }
   if (found.size === 0) throw unknown(host, ofWhat, "it has no address");
   return [...found.values()];
-}
-
-/** Settles as `work` does, or as `late` does if that takes longer than `ms`. */
-export function within<T>(ms: number, work: Promise<T>, late: () => T | Promise<T>): Promise<T> {
-  const { promise, resolve } = Promise.withResolvers<T>();
-  const timer = setTimeout(() => resolve(late()), ms);
-  return Promise.race([work, promise]).finally(() => clearTimeout(timer));
 }
 
 function unknown(host: string, ofWhat: string, why: string, cause?: unknown): LedgerError {

@@ -2,6 +2,8 @@ import { refused } from "../../core/reasons.ts";
 import { networkInterfaces } from "node:os";
 import { asError, LedgerError } from "../../core/errors.ts";
 import { assert } from "../../core/assert.ts";
+import { createSystemClock } from "../../system/system-clock.ts";
+import { within } from "../../tasks/within.ts";
 import { GossipCounts } from "./cluster.ts";
 import { isHere, type JoinOutcome } from "./member.ts";
 import type { PeerAddress } from "../../core/peer-address.ts";
@@ -15,7 +17,6 @@ import {
   lookupAddresses,
   reachesBound,
   resolveEndpoints,
-  within,
 } from "./addresses.ts";
 import { Joiner, SeedKeeper, seedPace, type SeedPace } from "./seeds.ts";
 import { TcpStreams } from "./tcp-streams.ts";
@@ -131,7 +132,7 @@ export class GossipDriver {
     if (this.#ended !== undefined) return false;
     this.seeds.stop();
     this.#feed({ kind });
-    return await within(timeoutMs, this.#departed.promise, () => false);
+    return await within(createSystemClock(), timeoutMs, this.#departed.promise, () => false);
   }
 
   /** Ends everything at once and frees the ports, without a good-bye. Never rejects. */
