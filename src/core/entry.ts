@@ -66,19 +66,6 @@ const recordedPairs = lastResult((metadata: Metadata): Uint8Array => {
   return pairsWriter.view();
 });
 
-/** Returns the size of the record of an entry. */
-export function recordBytes(contextId: string, { id, key, metadata }: Omit<Entry, "payload">): number {
-  const numbers = 3 * 8 + 4 + 8 + 32;
-  let bytes = recordHeader.length + textBytes(contextId) + textBytes(id) + textBytes(key) + numbers;
-  for (const [name, value] of metadata) bytes += textBytes(name) + textBytes(value);
-  return bytes;
-}
-
-/** A text with its length in front. */
-function textBytes(text: string): number {
-  return 4 + utf8Length(text);
-}
-
 const scratch = new ByteWriter(1024);
 
 /**

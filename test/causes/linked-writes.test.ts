@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { causesOf, type NamedCause, referenceText } from "../../src/core/causes.ts";
-import { causesMetadataName, entryBytes, recordBytes } from "../../src/core/entry.ts";
+import { causesMetadataName, entryBytes } from "../../src/core/entry.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
@@ -16,6 +16,7 @@ import {
   payloadText,
 } from "../support/ledger-world.ts";
 import { sharedWorld } from "../cluster/support/shared-world.ts";
+import { recordBytes } from "../support/record-bytes.ts";
 import { appendWith, named, passOf } from "./causes-world.ts";
 
 function firstEntries(contextId: string, length: number): NamedCause[] {

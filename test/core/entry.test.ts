@@ -6,12 +6,12 @@ import {
   compareCodePoints,
   contentHash,
   type Entry,
-  recordBytes,
   sortMetadata,
   writeRecord,
 } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { recordBytes } from "../support/record-bytes.ts";
 import { vectorEntries } from "./vector-entries.ts";
 import entryVectors from "../vectors/entry-v1.json";
 import { anyCodePoint } from "../support/any-code-point.ts";

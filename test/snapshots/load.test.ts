@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { copiedId } from "../support/copied-id.ts";
-import { contentHash, recordBytes } from "../../src/core/entry.ts";
+import { contentHash } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
 import type { SnapshotSummary } from "../../src/snapshots/format/snapshot-format.ts";
@@ -20,6 +20,7 @@ import {
   ledgerWorld,
   payloadText,
 } from "../support/ledger-world.ts";
+import { recordBytes } from "../support/record-bytes.ts";
 
 /** A snapshot of context "c" with `count` entries. */
 async function sample(
