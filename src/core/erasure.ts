@@ -86,11 +86,11 @@ function fieldsOf(payload: Uint8Array): Readonly<Record<string, unknown>> {
   }
 }
 
-function isSequence(value: unknown): value is number {
+export function isSequence(value: unknown): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= 1;
 }
 
-function isText(value: unknown): value is string {
+export function isText(value: unknown): value is string {
   return typeof value === "string" && value.isWellFormed();
 }
 

@@ -297,3 +297,9 @@ export function refused(
   // Once more at the end: what the case says counts, and stands where it always stood.
   return new LedgerError(code, message, { reason, ...facts, ...common, ...facts }, options);
 }
+
+/** Returns a LedgerError as it is, and INTERNAL for anything else. */
+export function asLedgerError(error: unknown): LedgerError {
+  if (error instanceof LedgerError) return error;
+  return refused("INTERNAL", "internal server error", {}, { cause: error });
+}

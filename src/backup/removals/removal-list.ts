@@ -6,6 +6,7 @@
  */
 
 import { defined } from "../../core/defined.ts";
+import { isSequence, isText } from "../../core/erasure.ts";
 import { type ErasureFacts, hashesPerRemoval, type Removal, type RemovalSource } from "./removal.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -157,14 +158,6 @@ function removalIn(line: Line): Removal {
     default:
       throw line.error('has a "kind" that this version does not know');
   }
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === "string" && value.isWellFormed();
-}
-
-function isSequence(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 1;
 }
 
 function isTime(value: unknown): value is string {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { EntryReference } from "../../core/causes.ts";
 import { asError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import {
@@ -55,16 +56,11 @@ const forwardedErase = messageCall(
   },
 );
 
-interface RecordPlace {
-  readonly contextId: string;
-  readonly sequence: number;
-}
-
 const askedErased = messageCall(
   "erased",
   { question: ErasedRequestSchema, answer: ErasedAnswerSchema },
   {
-    toQuestion: ({ contextId, sequence }: RecordPlace) => ({ contextId, sequence: BigInt(sequence) }),
+    toQuestion: ({ contextId, sequence }: EntryReference) => ({ contextId, sequence: BigInt(sequence) }),
     toInput: ({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }),
     toAnswer: (done: boolean) => ({ done }),
     toOutput: ({ done }) => done,
@@ -158,7 +154,7 @@ export class ClusterErasures implements Erasures {
     });
   }
 
-  async #ask(nodeId: string, place: RecordPlace, timeoutMs: number): Promise<boolean> {
+  async #ask(nodeId: string, place: EntryReference, timeoutMs: number): Promise<boolean> {
     if (nodeId === this.#parts.view.selfId) return await this.#isErasedHere(place);
     const request = { hops: 1, method: askedErased.method, body: askedErased.encode(place) };
     return askedErased.decodeAnswer(
@@ -184,7 +180,7 @@ export class ClusterErasures implements Erasures {
   }
 
   /** Resolves with false if the work goes on. */
-  async #isErasedHere(place: RecordPlace): Promise<boolean> {
+  async #isErasedHere(place: EntryReference): Promise<boolean> {
     if (place.contextId === "") return true;
     const name = `${place.sequence} ${place.contextId}`;
     const finishing =
@@ -193,7 +189,7 @@ export class ClusterErasures implements Erasures {
     return await within(this.#parts.clock, workMs, finishing, () => false);
   }
 
-  async #finish({ contextId, sequence }: RecordPlace): Promise<true> {
+  async #finish({ contextId, sequence }: EntryReference): Promise<true> {
     const { routing, view, clock } = this.#parts;
     const { replicas, erasures } = this.#local;
     const state = await replicas.acquire(contextId);

@@ -24,7 +24,7 @@ import { ClusterIntegrity, forwardedProve, forwardedTile, prove, proverNames } f
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import { ClusterReads } from "./cluster-reads.ts";
 import { forwardedRecentList, listAllRecent } from "./cluster-recent-lists.ts";
-import { asLedgerError, ClusterWatches } from "./cluster-watches.ts";
+import { ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
 import { toldToPeer } from "./outcomes.ts";
 import {
@@ -48,7 +48,7 @@ import type { ForwardRequest } from "../rules/peer-messages.ts";
 import type { CopyRules } from "../rules/view.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { refused } from "../../core/reasons.ts";
+import { asLedgerError, refused } from "../../core/reasons.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { type AppendInput, checkText } from "../../core/validate.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";

@@ -7,7 +7,7 @@ import { decodeWatchNews, encodeStreamRequest, encodeWatchOpen, type WatchNews }
 import type { Cursor } from "../../core/cursor.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
-import { refused } from "../../core/reasons.ts";
+import { asLedgerError, refused } from "../../core/reasons.ts";
 import { checkContextId, checkKeyFilter } from "../../core/validate.ts";
 import type { Share } from "../../core/shared-pool.ts";
 import type { Watching, WatchRequest } from "../../ledger/ledger-api.ts";
@@ -399,9 +399,4 @@ export class WatchProxy implements Watching {
     const { sink, request, hasher } = this.#options;
     this.#sink = withProofs(sink, { key: request.key, frontier, hasher });
   }
-}
-
-export function asLedgerError(error: unknown): LedgerError {
-  if (error instanceof LedgerError) return error;
-  return refused("INTERNAL", "internal server error", {}, { cause: error });
 }

@@ -7,7 +7,7 @@ import type { Rumours } from "./rumours.ts";
 import type { StreamOutcome, Streams } from "./streams.ts";
 import { pushPullInterval } from "./timing.ts";
 import { isFlexible, movedInto, narrow, type VersionAgreement, type VersionRange } from "./versions.ts";
-import { encodePushPull, nodeStatePrefix } from "./wire/message-codec.ts";
+import { type EncodedState, encodePushPull, nodeStatePrefix } from "./wire/message-codec.ts";
 import { type Alive, type NodeState, nodeStates, type PushPull } from "./wire/messages.ts";
 
 const nothing = new Uint8Array();
@@ -19,12 +19,6 @@ interface Failure {
   readonly reason: string;
   /** True if it is because a node cannot be a member together with this one. */
   readonly isRefusal?: boolean;
-}
-
-interface WireState {
-  readonly prefix: Uint8Array;
-  readonly incarnation: number;
-  readonly state: number;
 }
 
 /** Exchanges of whole states: to join, at intervals with somebody at random, and to find lost members again. */
@@ -207,7 +201,7 @@ export class Exchanges {
   #encode(join: boolean, range: VersionRange): Uint8Array {
     const { self, table } = this.#node;
     const { prefix, incarnation } = self;
-    const states: WireState[] = [{ prefix, incarnation, state: nodeStates.alive }];
+    const states: EncodedState[] = [{ prefix, incarnation, state: nodeStates.alive }];
     if (self.standing === "leaving") states[0] = { prefix, incarnation, state: nodeStates.left };
     if (self.standing === "stopping") states[0] = { prefix, incarnation, state: nodeStates.dead };
     for (const slot of table.slots()) {

@@ -1,4 +1,3 @@
-import { refused } from "../../core/reasons.ts";
 import { limits } from "../../core/limits.ts";
 import type { ContextInfo, LedgerApi } from "../../ledger/ledger-api.ts";
 import { LedgerError } from "../../core/errors.ts";
@@ -149,9 +148,4 @@ export function beginsAgainAfter(error: unknown): number | undefined {
 /** Tells if a context may be readable soon: its home changes, or the copy that answered lacks the newest entries. */
 export function mayPass({ code, facts }: LedgerError): boolean {
   return code === "UNAVAILABLE" || facts.retryAfterMs !== undefined || facts.reason === "SEQUENCE_ABOVE_HEAD";
-}
-
-export function asLedgerError(error: unknown): LedgerError {
-  if (error instanceof LedgerError) return error;
-  return refused("INTERNAL", "internal server error", {}, { cause: error });
 }

@@ -7,6 +7,7 @@
 
 import { type Cursor, parseResumeToken } from "../../core/cursor.ts";
 import type { LedgerError } from "../../core/errors.ts";
+import { asLedgerError } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo, LedgerApi, Watching } from "../../ledger/ledger-api.ts";
 import type { Span } from "../../ledger/tail.ts";
@@ -17,7 +18,6 @@ import {
   type FollowTiming,
   followTiming,
   TwoStacks,
-  asLedgerError,
   beginsAgainAfter,
   mayPass,
 } from "./context-finder.ts";

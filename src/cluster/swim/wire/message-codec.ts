@@ -69,7 +69,7 @@ export function nodeStatePrefix(state: Omit<NodeState, "incarnation" | "state">)
 }
 
 /** A state whose prefix is that of {@link nodeStatePrefix}. */
-interface EncodedState {
+export interface EncodedState {
   readonly prefix: Uint8Array;
   readonly incarnation: number;
   /** One of `nodeStates`. */
