@@ -231,8 +231,7 @@ export class DamageList implements KnownDamage {
       this.#unlisted += 1;
       return;
     }
-    const sequences = this.#byLog.get(log) ?? [];
-    this.#byLog.set(log, sequences);
+    const sequences = this.#byLog.getOrInsert(log, []);
     sequences.splice(positionAfter(sequences, sequence), 0, sequence);
     this.#entries += 1;
   }

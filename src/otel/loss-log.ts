@@ -16,8 +16,7 @@ export class LossLog {
   refused(error: unknown, nowMs: number): void {
     if (!(error instanceof LedgerError) || error.code === "CANCELLED" || isRetried(error)) return;
     const { reason, limit, remedy } = error.facts;
-    const state = this.#reasons.get(reason) ?? { loggedMs: Number.NEGATIVE_INFINITY, requests: 0 };
-    this.#reasons.set(reason, state);
+    const state = this.#reasons.getOrInsert(reason, { loggedMs: Number.NEGATIVE_INFINITY, requests: 0 });
     state.requests += 1;
     if (nowMs - state.loggedMs < intervalMs) return;
     // Other refusals quote the request.

@@ -95,10 +95,6 @@ export class StoreOpenError extends Error {
  * live statements is not closed by `close()`, and keeps its locks and its WAL.
  */
 export function queryOnce(db: Database, sql: string, ...parameters: SQLQueryBindings[]): unknown[][] {
-  const statement = db.prepare(sql);
-  try {
-    return statement.values(...parameters);
-  } finally {
-    statement.finalize();
-  }
+  using statement = db.prepare(sql);
+  return statement.values(...parameters);
 }

@@ -231,8 +231,7 @@ export class Rebalancer {
     const { view } = this.#parts;
     if (!isLeaving && !view.isLeaving(view.selfId)) {
       const nowMs = this.#parts.clock.monotonicMs();
-      const sinceMs = this.#newcomersSinceMs.get(contextId) ?? nowMs;
-      this.#newcomersSinceMs.set(contextId, sinceMs);
+      const sinceMs = this.#newcomersSinceMs.getOrInsert(contextId, nowMs);
       if (nowMs - sinceMs < this.#timing.giveUpMs) return false;
     }
     const { newest } = await this.#parts.locations.find(contextId);

@@ -24,8 +24,7 @@ export class OpenFiles {
   /** Opens those that are not open yet. Throws what the system throws. */
   descriptors({ ledger, wal }: DataPaths): Descriptors {
     const open = (path: string, flags: string): number => {
-      const descriptor = this.#opened.get(path) ?? openSync(path, flags);
-      this.#opened.set(path, descriptor);
+      const descriptor = this.#opened.getOrInsertComputed(path, () => openSync(path, flags));
       return descriptor;
     };
     return { ledger: open(ledger, "r+"), wal: open(wal, "r+"), walIndex: open(`${ledger}-shm`, "r") };

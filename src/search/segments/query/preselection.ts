@@ -71,8 +71,7 @@ class NearestSigns {
   sets(): EntrySet[] {
     const subsets = new Map<EntrySet, EntrySet>();
     for (const [set, ordinals] of this.#byDistance.flatMap((bySet) => [...(bySet ?? [])])) {
-      const subset = subsets.get(set) ?? EntrySet.empty(set.segment, set);
-      subsets.set(set, subset);
+      const subset = subsets.getOrInsertComputed(set, () => EntrySet.empty(set.segment, set));
       for (const ordinal of ordinals) subset.add(ordinal);
     }
     return [...subsets.values()];
@@ -82,8 +81,7 @@ class NearestSigns {
     const byDistance = this.#byDistance;
     const counts = this.#counts;
     const bySet = (byDistance[distance] ??= new Map<EntrySet, number[]>());
-    const ordinals = bySet.get(set) ?? [];
-    bySet.set(set, ordinals);
+    const ordinals = bySet.getOrInsert(set, []);
     ordinals.push(ordinal);
     counts[distance] = (counts[distance] ?? 0) + 1;
     this.#kept += 1;
