@@ -10,7 +10,7 @@ import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
-import { fromStoreError } from "../ledger/store-failure.ts";
+import { rethrowForClient } from "../ledger/store-failure.ts";
 import { KeyedSerialQueue, SerialQueue } from "../tasks/serial.ts";
 import type { ConsumerInput } from "./consumer-checks.ts";
 
@@ -30,7 +30,7 @@ export class ConsumerStore {
   }
 
   async get(name: string): Promise<ConsumerRow> {
-    const row = await this.#table.find(name).catch(rethrow);
+    const row = await this.#table.find(name).catch(rethrowForClient);
     if (row !== undefined && !row.isDeleted) return row;
     throw refused("CONSUMER_NOT_FOUND", `there is no consumer ${quote(name)}`, {
       field: "name",
@@ -41,7 +41,7 @@ export class ConsumerStore {
   /** Yields consumers in the byte order of their names. */
   async *list(startAfter: string): AsyncGenerator<ConsumerRow, void> {
     for (;;) {
-      const page = await this.#table.list({ startAfter, limit: pageRows }).catch(rethrow);
+      const page = await this.#table.list({ startAfter, limit: pageRows }).catch(rethrowForClient);
       yield* page.filter(({ isDeleted }) => !isDeleted);
       const last = page[pageRows - 1];
       if (last === undefined) return;
@@ -62,7 +62,7 @@ export class ConsumerStore {
         await this.#table.change({ kind: "put", row });
       });
     };
-    return this.#changes.run(name, save).catch(rethrow);
+    return this.#changes.run(name, save).catch(rethrowForClient);
   }
 
   /** Returns false if there is no such consumer. */
@@ -73,7 +73,7 @@ export class ConsumerStore {
       await this.#table.change({ kind: "drop", row: { ...stored, savedAtNs: this.#timeAfter(stored) } });
       return true;
     };
-    return this.#changes.run(name, drop).catch(rethrow);
+    return this.#changes.run(name, drop).catch(rethrowForClient);
   }
 
   /** A clock may step back, or be behind that of the server which took the last save. */
@@ -100,8 +100,4 @@ function requireSameEntries(stored: ConsumerRow, input: ConsumerInput): void {
   if (field === undefined) return;
   const text = `consumer ${quote(stored.name)} has the ${field} ${quote(stored[field])}, not ${quote(input[field])}`;
   throw refused("CONSUMER_DIFFERS", text, { field, value: input[field] });
-}
-
-function rethrow(error: unknown): never {
-  throw fromStoreError(error);
 }

@@ -3,7 +3,7 @@ import type { RetentionRule } from "../core/retention.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { SequenceWaits } from "../ledger/sequence-waits.ts";
-import { fromStoreError } from "../ledger/store-failure.ts";
+import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
 import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
 import type { DerivedData } from "./derived-data.ts";
@@ -75,26 +75,26 @@ export class LocalErasures implements Erasures {
   async record(input: EraseInput): Promise<Recorded> {
     checkErase(input);
     await this.requireAllErase();
-    return await this.#recorder.record(input).catch(told);
+    return await this.#recorder.record(input).catch(rethrowForClient);
   }
 
   /** Resolves when this server has the context up to `sequence`, and no file has what that erases. `signal` ends the wait for it. */
   async finish(contextId: string, sequence: number, signal: AbortSignal): Promise<void> {
     const { contexts, waits, store } = this.#parts;
-    const state = await contexts.load(contextId).catch(told);
+    const state = await contexts.load(contextId).catch(rethrowForClient);
     using _ = state.pin();
     await waits.until(state, BigInt(sequence), signal);
     // An index may still have the entries of a replica that this node has given away.
     if (state.head === undefined || sequence === 0)
-      await this.#forget(() => [{ contextId, from: 1, through: 0 }]).catch(told);
-    if (state.head === undefined) return await store.wipe().catch(told);
+      await this.#forget(() => [{ contextId, from: 1, through: 0 }]).catch(rethrowForClient);
+    if (state.head === undefined) return await store.wipe().catch(rethrowForClient);
     // A load may put another log in its place meanwhile, or a fork interrupt the work.
     for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
       const { cuts } = state;
       const log: number = state.head.log;
-      await this.#eraser.carryOut({ log }).catch(told);
-      await contexts.refresh(state).catch(told);
-      const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(told);
+      await this.#eraser.carryOut({ log }).catch(rethrowForClient);
+      await contexts.refresh(state).catch(rethrowForClient);
+      const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(rethrowForClient);
       const isLeft = left?.log === log && left.sequence <= sequence;
       if (!isLeft && state.cuts === cuts && state.head?.log === log) return;
     }
@@ -103,7 +103,7 @@ export class LocalErasures implements Erasures {
 
   /** Carries out what came from other nodes, by loads, or before a crash. `signal` leaves the rest pending. */
   async finishPending(signal?: AbortSignal): Promise<void> {
-    if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(told);
+    if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(rethrowForClient);
   }
 
   /** Puts contexts back on the lists that are hidden although they have entries. */
@@ -119,7 +119,7 @@ export class LocalErasures implements Erasures {
       if (results.includes("handled")) for (const { schedule } of this.#retentions.values()) schedule.reset();
       return results;
     };
-    await this.#relisting.round(examine, signal).catch(told);
+    await this.#relisting.round(examine, signal).catch(rethrowForClient);
   }
 
   /** Records the erasure of what has expired by one of the `rules`, in the contexts that this server leads. */
@@ -132,12 +132,12 @@ export class LocalErasures implements Erasures {
   ): Promise<void> {
     const retention = this.#retentions.get(rule) ?? new Retention(this.#expiry, rule, rules, peers.saved);
     this.#retentions.set(rule, retention);
-    await retention.round({ peers, signal, onDelayed }).catch(told);
+    await retention.round({ peers, signal, onDelayed }).catch(rethrowForClient);
   }
 
   /** Gives the space of erased entries back to the disk. Rejects with FAILED_PRECONDITION if a database has kept their rows. */
   async compact(): ReturnType<Store["compact"]> {
-    const { heldBy = [], ...sizes } = await this.#parts.store.compact().catch(told);
+    const { heldBy = [], ...sizes } = await this.#parts.store.compact().catch(rethrowForClient);
     if (heldBy.length === 0) return sizes;
     const value = heldBy.join(", ");
     const text = `the tables were rewritten, but still have erased rows: PostgreSQL keeps them for ${value}, which began before the last erasure`;
@@ -146,7 +146,7 @@ export class LocalErasures implements Erasures {
 
   /** Rejects with FAILED_PRECONDITION if another server does not know erasure. */
   async requireAllErase(): Promise<void> {
-    const value = (await this.olderServers().catch(told)).join(", ");
+    const value = (await this.olderServers().catch(rethrowForClient)).join(", ");
     if (value !== "")
       throw refused("ERASURE_NEEDS_UPGRADE", `a version that cannot erase runs on ${value}`, { value });
   }
@@ -154,8 +154,4 @@ export class LocalErasures implements Erasures {
   async #forget(erased: Parameters<DerivedData["forget"]>[0]): Promise<void> {
     await Promise.all(this.#derived.map((data) => data.forget(erased)));
   }
-}
-
-function told(error: unknown): never {
-  throw fromStoreError(error);
 }

@@ -74,3 +74,8 @@ export function historyReplaced(sequence: number, cursor?: number): LedgerError 
 export function isHistoryReplaced(error: unknown): error is LedgerError {
   return error instanceof LedgerError && error.facts.reason === "HISTORY_REPLACED";
 }
+
+/** Throws what a client is told of a failure of the store. For `catch` of a promise. */
+export function rethrowForClient(error: unknown): never {
+  throw fromStoreError(error);
+}

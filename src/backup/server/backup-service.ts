@@ -17,7 +17,7 @@ import { checkText } from "../../core/validate.ts";
 import { type BackupRange, BackupService } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import type { Census } from "../../ledger/census.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import { fromStoreError } from "../../ledger/store-failure.ts";
+import { fromStoreError, rethrowForClient } from "../../ledger/store-failure.ts";
 import { nodeLogId, type SignedHead, type Store, type StoredEntry } from "../../ledger/store-port.ts";
 import { signedHeadOf } from "../../proofs/checkpoints.ts";
 import type { LogName } from "../../proofs/integrity.ts";
@@ -64,7 +64,7 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
   return served(BackupService, {
     async beginBackup() {
       const takenAtMs = clock.nowNs() / 1_000_000n;
-      const { origin, note: checkpoint } = await newestCheckpoint(parts).catch(told);
+      const { origin, note: checkpoint } = await newestCheckpoint(parts).catch(rethrowForClient);
       const verifierKeys = [...(await signer.verifierKeys(origin))];
       const logName = signer.logName.slice(0, -signer.identity.nodeName.length - 1);
       return {
@@ -76,7 +76,7 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
     async listBackupLogs({ startAfter }) {
       checkText("start_after", startAfter);
       const range = { prefix: "", startAfter, limit: limits.backupLogsPerCall };
-      const { contexts, more, unanswered = [] } = await census.list(range).catch(told);
+      const { contexts, more, unanswered = [] } = await census.list(range).catch(rethrowForClient);
       if (unanswered.length > 0) {
         const value = unanswered.join(", ");
         throw refused("BACKUP_INCOMPLETE", `a backup could miss entries: no answer from ${value}`, { value });
@@ -137,14 +137,10 @@ export function backupService(parts: BackupParts, verified: VerifiedBackups): Se
         throw refused("BACKUP_REQUEST_INVALID", `taken_at_ms ${takenAtMs} is in the future`, facts);
       }
       const sums = { contexts: Number(contexts), entries: Number(entries) };
-      await verified.record(Number(takenAtMs), sums).catch(told);
+      await verified.record(Number(takenAtMs), sums).catch(rethrowForClient);
       return {};
     },
   });
-}
-
-function told(error: unknown): never {
-  throw fromStoreError(error);
 }
 
 /** A call reads many logs, and a backup cannot read around damage as other clients can. */
