@@ -23,10 +23,8 @@ export class OpenFiles {
 
   /** Opens those that are not open yet. Throws what the system throws. */
   descriptors({ ledger, wal }: DataPaths): Descriptors {
-    const open = (path: string, flags: string): number => {
-      const descriptor = this.#opened.getOrInsertComputed(path, () => openSync(path, flags));
-      return descriptor;
-    };
+    const open = (path: string, flags: string): number =>
+      this.#opened.getOrInsertComputed(path, () => openSync(path, flags));
     return { ledger: open(ledger, "r+"), wal: open(wal, "r+"), walIndex: open(`${ledger}-shm`, "r") };
   }
 
