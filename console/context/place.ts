@@ -8,8 +8,7 @@
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { visitWords } from "../../src/search/text/words.ts";
 import type { Part } from "../../src/conversations/message.ts";
-import { messagesOf } from "../../src/conversations/turns.ts";
-import { type Row, textsOf } from "./rows.ts";
+import { messagesOf, type Row, textsOf } from "./rows.ts";
 import { textMatcher } from "./stretch.ts";
 
 export interface Place {

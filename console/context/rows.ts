@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { Message, Part } from "../../src/conversations/message.ts";
-import { messagesOf, type Turn, turnsOf } from "../../src/conversations/turns.ts";
+import { type Turn, turnsOf } from "../../src/conversations/turns.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
 
@@ -78,4 +78,9 @@ export function textsOf(part: Part): string[] {
   if (part.kind === "result" || part.kind === "data") return [decoder.decode(part.value)];
   if (part.kind === "file") return [part.name ?? ""];
   return [part.text];
+}
+
+/** Returns the message of a turn, and those that its results came in. */
+export function messagesOf({ message, answers }: Turn): Message[] {
+  return [message, ...[...answers.values()].map((answer) => answer.message)];
 }

@@ -68,7 +68,7 @@ export class TracedTranscript {
         unreadable: [],
         foreign: [],
         isStale: false,
-        isFull: false,
+        size: latest,
       },
       entries: new Map(),
       traced: {

@@ -6,6 +6,7 @@
 
 import { signal } from "@preact/signals";
 import type { Conversation as WholeConversation } from "../../src/conversations/conversation.ts";
+import { sizeOf } from "../../src/conversations/entry-size.ts";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -18,7 +19,7 @@ import { type Bound, type Get, type Range, readStretch, walk } from "./stretch.t
 export interface TranscriptSource {
   readonly get: Get;
   readonly openReader: () => Reader;
-  /** How much is read at first, from the newest entry back. It must leave the reader room for new entries. */
+  /** How much is read at first, from the newest entry back. With new entries, twice as much is held. */
   readonly bound: Bound;
 }
 
@@ -48,6 +49,7 @@ export class Transcript {
   #reader: Reader | undefined;
   #entries = new Map<bigint, Entry>();
   #damaged: bigint[] = [];
+  #bytes = 0;
   #after = 0n;
   #through = 0n;
   #edition = 0;
@@ -87,7 +89,7 @@ export class Transcript {
     return reader;
   }
 
-  /** Returns false if the history is another one, or the reader has no more room. */
+  /** Returns false if the history is another one, or too much is held. */
   async #extend(reader: Reader, latest: bigint): Promise<boolean> {
     const { get, bound } = this.#source;
     if (latest < this.#through || latest - this.#through > bound.entries) return false;
@@ -102,7 +104,7 @@ export class Transcript {
     for (const entry of entries) this.#add(reader, entry);
     this.#damaged.push(...added.damaged.filter((sequence) => sequence > this.#through));
     this.#through = latest;
-    return !reader.conversation().isFull;
+    return this.#entries.size <= 2 * bound.entries && this.#bytes <= 2 * bound.bytes;
   }
 
   /** Returns the doomed entries that the server has erased by now. */
@@ -119,12 +121,14 @@ export class Transcript {
   #restart(reader: Reader, entries: readonly Entry[]): Reader {
     [this.#reader, this.#entries, this.#doomed] = [reader, new Map<bigint, Entry>(), new Set<bigint>()];
     this.#edition += 1;
+    this.#bytes = 0;
     for (const entry of entries) this.#add(reader, entry);
     return reader;
   }
 
   #add(reader: Reader, entry: Entry): void {
     this.#entries.set(entry.sequence, entry);
+    this.#bytes += sizeOf(entry);
     reader.add(entry);
     if (!entry.metadata[erasesMetadataName]) return;
     const { from, to } = JSON.parse(new TextDecoder().decode(entry.payload)) as { from: number; to: number };

@@ -5,10 +5,14 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { scalarText } from "../../src/search/documents/payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
 import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
-import type { TelemetryRecord } from "../../src/search/documents/telemetry-record.ts";
-import { nanosecondsOf, recordOf, storedRecordOf } from "../../src/conversations/formats/otel/records.ts";
+import {
+  nanosecondsOf,
+  recordIn,
+  type TelemetryRecord,
+} from "../../src/search/documents/telemetry-record.ts";
+import { asList, asObject, parseJson } from "../../src/conversations/formats/values.ts";
 import { factsOf, type SpanFacts } from "../../src/conversations/formats/otel/span.ts";
 import { shortened, trimmed } from "../../src/core/json-view.ts";
 import { readingOf } from "../payload/reading.ts";
@@ -42,8 +46,33 @@ export interface TraceLog {
 const severities = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const errorSeverity = 17;
 
+/** The record is empty if the bytes are no JSON object, or are nested too deeply. */
+export function recordOf(json: Uint8Array): TelemetryRecord {
+  const record = asObject(parseJson(json));
+  const events = asList(record["events"])
+    .map(asObject)
+    .map((event) => ({ ...event, attributes: attributesOf(event) }));
+  return {
+    record: events.length === 0 ? record : { ...record, events },
+    attributes: attributesOf(record),
+    resourceAttributes: attributesOf(objectAt(record, "resource")),
+  };
+}
+
+/** OTLP JSON has a list of keys and typed values where the ledger stores a plain object. */
+function attributesOf(owner: JsonObject): JsonObject {
+  const pairs = owner["attributes"];
+  if (!Array.isArray(pairs)) return objectAt(owner, "attributes");
+  return Object.fromEntries(
+    pairs.filter(isJsonObject).map((pair) => {
+      const [typed] = Object.values(objectAt(pair, "value"));
+      return [scalarText(pair["key"]) ?? "", typed ?? pair["value"] ?? null];
+    }),
+  );
+}
+
 export function spansIn(entry: Entry): TraceSpan[] {
-  const stored = entry.key === "span" ? storedRecordOf(entry.payload) : undefined;
+  const stored = entry.key === "span" ? recordIn(parseJson(entry.payload)) : undefined;
   if (stored === undefined) {
     if (readingOf(entry).views[0] !== "Trace") return [];
     return spansOf(trimmed(entry.payload)).map((span) => withFields(span, entry, recordOf(span.json)));
@@ -85,7 +114,7 @@ function withFields(span: Span, entry: Entry, record: TelemetryRecord): TraceSpa
 }
 
 export function logIn(entry: Entry): TraceLog | undefined {
-  const stored = entry.key === "log" ? storedRecordOf(entry.payload) : undefined;
+  const stored = entry.key === "log" ? recordIn(parseJson(entry.payload)) : undefined;
   if (stored === undefined) return undefined;
   const { record, attributes } = stored;
   const text = (name: string): string => scalarText(record[name]) ?? "";

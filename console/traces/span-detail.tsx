@@ -13,8 +13,7 @@ import { Badge, Text, Time } from "../shell/parts.tsx";
 import { conversationLink, entryLink, whyLink } from "../shell/router.ts";
 import { tracePrefixOf } from "./links.ts";
 import { Logs } from "./entry-lists.tsx";
-import type { TraceLog, TraceSpan } from "./records.ts";
-import { recordOf } from "../../src/conversations/formats/otel/records.ts";
+import { recordOf, type TraceLog, type TraceSpan } from "./records.ts";
 import { contentsOf, type Side } from "../../src/conversations/formats/otel/span-contents.ts";
 
 interface DetailProps {

@@ -7,11 +7,11 @@
 import type { Pass } from "../access/pass.ts";
 import type { ConversationPort } from "../conversations/conversation.ts";
 import { sizeOf } from "../conversations/entry-size.ts";
-import { type Span, traceOf } from "../conversations/formats/otel/trace.ts";
+import type { Span } from "../conversations/formats/otel/trace.ts";
 import { formatOf } from "../conversations/formats/recognise.ts";
 import { ledgerPort } from "../conversations/ledger-port.ts";
 import { ConversationLinks, type LinkNode } from "../conversations/links.ts";
-import { conversationIdOf } from "../conversations/members.ts";
+import { conversationIdOf, readTrace } from "../conversations/members.ts";
 import { readConversation } from "../conversations/read-conversation.ts";
 import { referenceText } from "../core/causes.ts";
 import type { Entry } from "../core/entry.ts";
@@ -104,7 +104,7 @@ export class Inference {
       const spans: (readonly Span[])[] = [];
       for (const member of conversation.source === "otel" ? conversation.members : []) {
         await pause();
-        spans.push(traceOf(member.contextId, contexts.get(member.contextId) ?? []).spans);
+        if (contexts.has(member.contextId)) spans.push((await readTrace(source, member.contextId)).spans);
       }
       const links = new ConversationLinks(conversation, spans.flat());
       this.#byId.set(id, links);

@@ -5,22 +5,27 @@
  */
 
 import { nameOf } from "../adapters/names.ts";
+import { sha256Of } from "../adapters/text.ts";
 import { readFailure } from "../client/failure.ts";
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
-import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { conversationOf } from "../core/span-conversation.ts";
+import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
   type ConversationPort,
   type ConversationSource,
   type Member,
+  type ReadMember,
   sampleEntries,
 } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
+import { ConversationReader } from "./formats/conversation-reader.ts";
+import type { FormatReader } from "./formats/format-reader.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
-import { type Trace, traceReader } from "./formats/otel/trace.ts";
+import { type PlacedRecord, type Trace, traceOf, TraceReader } from "./formats/otel/trace.ts";
 import { formatOf, frameworkOf } from "./formats/recognise.ts";
 
 export interface MemberOptions {
@@ -33,6 +38,8 @@ export interface Identity {
   readonly id: string;
   readonly source: ConversationSource;
 }
+
+export type ReadTrace = Trace & Pick<ReadMember, "size" | "erased" | "unreadable">;
 
 interface Found extends Candidate {
   readonly isProbe?: boolean;
@@ -81,7 +88,7 @@ export async function membersOfKnown(
   port: ConversationPort,
   { id, source }: Identity,
   { marksWithheld = false }: MemberOptions,
-  onTrace?: (trace: Trace) => void,
+  onTrace?: (trace: ReadTrace) => void,
 ): Promise<Member[]> {
   const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
   const layout = source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
@@ -166,10 +173,31 @@ async function tracedMainOf(
   return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
 }
 
-export async function readTrace(port: ConversationPort, contextId: string): Promise<Trace> {
-  const reader = traceReader(contextId);
+/** Reads again without the entries that an erasure has recorded but not yet removed. */
+export async function readContext<Format extends FormatReader>(
+  port: ConversationPort,
+  contextId: string,
+  reader: ConversationReader<Format>,
+): Promise<ConversationReader<Format>> {
   for await (const entry of port.entries(contextId, 0n)) reader.add(entry);
-  return reader.trace();
+  return reader.conversation().isStale ? await readContext(port, contextId, reader.restarted()) : reader;
+}
+
+export async function readTrace(port: ConversationPort, contextId: string): Promise<ReadTrace> {
+  const reader = await readContext(port, contextId, new ConversationReader(TraceReader));
+  const records: PlacedRecord[] = [];
+  for (const record of reader.format.records) {
+    const named = await segmentOf(conversationOf(record.attributes, record.resourceAttributes));
+    const service = serviceSegmentOf(await segmentOf(record.resourceAttributes["service.name"]));
+    records.push({ ...record, contextId, named, service });
+  }
+  const { size, erased, unreadable } = reader.conversation();
+  return { ...traceOf(contextId, records), size, erased, unreadable };
+}
+
+async function segmentOf(name: unknown): Promise<string | undefined> {
+  const start = segmentStartOf(name);
+  return start?.endsWith(hashMark) ? start + (await sha256Of(String(name))) : start;
 }
 
 function isSameConversation(one: string, other: string): boolean {

@@ -8,15 +8,23 @@ import { type LedgerError, quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
+import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
-import { type Trace, usersOfSpans } from "./formats/otel/trace.ts";
-import { type Format, readerOf } from "./formats/recognise.ts";
-import { identify, type Identity, type MemberOptions, membersOfKnown, readTrace } from "./members.ts";
+import { usersOfSpans } from "./formats/otel/trace.ts";
+import { readerOf } from "./formats/recognise.ts";
+import {
+  identify,
+  type Identity,
+  type MemberOptions,
+  membersOfKnown,
+  readContext,
+  readTrace,
+  type ReadTrace,
+} from "./members.ts";
 
 /** The limits are for all members together. */
 export interface ReadOptions extends Partial<ReadLimits>, MemberOptions {
@@ -27,8 +35,6 @@ export interface ReadOptions extends Partial<ReadLimits>, MemberOptions {
 interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
-
-const unlimited: ReadLimits = { entries: Infinity, bytes: Infinity };
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
@@ -41,8 +47,14 @@ export async function readConversation(
   if (identity?.id !== id) return undefined;
   if (identity.source === "otel") return await readTraced(port, identity, options);
   const read: MemberContents[] = [];
-  for (const member of await membersOfKnown(port, identity, options))
-    read.push(await readMember(port, member, identity.source));
+  for (const member of await membersOfKnown(port, identity, options)) {
+    const empty = readerOf(identity.source);
+    const contents = (
+      member.isWithheld ? empty : await readContext(port, member.contextId, empty)
+    ).conversation();
+    const { size, erased, unreadable } = contents;
+    read.push({ ...contents, member: { ...member, size, erased, unreadable } });
+  }
   const named = [...new Set(read.flatMap(({ users }) => users))];
   const owner =
     read[0]?.owner ?? (identity.source === "plain" ? undefined : frameworks[identity.source].userOf?.(id));
@@ -63,16 +75,16 @@ async function readTraced(
   options: ReadOptions,
 ): Promise<Conversation> {
   const { id } = identity;
-  const traces = new Map<string, Trace>();
+  const traces = new Map<string, ReadTrace>();
   if (tracePrefixOf(id) !== undefined) traces.set(id, await readTrace(port, id));
   const members: ReadMember[] = [];
   for (const member of await membersOfKnown(port, identity, options, (trace) =>
     traces.set(trace.contextId, trace),
   )) {
-    const entries = await Array.fromAsync(entriesOf(port, member));
-    const erased = entries.filter((entry) => entry.erased !== undefined).length;
-    const { unreadable = [] } = traces.get(member.contextId) ?? {};
-    members.push({ ...member, size: entries.at(-1)?.sequence ?? 0n, erased, unreadable });
+    const { contextId, isWithheld } = member;
+    const read = isWithheld ? undefined : (traces.get(contextId) ?? (await readTrace(port, contextId)));
+    const { size = 0n, erased = 0, unreadable = [] } = read ?? {};
+    members.push({ ...member, size, erased, unreadable });
   }
   const spans = spansOfConversation(id, [...traces.values()]);
   const messages: PlacedMessage[] = [];
@@ -81,13 +93,6 @@ async function readTraced(
   const lacksBeginning = first?.spans.length === 0 && first.erased > 0;
   const users = usersOfSpans(spans);
   return { ...identity, user: users[0], users, members, messages, lacksBeginning };
-}
-
-function entriesOf(
-  port: ConversationPort,
-  { contextId, isWithheld }: Member,
-): AsyncIterable<Entry> | Entry[] {
-  return isWithheld === true ? [] : port.entries(contextId, 0n);
 }
 
 /** Keeps each context that was read to its end, so that members and messages come from the same entries. */
@@ -123,21 +128,6 @@ function tooLarge(id: string, limit: number, unit: string): LedgerError {
   return refused("CONVERSATION_TOO_LARGE", `the conversation ${quote(id)} has more than ${limit} ${unit}`, {
     limit,
   });
-}
-
-async function readMember(port: ConversationPort, member: Member, format: Format): Promise<MemberContents> {
-  let [reader, size] = [readerOf(format, unlimited), 0n];
-  for await (const entry of entriesOf(port, member)) {
-    reader.add(entry);
-    size = entry.sequence;
-  }
-  if (reader.conversation().isStale) {
-    reader = reader.restarted();
-    for await (const entry of entriesOf(port, member)) reader.add(entry);
-  }
-  const contents = reader.conversation();
-  const { erased, unreadable } = contents;
-  return { ...contents, member: { ...member, size, erased, unreadable } };
 }
 
 /** Orders by time, but keeps the order of each member, and a subagent's messages together. A history repeats the main context. */

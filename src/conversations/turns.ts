@@ -52,12 +52,7 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
   return turns;
 }
 
-/** Returns the message of a turn, and those that its results came in. */
-export function messagesOf({ message, answers }: Turn): Message[] {
-  return [message, ...[...answers.values()].map((answer) => answer.message)];
-}
-
-function isFailure(part: Part): boolean {
+export function isFailure(part: Part): boolean {
   return (part.kind === "result" || part.kind === "notice") && part.isError === true;
 }
 

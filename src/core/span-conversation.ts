@@ -9,7 +9,7 @@ type Attributes = Readonly<Record<string, unknown>>;
 export const genAiConversationAttribute = "gen_ai.conversation.id";
 
 /** OpenLLMetry and the AI SDK pass on properties whose names the application chooses. */
-const propertyPrefixes = [
+export const propertyPrefixes = [
   "traceloop.association.properties.",
   "ai.telemetry.metadata.",
   "ai.settings.context.",

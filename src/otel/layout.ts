@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { quote } from "../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../core/span-conversation.ts";
-import { segmentOf, serviceSegmentOf } from "../core/trace-contexts.ts";
+import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
@@ -112,7 +112,7 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
     const filled = having(ofResource[scopes], records);
     if (filled.length === 0) continue;
     const { attributes } = (ofResource["resource"] ?? {}) as Decoded;
-    const service = serviceSegmentOf(attributes?.["service.name"], sha256);
+    const service = serviceSegmentOf(segmentOf(attributes?.["service.name"]));
     const resource = fieldWithSchema(ofResource, "resource");
     for (const ofScope of filled) {
       const source = { service, attributes, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
@@ -126,10 +126,10 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
  * of every version. So only `gen_ai.conversation.id` counts for such a record.
  */
 function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
-  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes), sha256);
+  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes));
   return (
-    segmentOf(record.attributes?.[genAiConversationAttribute], sha256) ??
-    segmentOf(source.attributes?.[genAiConversationAttribute], sha256)
+    segmentOf(record.attributes?.[genAiConversationAttribute]) ??
+    segmentOf(source.attributes?.[genAiConversationAttribute])
   );
 }
 
@@ -155,7 +155,7 @@ function stampOf(record: Decoded, { key }: Signal): string {
     : "";
 }
 
-/** The portable hash would be too slow for a name of megabytes. */
-function sha256(name: string): string {
-  return createHash("sha256").update(name).digest("hex");
+function segmentOf(name: unknown): string | undefined {
+  const start = segmentStartOf(name);
+  return start?.endsWith(hashMark) ? start + createHash("sha256").update(String(name)).digest("hex") : start;
 }

@@ -1,18 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
 import { entriesOf } from "../../console/context/rows.ts";
 import type { TranscriptState } from "../../console/context/transcript.ts";
-import { ConversationReader } from "../../src/conversations/formats/conversation-reader.ts";
-import { messagesIn, PlainReader } from "../../src/conversations/formats/plain/reader.ts";
+import { messagesIn } from "../../src/conversations/formats/plain/reader.ts";
 import { formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
-import { parseJson } from "../../src/conversations/formats/values.ts";
 import { turnsOf } from "../../src/conversations/turns.ts";
 import { weaker } from "../../console/proof/state.ts";
 import { splitValue } from "../../src/client/split-value.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "./message-lines.ts";
-import { allRecordings, readRecording } from "./recording.ts";
+import { readRecording } from "./recording.ts";
 
 type Draft = Partial<Pick<Entry, "key" | "metadata" | "payload">>;
 
@@ -25,58 +22,6 @@ const erasure = (from: number, to: number): Draft => ({
   key: "converge-ledger/erasure",
   metadata: { "converge-ledger/erases": `${from}-${to}` },
   payload: bytesOf({ from, to }),
-});
-
-/** Replaces the value that a path of numbers leads to. */
-function withValue(json: unknown, [step, ...path]: readonly number[], value: unknown): unknown {
-  if (step === undefined || typeof json !== "object" || json === null) return value;
-  const members = Object.entries(json).map(([name, member], at, all): [string, unknown] => [
-    name,
-    at === step % all.length ? withValue(member, path, value) : member,
-  ]);
-  return Array.isArray(json) ? members.map(([, member]) => member) : Object.fromEntries(members);
-}
-
-test("no reader throws when entries are changed, lost, reordered or of another framework", () => {
-  const recordings = allRecordings();
-  const everyEntry = recordings.flatMap(({ entries }) => entries);
-  const change = fc.record({
-    kind: fc.constantFrom("value", "value", "value", "cut", "lose", "repeat", "foreign", "metadata"),
-    at: fc.nat(),
-    other: fc.nat(),
-    path: fc.array(fc.nat(20), { maxLength: 6 }),
-    value: fc.oneof(
-      fc.jsonValue({ maxDepth: 2 }),
-      fc.constantFrom({ toString: 1 }, [null], -1, 1e300, "__proto__"),
-    ),
-  });
-  const property = fc.property(
-    fc.constantFrom(...recordings),
-    fc.array(change, { minLength: 5, maxLength: 30 }),
-    ({ entries }, changes) => {
-      const drafts: Draft[] = [...entries];
-      for (const { kind, at, other, path, value } of changes) {
-        const place = at % drafts.length;
-        const { payload = new Uint8Array(), metadata = {}, key = "" } = drafts[place] ?? {};
-        drafts[place] = {
-          value: () => ({ key, metadata, payload: bytesOf(withValue(parseJson(payload), path, value)) }),
-          cut: () => ({ key, metadata, payload: payload.subarray(0, other % (payload.length + 1)) }),
-          lose: () => ({}),
-          repeat: () => entries[other % entries.length] ?? {},
-          foreign: () => everyEntry[other % everyEntry.length] ?? {},
-          metadata: () => ({
-            key,
-            payload,
-            metadata: { ...metadata, parent: metadata["id"] ?? "", large: String(other % 9) },
-          }),
-        }[kind]();
-      }
-      for (const format of [formatOf(entries), "plain"] as const)
-        for (const { role, parts, sequence } of conversationOf(numbered(drafts), format).messages)
-          expect(role !== "" && parts.length > 0 && sequence >= 1n && sequence <= drafts.length).toBe(true);
-    },
-  );
-  fc.assert(property, { numRuns: 150 });
 });
 
 test("JSON that is too deep is no message, and long numbers keep their digits", () => {
@@ -117,21 +62,6 @@ test("an erasure of added entries hides all messages until they are read again w
 test("only the ledger's own record is an erasure", () => {
   const entries = numbered([said("first"), { ...erasure(1, 1), metadata: {} }]);
   expect(conversationOf(entries)).toMatchObject({ isStale: false, foreign: [2n] });
-});
-
-test.each([
-  { entries: 2, bytes: 1000 },
-  { entries: 1000, bytes: 70 },
-])("a reader takes no more than %j, but still sees erasures", (limits) => {
-  const reader = new ConversationReader(() => new PlainReader(), limits);
-  const entries = numbered([said("one"), said("two"), said("three"), erasure(1, 1)]);
-  for (const entry of entries.slice(0, 3)) reader.add(entry);
-  expect(reader.conversation()).toMatchObject({
-    isFull: true,
-    messages: [{ sequence: 1n }, { sequence: 2n }],
-  });
-  for (const entry of entries.slice(3)) reader.add(entry);
-  expect(reader.conversation().isStale).toBe(true);
 });
 
 test("the values of another serializer are reported", () => {

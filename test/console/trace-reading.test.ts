@@ -4,7 +4,7 @@ import type { Get } from "../../console/context/stretch.ts";
 import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
 import { textOf } from "../../src/core/json-view.ts";
 import { spansIn } from "../../console/traces/records.ts";
-import { recordOf } from "../../src/conversations/formats/otel/records.ts";
+import { recordOf } from "../../console/traces/records.ts";
 import { contentsOf, type SpanContents } from "../../src/conversations/formats/otel/span-contents.ts";
 import { TraceReader } from "../../console/traces/trace-reader.ts";
 import type { WatchItem } from "../../src/client/watch.ts";

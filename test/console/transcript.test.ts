@@ -24,7 +24,7 @@ function follow(stored: Entry[]): { transcript: Transcript; read: (isInDoubt?: b
   };
   const transcript = new Transcript({
     get,
-    openReader: () => new ConversationReader(() => new PlainReader(), { entries: 6, bytes: 1e6 }),
+    openReader: () => new ConversationReader(PlainReader),
     bound: { entries: 3, bytes: 5e5 },
   });
   const read = async (isInDoubt?: boolean): Promise<string> => {

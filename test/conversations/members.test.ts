@@ -3,6 +3,8 @@ import { describe, expect, test } from "bun:test";
 import { sampleEntries } from "../../src/conversations/conversation.ts";
 import { conversationIdOf, membersOf } from "../../src/conversations/members.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { erasesMetadataName, erasureKey } from "../../src/core/erasure.ts";
+import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { portOf } from "./contexts-port.ts";
 import { readChat } from "./recorded-chats.ts";
@@ -81,6 +83,12 @@ describe("Pydantic AI", () => {
     expect(await rolesOf(steps, history)).toEqual(["main", "run", "run"]);
   });
 
+  test("the scope is the user only until a run names one", async () => {
+    const named = renamed(contexts, '"metadata":{}', '"metadata":{"user_id":"user/8"}');
+    const all = new Map(named).set(context, contexts.get(context) ?? []);
+    expect((await readConversation(portOf(all), context))?.users).toEqual(["user/8"]);
+  });
+
   test("a pointer to the run of another conversation adds nothing", async () => {
     const all = new Map(contexts);
     const [id = "", entries] =
@@ -126,6 +134,24 @@ describe("traces", () => {
     expect(await conversationIdOf(portOf(all), "otel/bank/chat-7")).toBe(tracedConversation);
   });
 
+  test("a second person is a user too", async () => {
+    const all = new Map(contexts).set(second, renamed(contexts, "user-42", "user-43").get(second) ?? []);
+    expect((await readConversation(portOf(all), tracedConversation))?.users).toEqual(["user-42", "user-43"]);
+  });
+
+  test("records are left out as soon as their erasure is recorded", async () => {
+    const all = new Map(contexts);
+    const to = contexts.get(first)?.length;
+    const record = { key: erasureKey, metadata: { [erasesMetadataName]: `1-${to}` } };
+    append(
+      all,
+      first,
+      create(EntrySchema, { ...record, payload: encodeUtf8(JSON.stringify({ from: 1, to })) }),
+    );
+    const { messages = [] } = (await readConversation(portOf(all), tracedConversation)) ?? {};
+    expect(new Set(messages.map(({ contextId }) => contextId))).toEqual(new Set(traces.slice(1)));
+  });
+
   test("an erased trace and a withheld one stay visible", async () => {
     const port = portOf(new Map(contexts).set(first, erased(contexts.get(first))), [second]);
     await expect(membersOf(port, tracedConversation)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
@@ -134,6 +160,15 @@ describe("traces", () => {
     expect(members.find(({ contextId }) => contextId === first)?.erased).toBeGreaterThan(0);
     expect(members.find(({ contextId }) => contextId === second)?.isWithheld).toBe(true);
   });
+});
+
+test("a LangGraph thread has each user that a run has named", async () => {
+  const { context, contexts } = readChat("langgraph-python");
+  const checkpoint = renamed(contexts, "user/7", "user/8")
+    .get(context)
+    ?.findLast(({ key }) => key.startsWith("checkpoint:"));
+  append(contexts, context, checkpoint);
+  expect((await readConversation(portOf(contexts), context))?.users).toEqual(["user/7", "user/8"]);
 });
 
 test("a long context that is no conversation is told from its first entries", async () => {

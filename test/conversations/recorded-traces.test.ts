@@ -2,8 +2,9 @@
 
 import { describe, expect, test } from "bun:test";
 import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
-import { traceOf } from "../../src/conversations/formats/otel/trace.ts";
+import { readTrace } from "../../src/conversations/members.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
+import { portOf } from "./contexts-port.ts";
 import {
   entriesOfRecording,
   readTraceRecording,
@@ -61,8 +62,9 @@ describe.each(traceRecordingNames())("%s", (name) => {
     expect((await read()).user).toBe(lacks.user.test(name) ? undefined : "user-42");
   });
 
-  test("has spans whose usage adds up, without those that repeat it", () => {
-    const spans = [...contexts].flatMap(([contextId, entries]) => traceOf(contextId, entries).spans);
+  test("has spans whose usage adds up, without those that repeat it", async () => {
+    const traces = await Promise.all([...contexts.keys()].map((id) => readTrace(portOf(contexts), id)));
+    const spans = traces.flatMap((trace) => trace.spans);
     const repeating = repeatingSpans(spans);
     const sum = spans.reduce(
       (total, span) => total + (repeating.has(span) ? 0 : (span.tokens?.input ?? 0)),

@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
 import { conversationIdOf } from "../../src/conversations/members.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
-import { sha256Of } from "../../src/core/sha256.ts";
 import { portOf } from "./contexts-port.ts";
 import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
 
@@ -88,15 +87,6 @@ describe("pointers", () => {
     for (const entry of contexts.get(other) ?? []) contexts.get(own)?.push({ ...entry, sequence: 2n });
     const conversation = await conversationIn(contexts, own);
     expect(conversation.members.map(({ contextId }) => contextId)).toEqual([own, traceContext(1)]);
-  });
-
-  test("the hash of a name is SHA-256", () => {
-    fc.assert(
-      fc.property(
-        fc.string({ unit: fc.constantFrom("a", "é", "😀"), maxLength: 150, size: "max" }),
-        (text) => sha256Of(text) === Bun.SHA256.hash(text, "hex"),
-      ),
-    );
   });
 });
 
@@ -248,6 +238,14 @@ describe("calls", () => {
         { id: 2, attributes: tool("find", "c") },
       ],
       ["error", "find"],
+    ],
+    [
+      "a tool that is interrupted, and resumed in another trace",
+      [
+        { id: 1, attributes: tool("find", "c") },
+        { id: 2, trace: 2, attributes: { ...tool("find", "c"), "gen_ai.tool.call.result": "found" } },
+      ],
+      ["find"],
     ],
     [
       "a run that fails by itself",

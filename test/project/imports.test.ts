@@ -245,6 +245,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "search/documents/telemetry-record.ts",
       "search/documents/step-fields.ts",
       "adapters/names.ts",
+      "adapters/text.ts",
       "demo/demo.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",

@@ -4,19 +4,14 @@
  * @module
  */
 
+import { sha256Of } from "../../adapters/text.ts";
 import { rangesOfValue } from "../../client/value-calls.ts";
 import type { Member } from "../../conversations/conversation.ts";
-import { recordOf } from "../../conversations/formats/otel/records.ts";
 import { userOf } from "../../conversations/formats/otel/span.ts";
-import type { Trace } from "../../conversations/formats/otel/trace.ts";
+import type { PlacedRecord, Trace } from "../../conversations/formats/otel/trace.ts";
 import { erasureKey } from "../../core/erasure.ts";
-import { sha256Of } from "../../core/sha256.ts";
-import { conversationOf } from "../../core/span-conversation.ts";
-import { segmentOf, tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { ifAllowed, type Reader } from "./reads.ts";
-
-type TelemetryRecord = ReturnType<typeof recordOf>;
 
 interface Range {
   from: bigint;
@@ -39,21 +34,14 @@ export interface Part extends Partial<Pick<Member, "isWithheld" | "sharedWith">>
 }
 
 /** Returns a conversation's records in a shared trace. Those that name it or the user come last, and parents after children. */
-export function ownRecords(
-  { spans }: Trace,
-  entries: readonly Entry[],
-  segment: string,
-): Pick<Part, "ranges" | "commonSpans"> {
-  const names = ({ attributes, resourceAttributes }: TelemetryRecord): boolean =>
-    segmentOf(conversationOf(attributes, resourceAttributes)) === segment;
-  const rank = (record: TelemetryRecord): number =>
-    Number(names(record)) + Number(userOf(record) !== undefined);
+export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, "ranges" | "commonSpans"> {
+  const rank = (record: PlacedRecord): number =>
+    Number(record.named === segment) + Number(userOf(record) !== undefined);
   const own = spans.filter(({ conversation }) => conversation === segment).toReversed();
   const records = own.flatMap((span) => [...span.logs, span]).toSorted((a, b) => rank(a) - rank(b));
-  const logs = entries.filter(({ key, payload }) => key === "log" && names(recordOf(payload)));
-  const sequences = records.flatMap(({ alsoIn = [], sequence }) => [...alsoIn, sequence]);
+  const all = [...records, ...logs.filter(({ named }) => named === segment)];
   return {
-    ranges: rangesOf(new Set([...sequences, ...logs.map(({ sequence }) => sequence)])),
+    ranges: rangesOf(new Set(all.flatMap(({ alsoIn = [], sequence }) => [...alsoIn, sequence]))),
     commonSpans: spans.filter(({ conversation }) => conversation === undefined).length,
   };
 }
@@ -82,7 +70,7 @@ export async function copiesOf(reader: Reader, id: string, name: string | undefi
   const selection =
     user === undefined
       ? { prefix: store, key: "run", where: { "json.conversation_id": name } }
-      : { context: `${user}memory`, where: { "meta.session": sessionDigestOf(name) } };
+      : { context: `${user}memory`, where: { "meta.session": await sessionDigestOf(name) } };
   const found = await ifAllowed(
     Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })),
   );
@@ -103,9 +91,9 @@ export async function copiesOf(reader: Reader, id: string, name: string | undefi
 }
 
 /** As the memory service computes it, from Python's JSON. */
-function sessionDigestOf(sessionId: string): string {
+async function sessionDigestOf(sessionId: string): Promise<string> {
   const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return sha256Of(JSON.stringify([sessionId]).replaceAll(/[^ -~]/g, escape)).slice(0, 32);
+  return (await sha256Of(JSON.stringify([sessionId]).replaceAll(/[^ -~]/g, escape))).slice(0, 32);
 }
 
 function rangesOf(sequences: Iterable<bigint>): Range[] {

@@ -80,11 +80,10 @@ async function tracedParts(
   const searched = isSearchable ? await tracesNaming(reader, prefix, name) : [];
   const stored = clientPort(reader.client, reader);
   const facts = new Map<string, Partial<Part>>();
-  let entries: Entry[] = [];
   const port: ConversationPort = {
     ...stored,
     async *entries(contextId, after) {
-      entries = await Array.fromAsync(stored.entries(contextId, after));
+      const entries = await Array.fromAsync(stored.entries(contextId, after));
       facts.set(contextId, { readThrough: entries.at(-1)?.sequence ?? 0n });
       yield* entries;
       if (contextId === id) yield* searched.map(pointerTo);
@@ -96,7 +95,7 @@ async function tracedParts(
     facts.set(trace.contextId, {
       ...facts.get(trace.contextId),
       namesUser: userOfSpans(trace.spans) !== undefined,
-      ...(isShared && !wholeTraces && ownRecords(trace, entries, segment)),
+      ...(isShared && !wholeTraces && ownRecords(trace, segment)),
     });
   });
   return members.map((member) => ({ ...member, ...facts.get(member.contextId) }));

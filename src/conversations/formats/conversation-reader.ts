@@ -8,15 +8,16 @@ import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-valu
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import { sizeOf } from "../entry-size.ts";
 import type { FormatReader, History, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
-import { asObject, firstText, parseJson } from "./values.ts";
+import { asObject, countWhile, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */
   readonly messages: readonly StoredMessage[];
   readonly users: readonly string[];
   readonly owner?: string | undefined;
+  /** The last sequence that was added. */
+  readonly size: bigint;
   /** The number of erased entries. */
   readonly erased: number;
   /** The sequences of the framework's entries that cannot be decoded, such as encrypted ones. */
@@ -27,8 +28,6 @@ export interface Conversation {
   readonly lacksBeginning: boolean;
   /** True if entries were erased after they were added. There are no messages then: add all entries to `restarted()`. */
   readonly isStale: boolean;
-  /** True if entries were ignored because of the limits. Begin at a later entry with `restarted()`. */
-  readonly isFull: boolean;
 }
 
 export interface ReadLimits {
@@ -37,13 +36,12 @@ export interface ReadLimits {
   readonly bytes: number;
 }
 
-/** What one reader takes. Its memory is proportional to this. */
+/** What is read of one conversation. The memory is proportional to this. */
 export const readLimits: ReadLimits = { entries: 100_000, bytes: 128 * 2 ** 20 };
 
-export class ConversationReader {
-  readonly #newFormatReader: () => FormatReader;
-  readonly #limits: ReadLimits;
-  readonly #format: FormatReader;
+export class ConversationReader<Format extends FormatReader = FormatReader> {
+  readonly format: Format;
+  readonly #Reader: new () => Format;
   /** The parts of split values whose last entry has not come, by their key. */
   readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
@@ -53,15 +51,12 @@ export class ConversationReader {
   #erasedLater = new Set<bigint>();
   #isStale = false;
   #latest = 0n;
-  #entries = 0;
-  #bytes = 0;
   #erased = 0;
   #conversation: Conversation | undefined;
 
-  constructor(newFormatReader: () => FormatReader, limits: ReadLimits = readLimits) {
-    this.#newFormatReader = newFormatReader;
-    this.#limits = limits;
-    this.#format = newFormatReader();
+  constructor(Reader: new () => Format) {
+    this.#Reader = Reader;
+    this.format = new Reader();
   }
 
   /** Ignores an entry that is not newer than the last one. */
@@ -69,10 +64,7 @@ export class ConversationReader {
     if (entry.sequence <= this.#latest) return;
     this.#latest = entry.sequence;
     this.#conversation = undefined;
-    this.#entries += 1;
-    this.#bytes += sizeOf(entry);
     if (entry.key === erasureKey && entry.metadata[erasesMetadataName] !== undefined) this.#erase(entry);
-    else if (this.#isFull()) return;
     else if (entry.erased !== undefined || this.#erasedLater.has(entry.sequence)) this.#erased += 1;
     else {
       this.#sequences.push(entry.sequence);
@@ -83,31 +75,27 @@ export class ConversationReader {
 
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
-    const history: History = this.#isStale ? { messages: [] } : this.#format.history();
+    const history: History = this.#isStale ? { messages: [] } : this.format.history();
     const { messages, users = [], owner, lacksBeginning = false } = history;
     this.#conversation = {
       messages,
       users: [...users].filter((user) => user !== undefined),
       owner,
+      size: this.#latest,
       erased: this.#erased,
       unreadable: [...this.#skipped.unreadable],
       foreign: [...this.#skipped.foreign],
       lacksBeginning,
       isStale: this.#isStale,
-      isFull: this.#isFull(),
     };
     return this.#conversation;
   }
 
   /** Returns an empty reader that knows the erasures which this one has seen. */
-  restarted(): ConversationReader {
-    const reader = new ConversationReader(this.#newFormatReader, this.#limits);
+  restarted(): ConversationReader<Format> {
+    const reader = new ConversationReader(this.#Reader);
     reader.#erasedLater = new Set(this.#erasedLater);
     return reader;
-  }
-
-  #isFull(): boolean {
-    return this.#entries > this.#limits.entries || this.#bytes > this.#limits.bytes;
   }
 
   #read({ key, metadata, payload, sequence, appendedAtNs: timeNs }: Entry): Outcome {
@@ -121,7 +109,7 @@ export class ConversationReader {
     const whole = metadata[typeName] === partListType ? this.#joined(payload) : { payload };
     return whole === undefined
       ? "unreadable"
-      : this.#format.add({ key, metadata, ...whole, sequence, timeNs });
+      : this.format.add({ key, metadata, ...whole, sequence, timeNs });
   }
 
   /** Returns undefined if a part is missing. */
@@ -140,13 +128,8 @@ export class ConversationReader {
     const { from, to } = asObject(parseJson(record.payload));
     if (typeof from !== "number" || typeof to !== "number") return;
     const sequences = this.#sequences;
-    let [low, high] = [0, sequences.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((sequences[middle] ?? 0n) < from) low = middle + 1;
-      else high = middle;
-    }
-    while (high < sequences.length && (sequences[high] ?? 0n) <= to) high += 1;
+    const low = countWhile(sequences, (sequence) => sequence < from);
+    const high = countWhile(sequences, (sequence) => sequence <= to);
     for (const sequence of sequences.splice(low, high - low)) this.#erasedLater.add(sequence);
     if (high > low) this.#isStale = true;
   }

@@ -10,7 +10,7 @@ import type { Message, Part, Tokens } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
 import { asList, asObject, firstText, timeNsOf } from "./values.ts";
 
-const roles: ReadonlyMap<string, string> = new Map([
+export const roles: ReadonlyMap<string, string> = new Map([
   ["human", "user"],
   ["ai", "assistant"],
   ["model", "assistant"],

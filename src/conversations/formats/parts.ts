@@ -103,15 +103,16 @@ function invocationParts(type: string, part: JsonObject): Part[] {
     ...asObject(part["toolInvocation"]),
   };
   const call = callOf(block);
-  const { state, output, result, errorText } = block;
-  if (state === "output-available" || state === "result")
-    return [call, ...resultParts(call.id, call.name, output ?? result, false)];
-  if (state === "output-error") return [call, ...resultParts(call.id, call.name, errorText, true)];
-  return state === "output-denied" ? [call, ...deniedParts(call.id)] : [call];
+  return [call, ...outcomeParts(block["state"], block, call.name)];
 }
 
-export function deniedParts(callId: string): Part[] {
-  return resultParts(callId, undefined, "The call was denied.", true);
+/** The AI SDK has the same names for the states of a call and for the events that lead to them. */
+export function outcomeParts(state: unknown, block: JsonObject, name?: string): Part[] {
+  const { output = block["result"], errorText } = block;
+  const id = callIdOf(block);
+  if (state === "output-available" || state === "result") return resultParts(id, name, output, false);
+  if (state === "output-error" || state === "input-error") return resultParts(id, name, errorText, true);
+  return state === "output-denied" ? resultParts(id, undefined, "The call was denied.", true) : [];
 }
 
 /** Providers name the same facts differently, and some nest them in one member. */

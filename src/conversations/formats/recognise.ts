@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ConversationReader, type ReadLimits } from "./conversation-reader.ts";
+import { ConversationReader } from "./conversation-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
 import { messagesIn, PlainReader } from "./plain/reader.ts";
@@ -31,7 +31,6 @@ export function frameworkOf(entry: Sample): Framework | undefined {
   return names.find((name) => frameworks[name].recognises(entry));
 }
 
-export function readerOf(format: Format, limits?: ReadLimits): ConversationReader {
-  const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
-  return new ConversationReader(() => new Reader(), limits);
+export function readerOf(format: Format): ConversationReader {
+  return new ConversationReader(format === "plain" ? PlainReader : frameworks[format].Reader);
 }

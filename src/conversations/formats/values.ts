@@ -4,23 +4,15 @@
  * @module
  */
 
-import { parseExactJson } from "../../core/exact-json.ts";
-import { scanJson } from "../../core/json-scan.ts";
 import { utf8Of } from "../../core/readable-payload.ts";
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject, parsed } from "../../search/documents/payload.ts";
 
-const depthMax = 512;
 const valuesMax = 1_000_000;
 const year10000Ms = 253_402_300_800_000;
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
-  const text = utf8Of(bytes) ?? "";
-  try {
-    return scanJson(text, depthMax).values > valuesMax ? undefined : parseExactJson(text);
-  } catch {
-    return undefined;
-  }
+  return parsed(utf8Of(bytes) ?? "", undefined, valuesMax);
 }
 
 /** Returns an empty object for any other value. */
@@ -36,6 +28,17 @@ export function asList(value: unknown): readonly unknown[] {
 /** Returns the first string that is not empty. */
 export function firstText(...values: unknown[]): string | undefined {
   return values.find((value): value is string => typeof value === "string" && value !== "");
+}
+
+/** Returns the number of leading items that pass, by a binary search. No later item may pass. */
+export function countWhile<Item>(sorted: readonly Item[], passes: (item: Item) => boolean): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (passes(sorted[middle] as Item)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Takes an ISO time, or seconds or milliseconds since 1970. */

@@ -97,11 +97,15 @@ export function scalarText(value: unknown): string | undefined {
 }
 
 /** Returns undefined for text that is no JSON, or is past a limit. */
-function parsed(text: string, parse: (text: string) => unknown = parseExactJson): unknown {
+export function parsed(
+  text: string,
+  parse: (text: string) => unknown = parseExactJson,
+  valuesMax: number = documentLimits.parsedValuesMax,
+): unknown {
   try {
     if (text.length > shortJsonLength) {
       const { values } = scanJson(text, documentLimits.parsedDepthMax);
-      if (values > documentLimits.parsedValuesMax) return undefined;
+      if (values > valuesMax) return undefined;
     }
     return parse(/^[-\d]/.test(text) ? ` ${text}` : text);
   } catch {

@@ -10,7 +10,7 @@ import { lastResult } from "../../core/last-result.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
 import type { Field } from "./document.ts";
 import { type JsonObject, objectAt, scalarText } from "./payload.ts";
-import { type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
+import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
 const toolNames = ["gen_ai.tool.name", "tool.name", "ai.toolCall.name", "traceloop.entity.name"];
 const modelNames = [
@@ -66,13 +66,13 @@ const errorStatusCode = 2;
 
 const readers: Readonly<Record<string, (span: TelemetryRecord, kind: string) => string | undefined>> = {
   "span.conversation": ({ attributes, resourceAttributes }) => conversationOf(attributes, resourceAttributes),
-  "span.service": ({ resourceAttributes }) => firstText(resourceAttributes, ["service.name"]),
+  "span.service": ({ resourceAttributes }) => attributeText(resourceAttributes, ["service.name"]),
   "span.name": ({ record }) => scalarText(record["name"]),
   "span.kind": (_, kind) => kind,
   "span.status": ({ record }) => (objectAt(record, "status")["code"] === errorStatusCode ? "error" : "ok"),
   "span.tool": ({ record, attributes }, kind) =>
-    kind === "tool" ? (firstText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
-  "span.model": ({ attributes }) => firstText(attributes, modelNames),
+    kind === "tool" ? (attributeText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
+  "span.model": ({ attributes }) => attributeText(attributes, modelNames),
   "span.input_tokens": (span, kind) => tokens(span, kind, inputTokenNames)?.toString(),
   "span.output_tokens": (span, kind) => tokens(span, kind, outputTokenNames)?.toString(),
   "span.total_tokens": (span, kind) => totalTokens(span, kind)?.toString(),
@@ -100,18 +100,12 @@ export function fieldsOfSpan(span: TelemetryRecord): Field[] {
 }
 
 export function spanKindOf(attributes: JsonObject): string {
-  const values = kindNames.flatMap((name) => firstText(attributes, [name])?.toLowerCase() ?? []);
+  const values = kindNames.flatMap((name) => attributeText(attributes, [name])?.toLowerCase() ?? []);
   for (const value of values) {
     const known = kindPatterns.find(([, pattern]) => pattern.test(value));
     if (known !== undefined) return known[0];
   }
-  return values.length === 0 && firstText(attributes, modelNames) !== undefined ? "llm" : "other";
-}
-
-function firstText(attributes: JsonObject, names: readonly string[]): string | undefined {
-  return names
-    .map((name) => scalarText(attributes[name] ?? undefined))
-    .find((text) => text !== undefined && text !== "");
+  return values.length === 0 && attributeText(attributes, modelNames) !== undefined ? "llm" : "other";
 }
 
 function tokens({ attributes }: TelemetryRecord, kind: string, names: readonly string[]): number | undefined {
@@ -130,11 +124,7 @@ function totalTokens(span: TelemetryRecord, kind: string): number | undefined {
 
 /** To the microsecond. */
 function durationMs(record: JsonObject): number | undefined {
-  const [start = "", end = ""] = [
-    scalarText(record["startTimeUnixNano"]),
-    scalarText(record["endTimeUnixNano"]),
-  ];
-  if (!/^\d{1,20}$/.test(start) || !/^\d{1,20}$/.test(end)) return undefined;
-  const durationNs = BigInt(end) - BigInt(start);
-  return durationNs < 0n ? undefined : Number(durationNs / 1000n) / 1000;
+  const [start, end] = [nanosecondsOf(record["startTimeUnixNano"]), nanosecondsOf(record["endTimeUnixNano"])];
+  if (start === undefined || end === undefined || end < start) return undefined;
+  return Number((end - start) / 1000n) / 1000;
 }

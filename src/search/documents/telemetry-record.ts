@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
-import { decodedPayload, isJsonObject, type JsonObject, objectAt } from "./payload.ts";
+import { decodedPayload, isJsonObject, type JsonObject, objectAt, scalarText } from "./payload.ts";
 
 export interface TelemetryRecord {
   readonly record: JsonObject;
@@ -14,8 +14,10 @@ export interface TelemetryRecord {
 }
 
 export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {
-  if (entry.key !== "span" && entry.key !== "log") return undefined;
-  const record = decodedPayload(entry).json;
+  return entry.key === "span" || entry.key === "log" ? recordIn(decodedPayload(entry).json) : undefined;
+}
+
+export function recordIn(record: unknown): TelemetryRecord | undefined {
   if (!isJsonObject(record) || !isJsonObject(record["resource"]) || !isJsonObject(record["scope"]))
     return undefined;
   return {
@@ -23,4 +25,14 @@ export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {
     attributes: objectAt(record, "attributes"),
     resourceAttributes: objectAt(record["resource"], "attributes"),
   };
+}
+
+/** Returns the first of the attributes that is not empty. */
+export function attributeText(attributes: JsonObject, names: readonly string[]): string | undefined {
+  return names.map((name) => scalarText(attributes[name] ?? undefined)).find(Boolean);
+}
+
+export function nanosecondsOf(value: unknown): bigint | undefined {
+  const digits = scalarText(value) ?? "";
+  return /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
 }

@@ -7,7 +7,7 @@
 
 import { idOf } from "../../adapters/names.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
-import { segmentOf } from "../../core/trace-contexts.ts";
+import { segmentStartOf } from "../../core/trace-contexts.ts";
 import type { ContextPart } from "../selection.ts";
 import type { ConversationSteps, StepReader } from "./step-reader.ts";
 import type { StepRow } from "./step-rows.ts";
@@ -32,7 +32,7 @@ export class TracedThreads {
     const traced = new Map<string, readonly StepRow[]>();
     for (const end of [0, ...Array.from(id.matchAll(/\//g), ({ index }) => index + 1).slice(0, -1)])
       for (const service of await this.#servicesOf(`${id.slice(0, end)}otel/`)) {
-        const contextId = service + (segmentOf(idOf(name)) ?? name);
+        const contextId = service + (segmentStartOf(idOf(name)) ?? name);
         if ((await this.#reader.firstContext(contextId))?.contextId !== contextId) continue;
         const owner = await this.#reader.ownerOf(contextId);
         if (owner !== undefined) traced.set(owner, (await this.#reader.stepsOf(owner)).rows);

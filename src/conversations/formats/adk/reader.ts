@@ -4,6 +4,7 @@
  * @module
  */
 
+import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
 import type { Part } from "../../message.ts";
 import {
@@ -15,12 +16,14 @@ import {
   storedMessage,
   type StoredValue,
 } from "../format-reader.ts";
+import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { tokensOf, userIn } from "../message-of.ts";
 import { partsOf, prose } from "../parts.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { adkEntry, memoryKey } from "./words.ts";
 
-export class AdkReader implements FormatReader {
+class AdkReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
   /** The places in `#messages` that no rewind has undone, ascending. */
   readonly #live: number[] = [];
@@ -40,7 +43,7 @@ export class AdkReader implements FormatReader {
     const holder = large === undefined ? value : this.#large.get(large);
     this.#large.delete(large ?? "");
     if (key === "large" || (key === "snapshot" && "through" in metadata)) return "read";
-    if (!/^(?:events?|created)$/.test(key) || !("follows" in metadata)) return "foreign";
+    if (!isOfSession(value)) return "foreign";
     const json = holder && parseJson(holder.payload);
     if (key === "created") {
       this.#user = userIn(json);
@@ -88,6 +91,19 @@ export class AdkReader implements FormatReader {
     };
     this.#live.push(this.#messages.push(storedMessage(message, value)) - 1);
   }
+}
+
+export const adk: FrameworkFormat = {
+  recognises: isOfSession,
+  isShared: ({ key, metadata }) =>
+    /^change:[\da-f]{32,64}$/.test(key) || (memoryKey.test(key) && "text" in metadata),
+  Reader: AdkReader,
+  wordsOf: adkEntry,
+  userOf: (contextId) => idOf(/\/sessions\/([^/]+)\/[^/]+$/.exec(contextId)?.[1] ?? "") || undefined,
+};
+
+function isOfSession({ key, metadata }: Sample): boolean {
+  return /^(?:events?|created)$/.test(key) && "follows" in metadata;
 }
 
 function eventParts({

@@ -15,9 +15,11 @@ import {
   type StoredMessage,
   type StoredValue,
 } from "../format-reader.ts";
+import type { FrameworkFormat } from "../format.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
-import { callOf, deniedParts, partsOf, resultParts } from "../parts.ts";
+import { callOf, outcomeParts, partsOf } from "../parts.ts";
 import { asList, asObject, firstText, parseJson } from "../values.ts";
+import { aiSdkEntry } from "./words.ts";
 
 interface Step {
   /** By the kind and id of the part. */
@@ -35,7 +37,7 @@ interface Step {
 /** Events that say nothing new. The whole input of a tool follows its deltas. */
 const framing = /^(?:(?:text|reasoning|tool-input)-(?:start|end)|tool-input-delta|finish-step)$/;
 
-export class AiSdkReader implements FormatReader {
+class AiSdkReader implements FormatReader {
   readonly #steps: Step[] = [];
   /** The step that each producer writes. */
   readonly #open = new Map<string, Step>();
@@ -106,8 +108,7 @@ export class AiSdkReader implements FormatReader {
     const put = (target: Step, name: string, parts: readonly Part[]): void => {
       change(target, value).parts.set(name, parts);
     };
-    const putResult = (parts: readonly Part[]): void =>
-      put(this.#calls.get(callId) ?? step, `result ${callId}`, parts);
+    const outcome = outcomeParts(type.replace(/^tool-/, ""), event);
 
     if (type === "text-delta" || type === "reasoning-delta") {
       const kind = type === "text-delta" ? "text" : "reasoning";
@@ -120,13 +121,8 @@ export class AiSdkReader implements FormatReader {
       this.#calls.set(callId, step);
       put(step, `call ${callId}`, [callOf(event)]);
       // Keeps the place after the call for its result.
-      putResult([]);
-      if (type === "tool-input-error") putResult(resultParts(callId, undefined, event["errorText"], true));
-    } else if (type === "tool-output-available")
-      putResult(resultParts(callId, undefined, event["output"], false));
-    else if (type === "tool-output-error")
-      putResult(resultParts(callId, undefined, event["errorText"], true));
-    else if (type === "tool-output-denied") putResult(deniedParts(callId));
+      put(step, `result ${callId}`, outcome);
+    } else if (outcome.length > 0) put(this.#calls.get(callId) ?? step, `result ${callId}`, outcome);
     else if (/^(?:start|start-step|finish|message-metadata)$/.test(type)) this.#addFacts(step, event, value);
     else if (type === "error" || type === "abort") {
       const text = firstText(event["errorText"]) ?? "The answer was stopped.";
@@ -168,6 +164,12 @@ export class AiSdkReader implements FormatReader {
     return step;
   }
 }
+
+export const aiSdk: FrameworkFormat = {
+  recognises: ({ key, metadata }) => key === "chunks" && "producer" in metadata && "batch" in metadata,
+  Reader: AiSdkReader,
+  wordsOf: aiSdkEntry,
+};
 
 function change(step: Step, { sequence, alsoIn = [] }: StoredValue): Step {
   if (sequence !== step.sequence) step.alsoIn.add(step.sequence);

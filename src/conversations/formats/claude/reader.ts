@@ -7,7 +7,6 @@
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
 import type { Message } from "../../message.ts";
 import {
-  type Dropped,
   type FormatReader,
   type History,
   noticeOf,
@@ -47,7 +46,7 @@ export class ClaudeReader implements FormatReader {
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
     if (json["type"] === "agent_metadata") this.#agentType = firstText(json["agentType"]);
-    if (json["type"] === "cost-state") this.#addCost(json["totalCostUSD"]);
+    if (json["type"] === "cost-state") this.#addCost(costOf({ cost: json["totalCostUSD"] }));
     const uuid = firstText(json["uuid"]) ?? String(value.sequence);
     if (this.#lines.has(uuid)) return "read";
     const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]) ?? "");
@@ -77,9 +76,9 @@ export class ClaudeReader implements FormatReader {
   }
 
   /** Claude reports the cost of the session so far, with its subagents. The latest answer gets the increase. */
-  #addCost(total: unknown): void {
+  #addCost(total = 0): void {
     const answer = this.#lastAnswer;
-    if (typeof total !== "number" || total <= this.#cost || answer?.message === undefined) return;
+    if (total <= this.#cost || answer?.message === undefined) return;
     answer.message = { ...answer.message, cost: (answer.message.cost ?? 0) + total - this.#cost };
     this.#cost = total;
   }
@@ -95,9 +94,8 @@ export class ClaudeReader implements FormatReader {
       const isFork =
         isPrompt && parent !== undefined && (chain.has(parent) || (turn !== undefined && chain.has(turn)));
       if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
-      const dropped: Dropped | undefined = forked.has(line) ? "branch" : undefined;
       if (message !== undefined && (message.parts.length > 0 || message.tokens !== undefined))
-        messages.push(marked(message, dropped));
+        messages.push(marked(message, forked.has(line) ? "branch" : undefined));
     }
     return { messages };
   }

@@ -18,12 +18,15 @@ import {
   storedMessage,
   type StoredValue,
 } from "../format-reader.ts";
+import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { PieceDecoder } from "./piece-decoder.ts";
 import { type Place, type Slot, Slots, type Version, versionOf } from "./slots.ts";
 import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
 import { userIn } from "../message-of.ts";
 import { asList, asObject, firstText, timeNsOf } from "../values.ts";
+import { versionKinds } from "./store-words.ts";
+import { langGraphEntry } from "./words.ts";
 
 interface Piece {
   readonly source: Source;
@@ -48,7 +51,7 @@ interface Write {
   readonly changes: readonly (Version | string)[];
 }
 
-export class LangGraphReader implements FormatReader {
+class LangGraphReader implements FormatReader {
   readonly #slots = new Slots();
   readonly #decoder = new PieceDecoder();
   readonly #pieces = new Map<string, Piece>();
@@ -66,18 +69,12 @@ export class LangGraphReader implements FormatReader {
   add(value: StoredValue): Outcome {
     const [kind = "", name = "", subject = ""] = value.key.split(":");
     if (kind === "id" && subject !== "") return "read";
-    const isOwn =
-      kind === "checkpoint"
-        ? "id" in value.metadata
-        : kind === "write"
-          ? "call" in value.metadata
-          : kind === "value" && subject !== "";
-    if (!isOwn) return "foreign";
-    if (kind === "value") {
+    if (kind === "value" && subject !== "") {
       const items = this.#decoder.itemsOf(idOf(subject) ?? subject, value);
       if (items !== undefined) this.#pieces.set(value.key, pieceOf(items, value));
       return items === undefined ? "unreadable" : "read";
     }
+    if (!isCheckpointOrWrite(value)) return "foreign";
     const content = decoded(value);
     if (content === undefined) return "unreadable";
     const namespace = idOf(name) ?? name;
@@ -256,6 +253,20 @@ export class LangGraphReader implements FormatReader {
       stored === -1 && this.#channel !== undefined && (base === undefined || base.parent !== undefined);
     return { current, lacksBeginning: lacksValue || pieces.includes(undefined) };
   }
+}
+
+/** A thread is one context, with the namespaces of its subgraphs. */
+export const langGraph: FrameworkFormat = {
+  recognises: isCheckpointOrWrite,
+  isShared: ({ metadata }) => versionKinds.has(metadata["kind"] ?? "") && "version" in metadata,
+  Reader: LangGraphReader,
+  wordsOf: langGraphEntry,
+};
+
+function isCheckpointOrWrite({ key, metadata }: Sample): boolean {
+  return (
+    (key.startsWith("checkpoint:") && "id" in metadata) || (key.startsWith("write:") && "call" in metadata)
+  );
 }
 
 function pieceOf(items: readonly ChannelItem[], { sequence, alsoIn, timeNs }: StoredValue): Piece {

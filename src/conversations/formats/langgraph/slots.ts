@@ -44,10 +44,8 @@ export interface Origin {
   readonly subgraph: string | undefined;
 }
 
-interface OrderedSighting extends Sighting {
-  /** Sorts by time, and keeps the messages of one subgraph together. */
-  readonly order: string;
-}
+/** Bounds the comparison of two places. A level of subgraphs adds about a hundred characters. */
+const orderLengthMax = 2048;
 
 export class Slots {
   readonly #byId = new Map<string, Slot>();
@@ -74,7 +72,7 @@ export class Slots {
   addSubgraphCheckpoint({ namespace, checkpointId }: Place, parents: unknown): void {
     const outer = Object.entries(asObject(parents)).toSorted(([a], [b]) => a.length - b.length);
     const steps = outer.map(([, id], at) => `${firstText(id) ?? ""} ${outer[at + 1]?.[0] ?? namespace} `);
-    this.#enclosing.set(checkpointId, steps.join(""));
+    this.#enclosing.set(checkpointId, steps.join("").slice(0, orderLengthMax));
   }
 
   see({ sightings, channels }: Slot, channel: string, place: Place): void {
@@ -87,28 +85,22 @@ export class Slots {
 
   /** Returns the slots that were seen, oldest first. A subgraph may store entries before its parent does, so ids decide. */
   origins(): Map<Slot, Origin> {
-    const firsts = [...this.#byId.values()].flatMap((slot) => {
-      const [first] = [...slot.sightings.values()]
-        .map((sighting) => this.#ordered(sighting))
-        .toSorted(compare);
-      return first === undefined ? [] : [{ slot, first }];
-    });
-    return new Map(
-      firsts
-        .toSorted((a, b) => compare(a.first, b.first))
-        .map(({ slot, first }) => [
-          slot,
-          { rootCheckpointId: first.order.split(" ", 1)[0] ?? "", subgraph: subgraphOf(first.namespace) },
-        ]),
+    const sightings = [...this.#byId.values()].flatMap((slot) =>
+      Array.from(slot.sightings.values(), ({ namespace, checkpointId, isWrite, count }) => {
+        // Sorts by time, and keeps the messages of one subgraph together.
+        const order = `${this.#enclosing.get(checkpointId) ?? ""}${checkpointId}${isWrite ? " ~" : ""}`;
+        return { slot, namespace, order, count };
+      }),
     );
-  }
-
-  #ordered(sighting: Sighting): OrderedSighting {
-    const { checkpointId, isWrite } = sighting;
-    return {
-      ...sighting,
-      order: `${this.#enclosing.get(checkpointId) ?? ""}${checkpointId}${isWrite ? " ~" : ""}`,
-    };
+    sightings.sort((a, b) => Number(a.order > b.order) - Number(a.order < b.order) || a.count - b.count);
+    const origins = new Map<Slot, Origin>();
+    for (const { slot, namespace, order } of sightings)
+      if (!origins.has(slot))
+        origins.set(slot, {
+          rootCheckpointId: order.split(" ", 1)[0] ?? "",
+          subgraph: subgraphOf(namespace),
+        });
+    return origins;
   }
 }
 
@@ -121,10 +113,6 @@ export function versionOf(slot: Slot, content: string, message: Message, source:
   };
   slot.versions.set(content, slot.latest);
   return slot.latest;
-}
-
-function compare(a: OrderedSighting, b: OrderedSighting): number {
-  return Number(a.order > b.order) - Number(a.order < b.order) || a.count - b.count;
 }
 
 /** A namespace is `node:task|node:task`, with a number for a node's second call of a subgraph. */

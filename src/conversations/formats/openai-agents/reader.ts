@@ -16,9 +16,11 @@ import {
   storedMessage,
   type StoredValue,
 } from "../format-reader.ts";
+import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { messageOf } from "../message-of.ts";
-import { asList, firstText, parseJson } from "../values.ts";
+import { asList, countWhile, firstText, parseJson } from "../values.ts";
+import { openAiAgentsEntry } from "./words.ts";
 
 interface Item {
   readonly sequence: number;
@@ -30,7 +32,7 @@ interface Item {
 const failure = /^"An error occurred while (?:running the tool|parsing tool arguments)/;
 const decoder = new TextDecoder();
 
-export class OpenAiAgentsReader implements FormatReader {
+class OpenAiAgentsReader implements FormatReader {
   /** The items of the history, among them those that `#removed` has. */
   #items: Item[] = [];
   /** Items that no marker has added yet. */
@@ -42,11 +44,10 @@ export class OpenAiAgentsReader implements FormatReader {
   #start = 0;
 
   add(value: StoredValue): Outcome {
-    const isItem = value.key.startsWith("item:") && "sdk" in value.metadata;
-    if (!isItem && value.key !== "marker") return "foreign";
+    if (!isItem(value) && value.key !== "marker") return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
-    if (!isItem) return this.#addMarker(json);
+    if (value.key === "marker") return this.#addMarker(json);
     const message = itemMessage(json);
     if (message === undefined) return "read";
     const item = { sequence: Number(value.sequence), message: storedMessage(message, value) };
@@ -90,8 +91,8 @@ export class OpenAiAgentsReader implements FormatReader {
     const taken: Item[][] = [];
     for (const [from, to] of ranges.map(asList).toReversed()) {
       if (typeof from !== "number" || typeof to !== "number") continue;
-      const first = this.#staged.findLastIndex(({ sequence }) => sequence < from) + 1;
-      const end = this.#staged.findLastIndex(({ sequence }) => sequence <= to) + 1;
+      const first = countWhile(this.#staged, ({ sequence }) => sequence < from);
+      const end = countWhile(this.#staged, ({ sequence }) => sequence <= to);
       taken.push(this.#staged.splice(first, end - first));
     }
     return taken.toReversed().flat();
@@ -120,6 +121,16 @@ export class OpenAiAgentsReader implements FormatReader {
   #live(): Item[] {
     return this.#items.filter(({ sequence }) => !this.#removed.has(sequence));
   }
+}
+
+export const openAiAgents: FrameworkFormat = {
+  recognises: isItem,
+  Reader: OpenAiAgentsReader,
+  wordsOf: openAiAgentsEntry,
+};
+
+function isItem({ key, metadata }: Sample): boolean {
+  return key.startsWith("item:") && "sdk" in metadata;
 }
 
 function itemMessage(item: JsonObject): Message | undefined {

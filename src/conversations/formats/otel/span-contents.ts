@@ -8,7 +8,6 @@ import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../se
 import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import { asObject } from "../values.ts";
-import { attributesOf } from "./records.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
 
 /** Messages if the span has any; otherwise a plain value, or neither. */
@@ -81,7 +80,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
 }
 
 function eventOf(event: JsonObject): SpanEvent {
-  const attributes = attributesOf(event);
+  const attributes = objectAt(event, "attributes");
   const name = scalarText(event["name"] ?? event["eventName"] ?? attributes["event.name"]) ?? "";
   return { name, attributes, body: event["body"] };
 }

@@ -8,15 +8,9 @@
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../../search/documents/payload.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
+import { roles } from "../message-of.ts";
 import * as provider from "../parts.ts";
 import { asList, asObject, firstText, parseJson } from "../values.ts";
-
-const roles = new Map([
-  ["model", "assistant"],
-  ["ai", "assistant"],
-  ["human", "user"],
-  ["developer", "system"],
-]);
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {

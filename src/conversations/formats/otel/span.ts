@@ -4,12 +4,16 @@
  * @module
  */
 
-import { type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
+import { propertyPrefixes } from "../../../core/span-conversation.ts";
+import { type JsonObject, objectAt } from "../../../search/documents/payload.ts";
 import { fieldsOfSpan } from "../../../search/documents/span-fields.ts";
-import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import {
+  attributeText,
+  nanosecondsOf,
+  type TelemetryRecord,
+} from "../../../search/documents/telemetry-record.ts";
 import type { Tokens } from "../../message.ts";
 import { asObject, firstText } from "../values.ts";
-import { nanosecondsOf } from "./records.ts";
 import { decoded } from "./span-messages.ts";
 
 /** Without contents, so a scan can keep those of a whole trace. */
@@ -52,9 +56,7 @@ const toolCallIdNames = [
 const userNames = [
   "user.id",
   "enduser.id",
-  ...["traceloop.association.properties.", "ai.telemetry.metadata.", "ai.settings.context."].flatMap(
-    (prefix) => [`${prefix}user_id`, `${prefix}userId`],
-  ),
+  ...propertyPrefixes.flatMap((prefix) => [`${prefix}user_id`, `${prefix}userId`]),
   "langfuse.user.id",
   "langsmith.metadata.user_id",
   "enduser.pseudo.id",
@@ -69,8 +71,8 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const kind = isMerged ? "other" : (fields.get("span.kind") ?? "");
   const [input, output] = [fields.get("span.input_tokens"), fields.get("span.output_tokens")];
   const cached = amountOf(attributes, cachedTokenNames);
-  const endNs = nanosecondsOf(scalarText(record["endTimeUnixNano"]));
-  const startNs = nanosecondsOf(scalarText(record["startTimeUnixNano"])) ?? endNs ?? timeNs;
+  const endNs = nanosecondsOf(record["endTimeUnixNano"]);
+  const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
   return {
     traceId: firstText(record["traceId"]) ?? "",
     id: firstText(record["spanId"]) ?? "",
@@ -92,13 +94,13 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
 }
 
 export function userOf({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
-  return textOf(attributes, userNames) ?? textOf(resourceAttributes, userNames);
+  return attributeText(attributes, userNames) ?? attributeText(resourceAttributes, userNames);
 }
 
 /** OpenInference has these ids only within the output. */
 function callIdOf(kind: string, attributes: JsonObject): string | undefined {
   if (kind !== "tool" && kind !== "llm") return undefined;
-  const named = textOf(attributes, kind === "tool" ? toolCallIdNames : responseIdNames);
+  const named = attributeText(attributes, kind === "tool" ? toolCallIdNames : responseIdNames);
   if (named !== undefined) return named;
   const output = asObject(decoded(attributes["output.value"]));
   return kind === "tool"
@@ -106,11 +108,7 @@ function callIdOf(kind: string, attributes: JsonObject): string | undefined {
     : firstText(output["id"], objectAt(output, "llm_output")["id"]);
 }
 
-function textOf(attributes: JsonObject, names: readonly string[]): string | undefined {
-  return firstText(...names.map((name) => scalarText(attributes[name] ?? undefined)));
-}
-
 function amountOf(attributes: JsonObject, names: readonly string[]): number | undefined {
-  const amount = Number(textOf(attributes, names));
+  const amount = Number(attributeText(attributes, names));
   return amount >= 0 && amount < 1e15 ? amount : undefined;
 }

@@ -4,19 +4,23 @@
  * @module
  */
 
-import { conversationOf } from "../../../core/span-conversation.ts";
-import { segmentOf, serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
-import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
-import { ConversationReader } from "../conversation-reader.ts";
-import type { Outcome, Source, StoredValue } from "../format-reader.ts";
-import { firstText } from "../values.ts";
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { recordIn, type TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import type { FormatReader, History, Outcome, Source, StoredValue } from "../format-reader.ts";
+import { firstText, parseJson } from "../values.ts";
 import { treeOf } from "./calls.ts";
-import { storedRecordOf } from "./records.ts";
 import { factsOf, type SpanFacts, userOf } from "./span.ts";
 
-export interface PlacedRecord extends TelemetryRecord, Source {
+interface ParsedRecord extends TelemetryRecord, Source {
+  /** Missing for a log record. */
+  readonly facts?: SpanFacts | undefined;
+}
+
+export interface PlacedRecord extends ParsedRecord {
   readonly contextId: string;
+  /** The conversation that the record itself names, and its service, as parts of a context id. */
+  readonly named: string | undefined;
+  readonly service: string;
 }
 
 export interface Span extends SpanFacts, PlacedRecord {
@@ -31,51 +35,49 @@ export interface Trace {
   readonly contextId: string;
   /** Parents come before their children. */
   readonly spans: readonly Span[];
+  readonly logs: readonly PlacedRecord[];
   /** The contexts to which the server has written a pointer for a record's conversation. That of the outermost span is the first. */
   readonly conversations: readonly string[];
-  readonly erased: number;
-  readonly unreadable: readonly bigint[];
 }
 
-export function traceOf(contextId: string, entries: Iterable<Entry>): Trace {
-  const reader = traceReader(contextId);
-  for (const entry of entries) reader.add(entry);
-  return reader.trace();
-}
+/** Parses each entry when it is added, so a caller can pause between entries. Only all traces together tell the messages. */
+export class TraceReader implements FormatReader {
+  readonly records: ParsedRecord[] = [];
 
-/** Parses each entry when it is added, so a caller can pause between entries. */
-export function traceReader(contextId: string): { add(entry: Entry): void; trace(): Trace } {
-  const records = { span: [] as PlacedRecord[], log: [] as PlacedRecord[] };
-  const add = ({ key, payload, sequence, alsoIn, timeNs }: StoredValue): Outcome => {
+  add({ key, payload, sequence, alsoIn, timeNs }: StoredValue): Outcome {
     if (key !== "span" && key !== "log") return "foreign";
-    const record = storedRecordOf(payload);
-    if (record !== undefined) records[key].push({ ...record, contextId, sequence, alsoIn, timeNs });
-    return record === undefined ? "unreadable" : "read";
-  };
-  const unlimited = { entries: Infinity, bytes: Infinity };
-  const reader = new ConversationReader(() => ({ add, history: () => ({ messages: [] }) }), unlimited);
-  const trace = (): Trace => {
-    const { erased, unreadable } = reader.conversation();
-    return { contextId, erased, unreadable, ...arranged(records) };
-  };
-  return { add: (entry) => reader.add(entry), trace };
+    const record = recordIn(parseJson(payload));
+    if (record === undefined) return "unreadable";
+    const facts = key === "span" ? factsOf(record, timeNs) : undefined;
+    this.records.push({ ...record, facts, sequence, alsoIn, timeNs });
+    return "read";
+  }
+
+  history(): History {
+    return { messages: [] };
+  }
 }
 
-function arranged(
-  records: Record<"span" | "log", readonly PlacedRecord[]>,
-): Pick<Trace, "spans" | "conversations"> {
-  const logs = Map.groupBy(records.log, ({ record }) => firstText(record["spanId"]) ?? "");
-  const parsed = records.span.map((record): Span => {
-    const facts = factsOf(record, record.timeNs);
-    const own = logs.get(facts.id) ?? [];
-    logs.delete(facts.id);
-    const conversation = [record, ...own].map(namedBy).find(Boolean);
-    return { ...record, ...facts, parent: undefined, conversation, logs: own };
+export function traceOf(contextId: string, records: readonly PlacedRecord[]): Trace {
+  const logs = records.filter(({ facts }) => facts === undefined);
+  const bySpan = Map.groupBy(logs, ({ record }) => firstText(record["spanId"]) ?? "");
+  const parsed = records.flatMap(({ facts, ...record }): Span[] => {
+    if (facts === undefined) return [];
+    const own = bySpan.get(facts.id) ?? [];
+    bySpan.delete(facts.id);
+    const conversation = record.named ?? own.find(({ named }) => named !== undefined)?.named;
+    return [{ ...record, ...facts, parent: undefined, conversation, logs: own }];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
-  const conversations = [...new Set([...spans, ...records.log].flatMap((record) => listedIn(record) ?? []))];
-  inheritConversations(spans, [...spans, ...records.log].map(namedBy));
-  return { spans, conversations };
+  inheritConversations(
+    spans,
+    records.map(({ named }) => named),
+  );
+  const prefix = tracePrefixOf(contextId);
+  const listed = [...spans, ...logs].flatMap(({ service, named }) =>
+    prefix === undefined || named === undefined ? [] : `${prefix}${service}/${named}`,
+  );
+  return { contextId, spans, logs, conversations: [...new Set(listed)] };
 }
 
 /** Returns the first user that a span names. */
@@ -87,16 +89,6 @@ export function usersOfSpans(spans: readonly Span[]): string[] {
   return [
     ...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => userOf(record) ?? [])),
   ];
-}
-
-function namedBy({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
-  return segmentOf(conversationOf(attributes, resourceAttributes));
-}
-
-function listedIn(record: PlacedRecord): string | undefined {
-  const [prefix, conversation] = [tracePrefixOf(record.contextId), namedBy(record)];
-  if (prefix === undefined || conversation === undefined) return undefined;
-  return `${prefix}${serviceSegmentOf(record.resourceAttributes["service.name"])}/${conversation}`;
 }
 
 /** A span takes the conversation of its parent, or else the only one among its descendants, or else the only one of its trace. */

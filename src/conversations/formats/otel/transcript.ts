@@ -6,6 +6,7 @@
 
 import type { PlacedMessage } from "../../conversation.ts";
 import type { Message, Part, ToolCall, ToolResult } from "../../message.ts";
+import { isFailure } from "../../turns.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { callKeysOf, OpenCalls, type Request } from "./open-calls.ts";
 
@@ -107,18 +108,20 @@ export class Transcript {
   addToolRun(call: ToolCall, result: ToolResult, hasValue: boolean, place: Place): void {
     const keys = callKeysOf(call.id, call.name, call.arguments);
     let request = this.#withoutSpan.take(keys);
+    // An interrupted tool has a span without a result, and runs again when it is resumed.
+    if (hasValue) request ??= this.#withoutValue.take(keys.slice(0, -1));
     if (request === undefined) this.add({ role: "tool", parts: [call] }, place);
     request ??= this.#withoutSpan.take(keys);
     if (request === undefined) return;
     if (hasValue) this.#withoutValue.remove(request);
     if (call.id !== "") request.call.id = call.id;
-    this.#answer(request, result, place);
+    this.#answer(request, result, place, true);
   }
 
   /** A value from a later input leaves the result at the span of the tool, with its status. */
-  #answer(request: Request, result: ToolResult, place: Place): void {
+  #answer(request: Request, result: ToolResult, place: Place, isRun = false): void {
     const at = (request.resultAt ??= this.#messages.length);
-    const earlier = this.#messages[at];
+    const earlier = isRun ? undefined : this.#messages[at];
     const isError = result.isError || earlier?.parts.some(isFailure) === true;
     const parts = [{ ...result, callId: request.call.id, name: request.call.name, isError }];
     const alsoIn =
@@ -137,10 +140,6 @@ export class Transcript {
     if (answerAt !== undefined) return at < answerAt;
     return at < this.#lastAnswerAt && this.#messages[at]?.contextId !== place.contextId;
   }
-}
-
-function isFailure(part: Part): boolean {
-  return "isError" in part && part.isError === true;
 }
 
 function countedKeys({ role }: Message, keys: readonly string[][]): string[] {
