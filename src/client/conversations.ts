@@ -4,17 +4,40 @@
  * @module
  */
 
+import type { Message } from "@bufbuild/protobuf";
 import { type Client, Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
-import type {
-  ConversationMessage as WireMessage,
-  ConversationService,
-  ConversationSummary as WireSummary,
-  ReadConversationResponse,
-} from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
+
+const renamed = {
+  contextId: "context",
+  timeNs: "time",
+  startedAtNs: "started",
+  updatedAtNs: "updated",
+} as const;
+
+type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
+
+type ReadableField<Name, Value> = Name extends `${string}Ns`
+  ? Date | undefined
+  : Name extends `${string}Tokens`
+    ? number
+    : Readable<Value>;
+
+/** A message of the API as the client, plain HTTP and `--json` give it: times are dates, and tokens are numbers. */
+type Readable<Value> = Value extends readonly (infer Item)[]
+  ? Readable<Item>[]
+  : Value extends Message
+    ? {
+        readonly [Name in keyof Value as ReadableName<Exclude<Name, keyof Message>>]: ReadableField<
+          Name,
+          Value[Name]
+        >;
+      }
+    : Value;
 
 export interface ConversationsOptions {
   readonly prefix?: string | undefined;
@@ -34,69 +57,16 @@ export interface ConversationsOptions {
   readonly pageToken?: string | undefined;
   /** Returns after this many of the server's pages, even if the page is not full. */
   readonly pagesMax?: number | undefined;
-  /** Called with each of the server's pages, which may be short or empty. */
-  readonly onPage?: ((page: ConversationPage) => void) | undefined;
+  /** Awaited after each of the server's pages, with the number of contexts that it has looked at so far. */
+  readonly onProgress?: ((examined: number) => unknown) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface ConversationPage {
-  readonly conversations: ConversationSummary[];
-  /** Empty on the last page. */
-  readonly nextPageToken: string;
-  /** Why conversations may be lacking. Empty if none is. */
-  readonly gaps: string[];
-}
-
-/** See docs/conversations.md. A text that the source does not have is empty. */
-export interface ConversationSummary {
-  readonly id: string;
-  readonly source: string;
-  readonly user: string;
-  readonly firstQuestion: string;
-  readonly turns: number;
-  readonly toolCalls: number;
-  readonly failures: number;
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly cost: number | undefined;
-  readonly started: Date | undefined;
-  readonly updated: Date | undefined;
-  readonly erasedEntries: number;
-  /** Why the other fields may be incomplete. */
-  readonly problem: string;
-}
-
-export interface Transcript extends ConversationSummary {
-  /** The contexts that belong to the conversation, the main one first. */
-  readonly members: { context: string; role: string; size: bigint; sharedWith: string[] }[];
-  readonly messages: TranscriptMessage[];
-}
-
-export interface TranscriptMessage {
-  readonly context: string;
-  readonly sequence: bigint;
-  readonly role: string;
-  readonly time: Date | undefined;
-  readonly model: string;
-  /** The subgraph or subagent. */
-  readonly agent: string;
-  /** `removed` or `branch`, if the framework's history no longer has the message. */
-  readonly dropped: string;
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly parts: TranscriptPart[];
-}
-
-export interface TranscriptPart {
-  /** `text`, `reasoning`, `call`, `result` (one without a call), `file`, `data`, `notice` or `gap`. */
-  readonly kind: string;
-  /** Of a call its arguments, and of a file its address. */
-  readonly text: string;
-  readonly name: string;
-  readonly callId: string;
-  readonly failed: boolean;
-  readonly result: { context: string; sequence: bigint; text: string } | undefined;
-}
+export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined">;
+export type ConversationSummary = Readable<wire.ConversationSummary>;
+export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
+export type TranscriptMessage = Readable<wire.ConversationMessage>;
+export type TranscriptPart = Readable<wire.MessagePart>;
 
 export interface ConversationCalls {
   /** Returns a page of conversations, the newest first. It is full unless it is the last. */
@@ -106,106 +76,65 @@ export interface ConversationCalls {
 }
 
 export function conversationCalls(
-  service: Client<typeof ConversationService>,
+  service: Client<typeof wire.ConversationService>,
   call: SendCall,
 ): ConversationCalls {
   return {
     async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
       if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
-      const { prefix = "", user = "", source = "", failed = false, byId = false } = options;
+      const { prefix = "", user = "", source = "", failed = false, byId = false, signal } = options;
       if (options.user === "") throw new RangeError("user is empty: give a user's id, or leave it out");
       const [sinceNs, untilNs] = [boundOf("since", options.since), boundOf("until", options.until)];
       const filters = { prefix, user, source, failed, byId, sinceNs, untilNs };
       const conversations: ConversationSummary[] = [];
       const gaps = new Set<string>();
-      let { pagesMax: pagesLeft = Infinity } = options;
+      let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
       do {
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
-        const page = await call(options.signal, (how) => service.listConversations(request, how)).catch(
-          explain,
-        );
-        const found = page.conversations.map(readableSummary);
-        pageToken = page.nextPageToken;
-        options.onPage?.({ conversations: found, nextPageToken: pageToken, gaps: page.gaps });
-        conversations.push(...found);
+        const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
+        conversations.push(...readable(page.conversations));
         for (const gap of page.gaps) gaps.add(gap);
+        pageToken = page.nextPageToken;
+        examined += page.examined;
+        await options.onProgress?.(examined);
       } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
       return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
     },
     conversation: (contextId, { signal } = {}) =>
       call(signal, async (how) => {
-        const responses: ReadConversationResponse[] = [];
+        const responses: wire.ReadConversationResponse[] = [];
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
       }).catch(explain),
   };
 }
 
-export function readableSummary(summary: WireSummary): ConversationSummary {
-  const { id, source, user, firstQuestion, turns, toolCalls, failures, cost, erasedEntries, problem } =
-    summary;
-  return {
-    id,
-    source,
-    user,
-    firstQuestion,
-    turns,
-    toolCalls,
-    failures,
-    ...tokensOf(summary),
-    cost,
-    started: dateOf(summary.startedAtNs),
-    updated: dateOf(summary.updatedAtNs),
-    erasedEntries,
-    problem,
-  };
-}
-
-export function readableTranscript(responses: readonly ReadConversationResponse[]): Transcript {
+export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {
   const [first] = responses;
   if (first?.summary === undefined) throw new Error("the answer does not describe a conversation");
-  return {
-    ...readableSummary(first.summary),
-    members: first.members.map(({ contextId, role, size, sharedWith }) =>
-      withJsonNumbers({ context: contextId, role, size, sharedWith }),
-    ),
-    messages: responses.flatMap(({ messages }) => messages.map(readableMessage)),
-  };
+  const messages = responses.flatMap((response) => readable(response.messages));
+  return { ...readable(first.summary), members: readable(first.members), messages };
 }
 
-export function readableMessage(message: WireMessage): TranscriptMessage {
-  const { contextId, sequence, role, timeNs, model, agent, dropped } = message;
-  const parts = message.parts.map(({ kind, text, name, callId, failed, result }) => ({
-    kind,
-    text,
-    name,
-    callId,
-    failed,
-    result:
-      result && withJsonNumbers({ context: result.contextId, sequence: result.sequence, text: result.text }),
-  }));
-  const time = dateOf(timeNs);
-  return withJsonNumbers({
-    context: contextId,
-    sequence,
-    role,
-    time,
-    model,
-    agent,
-    dropped,
-    ...tokensOf(message),
-    parts,
-  });
+export function readable<Value>(value: Value): Readable<Value> {
+  if (Array.isArray(value)) return value.map(readable) as Readable<Value>;
+  if (typeof value !== "object" || value === null) return value as Readable<Value>;
+  const fields = Object.entries(value)
+    .filter(([name]) => !name.startsWith("$"))
+    .map(([name, field]) => [readableName(name), readableField(name, field)]);
+  return withJsonNumbers(Object.fromEntries(fields)) as Readable<Value>;
 }
 
-function tokensOf(counted: WireSummary | WireMessage): { inputTokens: number; outputTokens: number } {
-  return { inputTokens: Number(counted.inputTokens), outputTokens: Number(counted.outputTokens) };
+export function readableName(name: string): string {
+  return name in renamed ? renamed[name as keyof typeof renamed] : name;
 }
 
-function dateOf(ns: bigint): Date | undefined {
-  return ns === 0n ? undefined : new Date(Number(ns / 1_000_000n));
+function readableField(name: string, value: unknown): unknown {
+  if (typeof value !== "bigint") return readable(value);
+  if (name.endsWith("Ns")) return value === 0n ? undefined : new Date(Number(value / 1_000_000n));
+  return name.endsWith("Tokens") ? Number(value) : value;
 }
 
 function explain(error: unknown): never {

@@ -7,42 +7,30 @@
 import { LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
-import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { ConversationSummary } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type { ContextInfo } from "../ledger/ledger-api.ts";
 import type { ConversationPort } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import type { ReadLimits } from "./formats/conversation-reader.ts";
 import { cannotMatch, type Filters } from "./list-rejection.ts";
 import { readConversation } from "./read-conversation.ts";
 import type { ScanReader } from "./scan-reader.ts";
-import { type Summary, summaryOf } from "./summary.ts";
+import { summaryOf } from "./summary.ts";
 
-/** Neither field: the context is not listed. */
-export interface Verdict {
-  readonly summary?: Summary;
-  readonly gap?: string;
-}
-
-interface Reading {
-  readonly summary: Summary | undefined;
-  readonly hasMessages: boolean;
-  readonly isCut: boolean;
-}
+/** The line of a context in the list, a gap, or undefined if the context is not listed. */
+type Verdict = ConversationSummary | string | undefined;
 
 const listLimits: ReadLimits = { entries: limits.summaryEntriesMax, bytes: limits.summaryBytesMax };
 
 /** Throws only what ends the whole call. */
-export async function examine(reader: ScanReader, id: string, filters: Filters): Promise<Verdict> {
+export async function examine(reader: ScanReader, context: ContextInfo, filters: Filters): Promise<Verdict> {
+  const id = context.contextId;
+  const bounded = cutPort(reader, reader.options);
+  // The full read meets the same failure, and can tell what it means.
+  if (isOwnContext(id) || ((await cannotMatch(bounded, id, filters).catch(() => false)) && !bounded.isCut()))
+    return undefined;
   try {
-    if (isOwnContext(id) || (await isRejectedEarly(reader, id, filters))) return {};
-    let reading = await readUpTo(reader, id, listLimits);
-    if (reading.isCut && matches(reading, filters) === undefined)
-      reading = await readUpTo(reader, id, reader.options);
-    const { summary, hasMessages } = reading;
-    const isMatch = matches(reading, filters);
-    if (isMatch === undefined) return gapOf(id, summary?.problem ?? "its first entries tell no format");
-    // An erasure by user must also find the traces and threads that have no messages.
-    const isShown = hasMessages || summary?.problem !== "" || filters.user !== "";
-    return isMatch && isShown && summary !== undefined ? { summary } : {};
+    return await verdictOf(reader, context, filters, listLimits);
   } catch (error) {
     if (reader.slot.mustPause) await reader.slot.pause();
     if (error instanceof LedgerError && error.code === "UNAUTHENTICATED") throw error;
@@ -50,66 +38,57 @@ export async function examine(reader: ScanReader, id: string, filters: Filters):
   }
 }
 
-function gapOf(id: string, problem: string): Verdict {
-  return { gap: `${quote(id)} may be a conversation that belongs in the list: ${problem}` };
-}
-
-async function isRejectedEarly(reader: ScanReader, id: string, filters: Filters): Promise<boolean> {
-  const port = new CutPort(reader, listLimits);
-  // The full read meets the same failure, and can tell what it means.
-  return (await cannotMatch(port, id, filters).catch(() => false)) && !port.isCut;
-}
-
-/** Returns undefined if the entries that were not read may decide. */
-function matches({ summary, isCut }: Reading, { user, source, failed }: Filters): boolean | undefined {
-  if (summary === undefined) return isCut ? undefined : false;
-  if (source !== "" && summary.source !== source) return false;
-  if (user !== "" && summary.user !== "" && summary.user !== user) return false;
-  if ((user === "" || summary.user === user) && (!failed || summary.failures > 0)) return true;
-  return summary.problem === "" ? false : undefined;
-}
-
-async function readUpTo(reader: ScanReader, id: string, max: ReadLimits): Promise<Reading> {
-  const port = new CutPort(reader, max);
+/** Reads further than the limits of a list only if the rest may decide. */
+async function verdictOf(
+  reader: ScanReader,
+  context: ContextInfo,
+  filters: Filters,
+  max: ReadLimits,
+): Promise<Verdict> {
+  const [{ contextId: id, head }, { user, source, failed }] = [context, filters];
+  const port = cutPort(reader, max);
   const conversation = await readConversation(port, id, reader.options);
-  const summary = conversation && summaryOf(conversation);
-  const { isCut, count } = port;
-  const problem = `it is large, and only its first ${count} entries were read`;
+  const cut = port.isCut() ? "it is large, and only its beginning was read" : "";
+  const undecided = async (problem: string): Promise<Verdict> => {
+    if (cut !== "" && max === listLimits) return await verdictOf(reader, context, filters, reader.options);
+    return problem === "" ? undefined : gapOf(id, problem);
+  };
+  if (conversation === undefined) return await undecided(cut);
+  if (source !== "" && conversation.source !== source) return undefined;
+  const summary = summaryOf(conversation, head.appendedAtNs);
+  summary.problem = cut || summary.problem;
+  if ((user !== "" && !conversation.users.includes(user)) || (failed && summary.failures === 0))
+    return await undecided(summary.problem);
   // Some tracers record the creation of an agent, with its instructions, as a trace of its own.
-  const hasMessages =
-    conversation?.messages.some(({ role, parts }) => role !== "system" || parts[0]?.kind !== "text") ?? false;
-  return { summary: isCut && summary ? { ...summary, problem } : summary, hasMessages, isCut };
+  const hasMessages = conversation.messages.some(
+    ({ role, parts }) => role !== "system" || parts[0]?.kind !== "text",
+  );
+  // An erasure by user must also find the traces and threads that have no messages.
+  return hasMessages || summary.problem !== "" || user !== "" ? summary : undefined;
+}
+
+function gapOf(id: string, problem: string): string {
+  return `${quote(id)} may be a conversation that belongs in the list: ${problem}`;
 }
 
 /** Gives no further entries once it has reached a limit. */
-class CutPort implements ConversationPort {
-  isCut = false;
-  count = 0;
-  #bytes = 0;
-  readonly #source: ConversationPort;
-  readonly #max: ReadLimits;
-  /** By context: the last entry that was given. */
-  readonly #given = new Map<string, bigint>();
-
-  constructor(source: ConversationPort, max: ReadLimits) {
-    this.#source = source;
-    this.#max = max;
-  }
-
-  contexts(prefix: string): AsyncIterable<string> {
-    return this.#source.contexts(prefix);
-  }
-
-  async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
-    if (this.isCut && !this.#given.has(contextId)) return;
-    for await (const entry of this.#source.entries(contextId, after)) {
-      if (entry.sequence > (this.#given.get(contextId) ?? 0n)) {
-        this.isCut ||= this.count === this.#max.entries || (this.#bytes += sizeOf(entry)) > this.#max.bytes;
-        if (this.isCut) return;
-        this.count += 1;
-        this.#given.set(contextId, entry.sequence);
+function cutPort(reader: ScanReader, max: ReadLimits): ConversationPort & { isCut(): boolean } {
+  const lastGiven = new Map<string, bigint>();
+  let [entries, bytes] = [0, 0];
+  const isCut = (): boolean => entries > max.entries || bytes > max.bytes;
+  return {
+    isCut,
+    contexts: (prefix) => reader.contexts(prefix),
+    async *entries(contextId, after) {
+      if (isCut() && !lastGiven.has(contextId)) return;
+      for await (const entry of reader.entries(contextId, after)) {
+        if (entry.sequence > (lastGiven.get(contextId) ?? 0n)) {
+          [entries, bytes] = [entries + 1, bytes + sizeOf(entry)];
+          if (isCut()) return;
+          lastGiven.set(contextId, entry.sequence);
+        }
+        yield entry;
       }
-      yield entry;
-    }
-  }
+    },
+  };
 }

@@ -6,43 +6,24 @@
 
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { ListConversationsRequest } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ConversationPort } from "./conversation.ts";
-import { spansOfConversation } from "./formats/otel/messages.ts";
-import { pointedTrace } from "./formats/otel/pointers.ts";
-import { userOfSpans } from "./formats/otel/trace.ts";
-import { identify, membersOfKnown, readTrace } from "./members.ts";
+import { identify, membersOfKnown } from "./members.ts";
 
-/** An empty text matches all. */
-export interface Filters {
-  readonly user: string;
-  readonly source: string;
-  readonly failed: boolean;
-}
+export type Filters = Pick<ListConversationsRequest, "user" | "source" | "failed">;
 
 const decoder = new TextDecoder();
 
 /** False means that the conversation must be read. */
-export async function cannotMatch(
-  port: ConversationPort,
-  id: string,
-  { user, source }: Filters,
-): Promise<boolean> {
-  const excludesTraces = source !== "" && source !== "otel";
-  if (tracePrefixOf(id) !== undefined) {
-    if (user !== "" && !(await mayName(port, id, user))) return true;
-    const identity = await identify(firstRecords(port), id);
-    return identity !== undefined && (identity.id !== id || (identity.source === "otel" && excludesTraces));
-  }
-  if (user === "" && source === "") return false;
-  for await (const first of port.entries(id, 0n)) {
-    const traceId = pointedTrace(id, first);
-    if (traceId === undefined) break;
-    if (excludesTraces || user === "") return excludesTraces;
-    return (userOfSpans(spansOfConversation(id, [await readTrace(port, traceId)])) ?? user) !== user;
-  }
-  const identity = await identify(port, id);
-  if (identity?.id !== id || (source !== "" && identity.source !== source)) return true;
-  if (user === "") return false;
+export async function cannotMatch(port: ConversationPort, id: string, filters: Filters): Promise<boolean> {
+  const { user, source } = filters;
+  const isTrace = tracePrefixOf(id) !== undefined;
+  if (isTrace && user !== "" && !(await mayName(port, id, user))) return true;
+  if (!isTrace && user === "" && source === "") return false;
+  const identity = await identify(isTrace ? firstRecords(port) : port, id);
+  if (identity === undefined) return !isTrace;
+  if (identity.id !== id || (source !== "" && identity.source !== source)) return true;
+  if (isTrace || user === "") return false;
   for (const { contextId } of await membersOfKnown(port, identity, {}))
     if (await mayName(port, contextId, user)) return false;
   return true;

@@ -10,7 +10,6 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { formatPageToken, parsePageToken, type RecentPosition } from "../core/recent-position.ts";
 import {
-  ConversationSummarySchema,
   type ListConversationsRequest,
   type ListConversationsResponse,
   ListConversationsResponseSchema,
@@ -22,7 +21,7 @@ import { frameworks } from "./formats/formats.ts";
 import { examine } from "./list-candidate.ts";
 import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
 
-export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
+type ListRequest = Omit<ListConversationsRequest, "$typeName">;
 
 const sources = [...Object.keys(frameworks), "plain", "otel"];
 /** Small contexts are read side by side, because each read may wait for a database or another node. */
@@ -44,29 +43,24 @@ export async function listConversations(
   const page = create(ListConversationsResponseSchema);
   const isInTime = ({ head }: ContextInfo): boolean =>
     head.appendedAtNs >= sinceNs && (untilNs === 0n || head.appendedAtNs < untilNs);
-  let examined = 0;
   const isFull = (): boolean =>
     page.conversations.length === limit ||
-    examined >= limits.conversationsExaminedMax ||
+    page.examined >= limits.conversationsExaminedMax ||
     reader.slot.isSilent;
   do {
     const { contexts, next, unanswered = [] } = await contextsAfter(call.ledger, request, position);
     for (const node of unanswered) reader.unanswered.add(node);
     const waiting = contexts.filter(isInTime);
-    examined += contexts.length - waiting.length;
+    page.examined += contexts.length - waiting.length;
     do {
       const batch = takeBatch(waiting, limit - page.conversations.length);
-      const verdicts = await Promise.all(batch.map(({ contextId }) => examine(reader, contextId, request)));
+      const verdicts = await Promise.all(batch.map((context) => examine(reader, context, request)));
       reader.release();
-      examined += batch.length;
-      for (const [at, context] of batch.entries()) {
-        const { summary, gap } = verdicts[at] ?? {};
-        const updatedAtNs = context.head.appendedAtNs;
-        if (summary !== undefined)
-          page.conversations.push(create(ConversationSummarySchema, { ...summary, updatedAtNs }));
-        if (gap !== undefined) page.gaps.push(gap);
-        position = positionOf(context);
-      }
+      page.examined += batch.length;
+      for (const verdict of verdicts)
+        if (typeof verdict === "string") page.gaps.push(verdict);
+        else if (verdict !== undefined) page.conversations.push(verdict);
+      position = batch.map(positionOf).at(-1) ?? position;
     } while (waiting.length > 0 && !isFull());
     if (waiting.length === 0)
       position = !byId && next !== undefined && next.appendedAtNs < sinceNs ? undefined : next;

@@ -113,14 +113,8 @@ export async function* streamConversation(
   const id = await conversationIdOf(reader, contextId);
   const responses = id === undefined ? undefined : await readResponses(reader, id, reader.options);
   if (responses === undefined) {
-    await call.ledger.describe(contextId);
-    throw refused(
-      "CONVERSATION_NOT_FOUND",
-      `the context ${quote(contextId)} belongs to no conversation, or is erased`,
-      {
-        field: "context_id",
-      },
-    );
+    const message = `no conversation has the context ${quote(contextId)}, or it is erased`;
+    throw refused("CONVERSATION_NOT_FOUND", message, { field: "context_id" });
   }
   reader.slot.onEndWhileWaiting(() => {
     responses.return();

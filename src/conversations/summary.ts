@@ -4,40 +4,25 @@
  * @module
  */
 
+import { create } from "@bufbuild/protobuf";
 import { shortened } from "../core/json-view.ts";
+import {
+  type ConversationSummary,
+  ConversationSummarySchema,
+} from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
 import type { Message } from "./message.ts";
 import { totalsOf } from "./turns.ts";
 
-export interface Summary extends Pick<Conversation, "id" | "source"> {
-  /** Empty if the source names none. */
-  readonly user: string;
-  /** On one line, and shortened. */
-  readonly firstQuestion: string;
-  /** The number of the user's messages. */
-  readonly turns: number;
-  readonly toolCalls: number;
-  readonly failures: number;
-  readonly inputTokens: bigint;
-  readonly outputTokens: bigint;
-  readonly cost: number | undefined;
-  readonly startedAtNs: bigint;
-  readonly erasedEntries: number;
-  /** Why the other fields may be incomplete; usually empty. */
-  readonly problem: string;
-}
-
-export function summaryOf({ id, source, user = "", members, messages }: Conversation): Summary {
+export function summaryOf(conversation: Conversation, updatedAtNs: bigint): ConversationSummary {
+  const { id, source, user = "", members, messages } = conversation;
   const { calls, failures, input, output } = totalsOf(messages);
   const questions = messages.filter(isQuestion);
   const costs = messages.flatMap(({ cost }) => cost ?? []);
   const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
   const withheld = members.filter(({ isWithheld }) => isWithheld).length;
-  const question = questions
-    .values()
-    .flatMap(({ parts }) => parts)
-    .find(({ kind }) => kind === "text");
-  return {
+  const question = questions.flatMap(({ parts }) => parts).find(({ kind }) => kind === "text");
+  return create(ConversationSummarySchema, {
     id,
     source,
     user,
@@ -49,12 +34,13 @@ export function summaryOf({ id, source, user = "", members, messages }: Conversa
     outputTokens: unsigned(output),
     cost: costs.length === 0 ? undefined : costs.reduce((sum, cost) => sum + cost),
     startedAtNs: unsigned(messages[0]?.timeNs),
+    updatedAtNs,
     erasedEntries: members.reduce((sum, { erased }) => sum + erased, 0),
     problem: [
       ...(unreadable === 0 ? [] : [`${unreadable} of its entries cannot be decoded`]),
       ...(withheld === 0 ? [] : [`you may not read ${withheld} of its contexts`]),
     ].join("; "),
-  };
+  });
 }
 
 /** Returns 0 for a stored number that is no count or time. */

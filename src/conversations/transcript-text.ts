@@ -5,12 +5,7 @@
  * @module
  */
 
-import type {
-  ConversationSummary,
-  Transcript,
-  TranscriptMessage,
-  TranscriptPart,
-} from "../client/conversations.ts";
+import type { Transcript, TranscriptMessage, TranscriptPart } from "../client/conversations.ts";
 import { shortened } from "../core/json-view.ts";
 
 /** Controls but the tab, separators of lines, overrides of the direction, and invisible tags. */
@@ -25,25 +20,17 @@ export function transcriptText(transcript: Transcript): string {
   return [`${summaryLine(transcript)}\n`, ...transcript.messages.map(messageText)].join("\n");
 }
 
-/** Has no line end, and not the first question. */
-export function summaryLine(summary: ConversationSummary): string {
+function summaryLine(summary: Transcript): string {
   const { id, source, user, turns, toolCalls, failures, cost, problem } = summary;
   const counts = Object.entries({ turn: turns, "tool call": toolCalls, failure: failures }).map(
     ([name, count]) => `${count} ${name}${count === 1 ? "" : "s"}`,
   );
   const costText = cost === undefined ? "" : `cost ${Number(cost.toPrecision(6))}`;
-  return joined([
-    id,
-    source,
-    user && `user ${user}`,
-    counts.join(", "),
-    tokensText(summary),
-    costText,
-    problem && `incomplete: ${problem}`,
-  ]);
+  const facts = [user && `user ${user}`, counts.join(", "), tokensText(summary), costText];
+  return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
 }
 
-export function messageText(message: TranscriptMessage): string {
+function messageText(message: TranscriptMessage): string {
   const { context, sequence, role, time, agent, model, dropped, parts } = message;
   const [first] = parts;
   if (first?.kind === "gap") return `[${safe(`${context}: ${first.text}`)}]\n`;
@@ -67,7 +54,7 @@ function partText({ kind, text, name, failed, result }: TranscriptPart): string 
   return `${own}  ${failed ? "FAILED" : "result"}  ${safe(result.context)}@${result.sequence}\n${indented(result.text)}`;
 }
 
-function tokensText({ inputTokens, outputTokens }: ConversationSummary | TranscriptMessage): string {
+function tokensText({ inputTokens, outputTokens }: Transcript | TranscriptMessage): string {
   return inputTokens + outputTokens === 0 ? "" : `tokens: ${inputTokens} in, ${outputTokens} out`;
 }
 

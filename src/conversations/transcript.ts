@@ -5,7 +5,6 @@
  */
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { readableTranscript, type Transcript } from "../client/conversations.ts";
 import { textOf } from "../core/json-view.ts";
 import {
   type ConversationMessage,
@@ -14,85 +13,43 @@ import {
   type ReadConversationResponse,
   ReadConversationResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { Conversation, ConversationPort, PlacedMessage } from "./conversation.ts";
+import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
 import type { Part } from "./message.ts";
 import { readConversation, type ReadOptions } from "./read-conversation.ts";
 import { summaryOf, unsigned } from "./summary.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
-/** Consecutive erased entries. */
-interface Erased {
-  readonly from: bigint;
-  to: bigint;
-  readonly timeNs: bigint;
-}
-
-interface Seen {
-  latest: bigint;
-  latestTimeNs: bigint;
-  readonly erased: Erased[];
-}
-
 /** Characters of text, after which a response is full. */
 const responseLength = 128 * 1024;
 const messageOverhead = 256;
 
-/** Returns undefined unless `id` is the main context of a conversation. Throws like `readConversation`. */
-export async function readTranscript(
-  port: ConversationPort,
-  id: string,
-  options: ReadOptions = {},
-): Promise<Transcript | undefined> {
-  const responses = await readResponses(port, id, options);
-  return responses && readableTranscript([...responses]);
-}
-
-/** Like `readTranscript`, for the responses of ReadConversation. */
+/** Returns undefined unless `id` is the main context of a conversation. Reads entries twice, so `port` should keep them. */
 export async function readResponses(
   port: ConversationPort,
   id: string,
   options: ReadOptions,
 ): Promise<Generator<ReadConversationResponse, void> | undefined> {
-  const seen = new Map<string, Seen>();
-  const conversation = await readConversation(observed(port, seen), id, { marksWithheld: true, ...options });
-  return conversation && responsesOf(conversation, seen);
-}
-
-function observed(port: ConversationPort, seen: Map<string, Seen>): ConversationPort {
-  return {
-    contexts: (prefix) => port.contexts(prefix),
-    async *entries(contextId, after, isProbe) {
-      const context = seen.get(contextId) ?? { latest: 0n, latestTimeNs: 0n, erased: [] };
-      seen.set(contextId, context);
-      for await (const entry of port.entries(contextId, after, isProbe)) {
-        const { sequence, appendedAtNs: timeNs } = entry;
-        if (sequence > context.latest) {
-          [context.latest, context.latestTimeNs] = [sequence, timeNs];
-          const last = context.erased.at(-1);
-          if (entry.erased !== undefined && last?.to === sequence - 1n) last.to = sequence;
-          else if (entry.erased !== undefined) context.erased.push({ from: sequence, to: sequence, timeNs });
-        }
-        yield entry;
-      }
-    },
-  };
+  const conversation = await readConversation(port, id, options);
+  if (conversation === undefined) return undefined;
+  const gaps: ConversationMessage[] = [];
+  for (const member of conversation.members) for await (const gap of gapsOf(port, member)) gaps.push(gap);
+  gaps.sort((a, b) => Number(a.timeNs - b.timeNs));
+  let updatedAtNs = 0n;
+  for await (const { appendedAtNs } of port.entries(id, 0n)) updatedAtNs = appendedAtNs;
+  return responsesOf(conversation, updatedAtNs, gaps);
 }
 
 function* responsesOf(
   conversation: Conversation,
-  seen: ReadonlyMap<string, Seen>,
+  updatedAtNs: bigint,
+  gaps: readonly ConversationMessage[],
 ): Generator<ReadConversationResponse, void> {
   let response = create(ReadConversationResponseSchema, {
-    summary: { ...summaryOf(conversation), updatedAtNs: seen.get(conversation.id)?.latestTimeNs ?? 0n },
-    members: conversation.members.map(({ contextId, role, size, sharedWith }) => ({
-      contextId,
-      role,
-      size,
-      sharedWith: [...sharedWith],
-    })),
+    summary: summaryOf(conversation, updatedAtNs),
+    members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;
-  for (const message of withGaps(turnsOf(conversation.messages), gapsOf(conversation, seen))) {
+  for (const message of withGaps(turnsOf(conversation.messages), gaps)) {
     if (length > responseLength) {
       yield response;
       [response, length] = [create(ReadConversationResponseSchema), 0];
@@ -104,30 +61,37 @@ function* responsesOf(
   yield response;
 }
 
-/** The oldest is the first. */
-function gapsOf({ members }: Conversation, seen: ReadonlyMap<string, Seen>): ConversationMessage[] {
-  const gaps = members.flatMap(({ contextId, isWithheld }) => {
-    const gap = (sequence: bigint, timeNs: bigint, text: string): ConversationMessage =>
-      create(ConversationMessageSchema, {
-        contextId,
-        sequence,
-        timeNs,
-        role: "system",
-        parts: [{ kind: "gap", text }],
-      });
-    if (isWithheld === true) return [gap(0n, 0n, "you may not read this context")];
-    return (seen.get(contextId)?.erased ?? []).map(({ from, to, timeNs }) =>
-      gap(from, timeNs, from === to ? `entry ${from} is erased` : `entries ${from} to ${to} are erased`),
-    );
-  });
-  return gaps.toSorted((a, b) => Number(a.timeNs - b.timeNs));
+/** Yields one gap for consecutive erased entries, or for a context that the caller may not read. */
+async function* gapsOf(
+  port: ConversationPort,
+  member: ReadMember,
+): AsyncGenerator<ConversationMessage, void> {
+  const { contextId, isWithheld, erased } = member;
+  const gap = (text: string, sequence = 0n, timeNs = 0n): ConversationMessage =>
+    create(ConversationMessageSchema, {
+      contextId,
+      sequence,
+      timeNs,
+      role: "system",
+      parts: [{ kind: "gap", text }],
+    });
+  if (isWithheld === true) yield gap("you may not read this context");
+  const ranges: { from: bigint; to: bigint; timeNs: bigint }[] = [];
+  for await (const entry of erased === 0 ? [] : port.entries(contextId, 0n)) {
+    if (entry.erased === undefined) continue;
+    const last = ranges.at(-1);
+    if (last?.to === entry.sequence - 1n) last.to = entry.sequence;
+    else ranges.push({ from: entry.sequence, to: entry.sequence, timeNs: entry.appendedAtNs });
+  }
+  for (const { from, to, timeNs } of ranges)
+    yield gap(from === to ? `entry ${from} is erased` : `entries ${from} to ${to} are erased`, from, timeNs);
 }
 
 /** Within a context sequences place a gap, because a message may have a time of its own. */
 function* withGaps(
   turns: readonly Turn[],
-  gaps: ConversationMessage[],
-): Generator<ConversationMessage, void> {
+  gaps: readonly ConversationMessage[],
+): Generator<ConversationMessage> {
   let next = 0;
   for (const message of turns.values().map(wireMessage)) {
     for (let gap; (gap = gaps[next]); next += 1) {
@@ -141,27 +105,16 @@ function* withGaps(
 }
 
 function wireMessage(turn: Turn): ConversationMessage {
-  const {
-    contextId,
-    sequence,
-    role,
-    timeNs,
-    model = "",
-    agent = "",
-    dropped,
-    tokens,
-  } = turn.message as PlacedMessage;
+  const message = turn.message as PlacedMessage;
   return create(ConversationMessageSchema, {
-    contextId,
-    sequence,
-    role,
+    ...message,
+    model: message.model ?? "",
+    agent: message.agent ?? "",
+    dropped: message.dropped ?? "",
     parts: turn.parts.map((part) => wirePart(part, turn)),
-    timeNs: unsigned(timeNs),
-    model,
-    agent,
-    dropped: dropped ?? "",
-    inputTokens: unsigned(tokens?.input),
-    outputTokens: unsigned(tokens?.output),
+    timeNs: unsigned(message.timeNs),
+    inputTokens: unsigned(message.tokens?.input),
+    outputTokens: unsigned(message.tokens?.output),
   });
 }
 
@@ -177,23 +130,14 @@ function wirePart(part: Part, { answers }: Turn): MessageInitShape<typeof Messag
       return { ...call, failed: isError, result: { contextId, sequence, text: textOf(value) } };
     }
     case "result":
-      return {
-        kind,
-        text: textOf(part.value),
-        name: part.name ?? "",
-        callId: part.callId,
-        failed: part.isError,
-      };
+      return { ...part, name: part.name ?? "", text: textOf(part.value), failed: part.isError };
     case "file": {
       const { name = "", url = "", mediaType = "", base64 } = part;
       return { kind, name, text: base64 === undefined ? url : `data:${mediaType};base64,${base64}` };
     }
     case "data":
       return { kind, name: part.label, text: textOf(part.value) };
-    case "notice":
-      return { kind, text: part.text, failed: part.isError === true };
-    case "text":
-    case "reasoning":
-      return { kind, text: part.text };
+    default:
+      return { ...part, failed: "isError" in part && part.isError === true };
   }
 }

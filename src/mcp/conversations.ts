@@ -83,11 +83,8 @@ export const conversationTool = tool(
   },
   async ({ id, skip, offset, limit }, call) => {
     using _ = await readingTurn(call);
-    const {
-      messages,
-      members: _members,
-      ...summary
-    } = await call.client.conversation(id, { signal: call.signal });
+    const transcript = await call.client.conversation(id, { signal: call.signal });
+    const { messages, members: _members, ...summary } = transcript;
     const items = messages.flatMap(itemsOf);
     if (skip > items.length)
       throw wrongArgument("skip", `is ${skip}`, `the conversation has ${items.length} items`);
@@ -116,15 +113,8 @@ export const conversationTool = tool(
 );
 
 /** A call is followed by its result. */
-function itemsOf({
-  context,
-  sequence,
-  role,
-  time,
-  agent,
-  dropped,
-  parts,
-}: TranscriptMessage): { text: string }[] {
+function itemsOf(message: TranscriptMessage): { text: string }[] {
+  const { context, sequence, role, time, agent, dropped, parts } = message;
   return parts.flatMap(({ kind, text, name, failed, result }) => {
     const facts = shown({ name, agent, dropped, failed });
     const item = { ...refField(context, sequence), ...shown({ role, kind, time }), ...facts, text };

@@ -100,12 +100,14 @@ describe("the list", () => {
     };
     const ids = Array.from({ length: limits.conversationsExaminedMax + 10 }, (_, at) => `a/${at}`);
     await Promise.all(ids.map((id) => memory.ledger.append(id, input, { minCopies: 0 })));
-    const sizes: number[] = [];
-    const { conversations: found } = await other.conversations({
+    const examined: number[] = [];
+    const { conversations } = await other.conversations({
       byId: true,
-      onPage: ({ conversations }) => sizes.push(conversations.length),
+      onProgress: (count) => examined.push(count),
     });
-    expect([sizes[0], found.length]).toEqual([0, 3]);
+    expect(examined[0]).toBeLessThan(ids.length);
+    expect(examined.at(-1)).toBeGreaterThan(ids.length);
+    expect(conversations).toHaveLength(3);
   });
 
   test("leaves out what is erased", async () => {
@@ -137,12 +139,30 @@ describe("the list", () => {
     expect(large).toMatchObject({
       id: "own/large",
       turns: 3,
-      problem: expect.stringContaining("first 3 entries"),
+      problem: expect.stringContaining("only its beginning"),
     });
     expect(await client.conversations({ user: "nobody" })).toMatchObject({ conversations: [], gaps: [] });
     const whole = await client.conversation("own/large");
     expect([whole.turns, whole.messages.length, whole.problem]).toEqual([5, 5, ""]);
     expect(await jsonAt("/v1/conversations/own/large")).toEqual(JSON.parse(JSON.stringify(whole)) as never);
+  });
+
+  test("finds a failure and a second user that come after the part that a list reads", async () => {
+    const content = "word ".repeat(limits.summaryBytesMax / 10);
+    const failure = { type: "tool_result", tool_use_id: "call", content: "too wet", is_error: true };
+    for (const message of [{ content, user: "early" }, { content }, { content: [failure], user: "late" }])
+      await client.append("own/large", "message", { role: "user", ...message });
+    for (const filter of [{ failed: true }, { user: "late" }])
+      expect(await client.conversations({ prefix: "own/", ...filter })).toMatchObject({
+        conversations: [{ user: "early", failures: 1, problem: "" }],
+        gaps: [],
+      });
+  });
+
+  test("finds the second user of a traced conversation", async () => {
+    await storeTraced(url, "own/pair/", "user-1");
+    await storeTraced(url, "own/pair/", "user-2", "ab".repeat(16));
+    expect(await idsOf({ user: "user-2" })).toEqual(["own/pair/books/chat"]);
   });
 
   test("is the same over plain HTTP and on the command line", async () => {
@@ -181,6 +201,12 @@ describe("one conversation", () => {
     expect(JSON.parse(out)).toEqual(await jsonAt("/v1/conversations/otel/books/chat"));
   });
 
+  test("is found from one of its entries, unless a context has that id", async () => {
+    expect(await cli("show", "threads/garden@3")).toEqual(await cli("show", "threads/garden"));
+    await client.append("own/chat@3", "message", { role: "user", content: "hello" });
+    expect((await cli("show", "own/chat@3")).out).toContain("own/chat@3@1\n    hello");
+  });
+
   test("has a gap in the place of erased entries, and harmless text", async () => {
     const texts = ["first", "secret", "secret too", "\u{1B}[2J\u{202E}\rlast\nuser  forged@1"];
     for (const content of texts) await client.append("own/chat", "message", { role: "user", content });
@@ -194,7 +220,7 @@ describe("one conversation", () => {
     expect(await reasonOf(client.conversation("notes"))).toBe("CONVERSATION_NOT_FOUND");
     expect(await jsonAt("/v1/conversations/none")).toMatchObject({
       status: 404,
-      reason: "CONTEXT_NOT_FOUND",
+      reason: "CONVERSATION_NOT_FOUND",
     });
   });
 });

@@ -23,5 +23,5 @@ test.each(traceRecordingNames())("the traced chat of %s is ruled out for other u
   const { user = "" } = (await readConversation(port, tracedConversation)) ?? {};
   const isRuledOut = (asked: string): Promise<boolean> =>
     cannotMatch(port, tracedConversation, { user: asked, source: "otel", failed: false });
-  expect([await isRuledOut(user), await isRuledOut("nobody")]).toEqual([false, user !== ""]);
+  expect([await isRuledOut(user), await isRuledOut("nobody")]).toEqual([false, true]);
 });

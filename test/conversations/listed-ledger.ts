@@ -22,9 +22,15 @@ export async function storeRecording(client: LedgerClient, name: string, context
 }
 
 /** Stores the recorded spans as the conversation `chat` of a user. */
-export async function storeTraced(url: string, prefix: string, user: string): Promise<void> {
+export async function storeTraced(
+  url: string,
+  prefix: string,
+  user: string,
+  traceId?: string,
+): Promise<void> {
   const named = spans.map((span) => ({
     ...span,
+    ...(traceId !== undefined && { traceId }),
     resource: { attributes: { "service.name": "books" } },
     attributes: { ...objectAt(span, "attributes"), "session.id": "chat", "user.id": user },
   }));

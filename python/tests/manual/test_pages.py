@@ -20,7 +20,16 @@ from support.server import EXECUTABLE, Server
         ("python/README.md", ["1 {'city': 'Oslo'}", "found: city: Oslo", "proven: demo 1"]),
         (
             "docs/python.md",
-            ["{'city': 'Oslo'}", "demo 1 city: Oslo", " 100 4950", "5000000", "Tuesdays", "KEY_MISSING"],
+            [
+                "{'city': 'Oslo'}",
+                "demo 1 city: Oslo",
+                " 100 4950",
+                "chats/7 Where is my parcel? 1 0",
+                "user ['Where is my parcel?']",
+                "5000000",
+                "Tuesdays",
+                "KEY_MISSING",
+            ],
         ),
     ],
 )

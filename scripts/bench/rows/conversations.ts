@@ -7,13 +7,13 @@ import { readRecording } from "../../../test/console/recording.ts";
 import type { Line } from "../line.ts";
 import { alternate } from "../measure/alternate.ts";
 import { median } from "../measure/statistics.ts";
-import { startLedger } from "../peers/ledger.ts";
+import { type Ledger, startLedger } from "../peers/ledger.ts";
 import type { Row } from "../run/bench.ts";
 import { updateLogOfLogs } from "./agents/ledger-state.ts";
 
 const callsPerTurn = 9;
 const pageSize = 20;
-const entriesEach = 12;
+const recordings = ["langgraph", "openai-agents", "adk", "langgraph-python"];
 const fillsAtOnce = 64;
 
 /** The first page of the list must not cost more in a larger ledger. */
@@ -26,14 +26,14 @@ export const conversationsList: Row = {
     await using large = await startLedger(bench);
     await using small = await startLedger(bench);
     const [ofMany, ofFew] = [createLedgerClient({ url: large.url }), createLedgerClient({ url: small.url })];
-    await fill(ofMany, many);
-    await fill(ofFew, few);
+    await fill(large, 0, many - few, 2);
+    for (const ledger of [large, small]) await fill(ledger, many - few, many, 12);
     for (const ledger of [large, small]) await updateLogOfLogs(ledger);
     const pageMs = (client: LedgerClient) => (): Promise<number> =>
       medianMs(pageSize, async () => (await client.conversations({ limit: pageSize })).conversations.length);
     const { ours, theirs, ratio } = await alternate(bench.rounds, pageMs(ofMany), pageMs(ofFew));
     const beganMs = performance.now();
-    const { gaps } = await ofMany.conversations({ user: "nobody", byId: true });
+    const { gaps } = await ofFew.conversations({ user: "nobody", byId: true });
     if (gaps.length > 0) throw new Error(`the list has gaps: ${gaps.join("; ")}`);
     return [
       {
@@ -43,8 +43,8 @@ export const conversationsList: Row = {
         bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 2, aim: 1.2 },
       },
       {
-        what: "searching them all for a user",
-        ours: { value: (performance.now() - beganMs) / 1000, unit: "s" },
+        what: "searching for a user, for each conversation",
+        ours: { value: (1000 * (performance.now() - beganMs)) / few, unit: "µs" },
       },
     ];
   },
@@ -75,9 +75,10 @@ export const conversationsRead: Row = {
   },
 };
 
-/** Stores the beginnings of recorded conversations, of each framework in turn. */
-async function fill(client: LedgerClient, count: number): Promise<void> {
-  const batches = ["langgraph", "openai-agents", "adk", "langgraph-python"].map((name) =>
+/** Stores the first entries of recorded conversations, of each framework in turn, under the numbers from `from` to before `to`. */
+async function fill({ url }: Ledger, from: number, to: number, entriesEach: number): Promise<void> {
+  const client = createLedgerClient({ url });
+  const batches = recordings.map((name) =>
     readRecording(name)
       .entries.slice(0, entriesEach)
       .map(({ key, payload, metadata }) => {
@@ -85,9 +86,9 @@ async function fill(client: LedgerClient, count: number): Promise<void> {
         return { key, payload, metadata: Object.fromEntries(own) };
       }),
   );
-  let next = 0;
+  let next = from;
   const lane = async (): Promise<void> => {
-    for (let at = next++; at < count; at = next++)
+    for (let at = next++; at < to; at = next++)
       await client.appendBatch(
         `chats/${Bun.MD5.hash(String(at), "hex")}`,
         batches[at % batches.length] ?? [],

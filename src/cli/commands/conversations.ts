@@ -5,6 +5,7 @@ import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
 import { countUpTo } from "../options.ts";
+import { BarLine } from "../progress.ts";
 import { pointInTime } from "../selection-options.ts";
 import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText, row, table, textOrDash } from "../text.ts";
@@ -76,18 +77,19 @@ async function list(session: Session, given: string, flags: Flags): Promise<void
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
+  await using progress = new BarLine(io.stderr);
+  const onProgress = (examined: number): Promise<void> =>
+    progress.draw(() => `looked at ${examined} contexts`);
   do {
-    const { conversations, gaps, nextPageToken } = await client.conversations({
-      ...filters,
-      limit,
-      pageToken,
-    });
+    const page = await client.conversations({ ...filters, limit, pageToken, onProgress });
+    const { conversations, gaps } = page;
+    await progress.clear();
     if (json) await io.stdout.write(conversations.map((each) => `${JSON.stringify(each)}\n`).join(""));
     else if (!io.stdout.isTerminal) await io.stdout.write(conversations.map(cellsOf).map(row).join(""));
     else if (conversations.length > 0) await io.stdout.write(table([heading, ...conversations.map(cellsOf)]));
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     isEmpty &&= conversations.length === 0;
-    pageToken = nextPageToken;
+    pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
   if (isEmpty)
     await notify(session, "empty", 'no conversation matches; "converge-ledger ls" lists all contexts');

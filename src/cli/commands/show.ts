@@ -1,5 +1,7 @@
 import { Command } from "commander";
+import { parseReference } from "../../core/causes.ts";
 import type { CliIo } from "../cli-io.ts";
+import { latestSequence } from "../notices.ts";
 import { serverCommand, type Session } from "../session.ts";
 
 const examples = `
@@ -13,15 +15,17 @@ Each message names its entry as CTX@SEQ, which "why" and "prove" take. "converge
 export function showCommand(io: CliIo): Command {
   const command = new Command("show")
     .description("print the messages of a conversation, with tool calls beside their results")
-    .argument("<CTX>", "the conversation, or any context that belongs to it, such as a trace");
-  return serverCommand(
-    io,
-    command,
-    examples,
-    async ({ client, json, signal }: Session, contextId: string) => {
-      const transcript = await client.conversation(contextId, { signal });
-      const { transcriptText } = await import("../../conversations/transcript-text.ts");
-      await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
-    },
-  );
+    .argument(
+      "<CTX>",
+      "the conversation, or any context or CTX@SEQ that belongs to it, such as a trace or a search hit",
+    );
+  return serverCommand(io, command, examples, show);
+}
+
+async function show({ client, io, json, signal }: Session, given: string): Promise<void> {
+  const named = parseReference(given)?.contextId;
+  const isEntry = named !== undefined && (await latestSequence(client, given, signal).catch(() => 0n)) === 0n;
+  const transcript = await client.conversation(isEntry ? named : given, { signal });
+  const { transcriptText } = await import("../../conversations/transcript-text.ts");
+  await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
 }

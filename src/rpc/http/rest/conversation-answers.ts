@@ -1,7 +1,6 @@
-import { readableMessage, readableSummary, readableTranscript } from "../../../client/conversations.ts";
+import { readable, readableTranscript } from "../../../client/conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
 import { streamConversation } from "../../../conversations/scan-reader.ts";
-import { limits } from "../../../core/limits.ts";
 import { parsePageToken } from "../../../core/recent-position.ts";
 import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
 import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
@@ -31,26 +30,21 @@ export async function answerList({ query, request, ledger, holder, scans }: Aske
       untilNs: boundOf("until"),
       failed: query.text("failed") === "true",
       byId: query.text("order") === "id",
-      limit: query.number("limit") ?? limits.conversationsDefault,
+      limit: query.number("limit") ?? 0,
       pageToken,
     },
   );
   const next = new URLSearchParams({ ...Object.fromEntries(query.pairs), after: nextPageToken });
   return jsonAnswer({
-    conversations: conversations.map(readableSummary),
+    conversations: readable(conversations),
     gaps,
     next: nextPageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
   });
 }
 
 /** The conversation is read before the answer begins, so a failure has its status. */
-export async function answerTranscript({
-  request,
-  ledger,
-  holder,
-  scans,
-  contextId,
-}: Asked): Promise<Response> {
+export async function answerTranscript(asked: Asked): Promise<Response> {
+  const { request, ledger, holder, scans, contextId } = asked;
   const responses = streamConversation({ pool: scans, ledger, holder, signal: request.signal }, contextId);
   const { value: first } = await responses.next();
   const headers = { "content-type": "application/json", "cache-control": "no-store" };
@@ -68,8 +62,7 @@ async function* pieces(
   try {
     // The messages are the last field.
     yield encodeUtf8(json(readableTranscript([first])).slice(0, -"]}".length));
-    for await (const { messages } of rest)
-      yield encodeUtf8(`,${json(messages.map(readableMessage)).slice(1, -1)}`);
+    for await (const { messages } of rest) yield encodeUtf8(`,${json(readable(messages)).slice(1, -1)}`);
     yield encodeUtf8("]}\n");
   } finally {
     await rest.return();

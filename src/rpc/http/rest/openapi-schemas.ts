@@ -4,7 +4,10 @@
  * @module
  */
 
+import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
+import { readableName } from "../../../client/conversations.ts";
 import { limits } from "../../../core/limits.ts";
+import * as wire from "../../../gen/converge/ledger/v1/conversations_pb.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -69,27 +72,23 @@ function exportRequest(resources: string): Json {
   };
 }
 
-function listOf(properties: Json): Json {
-  return { type: "array", items: { type: "object", properties } };
+/** The fields of a message about conversations, as `readable` gives them. */
+function readableFields({ fields }: DescMessage): Json {
+  const scalars = {
+    [ScalarType.STRING]: text,
+    [ScalarType.BOOL]: { type: "boolean" },
+    [ScalarType.DOUBLE]: { type: "number" },
+  };
+  const properties = fields.map(({ localName, fieldKind, message, scalar = 0 }) => {
+    const plain = localName.endsWith("Ns") ? time : ((scalars as Json)[scalar] ?? { type: "integer" });
+    const items = message === undefined ? plain : { type: "object", properties: readableFields(message) };
+    return [readableName(localName), fieldKind === "list" ? { type: "array", items } : items] as const;
+  });
+  return Object.fromEntries(properties);
 }
 
-const entryPlace = { context: text, sequence: whole };
-const tokens = { inputTokens: { type: "integer" }, outputTokens: { type: "integer" } };
-const conversationSummary = {
-  id: text,
-  source: text,
-  user: text,
-  firstQuestion: text,
-  turns: whole,
-  toolCalls: whole,
-  failures: whole,
-  ...tokens,
-  cost: { type: "number" },
-  started: time,
-  updated: time,
-  erasedEntries: whole,
-  problem: text,
-};
+const { conversations, gaps } = readableFields(wire.ListConversationsResponseSchema);
+const { members, messages } = readableFields(wire.ReadConversationResponseSchema);
 
 export const schemas = {
   Entry: {
@@ -132,32 +131,12 @@ export const schemas = {
   Conversations: {
     type: "object",
     required: ["conversations", "gaps"],
-    properties: { conversations: listOf(conversationSummary), gaps: { type: "array", items: text }, next },
+    properties: { conversations, gaps, next },
   },
   Transcript: {
     type: "object",
     required: ["id", "source", "members", "messages"],
-    properties: {
-      ...conversationSummary,
-      members: listOf({ context: text, role: text, size: whole, sharedWith: { type: "array", items: text } }),
-      messages: listOf({
-        ...entryPlace,
-        role: text,
-        time,
-        model: text,
-        agent: text,
-        dropped: text,
-        ...tokens,
-        parts: listOf({
-          kind: text,
-          text,
-          name: text,
-          callId: text,
-          failed: { type: "boolean" },
-          result: { type: "object", properties: { ...entryPlace, text } },
-        }),
-      }),
-    },
+    properties: { ...readableFields(wire.ConversationSummarySchema), members, messages },
   },
   Activity: {
     type: "object",
