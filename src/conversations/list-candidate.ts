@@ -13,33 +13,38 @@ import type { ConversationPort } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import type { ReadLimits } from "./formats/conversation-reader.ts";
 import { cannotMatch, type Filters } from "./list-rejection.ts";
+import type { Message } from "./message.ts";
 import { readConversation } from "./read-conversation.ts";
 import type { ScanReader } from "./scan-reader.ts";
 import { summaryOf } from "./summary.ts";
 
-/** The line of a context in the list, a gap, or undefined if the context is not listed. */
-type Verdict = ConversationSummary | string | undefined;
+/** Without a summary or a gap, the context is not listed. */
+interface Verdict {
+  readonly summary?: ConversationSummary;
+  readonly gap?: string;
+  /** True if the entries that were not read may decide. */
+  readonly isOpen?: boolean;
+}
 
 const listLimits: ReadLimits = { entries: limits.summaryEntriesMax, bytes: limits.summaryBytesMax };
 
-/** Throws only what ends the whole call. */
-export async function examine(reader: ScanReader, context: ContextInfo, filters: Filters): Promise<Verdict> {
-  const id = context.contextId;
-  const bounded = cutPort(reader, reader.options);
-  // The full read meets the same failure, and can tell what it means.
-  if (isOwnContext(id) || ((await cannotMatch(bounded, id, filters).catch(() => false)) && !bounded.isCut()))
-    return undefined;
-  try {
-    return await verdictOf(reader, context, filters, listLimits);
-  } catch (error) {
-    if (reader.slot.mustPause) await reader.slot.pause();
-    if (error instanceof LedgerError && error.code === "UNAUTHENTICATED") throw error;
-    return gapOf(id, error instanceof LedgerError ? error.message : "its entries cannot be decoded");
+/** Reads the beginnings side by side, and what they leave open one at a time. Throws only what ends the whole call. */
+export async function examineAll(
+  reader: ScanReader,
+  contexts: readonly ContextInfo[],
+  filters: Filters,
+): Promise<Verdict[]> {
+  const verdicts = await Promise.all(
+    contexts.map((context) => examine(reader, context, filters, listLimits)),
+  );
+  for (const [at, context] of contexts.entries()) {
+    if (verdicts[at]?.isOpen === true) verdicts[at] = await examine(reader, context, filters, reader.options);
+    reader.release();
   }
+  return verdicts;
 }
 
-/** Reads further than the limits of a list only if the rest may decide. */
-async function verdictOf(
+async function examine(
   reader: ScanReader,
   context: ContextInfo,
   filters: Filters,
@@ -47,28 +52,37 @@ async function verdictOf(
 ): Promise<Verdict> {
   const [{ contextId: id, head }, { user, source, failed }] = [context, filters];
   const port = cutPort(reader, max);
-  const conversation = await readConversation(port, id, reader.options);
-  const cut = port.isCut() ? "it is large, and only its beginning was read" : "";
-  const undecided = async (problem: string): Promise<Verdict> => {
-    if (cut !== "" && max === listLimits) return await verdictOf(reader, context, filters, reader.options);
-    return problem === "" ? undefined : gapOf(id, problem);
-  };
-  if (conversation === undefined) return await undecided(cut);
-  if (source !== "" && conversation.source !== source) return undefined;
-  const summary = summaryOf(conversation, head.appendedAtNs);
-  summary.problem = cut || summary.problem;
-  if ((user !== "" && !conversation.users.includes(user)) || (failed && summary.failures === 0))
-    return await undecided(summary.problem);
-  // Some tracers record the creation of an agent, with its instructions, as a trace of its own.
-  const hasMessages = conversation.messages.some(
-    ({ role, parts }) => role !== "system" || parts[0]?.kind !== "text",
-  );
-  // An erasure by user must also find the traces and threads that have no messages.
-  return hasMessages || summary.problem !== "" || user !== "" ? summary : undefined;
+  const undecided = (problem: string): Verdict =>
+    problem === ""
+      ? {}
+      : {
+          gap: `${quote(id)} may be a conversation that belongs in the list: ${problem}`,
+          isOpen: port.isCut(),
+        };
+  try {
+    // The full read meets the same failure, and can tell what it means.
+    if (isOwnContext(id) || ((await cannotMatch(port, id, filters).catch(() => false)) && !port.isCut()))
+      return {};
+    const conversation = await readConversation(port, id, reader.options);
+    const cut = port.isCut() ? "it is large, and only its beginning was read" : "";
+    if (conversation === undefined) return undecided(cut);
+    if (source !== "" && conversation.source !== source) return {};
+    const summary = summaryOf(conversation, head.appendedAtNs);
+    summary.problem = cut || summary.problem;
+    if ((user !== "" && !conversation.users.includes(user)) || (failed && summary.failures === 0))
+      return undecided(summary.problem);
+    // An erasure by user must also find the traces and threads that have no messages.
+    return conversation.messages.some(isSaid) || summary.problem !== "" || user !== "" ? { summary } : {};
+  } catch (error) {
+    if (reader.slot.mustPause) await reader.slot.pause();
+    if (error instanceof LedgerError && error.code === "UNAUTHENTICATED") throw error;
+    return undecided(error instanceof LedgerError ? error.message : "its entries cannot be decoded");
+  }
 }
 
-function gapOf(id: string, problem: string): string {
-  return `${quote(id)} may be a conversation that belongs in the list: ${problem}`;
+/** Some tracers record the creation of an agent, with its instructions, as a trace of its own. */
+function isSaid({ role, parts }: Message): boolean {
+  return role !== "system" || parts[0]?.kind !== "text";
 }
 
 /** Gives no further entries once it has reached a limit. */

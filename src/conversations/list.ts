@@ -18,7 +18,7 @@ import type { ContextInfo, LedgerApi, RecentPage } from "../ledger/ledger-api.ts
 import { positionOf } from "../ledger/recent-lists.ts";
 import { checkListLimit } from "../ledger/request-checks.ts";
 import { frameworks } from "./formats/formats.ts";
-import { examine } from "./list-candidate.ts";
+import { examineAll } from "./list-candidate.ts";
 import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
 
 type ListRequest = Omit<ListConversationsRequest, "$typeName">;
@@ -54,12 +54,11 @@ export async function listConversations(
     page.examined += contexts.length - waiting.length;
     do {
       const batch = takeBatch(waiting, limit - page.conversations.length);
-      const verdicts = await Promise.all(batch.map((context) => examine(reader, context, request)));
-      reader.release();
+      for (const { summary, gap } of await examineAll(reader, batch, request)) {
+        if (summary !== undefined) page.conversations.push(summary);
+        if (gap !== undefined) page.gaps.push(gap);
+      }
       page.examined += batch.length;
-      for (const verdict of verdicts)
-        if (typeof verdict === "string") page.gaps.push(verdict);
-        else if (verdict !== undefined) page.conversations.push(verdict);
       position = batch.map(positionOf).at(-1) ?? position;
     } while (waiting.length > 0 && !isFull());
     if (waiting.length === 0)

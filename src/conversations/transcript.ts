@@ -31,25 +31,33 @@ export async function readResponses(
 ): Promise<Generator<ReadConversationResponse, void> | undefined> {
   const conversation = await readConversation(port, id, options);
   if (conversation === undefined) return undefined;
+  let updatedAtNs = 0n;
+  for await (const { appendedAtNs } of port.entries(id, 0n)) updatedAtNs = appendedAtNs;
+  return responsesOf(conversation, updatedAtNs, await transcriptMessages(port, conversation));
+}
+
+/** Reads the members with erased entries again. */
+export async function transcriptMessages(
+  port: ConversationPort,
+  conversation: Conversation,
+): Promise<Iterable<ConversationMessage>> {
   const gaps: ConversationMessage[] = [];
   for (const member of conversation.members) for await (const gap of gapsOf(port, member)) gaps.push(gap);
   gaps.sort((a, b) => Number(a.timeNs - b.timeNs));
-  let updatedAtNs = 0n;
-  for await (const { appendedAtNs } of port.entries(id, 0n)) updatedAtNs = appendedAtNs;
-  return responsesOf(conversation, updatedAtNs, gaps);
+  return withGaps(turnsOf(conversation.messages), gaps);
 }
 
 function* responsesOf(
   conversation: Conversation,
   updatedAtNs: bigint,
-  gaps: readonly ConversationMessage[],
+  messages: Iterable<ConversationMessage>,
 ): Generator<ReadConversationResponse, void> {
   let response = create(ReadConversationResponseSchema, {
     summary: summaryOf(conversation, updatedAtNs),
     members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;
-  for (const message of withGaps(turnsOf(conversation.messages), gaps)) {
+  for (const message of messages) {
     if (length > responseLength) {
       yield response;
       [response, length] = [create(ReadConversationResponseSchema), 0];

@@ -1,6 +1,7 @@
 /** Listing and reading conversations with the client, over plain HTTP, and on the command line. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { create } from "@bufbuild/protobuf";
 import { runCli } from "../../src/cli/cli.ts";
 import {
   type ConversationsOptions,
@@ -8,8 +9,13 @@ import {
   type LedgerClient,
   readFailure,
 } from "../../src/client/index.ts";
+import { listConversations } from "../../src/conversations/list.ts";
 import { limits } from "../../src/core/limits.ts";
+import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { createSystemClock } from "../../src/system/system-clock.ts";
 import { clientTools } from "../cli/client-tools.ts";
+import { send } from "../console/recorded-traces.ts";
 import { damage } from "../search/scan/scanning.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
@@ -157,6 +163,31 @@ describe("the list", () => {
         conversations: [{ user: "early", failures: 1, problem: "" }],
         gaps: [],
       });
+  });
+
+  test("holds only one large conversation at a time for a filter", async () => {
+    await using memory = await startListeners();
+    const padding = "x".repeat(limits.summaryBytesMax / 5);
+    for (const name of ["1", "2"]) {
+      const attributes = { "session.id": name, padding };
+      for (const digit of "12345678")
+        await send(`http://127.0.0.1:${memory.httpPort}`, [
+          {
+            ...spans[0],
+            resource: { attributes: { "service.name": "books" } },
+            traceId: (name + digit).repeat(16),
+            attributes,
+          },
+        ]);
+    }
+    const pool = new ScanPool(createSystemClock(), 1, 3 * limits.summaryBytesMax);
+    const call = { pool, ledger: memory.ledger, holder: undefined, signal: new AbortController().signal };
+    const request = create(ListConversationsRequestSchema, { prefix: "otel/books/", user: "nobody" });
+    expect(await listConversations(call, request)).toMatchObject({
+      conversations: [],
+      gaps: [],
+      examined: 2,
+    });
   });
 
   test("finds the second user of a traced conversation", async () => {

@@ -102,7 +102,7 @@ function cellsOf(summary: ConversationSummary): string[] {
     summary;
   const question = problem === "" ? firstQuestion : `(incomplete: ${problem}) ${firstQuestion}`;
   const time = updated?.toISOString().replace(/\.\d+/, "") ?? "";
-  return [id, time, source, user, turns, inputTokens + outputTokens, failures, question]
+  return [id, time, source, user, turns, inputTokens + outputTokens || "", failures, question]
     .map(String)
     .map(textOrDash);
 }
