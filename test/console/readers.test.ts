@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
 import type { Message } from "../../src/conversations/message.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "./message-lines.ts";
 import { allRecordings, readRecording } from "./recording.ts";
 
@@ -82,6 +83,27 @@ describe("LangGraph", () => {
       "The library agrees",
       "Cut the fern",
       "The run waits for input: May I?",
+    ]);
+  });
+
+  test("an interrupt stays after the run is resumed, with its answer", () => {
+    const { entries } = readRecording("langgraph");
+    const asked = entries.findLast(({ metadata }) => metadata["channel"] === "__interrupt__") as Entry;
+    const newest = entries.findLast(({ key }) => key === "checkpoint:") as Entry;
+    const answer = (task: string, json: string): Entry => ({
+      ...asked,
+      metadata: { ...asked.metadata, channel: "__resume__", task },
+      payload: new TextEncoder().encode(json),
+    });
+    const resumed = [
+      ...entries,
+      answer("00000000-0000-0000-0000-000000000000", '"Yes"'),
+      answer(asked.metadata["task"] ?? "", '["Yes"]'),
+      { ...newest, metadata: { ...newest.metadata, id: "z", parent: newest.metadata["id"] ?? "" } },
+    ].map((entry, at) => ({ ...entry, sequence: BigInt(at + 1) }));
+    expect(conversationOf(resumed).messages.slice(-2)).toMatchObject([
+      { parts: [{ text: "The run waits for input: May I?" }] },
+      { parts: [{ text: "The run is resumed with: Yes" }] },
     ]);
   });
 

@@ -40,6 +40,14 @@ for (const version of versionsSince("0.2.0")) {
       );
     });
 
+    test("reads as conversations", async () => {
+      const { conversations, gaps } = await today.client.conversations({ limit: Infinity });
+      expect([...gaps, ...conversations.filter(({ problem }) => problem.includes("decoded"))]).toEqual([]);
+      const asked = conversations.filter(({ turns }) => turns > 0).map(({ source }) => source);
+      const later = version === "0.2.0" ? [] : ["adk", "openai-agents", "plain", "pydantic-ai"];
+      expect(new Set<string>(asked)).toEqual(new Set(["claude", "langgraph", ...later]));
+    });
+
     for (const writer of ["javascript", "python"] as const)
       for (const [name, scenario] of Object.entries(scenarios)) {
         const recorded = expected[writer]?.[name];

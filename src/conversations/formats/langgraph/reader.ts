@@ -14,8 +14,6 @@ import {
   type History,
   type Outcome,
   type Source,
-  type StoredMessage,
-  storedMessage,
   type StoredValue,
 } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
@@ -59,8 +57,6 @@ class LangGraphReader implements FormatReader {
   readonly #checkpoints = new Map<string, Checkpoint>();
   /** The root graph's, by checkpoint, and then by task and index. */
   readonly #writes = new Map<string, Map<string, Write>>();
-  /** The root graph's errors and interrupts, by checkpoint, and then by task. */
-  readonly #notices = new Map<string, Map<string, StoredMessage>>();
   #newestId = "";
   /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
@@ -88,10 +84,17 @@ class LangGraphReader implements FormatReader {
     const { current, lacksBeginning } = this.#state(ancestry);
     const [ancestors, oldest] = [new Set(ancestry), ancestry.at(-1) ?? ""];
     const origins = this.#slots.origins();
+    /** The innermost subgraph that has each notice. The graphs around it repeat the notice. */
+    const noticed = new Map<string, string | undefined>();
     const messages = interleaved(origins.keys(), new Set(current.keys())).flatMap((slot) => {
       const version = current.get(slot) ?? slot.latest;
       if (version === undefined) return [];
       const { rootCheckpointId: rootId = "", subgraph } = origins.get(slot) ?? {};
+      if (version.message.parts[0]?.kind === "notice") {
+        const key = `${rootId} ${contentKeyOf(version.message)}`;
+        if (!noticed.has(key)) noticed.set(key, subgraph);
+        if (noticed.get(key) !== subgraph) return [];
+      }
       const agent = version.name ?? subgraph;
       if (version.message.agent !== agent) version.message = { ...version.message, agent };
       const isOnBranch = rootId > oldest && rootId < this.#newestId && !ancestors.has(rootId);
@@ -99,11 +102,7 @@ class LangGraphReader implements FormatReader {
       const dropped: Dropped | undefined = isOnBranch ? "branch" : wasInState ? "removed" : undefined;
       return [marked(version.message, current.has(slot) ? undefined : dropped)];
     });
-    return {
-      messages: [...messages, ...(this.#notices.get(this.#newestId)?.values() ?? [])],
-      users: this.#users,
-      lacksBeginning,
-    };
+    return { messages, users: this.#users, lacksBeginning };
   }
 
   #addCheckpoint(namespace: string, content: unknown, value: StoredValue): Outcome {
@@ -195,8 +194,13 @@ class LangGraphReader implements FormatReader {
 
   #addWrite(namespace: string, checkpointId: string, content: unknown, value: StoredValue): void {
     const { channel = "", task = "", idx = "" } = value.metadata;
-    const notice = namespace === "" ? noticeIn(channel, content) : undefined;
-    if (notice !== undefined) mapIn(this.#notices, checkpointId).set(task, storedMessage(notice, value));
+    const notice = noticeIn(channel, task, content);
+    if (notice !== undefined) {
+      // Both the graph and its task write an answer.
+      const key = contentKeyOf(notice);
+      const { slot } = versionOf(this.#slots.slotOf(`${checkpointId} ${key}`), key, notice, value);
+      this.#slots.see(slot, channel, { namespace, checkpointId, isWrite: true });
+    }
     const changes = itemsIn(channel, content).map(({ id, message }) => {
       if (message === undefined) return id ?? "";
       const version = versionOf(this.#slots.slotOf(id), contentKeyOf(message), message, value);
@@ -205,7 +209,8 @@ class LangGraphReader implements FormatReader {
       return version;
     });
     if (namespace !== "" || changes.length === 0) return;
-    const writes = mapIn(this.#writes, checkpointId);
+    const writes = this.#writes.get(checkpointId) ?? new Map<string, Write>();
+    this.#writes.set(checkpointId, writes);
     if (!writes.has(`${task} ${idx}`)) writes.set(`${task} ${idx}`, { channel, changes });
     this.#noteChannel(channel);
   }
@@ -271,10 +276,4 @@ function isCheckpointOrWrite({ key, metadata }: Sample): boolean {
 
 function pieceOf(items: readonly ChannelItem[], { sequence, alsoIn, timeNs }: StoredValue): Piece {
   return { source: { sequence, alsoIn, timeNs }, items, repeats: new Map() };
-}
-
-function mapIn<Key, Value>(maps: Map<Key, Map<string, Value>>, key: Key): Map<string, Value> {
-  const map = maps.get(key) ?? new Map<string, Value>();
-  maps.set(key, map);
-  return map;
 }

@@ -40,11 +40,16 @@ export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
   return channel === mainChannel ? itemOf(expanded(value)) : "lc" in asObject(value) ? itemOf(value) : [];
 }
 
-/** Returns the notice for the write of an error or an interrupt. */
-export function noticeIn(channel: string, value: unknown): Message | undefined {
+/** Returns the notice for the write of an error, an interrupt or its answer. */
+export function noticeIn(channel: string, task: string, value: unknown): Message | undefined {
   const textOf = (detail: unknown): string => firstText(detail) ?? JSON.stringify(detail);
   if (channel === "__error__")
     return noticeOf(`The run failed: ${textOf(asObject(value)["message"] ?? value)}`, true);
+  // A task writes all the answers that it has got. The graph's own task, whose id is zero, writes the new one.
+  if (channel === "__resume__")
+    return noticeOf(
+      `The run is resumed with: ${textOf(/^[0-]+$/.test(task) ? value : (asList(value).at(-1) ?? value))}`,
+    );
   if (channel !== "__interrupt__") return undefined;
   const questions = [value].flat().map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
   return noticeOf(`The run waits for input: ${questions.join(", ")}`);
