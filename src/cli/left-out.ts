@@ -1,5 +1,6 @@
-import { clientPort } from "../conversations/client-port.ts";
 import { identify, membersOfKnown } from "../conversations/members.ts";
+import { copiesOf, type Part } from "./erase/parts.ts";
+import { readerOf } from "./erase/reads.ts";
 import { notify } from "./notices.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText, wordText } from "./text.ts";
@@ -10,10 +11,12 @@ export async function tellLeftOut(
   contextId: string,
   command: "erase" | "prove",
 ): Promise<void> {
-  const port = clientPort(session.client, { signal: session.signal });
-  const read = async () => {
-    const identity = await identify(port, contextId);
-    return identity && (await membersOfKnown(port, identity, { marksWithheld: true }));
+  const reader = readerOf(session, () => {});
+  const read = async (): Promise<Part[]> => {
+    const identity = await identify(reader.port, contextId);
+    if (identity === undefined) return [];
+    const members = await membersOfKnown(reader.port, identity, { marksWithheld: true });
+    return command === "prove" ? members : [...members, ...(await copiesOf(reader, identity.id, identity.source, members))];
   };
   // Who may erase need not be allowed to read, and what is damaged can be erased.
   const members = (await read().catch(() => session.signal.throwIfAborted())) ?? [];

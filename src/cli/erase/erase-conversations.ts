@@ -5,6 +5,7 @@
  */
 
 import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
+import { identify } from "../../conversations/members.ts";
 import { refused } from "../../core/reasons.ts";
 import { withoutControls } from "../../core/utf8.ts";
 import { Ended, UsageError } from "../errors.ts";
@@ -13,14 +14,12 @@ import type { Session } from "../session.ts";
 import { countText, escapeText, scopesText } from "../text.ts";
 import { type ErasureOptions, Erasures } from "./erasures.ts";
 import type { Part } from "./parts.ts";
-import { type Plan, planOf } from "./plan.ts";
-import { type Reader, stateOf } from "./reads.ts";
-import { relatedContexts } from "./related.ts";
+import { type Plan, planOf, type PlanOptions } from "./plan.ts";
+import { type Reader, readerOf, stateOf } from "./reads.ts";
+import { type Related, relatedContexts } from "./related.ts";
 
-export interface ConversationOptions extends ErasureOptions {
+export interface ConversationOptions extends ErasureOptions, PlanOptions {
   readonly conversation?: string;
-  readonly user?: string;
-  readonly wholeTraces?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -32,19 +31,14 @@ export async function eraseConversations(session: Session, options: Conversation
   const { conversation = "", user } = options;
   if (user === "") throw new UsageError("--user is empty; give the user's id");
   const gaps = new Set<string>();
-  const onGap = gaps.add.bind(gaps);
-  const onUnanswered = (nodes: readonly string[]): void => {
-    for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
-  };
-  const reader: Reader = { client, signal, onGap, onUnanswered };
+  const reader = readerOf(session, (gap) => gaps.add(gap));
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
-  const plans: Plan[] = [];
-  for (const id of user === undefined ? [conversation] : await conversationsOf(reader, user))
-    plans.push(await planOf(reader, id, options));
-  const related = await relatedContexts(reader, plans, user);
+  const plans =
+    user === undefined ? [await planOfGiven(reader, conversation, options)] : await plansOfUser(reader, user, options);
+  const stays = await relatedContexts(reader, plans, user);
   if (user !== undefined && !covers(scopes, onAll("read")))
     await notify(session, "limited", "only the contexts that this token may read were searched");
-  await io.stdout.write(json ? planJson(plans, related, [...gaps]) : planText(plans, related, [...gaps]));
+  await io.stdout.write((json ? planJson : planText)({ plans, stays, gaps: [...gaps] }));
   requireScopes(scopes, plans);
   if (options.dryRun) return;
 
@@ -57,17 +51,39 @@ export async function eraseConversations(session: Session, options: Conversation
       if (round === roundsMax)
         return reader.onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
       await eraseParts(reader, erasures, parts);
-      const next = await planOf(reader, first.id, { ...options, earlier: first });
+      const next = await planOf(reader, first, options);
       requireScopes(scopes, [next]);
       parts = next.parts.filter(({ isErased }) => !isErased);
     }
   };
   for (const plan of plans) await carryOut(plan);
   const late = user === undefined || plans.length === 0 ? [] : await conversationsOf(reader, user);
-  for (const id of late) onGap(`${id} has entries of this user that came after the plan; repeat the command`);
+  for (const id of late) gaps.add(`${id} still names this user; repeat the command`);
   for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+  if (stays.length > 0)
+    await notify(session, "left-out", `not erased: ${countText(stays.length, "context", "contexts")} that the plan lists under "stays"`);
   await erasures.finish();
   if (gaps.size > 0) throw new Ended(1);
+}
+
+async function planOfGiven(reader: Reader, id: string, options: PlanOptions): Promise<Plan> {
+  const { id: main = id, source } = (await identify(reader.port, id)) ?? {};
+  const given = JSON.stringify(id);
+  if (main !== id)
+    throw new UsageError(`${given} is a part of the conversation ${JSON.stringify(main)}; give that to --conversation`);
+  const plan = await planOf(reader, { id, source }, options);
+  if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased)) return plan;
+  if (plan.parts.length === 0) throw new UsageError(`there is no context ${given}; "conversations" lists them`);
+  throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
+}
+
+async function plansOfUser(reader: Reader, user: string, options: PlanOptions): Promise<Plan[]> {
+  const plans = new Map<string, Plan>();
+  for (const id of await conversationsOf(reader, user)) {
+    const plan = await planOf(reader, { id }, options);
+    plans.set(plan.id, plan);
+  }
+  return [...plans.values()];
 }
 
 async function conversationsOf({ client, signal, onGap }: Reader, user: string): Promise<string[]> {
@@ -78,11 +94,11 @@ async function conversationsOf({ client, signal, onGap }: Reader, user: string):
 
 /** Stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
 async function eraseParts(reader: Reader, erasures: Erasures, parts: readonly Part[]): Promise<void> {
-  for (const { contextId, role, ranges, readThrough, isErased } of parts) {
-    if (readThrough !== undefined && (await stateOf(reader, contextId))?.size !== readThrough) return;
+  for (const { contextId, role, ranges, size, isErased } of parts) {
+    if (size !== undefined && (await stateOf(reader, contextId))?.size !== size) return;
     for (const range of ranges ?? ["all" as const]) {
       const { toSequence } = await erasures.erase(contextId, range);
-      if (role === "trace" && !isErased && toSequence > (readThrough ?? toSequence))
+      if (role === "trace" && !isErased && toSequence > (size ?? toSequence))
         reader.onGap(
           `${contextId} got records during its erasure, which are erased too; check whose they were`,
         );
@@ -95,23 +111,27 @@ function mayErase(scopes: Scopes, { contextId }: Part): boolean {
 }
 
 function requireScopes(scopes: Scopes, plans: readonly Plan[]): void {
-  const missing = plans.flatMap(({ withheld, parts }) => [
-    ...withheld.map((contextId) => `read:${contextId}`),
-    ...parts
-      .filter((part) => !part.isErased && !mayErase(scopes, part))
-      .map((part) => `erase:${part.contextId}`),
-  ]);
-  const distinct = [...new Set(missing)];
-  if (distinct.length === 0) return;
-  const more = distinct.length > 5 ? ` and ${distinct.length - 5} more` : "";
-  throw refused("SCOPE_MISSING", `the erasure needs the scopes ${scopesText(distinct.slice(0, 5))}${more}`);
+  const missing = new Set<string>();
+  for (const part of plans.flatMap(({ parts }) => parts)) {
+    if (part.isWithheld) missing.add(`read:${part.contextId}`);
+    else if (!part.isErased && !mayErase(scopes, part)) missing.add(`erase:${part.contextId}`);
+  }
+  if (missing.size === 0) return;
+  const more = missing.size > 5 ? ` and ${missing.size - 5} more` : "";
+  throw refused("SCOPE_MISSING", `the erasure needs the scopes ${scopesText([...missing].slice(0, 5))}${more}`);
+}
+
+interface Preview {
+  readonly plans: readonly Plan[];
+  readonly stays: readonly Related[];
+  readonly gaps: readonly string[];
 }
 
 function entriesOf({ ranges, size }: Part): bigint | undefined {
   return ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size;
 }
 
-function planJson(plans: readonly Plan[], related: ReadonlyMap<string, string>, gaps: string[]): string {
+function planJson({ plans, stays, gaps }: Preview): string {
   const conversations = plans.map(({ id, parts }) => ({
     id,
     parts: parts.map((part) => {
@@ -120,16 +140,15 @@ function planJson(plans: readonly Plan[], related: ReadonlyMap<string, string>, 
       return { contextId, role, entries, whole, erased: isErased, sharedWith, commonSpans };
     }),
   }));
-  const stays = Array.from(related, ([contextId, why]) => ({ contextId, why }));
   return `${withoutControls(JSON.stringify({ conversations, stays, gaps }))}\n`;
 }
 
-function planText(plans: readonly Plan[], related: ReadonlyMap<string, string>, gaps: string[]): string {
+function planText({ plans, stays, gaps }: Preview): string {
   const lines = [
     ...(plans.length === 0 ? ["no conversation names this user"] : []),
     ...plans.flatMap(({ id, parts }) => [`conversation ${id}`, ...parts.map(partLine)]),
-    ...Array.from(related, ([contextId, why]) => `stays: ${contextId} (${why})`),
-    ...gaps.map((gap) => `not read: ${gap}`),
+    ...stays.map(({ contextId, why }) => `stays: ${contextId} (${why})`),
+    ...gaps.map((gap) => `incomplete: ${gap}`),
   ];
   return lines.map((line) => `${escapeText(line)}\n`).join("");
 }

@@ -1,8 +1,7 @@
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
-import { decodeUtf8 } from "../../core/utf8.ts";
+import { decodeUtf8, withoutControls } from "../../core/utf8.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { Ended } from "../errors.ts";
-import { printAnswer } from "../print.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
@@ -37,9 +36,10 @@ export class Erasures {
   }
 
   async erase(contextId: string, range: ErasedEntries): Promise<EraseResponse> {
-    const { io, client, signal } = this.#session;
+    const { io, client, signal, json, schemas } = this.#session;
     const answer = await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal });
-    await printAnswer(this.#session, answer, () => answerText(contextId, answer));
+    const line = withoutControls(JSON.stringify({ contextId, ...schemas.jsonOf(answer) }));
+    await io.stdout.write(json ? `${line}\n` : answerText(contextId, answer));
     this.#remnants = answer.remnants;
     if (answer.pending.length === 0) return answer;
     this.#isFinished = false;

@@ -5,54 +5,50 @@
  */
 
 import { sha256Of } from "../../adapters/text.ts";
+import type { SelectionOptions } from "../../client/selection.ts";
 import { rangesOfValue } from "../../client/value-calls.ts";
-import type { Member } from "../../conversations/conversation.ts";
+import type { ConversationSource, Member } from "../../conversations/conversation.ts";
 import { userOf } from "../../conversations/formats/otel/span.ts";
-import type { PlacedRecord, Trace } from "../../conversations/formats/otel/trace.ts";
-import { erasureKey } from "../../core/erasure.ts";
+import type { PlacedRecord, Span, Trace } from "../../conversations/formats/otel/trace.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { ifAllowed, type Reader } from "./reads.ts";
+import { ifAllowed, nameIn, type Reader, type State } from "./reads.ts";
 
 interface Range {
   from: bigint;
   to: bigint;
 }
 
-/** One step of a plan. */
-export interface Part extends Partial<Pick<Member, "isWithheld" | "sharedWith">> {
+/** One step of a plan. The state of a member is that before it was read. */
+export interface Part extends Partial<State & Pick<Member, "isWithheld" | "sharedWith">> {
   readonly contextId: string;
   readonly role: Member["role"] | "logs" | "memories" | "index";
   /** In the order of their erasure. Missing if the whole context is erased. */
   readonly ranges?: readonly Range[];
-  readonly size?: bigint;
-  readonly isErased?: boolean;
-  /** Set where a later entry could change the plan. */
-  readonly readThrough?: bigint;
-  readonly namesUser?: boolean;
-  /** The spans of a shared trace that belong to no single conversation. */
+  /** Of a trace that names the user of `--user`: the contexts that its services have for the conversation. */
+  readonly userAt?: readonly string[];
+  /** The spans of a shared trace that stay although no other conversation has them. */
   readonly commonSpans?: number;
 }
 
 /** Returns a conversation's records in a shared trace. Those that name it or the user come last, and parents after children. */
 export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, "ranges" | "commonSpans"> {
-  const rank = (record: PlacedRecord): number =>
-    Number(record.named === segment) + Number(userOf(record) !== undefined);
-  const own = spans.filter(({ conversation }) => conversation === segment).toReversed();
-  const records = own.flatMap((span) => [...span.logs, span]).toSorted((a, b) => rank(a) - rank(b));
-  const all = [...records, ...logs.filter(({ named }) => named === segment)];
+  const [others, own] = [spans.filter(({ conversation }) => conversation !== segment), new Set<Span>()];
+  const contested = new Set(others.map(({ id }) => id));
+  // Neither a log record nor a second span with its parent's id may take a span from another conversation.
+  const inherits = ({ parent }: Span): boolean =>
+    parent?.conversation === undefined || (own.has(parent) && !contested.has(parent.id));
+  for (const span of spans)
+    if (span.conversation === segment && (span.named === segment || inherits(span))) own.add(span);
+  const rank = (record: PlacedRecord): number => Number(record.named === segment) + Number(userOf(record) !== undefined);
+  const records = [...own].toReversed().flatMap((span) => [...span.logs, span]);
+  const all = [...records, ...logs.filter(({ named }) => named === segment)]
+    .filter(({ named = segment }) => named === segment)
+    .toSorted((a, b) => rank(a) - rank(b));
+  const sequences = new Set(all.flatMap(({ alsoIn = [], sequence }) => [...alsoIn, sequence]));
   return {
-    ranges: rangesOf(new Set(all.flatMap(({ alsoIn = [], sequence }) => [...alsoIn, sequence]))),
-    commonSpans: spans.filter(({ conversation }) => conversation === undefined).length,
+    ranges: joined(Array.from(sequences, (sequence) => ({ from: sequence, to: sequence }))),
+    commonSpans: spans.filter((span) => (span.conversation ?? segment) === segment && !own.has(span)).length,
   };
-}
-
-/** Log records without a trace stand between the pointers, and must be gone before the user's id is. */
-export async function logsOf({ client, signal }: Reader, contextId: string): Promise<Part[]> {
-  if (tracePrefixOf(contextId) !== undefined) return [];
-  const sequences: bigint[] = [];
-  for await (const { key, erased, sequence } of client.get(contextId, { signal }))
-    if (erased === undefined && key !== "trace" && key !== erasureKey) sequences.push(sequence);
-  return sequences.length === 0 ? [] : [{ contextId, role: "logs", ranges: rangesOf(sequences) }];
 }
 
 /** Returns the context of an ADK session's user, up to `state` or `memory`. */
@@ -61,31 +57,47 @@ export function adkUserPrefixOf(id: string): string | undefined {
   return app && `${app}users/${user}/`;
 }
 
-/** Returns the memories that ADK has made of a session, and the records of Pydantic AI's runs. */
-export async function copiesOf(reader: Reader, id: string, name: string | undefined): Promise<Part[]> {
-  const { client, signal, onGap } = reader;
-  const user = adkUserPrefixOf(id);
+/** Returns ADK's memories of a session, the records of Pydantic AI's runs, and the log records without a trace. */
+export async function copiesOf(
+  reader: Reader,
+  id: string,
+  source: ConversationSource | undefined,
+  members: readonly Part[],
+): Promise<Part[]> {
+  const [name, user] = [nameIn(id), adkUserPrefixOf(id)];
   const store = /^(.*)(?:conversations|histories)\/[^/]+$/s.exec(id)?.[1];
-  if (name === undefined || (user ?? store) === undefined) return [];
-  const selection =
-    user === undefined
-      ? { prefix: store, key: "run", where: { "json.conversation_id": name } }
-      : { context: `${user}memory`, where: { "meta.session": await sessionDigestOf(name) } };
-  const found = await ifAllowed(
-    Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })),
-  );
-  if (found === undefined)
-    onGap(`no scope to read ${selection.context ?? `${store}*`}, which may have copies`);
+  const parts: Part[] = [];
+  if ((source ?? "adk") === "adk" && user !== undefined) {
+    const where = { "meta.session": await sessionDigestOf(name) };
+    parts.push(...(await selected(reader, "memories", { context: `${user}memory`, where })));
+  }
+  if ((source ?? "pydantic-ai") === "pydantic-ai" && store !== undefined) {
+    const records = { key: "run", where: { "json.conversation_id": name } };
+    parts.push(...(await selected(reader, "index", { ...records, prefix: `${store}parents/` })));
+    // Only the first entry of a run says whose it is.
+    for (const { contextId, role, ranges } of await selected(reader, "run", { ...records, prefix: `${store}runs/` }))
+      if (ranges?.[0]?.from === 1n && !members.some((member) => member.contextId === contextId))
+        parts.push({ contextId, role });
+  }
+  if (tracePrefixOf(id) !== undefined || !members.some(({ role }) => role === "trace")) return parts;
+  // The server stores a record that has only `session.id` with the service. The others must be gone before the user's id is.
+  for (const contextId of new Set([id, ...members.filter(({ role }) => role === "service").map((part) => part.contextId)])) {
+    const context = contextId.slice(0, contextId.lastIndexOf("/"));
+    parts.push(...(await selected(reader, "logs", { context, key: "log", where: { "json.attributes.session.id": name } })));
+  }
+  return [...parts, ...(await selected(reader, "logs", { context: id, key: "log" }))];
+}
+
+/** Returns the selected entries with the parts of their values. */
+async function selected(reader: Reader, role: Part["role"], selection: SelectionOptions): Promise<Part[]> {
+  const { client, signal, onGap } = reader;
+  const found = await ifAllowed(Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })));
+  if (found === undefined) onGap(`no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies`);
   const parts: Part[] = [];
   for (const [contextId, copies] of Map.groupBy(found ?? [], (copy) => copy.contextId)) {
-    // Only the first entry of a run says whose it is.
-    if (contextId.startsWith(`${store}runs/`) && copies[0]?.entry.sequence === 1n)
-      parts.push({ contextId, role: "run" });
-    if (user === undefined && !contextId.startsWith(`${store}parents/`)) continue;
     const ranges: Range[] = [];
-    for (const { entry } of copies)
-      ranges.push(...(await rangesOfValue(client, contextId, entry, { signal })));
-    parts.push({ contextId, role: user === undefined ? "index" : "memories", ranges: joined(ranges) });
+    for (const { entry } of copies) ranges.push(...(await rangesOfValue(client, contextId, entry, { signal })));
+    parts.push({ contextId, role, ranges: joined(ranges) });
   }
   return parts;
 }
@@ -94,10 +106,6 @@ export async function copiesOf(reader: Reader, id: string, name: string | undefi
 async function sessionDigestOf(sessionId: string): Promise<string> {
   const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return (await sha256Of(JSON.stringify([sessionId]).replaceAll(/[^ -~]/g, escape))).slice(0, 32);
-}
-
-function rangesOf(sequences: Iterable<bigint>): Range[] {
-  return joined(Array.from(sequences, (sequence) => ({ from: sequence, to: sequence })));
 }
 
 /** Joins each range with an adjacent one before it, and keeps the order. */
