@@ -16,7 +16,9 @@ export async function tellLeftOut(
     const identity = await identify(reader.port, contextId);
     if (identity === undefined) return [];
     const members = await membersOfKnown(reader.port, identity, { marksWithheld: true });
-    return command === "prove" ? members : [...members, ...(await copiesOf(reader, identity.id, identity.source, members))];
+    return command === "prove"
+      ? members
+      : [...members, ...(await copiesOf(reader, identity.id, identity.source, members))];
   };
   // Who may erase need not be allowed to read, and what is damaged can be erased.
   const members = (await read().catch(() => session.signal.throwIfAborted())) ?? [];

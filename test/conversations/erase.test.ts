@@ -1,9 +1,11 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { createHash } from "node:crypto";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { send } from "../console/recorded-traces.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { patienceMs } from "../support/until.ts";
 import { cli, entriesWith, type RunOptions, sendChat, store, traceContext, turnOf } from "./erasing.ts";
 
@@ -18,7 +20,12 @@ const left = (word: string): Promise<number> => entriesWith(client, word);
 const listed = async (prefix: string): Promise<string[]> =>
   (await Array.fromAsync(client.list({ prefix }))).map(({ contextId }) => contextId);
 
-test.each(["langgraph", "openai-agents", "pydantic-ai", "ai-sdk", "plain-imported"])(
+const sequencesIn = async (contextId: string): Promise<bigint[]> =>
+  (await Array.fromAsync(client.get(contextId)))
+    .filter(({ key }) => key === "span" || key === "log")
+    .map(({ sequence }) => sequence);
+
+test.each(withRepeats(["pydantic-ai", "plain-imported"], ["langgraph", "openai-agents", "ai-sdk"]))(
   "a conversation of %s is erased as its adapter would, also twice",
   async (recording) => {
     const id = `each/${recording}`;
@@ -59,6 +66,72 @@ test("a forged pointer erases nothing, and a forged span only itself", async () 
   expect([await left("forgerword"), await left("victimword")]).toEqual([0, before]);
 });
 
+test("neither a log record nor a repeated span id takes a neighbour's spans", async () => {
+  const turn = turnOf({ trace: "taken", conversation: "owner", word: "ownerword" });
+  await send(url, turn);
+  const before = await sequencesIn(traceContext("taken"));
+  const claim = { attributes: { "gen_ai.conversation.id": "taker" } };
+  const spans = turn.filter((record) => "name" in record);
+  for (const [key, record] of [
+    ["span", spans.find(({ name }) => name === "turn")],
+    ...spans.map(({ spanId, resource }) => ["log", { spanId, resource }] as const),
+  ] as const)
+    await client.append(traceContext("taken"), key, { ...record, ...claim, scope: {} });
+  expect(await erase("otel/shop/taker")).toMatchObject({ code: 0 });
+  expect(await sequencesIn(traceContext("taken"))).toEqual(before);
+});
+
+test("a shared trace whose pointers are gone is not erased as a conversation of its own", async () => {
+  for (const conversation of ["lost", "found"])
+    await send(url, turnOf({ trace: "orphan", conversation, word: `${conversation}word` }));
+  await client.erase("otel/shop/lost", "all");
+  const before = await left("foundword");
+  expect(await erase(traceContext("orphan"))).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("give one of these to --conversation"),
+  });
+  expect(await erase("otel/shop/lost")).toMatchObject({ code: 0 });
+  expect([await left("lostword"), await left("foundword")]).toEqual([0, before]);
+});
+
+test("traces are found without their pointers, and behind a message", async () => {
+  for (const conversation of ["expired", "covered"])
+    await send(url, turnOf({ trace: conversation, conversation, word: "hiddenword" }));
+  await client.erase("otel/shop/expired", 1);
+  await client.append("otel/shop/covered", "message", { role: "user", content: "hello" });
+  for (const id of ["expired", "covered"]) expect(await erase(`otel/shop/${id}`)).toMatchObject({ code: 0 });
+  expect(await left("hiddenword")).toBe(0);
+});
+
+test("log records with only a session id are erased, and namesakes under any prefix are named", async () => {
+  await send(url, turnOf({ trace: "logged", conversation: "logged", word: "loggedword" }));
+  const resource = { attributes: { "service.name": "shop" } };
+  await send(
+    url,
+    ["logged", "logged2"].map((id) => ({ body: `${id}word`, attributes: { "session.id": id }, resource })),
+  );
+  await client.append("claude/p/logged", "line:user", {});
+  const { out, err } = await erase("otel/shop/logged", {}, "--json");
+  const [plan, first] = out
+    .trim()
+    .split("\n")
+    .map((line): unknown => JSON.parse(line));
+  expect([plan, first]).toMatchObject([
+    { stays: [{ contextId: "claude/p/logged" }] },
+    { contextId: "otel/shop" },
+  ]);
+  expect(err).toContain("related contexts stay");
+  expect([await left("loggedword"), await left("logged2word")]).toEqual([0, 1]);
+});
+
+test("the plan of --user names the other users of a conversation", async () => {
+  for (const user of ["first", "second"])
+    await send(url, turnOf({ trace: user, conversation: "group", word: "groupword", user }));
+  const { out, err } = await cli(url, ["erase", "--user", "first", "--dry-run"]);
+  expect(out).toContain("conversation otel/shop/group, also of the user second");
+  expect(err).toContain("conversations that name no user stay");
+});
+
 test("--whole-traces erases a neighbour's records in a shared trace", async () => {
   for (const conversation of ["one", "other"])
     await send(url, turnOf({ trace: "both", conversation, word: "bothword" }));
@@ -70,10 +143,14 @@ test.each(["--conversation", "--user"])(
   "%s can be repeated after an interruption at any step",
   async (flag) => {
     const name = `cut${flag}`;
-    await sendChat(url, name, "cutword", name);
+    await sendChat(url, name, "cutword");
     await send(url, turnOf({ trace: `${name} 3`, conversation: "beside", word: "besideword" }));
-    for (const trace of [`${name} 3`, `${name} 4`].slice(flag === "--user" ? 2 : 0))
-      await send(url, turnOf({ trace, conversation: name, word: "cutword", service: "tools" }));
+    // Only the second service names the user.
+    for (const [turn, user] of [[2], [4, name]] as const)
+      await send(
+        url,
+        turnOf({ trace: `${name} ${turn}`, conversation: name, word: "cutword", service: "tools", user }),
+      );
     const before = await left("besideword");
     const args = ["erase", flag, flag === "--user" ? name : `otel/shop/${name}`];
     const onOutput = (_: number, text: string): void => {
@@ -86,7 +163,7 @@ test.each(["--conversation", "--user"])(
     }
     expect(runs).toBeGreaterThan(4);
     expect([await left("cutword"), await left("besideword")]).toEqual([0, before]);
-    expect(await listed(`otel/tools/${name}`)).toEqual([]);
+    expect([await listed(`otel/shop/${name}`), await listed(`otel/tools/${name}`)]).toEqual([[], []]);
   },
 );
 
@@ -132,10 +209,18 @@ test("plain erase and export name what they leave out, and --conversation finds 
 test("--user names the contexts that the layouts keep for the person", async () => {
   await store(client, "adk", "adk/garden/sessions/user/garden", "adkword");
   await client.append("adk/garden/users/user/state", "change:1", { plant: "rose" });
+  const session = createHash("sha256").update('["garden"]').digest("hex").slice(0, 32);
+  await client.append("adk/garden/users/user/memory", "memory", "adkword", { metadata: { session } });
+  const asked = await cli(url, ["erase", "adk/garden/sessions/user/garden"], {
+    isTerminal: true,
+    input: "n\n",
+  });
+  expect(asked.err).toContain("leaves out 1 memories context");
   await client.append("langgraph-store/users/user/", "likes", { plant: "rose" });
   await client.append("langgraph-store/users/user2/", "likes", { plant: "rose" });
   const { code, out } = await cli(url, ["erase", "--user", "user"]);
   expect(out.match(/(?<=^stays: )\S+/gm)).toEqual([
+    "adk/garden/users/user/memory",
     "adk/garden/users/user/state",
     "langgraph-store/users/user/",
   ]);

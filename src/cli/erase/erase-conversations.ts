@@ -6,8 +6,9 @@
 
 import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
 import { identify } from "../../conversations/members.ts";
+import { readConversation } from "../../conversations/read-conversation.ts";
 import { refused } from "../../core/reasons.ts";
-import { withoutControls } from "../../core/utf8.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
 import type { Session } from "../session.ts";
@@ -15,11 +16,11 @@ import { countText, escapeText, scopesText } from "../text.ts";
 import { type ErasureOptions, Erasures } from "./erasures.ts";
 import type { Part } from "./parts.ts";
 import { type Plan, planOf, type PlanOptions } from "./plan.ts";
+import { planJson, planText } from "./plan-output.ts";
 import { type Reader, readerOf, stateOf } from "./reads.ts";
-import { type Related, relatedContexts } from "./related.ts";
+import { relatedContexts } from "./related.ts";
 
 export interface ConversationOptions extends ErasureOptions, PlanOptions {
-  readonly conversation?: string;
   readonly dryRun?: boolean;
 }
 
@@ -34,13 +35,24 @@ export async function eraseConversations(session: Session, options: Conversation
   const reader = readerOf(session, (gap) => gaps.add(gap));
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
   const plans =
-    user === undefined ? [await planOfGiven(reader, conversation, options)] : await plansOfUser(reader, user, options);
+    user === undefined
+      ? [await planOfGiven(reader, conversation, options)]
+      : await plansOfUser(reader, user, options);
   const stays = await relatedContexts(reader, plans, user);
-  if (user !== undefined && !covers(scopes, onAll("read")))
-    await notify(session, "limited", "only the contexts that this token may read were searched");
-  await io.stdout.write((json ? planJson : planText)({ plans, stays, gaps: [...gaps] }));
+  await io.stdout.write(json ? planJson(plans, stays, [...gaps]) : planText(plans, stays));
+  const tellLimits = async (): Promise<void> => {
+    const readable = covers(scopes, onAll("read")) ? "" : ", and contexts that this token may not read,";
+    if (user !== undefined)
+      await notify(
+        session,
+        "limited",
+        `conversations that name no user${readable} stay; search for the person`,
+      );
+    if (stays.length > 0) await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
+    for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+  };
   requireScopes(scopes, plans);
-  if (options.dryRun) return;
+  if (options.dryRun) return await tellLimits();
 
   const erasures = new Erasures(session, options);
   if (plans.length > 0) await erasures.confirm(countText(plans.length, "conversation", "conversations"));
@@ -59,9 +71,7 @@ export async function eraseConversations(session: Session, options: Conversation
   for (const plan of plans) await carryOut(plan);
   const late = user === undefined || plans.length === 0 ? [] : await conversationsOf(reader, user);
   for (const id of late) gaps.add(`${id} still names this user; repeat the command`);
-  for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
-  if (stays.length > 0)
-    await notify(session, "left-out", `not erased: ${countText(stays.length, "context", "contexts")} that the plan lists under "stays"`);
+  await tellLimits();
   await erasures.finish();
   if (gaps.size > 0) throw new Ended(1);
 }
@@ -70,10 +80,14 @@ async function planOfGiven(reader: Reader, id: string, options: PlanOptions): Pr
   const { id: main = id, source } = (await identify(reader.port, id)) ?? {};
   const given = JSON.stringify(id);
   if (main !== id)
-    throw new UsageError(`${given} is a part of the conversation ${JSON.stringify(main)}; give that to --conversation`);
+    throw new UsageError(
+      `${given} is a part of the conversation ${JSON.stringify(main)}; give that to --conversation`,
+    );
   const plan = await planOf(reader, { id, source }, options);
-  if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased)) return plan;
-  if (plan.parts.length === 0) throw new UsageError(`there is no context ${given}; "conversations" lists them`);
+  if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased))
+    return plan;
+  if (plan.parts.length === 0)
+    throw new UsageError(`there is no context ${given}; "conversations" lists them`);
   throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
 }
 
@@ -81,7 +95,9 @@ async function plansOfUser(reader: Reader, user: string, options: PlanOptions): 
   const plans = new Map<string, Plan>();
   for (const id of await conversationsOf(reader, user)) {
     const plan = await planOf(reader, { id }, options);
-    plans.set(plan.id, plan);
+    // What is too large or too damaged to be read can be erased.
+    const read = await readConversation(reader.port, id).catch(() => reader.signal.throwIfAborted());
+    plans.set(plan.id, { ...plan, otherUsers: read?.users.filter((other) => other !== user) ?? [] });
   }
   return [...plans.values()];
 }
@@ -113,53 +129,14 @@ function mayErase(scopes: Scopes, { contextId }: Part): boolean {
 function requireScopes(scopes: Scopes, plans: readonly Plan[]): void {
   const missing = new Set<string>();
   for (const part of plans.flatMap(({ parts }) => parts)) {
-    if (part.isWithheld) missing.add(`read:${part.contextId}`);
-    else if (!part.isErased && !mayErase(scopes, part)) missing.add(`erase:${part.contextId}`);
+    const pattern = part.role === "trace" ? `${tracePrefixOf(part.contextId)}traces/*` : part.contextId;
+    if (part.isWithheld) missing.add(`read:${pattern}`);
+    else if (!part.isErased && !mayErase(scopes, part)) missing.add(`erase:${pattern}`);
   }
   if (missing.size === 0) return;
   const more = missing.size > 5 ? ` and ${missing.size - 5} more` : "";
-  throw refused("SCOPE_MISSING", `the erasure needs the scopes ${scopesText([...missing].slice(0, 5))}${more}`);
-}
-
-interface Preview {
-  readonly plans: readonly Plan[];
-  readonly stays: readonly Related[];
-  readonly gaps: readonly string[];
-}
-
-function entriesOf({ ranges, size }: Part): bigint | undefined {
-  return ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size;
-}
-
-function planJson({ plans, stays, gaps }: Preview): string {
-  const conversations = plans.map(({ id, parts }) => ({
-    id,
-    parts: parts.map((part) => {
-      const { contextId, role, ranges, sharedWith = [], commonSpans = 0, isErased = false } = part;
-      const [entries, whole] = [entriesOf(part)?.toString(), ranges === undefined];
-      return { contextId, role, entries, whole, erased: isErased, sharedWith, commonSpans };
-    }),
-  }));
-  return `${withoutControls(JSON.stringify({ conversations, stays, gaps }))}\n`;
-}
-
-function planText({ plans, stays, gaps }: Preview): string {
-  const lines = [
-    ...(plans.length === 0 ? ["no conversation names this user"] : []),
-    ...plans.flatMap(({ id, parts }) => [`conversation ${id}`, ...parts.map(partLine)]),
-    ...stays.map(({ contextId, why }) => `stays: ${contextId} (${why})`),
-    ...gaps.map((gap) => `incomplete: ${gap}`),
-  ];
-  return lines.map((line) => `${escapeText(line)}\n`).join("");
-}
-
-function partLine(part: Part): string {
-  const { contextId, role, ranges, sharedWith = [], commonSpans = 0, isErased } = part;
-  const some = ranges === undefined ? "all entries" : countText(entriesOf(part) ?? 0);
-  const line = `  ${role.padEnd(8)} ${contextId}: ${isErased ? "already erased" : some}`;
-  if (sharedWith.length === 0) return line;
-  const others = sharedWith.join(", ");
-  if (ranges === undefined) return `${line}, also those of ${others}`;
-  const common = commonSpans === 0 ? "" : ` and ${countText(commonSpans, "common span", "common spans")}`;
-  return `${line}; shared: the records of ${others}${common} stay, unless you add --whole-traces`;
+  throw refused(
+    "SCOPE_MISSING",
+    `the erasure needs the scopes ${scopesText([...missing].slice(0, 5))}${more}`,
+  );
 }

@@ -6,6 +6,8 @@ import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
 export interface ErasureOptions {
+  readonly conversation?: string;
+  readonly user?: string;
   readonly reason?: string;
   readonly yes?: boolean;
 }
@@ -38,7 +40,8 @@ export class Erasures {
   async erase(contextId: string, range: ErasedEntries): Promise<EraseResponse> {
     const { io, client, signal, json, schemas } = this.#session;
     const answer = await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal });
-    const line = withoutControls(JSON.stringify({ contextId, ...schemas.jsonOf(answer) }));
+    const named = (this.#options.conversation ?? this.#options.user) !== undefined && { contextId };
+    const line = withoutControls(JSON.stringify({ ...named, ...schemas.jsonOf(answer) }));
     await io.stdout.write(json ? `${line}\n` : answerText(contextId, answer));
     this.#remnants = answer.remnants;
     if (answer.pending.length === 0) return answer;

@@ -39,7 +39,8 @@ export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, 
     parent?.conversation === undefined || (own.has(parent) && !contested.has(parent.id));
   for (const span of spans)
     if (span.conversation === segment && (span.named === segment || inherits(span))) own.add(span);
-  const rank = (record: PlacedRecord): number => Number(record.named === segment) + Number(userOf(record) !== undefined);
+  const rank = (record: PlacedRecord): number =>
+    Number(record.named === segment) + Number(userOf(record) !== undefined);
   const records = [...own].toReversed().flatMap((span) => [...span.logs, span]);
   const all = [...records, ...logs.filter(({ named }) => named === segment)]
     .filter(({ named = segment }) => named === segment)
@@ -75,15 +76,27 @@ export async function copiesOf(
     const records = { key: "run", where: { "json.conversation_id": name } };
     parts.push(...(await selected(reader, "index", { ...records, prefix: `${store}parents/` })));
     // Only the first entry of a run says whose it is.
-    for (const { contextId, role, ranges } of await selected(reader, "run", { ...records, prefix: `${store}runs/` }))
+    for (const { contextId, role, ranges } of await selected(reader, "run", {
+      ...records,
+      prefix: `${store}runs/`,
+    }))
       if (ranges?.[0]?.from === 1n && !members.some((member) => member.contextId === contextId))
         parts.push({ contextId, role });
   }
   if (tracePrefixOf(id) !== undefined || !members.some(({ role }) => role === "trace")) return parts;
   // The server stores a record that has only `session.id` with the service. The others must be gone before the user's id is.
-  for (const contextId of new Set([id, ...members.filter(({ role }) => role === "service").map((part) => part.contextId)])) {
+  for (const contextId of new Set([
+    id,
+    ...members.filter(({ role }) => role === "service").map((part) => part.contextId),
+  ])) {
     const context = contextId.slice(0, contextId.lastIndexOf("/"));
-    parts.push(...(await selected(reader, "logs", { context, key: "log", where: { "json.attributes.session.id": name } })));
+    parts.push(
+      ...(await selected(reader, "logs", {
+        context,
+        key: "log",
+        where: { "json.attributes.session.id": name },
+      })),
+    );
   }
   return [...parts, ...(await selected(reader, "logs", { context: id, key: "log" }))];
 }
@@ -91,12 +104,16 @@ export async function copiesOf(
 /** Returns the selected entries with the parts of their values. */
 async function selected(reader: Reader, role: Part["role"], selection: SelectionOptions): Promise<Part[]> {
   const { client, signal, onGap } = reader;
-  const found = await ifAllowed(Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })));
-  if (found === undefined) onGap(`no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies`);
+  const found = await ifAllowed(
+    Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })),
+  );
+  if (found === undefined)
+    onGap(`no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies`);
   const parts: Part[] = [];
   for (const [contextId, copies] of Map.groupBy(found ?? [], (copy) => copy.contextId)) {
     const ranges: Range[] = [];
-    for (const { entry } of copies) ranges.push(...(await rangesOfValue(client, contextId, entry, { signal })));
+    for (const { entry } of copies)
+      ranges.push(...(await rangesOfValue(client, contextId, entry, { signal })));
     parts.push({ contextId, role, ranges: joined(ranges) });
   }
   return parts;

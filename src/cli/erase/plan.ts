@@ -26,6 +26,7 @@ interface Start {
 export interface Plan extends Start {
   /** In the order of their erasure. */
   readonly parts: readonly Part[];
+  readonly otherUsers?: readonly string[];
 }
 
 export interface PlanOptions {
@@ -41,7 +42,8 @@ export async function planOf(reader: Reader, start: Start, options: PlanOptions)
     reader.onGap(`${id} has records of ${named.join(", ")}; give one of these to --conversation`);
     return { id, parts: [] };
   }
-  if (named[0] !== undefined) return await planOf(reader, { id: named[0], source: "otel", trace: id }, options);
+  if (named[0] !== undefined)
+    return await planOf(reader, { id: named[0], source: "otel", trace: id }, options);
 
   const source = start.source ?? (await identify(reader.port, id))?.source;
   const members = await membersOf(reader, { ...start, source }, options);
@@ -49,16 +51,25 @@ export async function planOf(reader: Reader, start: Start, options: PlanOptions)
   const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];
   // A repeated `--user` starts from the service whose trace names the user, so the order must too.
   const [service = id] = userTrace?.userAt?.includes(id) ? [] : (userTrace?.userAt ?? []);
-  if (service !== id) return await planOf(reader, { id: service, source, trace: userTrace?.contextId }, options);
+  if (service !== id)
+    return await planOf(reader, { id: service, source, trace: userTrace?.contextId }, options);
   // That trace leads `--user` to the rest. A shared one does so only while its pointer exists.
   const rank = (part: Part): number =>
     part === userTrace ? (part.sharedWith?.length ? 1 : 3) : part.role === "main" ? 2 : 0;
   const copies = await copiesOf(reader, id, source, members);
-  return { ...start, source, parts: [...copies, ...members.toReversed().toSorted((a, b) => rank(a) - rank(b))] };
+  return {
+    ...start,
+    source,
+    parts: [...copies, ...members.toReversed().toSorted((a, b) => rank(a) - rank(b))],
+  };
 }
 
 /** Also finds the traces whose pointers are erased, or were never written. */
-async function membersOf(reader: Reader, { id, source, trace }: Start, options: PlanOptions): Promise<Part[]> {
+async function membersOf(
+  reader: Reader,
+  { id, source, trace }: Start,
+  options: PlanOptions,
+): Promise<Part[]> {
   const states = new Map([[id, await stateOf(reader, id)]]);
   const portFor = (layout: ConversationSource): ConversationPort => ({
     ...reader.port,
@@ -81,8 +92,17 @@ async function membersOf(reader: Reader, { id, source, trace }: Start, options: 
   };
   const members = new Map<string, Part>();
   for (const layout of layoutsOf(source))
-    for (const member of await membersOfKnown(portFor(layout), { id, source: layout }, { marksWithheld: true }, onTrace))
-      members.set(member.contextId, { ...member, ...states.get(member.contextId), ...facts.get(member.contextId) });
+    for (const member of await membersOfKnown(
+      portFor(layout),
+      { id, source: layout },
+      { marksWithheld: true },
+      onTrace,
+    ))
+      members.set(member.contextId, {
+        ...member,
+        ...states.get(member.contextId),
+        ...facts.get(member.contextId),
+      });
   return [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld);
 }
 

@@ -23,7 +23,10 @@ export async function relatedContexts(
   for await (const contextId of port.contexts("")) {
     if (erased.has(contextId)) continue;
     // The namespaces of LangGraph's store, and ADK's state and memory, have the user's id between slashes.
-    if (adkUsers.has(contextId.replace(/[^/]*$/, "")) || contextId.split("/").some((each) => each === segment))
+    if (
+      adkUsers.has(contextId.replace(/[^/]*$/, "")) ||
+      contextId.split("/").some((each) => each === segment)
+    )
       related.push({ contextId, why: "may hold data of the user" });
     else if (names.has(nameIn(contextId))) related.push({ contextId, why: "has the same id" });
   }

@@ -45,7 +45,7 @@ test("missing scopes are found before anything is erased", async () => {
   expect((await erase(args, "read:claude/*", `erase:${id}`)).err).toContain(`erase:${subagent}`);
   expect((await erase(args, `read:${id}`, "erase:claude/*")).err).toContain(`read:${subagent}`);
   expect((await erase(["--user", "7"], "read:claude/*")).err).toContain(
-    "only the contexts that this token may read",
+    "contexts that this token may not read",
   );
   expect(await entriesWith(server.admin, "scopeword")).toBe(before);
   expect(await erase([id], `erase:${id}`)).toMatchObject({ code: 0, err: "" });
