@@ -48,7 +48,8 @@ export async function listConversations(
     page.examined >= limits.conversationsExaminedMax ||
     reader.slot.isSilent;
   do {
-    const { contexts, next, unanswered = [] } = await contextsAfter(call.ledger, request, position);
+    const wanted = limit + page.examined;
+    const { contexts, next, unanswered = [] } = await contextsAfter(call.ledger, request, position, wanted);
     for (const node of unanswered) reader.unanswered.add(node);
     const waiting = contexts.filter(isInTime);
     page.examined += contexts.length - waiting.length;
@@ -81,9 +82,11 @@ async function contextsAfter(
   ledger: LedgerApi,
   { prefix, byId }: ListRequest,
   position: RecentPosition | undefined,
+  wanted: number,
 ): Promise<RecentPage> {
-  if (!byId) return await ledger.listRecent({ prefix, before: position, limit: contextsPerRead });
-  const page = await ledger.list({ prefix, startAfter: position?.contextId ?? "", limit: contextsPerRead });
+  const limit = Math.min(wanted, contextsPerRead);
+  if (!byId) return await ledger.listRecent({ prefix, before: position, limit });
+  const page = await ledger.list({ prefix, startAfter: position?.contextId ?? "", limit });
   const last = page.more ? page.contexts.at(-1) : undefined;
   return { ...page, next: last && positionOf(last) };
 }

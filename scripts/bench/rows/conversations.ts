@@ -1,33 +1,41 @@
 import { AIMessage, type BaseMessage, HumanMessage } from "@langchain/core/messages";
 import { emptyCheckpoint, uuid6 } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
-import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { createLedgerClient, type LedgerClient, type NewEntry } from "../../../src/client/index.ts";
 import { reservedMetadataPrefix } from "../../../src/core/entry.ts";
 import { readRecording } from "../../../test/console/recording.ts";
 import type { Line } from "../line.ts";
 import { alternate } from "../measure/alternate.ts";
 import { median } from "../measure/statistics.ts";
-import { type Ledger, startLedger } from "../peers/ledger.ts";
+import { startLedger } from "../peers/ledger.ts";
 import type { Row } from "../run/bench.ts";
 import { updateLogOfLogs } from "./agents/ledger-state.ts";
+import { agentLoad } from "./agents/load.ts";
+import type { AgentMessage } from "./agents/messages.ts";
+import { batchTemplates } from "./agents/templates.ts";
 
 const callsPerTurn = 9;
 const pageSize = 20;
 const recordings = ["langgraph", "openai-agents", "adk", "langgraph-python"];
-const fillsAtOnce = 64;
 
 /** The first page of the list must not cost more in a larger ledger. */
 export const conversationsList: Row = {
   name: "conversations-list",
-  needs: [],
+  needs: ["gcc"],
   onRequest: true,
   run: async (bench): Promise<readonly Line[]> => {
     const [many, few] = [bench.agentContexts, Math.max(pageSize, Math.round(bench.agentContexts / 100))];
     await using large = await startLedger(bench);
     await using small = await startLedger(bench);
     const [ofMany, ofFew] = [createLedgerClient({ url: large.url }), createLedgerClient({ url: small.url })];
-    await fill(large, 0, many - few, 2);
-    for (const ledger of [large, small]) await fill(ledger, many - few, many, 12);
+    const templates = await batchTemplates(bench, beginnings(2));
+    await agentLoad(bench, {
+      port: large.ports.grpc,
+      templates,
+      contexts: Math.max(1, many - few),
+      seconds: "each-context",
+    });
+    for (const client of [ofMany, ofFew]) await storeNewest(client, few);
     for (const ledger of [large, small]) await updateLogOfLogs(ledger);
     const pageMs = (client: LedgerClient) => (): Promise<number> =>
       medianMs(pageSize, async () => (await client.conversations({ limit: pageSize })).conversations.length);
@@ -75,26 +83,22 @@ export const conversationsRead: Row = {
   },
 };
 
-/** Stores the first entries of recorded conversations, of each framework in turn, under the numbers from `from` to before `to`. */
-async function fill({ url }: Ledger, from: number, to: number, entriesEach: number): Promise<void> {
-  const client = createLedgerClient({ url });
-  const batches = recordings.map((name) =>
+/** Returns the first entries of each recording. */
+function beginnings(entries: number): (AgentMessage & NewEntry)[][] {
+  return recordings.map((name) =>
     readRecording(name)
-      .entries.slice(0, entriesEach)
+      .entries.slice(0, entries)
       .map(({ key, payload, metadata }) => {
         const own = Object.entries(metadata).filter(([each]) => !each.startsWith(reservedMetadataPrefix));
         return { key, payload, metadata: Object.fromEntries(own) };
       }),
   );
-  let next = from;
-  const lane = async (): Promise<void> => {
-    for (let at = next++; at < to; at = next++)
-      await client.appendBatch(
-        `chats/${Bun.MD5.hash(String(at), "hex")}`,
-        batches[at % batches.length] ?? [],
-      );
-  };
-  await Promise.all(Array.from({ length: fillsAtOnce }, lane));
+}
+
+async function storeNewest(client: LedgerClient, count: number): Promise<void> {
+  const batches = beginnings(12);
+  for (let at = 0; at < count; at++)
+    await client.appendBatch(`chats/${Bun.MD5.hash(String(at), "hex")}`, batches[at % batches.length] ?? []);
 }
 
 /** Gives the checkpointer a write and a checkpoint for each message, as a graph does. */

@@ -62,11 +62,23 @@ export function xaddTemplates(bench: Bench, messages: readonly AgentMessage[]): 
 export function fillTemplates(bench: Bench, lengths: readonly number[]): Promise<Templates> {
   // Append costs the server less than an AppendBatch of one entry.
   if (lengths.every((length) => length === 1)) return appendTemplates(bench, [smallMessage]);
-  const templates = lengths.map((length): Template => {
-    const entries = Array.from({ length }, () => ({ key: "user", payload: smallPayload, idempotencyKey }));
+  return batchTemplates(
+    bench,
+    lengths.map((length) => Array.from({ length }, () => smallMessage)),
+  );
+}
+
+/** Returns one AppendBatch for each list of messages. */
+export function batchTemplates(
+  bench: Bench,
+  batches: readonly (readonly AgentMessage[])[],
+): Promise<Templates> {
+  const templates = batches.map((messages): Template => {
+    const entries = messages.map((message) => ({ ...message, idempotencyKey }));
     const batch = create(AppendBatchRequestSchema, { contextId, entries });
     const request = envelope(toBinary(AppendBatchRequestSchema, batch));
-    return { request, entries: length, payloadBytes: length * smallPayload.length };
+    const payloadBytes = messages.reduce((sum, { payload }) => sum + payload.length, 0);
+    return { request, entries: messages.length, payloadBytes };
   });
   return save(bench, { transport: "grpc", method: paths.appendBatch }, templates);
 }
