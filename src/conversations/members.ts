@@ -16,11 +16,10 @@ import {
   type ConversationPort,
   type ConversationSource,
   type Member,
-  type ReadMember,
   sampleEntries,
 } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
-import { ConversationReader } from "./formats/conversation-reader.ts";
+import { type Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
 import type { FormatReader } from "./formats/format-reader.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
@@ -39,13 +38,12 @@ export interface Identity {
   readonly source: ConversationSource;
 }
 
-export type ReadTrace = Trace & Pick<ReadMember, "size" | "erased" | "unreadable">;
+export type ReadTrace = Trace & Contents;
 
 interface Found extends Candidate {
   readonly isProbe?: boolean;
 }
 
-const denied = Symbol("denied");
 /** A trace may have several owners, which only all its records tell. */
 const tracePointers: Layout = {
   ownerOf: () => undefined,
@@ -94,40 +92,36 @@ export async function membersOfKnown(
   const layout = source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
   if (layout === undefined) return members;
   const seen = new Set([id]);
-  const add = (member: Member): void => {
-    if (!seen.has(member.contextId)) members.push(member);
-    seen.add(member.contextId);
-  };
-  const confirm = async (ownerId: string, { contextId, role, isProbe }: Found): Promise<void> => {
+  const confirm = async (ownerId: string, { contextId, role, isProbe }: Found): Promise<Member[]> => {
     if (role !== "trace") {
       const [first] = await sampleOf(port, contextId, isProbe);
       const isOwned = first !== undefined && (await ownerIdOf(layout, contextId, first)) === ownerId;
-      if (isOwned) add({ contextId, role, sharedWith: [] });
-      return;
+      return isOwned ? [{ contextId, role, sharedWith: [] }] : [];
     }
     const trace = await readTrace(port, contextId);
     // An erased trace names no conversation any more, but is a gap in this one.
     const isErased = trace.erased > 0 && (await sampleOf(port, contextId)).length === 0;
-    if (!trace.conversations.includes(ownerId) && !isErased) return;
+    if (!trace.conversations.includes(ownerId) && !isErased) return [];
     const { own = [], other = [] } = Object.groupBy(trace.conversations, (named) =>
       isSameConversation(named, id) ? "own" : "other",
     );
-    add({ contextId, role, sharedWith: other });
     onTrace?.(trace);
-    for (const service of own) add({ contextId: service, role: "service", sharedWith: [] });
+    const services = own.map((service): Member => ({ contextId: service, role: "service", sharedWith: [] }));
+    return [{ contextId, role, sharedWith: other }, ...services];
   };
   // Members that are added on the way are visited too.
   for (const [at, owner] of members.entries()) {
     if (owner.isWithheld === true || !["main", "history", "service"].includes(owner.role)) continue;
     const candidates = await unlessDenied(candidatesIn(port, layout, owner.contextId), marksWithheld);
-    if (candidates === denied) members[at] = { ...owner, isWithheld: true };
-    for (const found of candidates === denied ? [] : candidates) {
-      const { contextId, role } = found;
-      if (
-        !seen.has(contextId) &&
-        (await unlessDenied(confirm(owner.contextId, found), marksWithheld)) === denied
-      )
-        add({ contextId, role, sharedWith: [], isWithheld: true });
+    if (candidates === undefined) members[at] = { ...owner, isWithheld: true };
+    for (const found of candidates ?? []) {
+      if (seen.has(found.contextId)) continue;
+      const withheld = { contextId: found.contextId, role: found.role, sharedWith: [], isWithheld: true };
+      const confirmed = await unlessDenied(confirm(owner.contextId, found), marksWithheld);
+      for (const member of confirmed ?? [withheld]) {
+        if (!seen.has(member.contextId)) members.push(member);
+        seen.add(member.contextId);
+      }
     }
   }
   return members;
@@ -167,7 +161,7 @@ async function tracedMainOf(
   const traceId = sample.map((entry) => pointedTrace(contextId, entry)).find(Boolean);
   if (traceId === undefined) return undefined;
   const trace = await unlessDenied(readTrace(port, traceId));
-  const named = trace !== denied && trace.conversations.includes(contextId) ? trace.conversations : [];
+  const named = trace?.conversations.includes(contextId) ? trace.conversations : [];
   const outermost = named.find((each) => isSameConversation(each, contextId)) ?? contextId;
   if (outermost === contextId) return contextId;
   return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
@@ -191,8 +185,7 @@ export async function readTrace(port: ConversationPort, contextId: string): Prom
     const service = serviceSegmentOf(await segmentOf(record.resourceAttributes["service.name"]));
     records.push({ ...record, contextId, named, service });
   }
-  const { size, erased, unreadable } = reader.conversation();
-  return { ...traceOf(contextId, records), size, erased, unreadable };
+  return { ...reader.conversation(), ...traceOf(contextId, records) };
 }
 
 async function segmentOf(name: unknown): Promise<string | undefined> {
@@ -240,22 +233,18 @@ async function sampleOf(port: ConversationPort, contextId: string, isProbe = fal
 
 /** For a caller who may not read its owner, a member is a conversation of its own. */
 async function readableSampleOf(port: ConversationPort, contextId: string): Promise<Entry[]> {
-  const sample = await unlessDenied(sampleOf(port, contextId, true));
-  return sample === denied ? [] : sample;
+  return (await unlessDenied(sampleOf(port, contextId, true))) ?? [];
 }
 
 function hasContents({ erased, metadata }: Entry): boolean {
   return erased === undefined && !(erasesMetadataName in metadata);
 }
 
-async function unlessDenied<Result>(
-  read: Promise<Result>,
-  isTolerated = true,
-): Promise<Result | typeof denied> {
+async function unlessDenied<Result>(read: Promise<Result>, isTolerated = true): Promise<Result | undefined> {
   try {
     return await read;
   } catch (error) {
-    if (isTolerated && readFailure(error).code === "PERMISSION_DENIED") return denied;
+    if (isTolerated && readFailure(error).code === "PERMISSION_DENIED") return undefined;
     throw error;
   }
 }

@@ -37,7 +37,7 @@ export interface Tokens {
 export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;
 
 /** Shown as Markdown. */
-export interface Prose {
+interface Prose {
   readonly kind: "text" | "reasoning";
   readonly text: string;
 }

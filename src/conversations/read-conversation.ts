@@ -15,10 +15,9 @@ import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
-import { readerOf } from "./formats/recognise.ts";
+import { type Format, readerOf } from "./formats/recognise.ts";
 import {
   identify,
-  type Identity,
   type MemberOptions,
   membersOfKnown,
   readContext,
@@ -36,63 +35,53 @@ interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
 
+type Told = Pick<Conversation, "users" | "messages" | "lacksBeginning">;
+
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
-  source: ConversationPort,
+  stored: ConversationPort,
   id: string,
   options: ReadOptions = {},
 ): Promise<Conversation | undefined> {
-  const port = boundedPort(source, id, { ...readLimits, ...options });
+  const port = boundedPort(stored, id, { ...readLimits, ...options });
   const identity = await identify(port, id);
   if (identity?.id !== id) return undefined;
-  if (identity.source === "otel") return await readTraced(port, identity, options);
+  const { source } = identity;
+  const traces = new Map<string, ReadTrace>();
+  const keep = (trace: ReadTrace): unknown => traces.set(trace.contextId, trace);
+  if (source === "otel" && tracePrefixOf(id) !== undefined) keep(await readTrace(port, id));
   const read: MemberContents[] = [];
-  for (const member of await membersOfKnown(port, identity, options)) {
-    const empty = readerOf(identity.source);
-    const contents = (
-      member.isWithheld ? empty : await readContext(port, member.contextId, empty)
-    ).conversation();
+  for (const member of await membersOfKnown(port, identity, options, keep)) {
+    const known = member.isWithheld ? readerOf(source).conversation() : traces.get(member.contextId);
+    const contents = known ?? (await readContext(port, member.contextId, readerOf(source))).conversation();
     const { size, erased, unreadable } = contents;
     read.push({ ...contents, member: { ...member, size, erased, unreadable } });
   }
+  const told =
+    source === "otel" ? await toldByTraces(id, [...traces.values()], options) : toldByStore(id, source, read);
+  return { id, source, user: told.users[0], members: read.map(({ member }) => member), ...told };
+}
+
+function toldByStore(id: string, format: Format, read: readonly MemberContents[]): Told {
   const named = [...new Set(read.flatMap(({ users }) => users))];
-  const owner =
-    read[0]?.owner ?? (identity.source === "plain" ? undefined : frameworks[identity.source].userOf?.(id));
-  const users = named.length > 0 || owner === undefined ? named : [owner];
+  const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   return {
-    ...identity,
-    user: users[0],
-    users,
-    members: read.map(({ member }) => member),
+    users: named.length > 0 || owner === undefined ? named : [owner],
     messages: merged(read),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };
 }
 
-async function readTraced(
-  port: ConversationPort,
-  identity: Identity,
-  options: ReadOptions,
-): Promise<Conversation> {
-  const { id } = identity;
-  const traces = new Map<string, ReadTrace>();
-  if (tracePrefixOf(id) !== undefined) traces.set(id, await readTrace(port, id));
-  const members: ReadMember[] = [];
-  for (const member of await membersOfKnown(port, identity, options, (trace) =>
-    traces.set(trace.contextId, trace),
-  )) {
-    const { contextId, isWithheld } = member;
-    const read = isWithheld ? undefined : (traces.get(contextId) ?? (await readTrace(port, contextId)));
-    const { size = 0n, erased = 0, unreadable = [] } = read ?? {};
-    members.push({ ...member, size, erased, unreadable });
-  }
-  const spans = spansOfConversation(id, [...traces.values()]);
+async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }: ReadOptions): Promise<Told> {
+  const spans = spansOfConversation(id, traces);
   const messages: PlacedMessage[] = [];
-  for (const _ of collectMessages(spans, messages)) await options.pause?.();
-  const [first] = traces.values();
-  const lacksBeginning = first?.spans.length === 0 && first.erased > 0;
-  const users = usersOfSpans(spans);
-  return { ...identity, user: users[0], users, members, messages, lacksBeginning };
+  for (const _ of collectMessages(spans, messages)) await pause?.();
+  const [first] = traces;
+  return {
+    users: usersOfSpans(spans),
+    messages,
+    lacksBeginning: first?.spans.length === 0 && first.erased > 0,
+  };
 }
 
 /** Keeps each context that was read to its end, so that members and messages come from the same entries. */

@@ -26,7 +26,8 @@ describe.each(traceRecordingNames())("%s", (name) => {
   const recording = readTraceRecording(name);
   const { log } = recording;
   const contexts = entriesOfRecording(recording);
-  const read = () => conversationIn(contexts, tracedConversation);
+  let reading: ReturnType<typeof conversationIn> | undefined;
+  const read = () => (reading ??= conversationIn(contexts, tracedConversation));
 
   test("has each call of the model once, with its usage", async () => {
     const steps = stepsOf(await read()).filter(({ kind }) => kind === "model");

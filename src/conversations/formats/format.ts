@@ -26,12 +26,6 @@ export interface FrameworkFormat {
 /** `history` and `run` are of Pydantic AI's step store. `service` lists the traces of the same conversation at another service. */
 export type MemberRole = "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service";
 
-/** The context `prefix`, followed by the name of `id` if there is one. */
-export interface Owner {
-  readonly prefix: string;
-  readonly id?: string;
-}
-
 /** A context that may belong to another. It does only if `ownerOf` says so too, because any writer can append a pointer. */
 export interface Candidate {
   readonly contextId: string;
@@ -41,8 +35,8 @@ export interface Candidate {
 }
 
 export interface Layout {
-  /** Returns the context that this one is a part of, if that exists and has this format. Owners never form a cycle. */
-  readonly ownerOf: (contextId: string, first: Sample) => Owner | undefined;
+  /** Returns the context that this one is a part of, if that has this format: `prefix` and the name of `id`. Never a cycle. */
+  readonly ownerOf: (contextId: string, first: Sample) => { prefix: string; id?: string } | undefined;
   /** Returns the candidates that follow from the id alone. */
   readonly candidatesOf: (contextId: string) => Candidate[];
   /** Returns the candidate that an entry of the context points to. */

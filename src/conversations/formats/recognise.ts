@@ -7,6 +7,7 @@
 import { ConversationReader } from "./conversation-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
+import { TraceReader } from "./otel/trace.ts";
 import { messagesIn, PlainReader } from "./plain/reader.ts";
 
 export type Format = Framework | "plain";
@@ -31,6 +32,7 @@ export function frameworkOf(entry: Sample): Framework | undefined {
   return names.find((name) => frameworks[name].recognises(entry));
 }
 
-export function readerOf(format: Format): ConversationReader {
+export function readerOf(format: Format | "otel"): ConversationReader {
+  if (format === "otel") return new ConversationReader(TraceReader);
   return new ConversationReader(format === "plain" ? PlainReader : frameworks[format].Reader);
 }

@@ -5,10 +5,10 @@
  */
 
 import { utf8Of } from "../../core/readable-payload.ts";
-import { isJsonObject, type JsonObject, parsed } from "../../search/documents/payload.ts";
+import { fieldTimeNs } from "../../search/documents/field-time.ts";
+import { isJsonObject, type JsonObject, parsed, scalarText } from "../../search/documents/payload.ts";
 
 const valuesMax = 1_000_000;
-const year10000Ms = 253_402_300_800_000;
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
@@ -41,15 +41,8 @@ export function countWhile<Item>(sorted: readonly Item[], passes: (item: Item) =
   return low;
 }
 
-/** Takes an ISO time, or seconds or milliseconds since 1970. */
+/** Takes an ISO time, which is UTC without an offset, or a number since 1970. */
 export function timeNsOf(value: unknown): bigint | undefined {
-  const fromNumber = typeof value === "number" ? value * (value < 1e11 ? 1000 : 1) : Number.NaN;
-  const ms = typeof value === "string" ? isoMs(value) : fromNumber;
-  return ms > 0 && ms < year10000Ms ? BigInt(Math.floor(ms)) * 1_000_000n : undefined;
-}
-
-/** A time without an offset is UTC, as it is for `import`. */
-function isoMs(text: string): number {
-  const match = /^\d{4}-\d\d-\d\d[T ][\d:.]{5,18}(Z|[+-]\d\d:?\d\d)?$/.exec(text);
-  return match === null ? Number.NaN : new Date(match[1] === undefined ? `${text}Z` : text).getTime();
+  const timeNs = fieldTimeNs(scalarText(value) ?? "") ?? 0n;
+  return timeNs > 0n ? timeNs : undefined;
 }

@@ -31,16 +31,13 @@ export function messageOf(value: unknown, defaultRole: string): Message {
   const role = roles.get(named) ?? named;
   const content = message["parts"] ?? message["contents"] ?? message["content"];
   const callId = firstText(message["tool_call_id"], role === "tool" && message["id"]);
-  if ((callId !== undefined || role === "tool") && message["parts"] === undefined && !hasResults(content))
+  const hasResults = asList(content).some((block) => asObject(block)["type"] === "tool-result");
+  if ((callId !== undefined || role === "tool") && message["parts"] === undefined && !hasResults)
     return { role, parts: resultOf(callId, message["name"], content) };
   const calls = [decoded(message["tool_calls"]) ?? message["function_call"] ?? []].flat();
   if (content === undefined && calls.length === 0 && message["role"] === undefined)
     return { role, parts: partsOf(value) };
   return { role, parts: [...partsOf(blocksIn(content)), ...calls.filter(isJsonObject).map(callOf)] };
-}
-
-function hasResults(content: unknown): boolean {
-  return asList(content).some((block) => asObject(block)["type"] === "tool-result");
 }
 
 function resultOf(id: unknown, name: unknown, value: unknown): Part[] {

@@ -80,11 +80,6 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
   return { contextId, spans, logs, conversations: [...new Set(listed)] };
 }
 
-/** Returns the first user that a span names. */
-export function userOfSpans(spans: readonly Span[]): string | undefined {
-  return usersOfSpans(spans)[0];
-}
-
 export function usersOfSpans(spans: readonly Span[]): string[] {
   return [
     ...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => userOf(record) ?? [])),
