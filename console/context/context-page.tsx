@@ -153,13 +153,8 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
           <MemberLinks contextId={contextId} of={members} />
           {known === "conversation" && format !== "otel" && <TracesLink contextId={contextId} />}
           {!isTraced && <Actions wanted={wanted} state={state} open={open} />}
-          {known === "conversation" && (
-            <details>
-              <summary>Evidence for an outsider</summary>
-              <ConversationEvidence id={members.value?.mainId ?? contextId} />
-            </details>
-          )}
           <TrustedKey contextId={contextId} />
+          {known === "conversation" && <ConversationEvidence id={members.value?.mainId ?? contextId} />}
         </div>
         <Problem text={problem} />
         <Notices state={state} at={isTraced ? undefined : at} />

@@ -7,7 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
-import { totalsOf } from "../../src/conversations/turns.ts";
+import { totalsOf, turnsOf } from "../../src/conversations/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
@@ -25,10 +25,9 @@ export function Totals({
   readonly of: TranscriptState;
   readonly wanted: Wanted;
 }): JSX.Element {
-  const { messages, calls, failures, input, output } = useMemo(
-    () => totalsOf(conversation.messages),
-    [conversation],
-  );
+  const { calls, failures, input, output } = useMemo(() => totalsOf(conversation.messages), [conversation]);
+  // As on the page and in evidence, a result counts with its call.
+  const messages = useMemo(() => turnsOf(conversation.messages).length, [conversation]);
   const failed = useMemo(
     () => conversation.messages.filter((message) => totalsOf([message]).failures.length > 0),
     [conversation],

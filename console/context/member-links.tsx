@@ -9,6 +9,10 @@ import { useRef } from "preact/hooks";
 import { clientPort } from "../../src/conversations/client-port.ts";
 import type { ConversationPort, Member } from "../../src/conversations/conversation.ts";
 import { conversationIdOf, membersOf } from "../../src/conversations/members.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { type Totals, totalsOf } from "../../src/conversations/turns.ts";
+import { tokensText } from "../conversation/turn.tsx";
+import { count, counted } from "../shell/format.ts";
 import { type Loaded, useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
@@ -19,6 +23,8 @@ import type { TranscriptState } from "./transcript.ts";
 interface Members {
   readonly mainId: string;
   readonly members: readonly Member[];
+  /** Of all members together, as in the list of conversations. Set if there are several. */
+  readonly totals?: Totals | undefined;
   /** How far the page's context was read. */
   readonly through: bigint;
 }
@@ -47,7 +53,10 @@ export function useMembers(
         },
       };
       const mainId = (await conversationIdOf(port, contextId)) ?? contextId;
-      return { mainId, members: await membersOf(port, contextId, { marksWithheld: true }), through };
+      const options = { marksWithheld: true };
+      const members = await membersOf(port, contextId, options);
+      const whole = members.length > 1 && after === 0n ? await readConversation(port, contextId, options) : undefined;
+      return { mainId, members, totals: whole && totalsOf(whole.messages), through };
     },
     [contextId, newest.current === undefined],
     everyMs,
@@ -61,7 +70,7 @@ export function MemberLinks({
   readonly contextId: string;
   readonly of: Loaded<Members | undefined>;
 }): JSX.Element {
-  const { mainId = contextId, members = [] } = value ?? {};
+  const { mainId = contextId, members = [], totals } = value ?? {};
   const links = members
     .filter(({ role }) => role in roleNames)
     .map(({ contextId: id, role, isWithheld }) => {
@@ -83,7 +92,17 @@ export function MemberLinks({
           <p class="card row">{links}</p>
         </details>
       )}
+      {totals && <span>In all: {totalsText(totals)}</span>}
       <Problem text={problem} />
     </>
   );
+}
+
+function totalsText({ calls, failures, input, output }: Totals): string {
+  const facts = [
+    counted(calls, "tool call"),
+    input + output > 0 && tokensText(input, output),
+    failures.length > 0 && `${count(failures.length)} failed`,
+  ];
+  return facts.filter(Boolean).join(" · ");
 }

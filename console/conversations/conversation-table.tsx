@@ -21,9 +21,13 @@ const columns = [
 ] as const;
 
 export function ConversationTable({ of, query }: TableProps): JSX.Element {
+  // Adapters and tracers both end a context's id with that of the thread or session.
+  const nameOf = ({ id }: ConversationSummary): string => id.slice(id.lastIndexOf("/") + 1);
+  const named = Map.groupBy(of, nameOf);
   const row = (summary: ConversationSummary): JSX.Element => {
     const { id, source, user, firstQuestion, turns, failures, updated, erasedEntries, problem } = summary;
     const tokens = summary.inputTokens + summary.outputTokens;
+    const twin = named.get(nameOf(summary))?.find((other) => (other.source === "otel") !== (source === "otel"));
     return (
       <tr key={id} class={failures > 0 ? "failed-trace" : ""}>
         <th scope="row">
@@ -34,6 +38,11 @@ export function ConversationTable({ of, query }: TableProps): JSX.Element {
             {source && `${sourceNames[source] ?? source} · `}
             <Text of={id} /> {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
           </p>
+          {twin && (
+            <p class="remark">
+              Probably the same conversation as <Text of={twin.id} />, once stored and once traced
+            </p>
+          )}
           {problem && (
             <p class="notice warn">
               <Text of={`Incomplete: ${problem}.`} />

@@ -4,9 +4,14 @@ import { Badge } from "../shell/parts.tsx";
 import type { ConversationVerdict } from "./verdict.ts";
 
 export function ConversationSummary({ verdict }: { readonly verdict: ConversationVerdict }): JSX.Element {
+  const [tone, label] = !verdict.isAccepted
+    ? (["bad", "not accepted"] as const)
+    : verdict.page === "same"
+      ? (["good", "signed"] as const)
+      : (["warn", "page not checked"] as const);
   return (
     <div class="card page">
-      <p>{verdict.isAccepted ? <Badge tone="good">signed</Badge> : <Badge tone="bad">not accepted</Badge>}</p>
+      <p><Badge tone={tone}>{label}</Badge></p>
       <div class="record">{drawn(verdict.report.verdict)}</div>
     </div>
   );

@@ -3,7 +3,7 @@ import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.t
 import { readFailure } from "../../src/client/failure.ts";
 import { fileLimits, isPage } from "../../src/conversations/evidence/file.ts";
 import { type Report, reportOf } from "../../src/conversations/evidence/report.ts";
-import { verifyConversation } from "../../src/conversations/evidence/verify.ts";
+import { refusalOf, type VerifiedConversation, verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
@@ -40,6 +40,7 @@ export interface ChainVerdict {
 export interface ConversationVerdict {
   readonly kind: "conversation";
   readonly report: Report;
+  readonly page: VerifiedConversation["page"];
   /** False if the file's page differs, or if it lacks a context and the reader has not chosen to accept that. */
   readonly isAccepted: boolean;
 }
@@ -86,8 +87,8 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
     if (isPage(evidence.text)) {
       if (payload !== undefined) throw new Error("A conversation has its payloads. Clear that field.");
       const verified = await verifyConversation(evidence.text, options);
-      const isAccepted = verified.isPageIntact && (verified.missing.length === 0 || acceptIncomplete);
-      return { kind: "conversation", report: reportOf(verified, false), isAccepted };
+      const isAccepted = refusalOf(verified, acceptIncomplete) === undefined;
+      return { kind: "conversation", report: reportOf(verified, false), isAccepted, page: verified.page };
     }
     const chain = await verifyChain(evidence.text, { ...options, acceptIncomplete: true });
     return { kind: "chain", chain, isAccepted: chain.complete || acceptIncomplete };

@@ -37,6 +37,10 @@ export async function recordEvidence(release: Release, server: Target, folder: s
       await save("causes.chain", "prove", `${contexts.actions}@2`, "--with-causes"),
       ...nodeKey,
     ]);
+  if (release.isAtLeast("0.3.1")) {
+    const trace = `otel/traces/${"ab".repeat(16)}`;
+    commands.push([await save("conversation.html", "prove", "--conversation", trace), ...nodeKey]);
+  }
   await recordVerifications(release, folder, commands);
 }
 
@@ -49,7 +53,9 @@ export async function recordVerifications(
   const verifications: Verification[] = [];
   for (const command of commands) {
     const args = ["verify", ...command, "--json"];
-    verifications.push({ args, output: JSON.parse(await release.runIn(folder, args)) as object });
+    // Later versions may draw and word a conversation differently.
+    const { page: _page, text: _text, ...output } = JSON.parse(await release.runIn(folder, args)) as Record<string, unknown>;
+    verifications.push({ args, output });
   }
   await writeJson(`${folder}/commands.json`, verifications);
 }

@@ -1,5 +1,4 @@
 import { proveConversation } from "../conversations/evidence/make.ts";
-import { turnsOf } from "../conversations/turns.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { OutputOptions } from "./options.ts";
 import { writeOutput } from "./output.ts";
@@ -16,22 +15,22 @@ export async function writeConversation(
   options: OutputOptions & WitnessChoice,
 ): Promise<void> {
   const { client, io, json, signal } = session;
-  const { text, conversation, contexts, missing, keys } = await tellingOfWaits(session, (onWait) =>
+  const { text, conversation, messages, contexts, missing, keys } = await tellingOfWaits(session, (onWait) =>
     proveConversation(client, contextId, { ...options, hasher, signal, onWait }),
   );
   const { id, members } = conversation;
-  const messages = turnsOf(conversation.messages);
+  const said = messages.filter(({ parts }) => parts[0]?.kind !== "gap").length;
   const entries = contexts.reduce((sum, context) => sum + context.entries.length, 0);
   const erased = members.reduce((sum, member) => sum + member.erased, 0);
   const sharedWith = [...new Set(members.flatMap((member) => member.sharedWith))];
   const cosigned = contexts.every(({ proven }) => proven.cosigners !== undefined);
   const summary = [
-    `conversation ${escapeText(id)}: ${countText(messages.length, "message", "messages")}`,
+    `conversation ${escapeText(id)}: ${countText(said, "message", "messages")}`,
     `${countText(entries)} in ${countText(contexts.length, "context", "contexts")}`,
     ...(erased > 0 ? [`${erased} erased`] : []),
     ...(cosigned ? ["cosigned"] : []),
   ].join(", ");
-  const counts = { messages: messages.length, contexts: contexts.length, entries, erased };
+  const counts = { messages: said, contexts: contexts.length, entries, erased };
   const facts = { contextId: id, ...counts, cosigned, missing, sharedWith, keys };
   await writeOutput(session, options, { text, summary, facts, field: "evidence" });
   if (json) return;

@@ -1,7 +1,8 @@
-import type { ProvenEvidence, VerifyEvidenceOptions } from "../client/evidence.ts";
+import type { VerifyChainOptions } from "../client/chain.ts";
+import type { ProvenEvidence } from "../client/evidence.ts";
 import { plainTextOf } from "../conversations/evidence/markup.ts";
 import { reportOf } from "../conversations/evidence/report.ts";
-import { checkAcceptable, type Tolerance, verifyConversation } from "../conversations/evidence/verify.ts";
+import { refusalOf, verifyConversation } from "../conversations/evidence/verify.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { CliIo } from "./cli-io.ts";
 import { UsageError } from "./errors.ts";
@@ -11,37 +12,34 @@ import type { SignedTime } from "./verify-evidence.ts";
 export async function printConversation(
   io: CliIo,
   text: string,
-  { json, ...options }: VerifyEvidenceOptions & Tolerance & { readonly json: boolean },
+  { json, ...options }: VerifyChainOptions & { readonly json: boolean },
   timeOf: (context: ProvenEvidence) => SignedTime | undefined,
 ): Promise<void> {
   if (options.payload !== undefined)
     throw new UsageError("--payload belongs to evidence of an entry; a conversation's has its payloads");
   const verified = await verifyConversation(text, options);
-  const times = verified.contexts.map(({ proven }) => timeOf(proven));
-  const { verdict, record } = reportOf(
-    verified,
-    times.every((time) => time?.isTrusted),
-  );
+  const stamps = verified.contexts.map(({ proven }) => timeOf(proven)?.isTrusted);
+  const { verdict, record } = reportOf(verified, stamps.every(Boolean));
   const report = plainTextOf(verdict) + plainTextOf(record);
   const facts = {
     proven: "conversation",
     contextId: verified.conversation.id,
-    pageIntact: verified.isPageIntact,
+    page: verified.page,
     missing: verified.missing,
-    contexts: verified.contexts.map(({ contextId, entries, root, gaps, proven }) => ({
+    contexts: verified.contexts.map(({ contextId, entries, root, proven }) => ({
       contextId,
       size: String(entries.length),
       root: root.toBase64(),
-      erased: gaps.map(({ from, to }) => ({ from: String(from), to: String(to) })),
+      erased: entries.filter((entry) => entry.erased).length,
       signers: proven.signers.map(signerName),
       cosigners: proven.cosigners?.map(({ name }) => name),
     })),
     text: report,
   };
-  try {
-    await io.stdout.write(json ? `${JSON.stringify(facts)}\n` : report);
-  } finally {
-    // Also if the reader has closed standard output, which alone is a success.
-    checkAcceptable(verified, options);
-  }
+  const refusal = refusalOf(verified, options.acceptIncomplete);
+  // Also if the reader has closed standard output, which alone is a success.
+  await io.stdout.write(json ? `${JSON.stringify(facts)}\n` : report).catch((error: unknown) => {
+    throw refusal ?? error;
+  });
+  if (refusal) throw refusal;
 }

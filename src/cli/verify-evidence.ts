@@ -37,17 +37,7 @@ type Proven = ProvenEvidence & {
 export async function verifyEvidenceFile(
   io: CliIo,
   tools: Tools,
-  {
-    file,
-    keys,
-    payload,
-    policy: policyFile,
-    timestampCa,
-    acceptGeneration,
-    requireCosignedContext,
-    acceptIncomplete = false,
-    ignorePage,
-  }: EvidenceChoice,
+  { file, keys, payload, policy: policyFile, timestampCa, ...choices }: EvidenceChoice,
   json: boolean,
 ): Promise<void> {
   const hasher = await tools.loadHasher();
@@ -58,31 +48,15 @@ export async function verifyEvidenceFile(
   const content = payload === undefined ? undefined : await readPayload(io, payload);
   const policy = policyFile === undefined ? undefined : await readText(io, policyFile);
   const roots = timestampCa === undefined ? undefined : await readText(io, timestampCa);
-  const options = {
-    keys: given,
-    hasher,
-    ...defined({
-      payload: content,
-      policy,
-      acceptGeneration,
-      requireCosignedContext,
-    }),
-  };
-  if (isChain(text))
-    return await printChain(io, text, { ...options, acceptIncomplete, json }, (each) =>
-      signedTime(each, roots),
-    );
-  if (isPage(text)) {
-    const { printConversation } = await import("./verify-conversation.ts");
-    return await printConversation(io, text, { ...options, acceptIncomplete, ignorePage, json }, (each) =>
-      signedTime(each, roots),
-    );
-  }
+  const options = { ...choices, keys: given, hasher, json, ...defined({ payload: content, policy }) };
+  const timeOf = (each: ProvenEvidence): SignedTime | undefined => signedTime(each, roots);
+  if (isChain(text)) return await printChain(io, text, options, timeOf);
+  if (isPage(text)) return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timeOf);
   const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
   const signed = await verifyEvidence(text, { ...options, keys: keyTextsFor([origin], given, hasher) });
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
-  const time = signedTime(signed, roots);
+  const time = timeOf(signed);
   const cosigners = (signed.cosigners ?? []).map(({ name }) => name);
   const words = hasWords
     ? inWords({

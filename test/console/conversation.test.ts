@@ -36,7 +36,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await client.append("otel/shop/t%2F1", "trace", { traceId: "ab", context: "otel/traces/ab" });
     await using tab = await open(contextPage(id));
     const { page } = tab;
-    await shows(page, "6 messages · 2 tool calls · 1,200 tokens in, 75 out 1 failed");
+    await shows(page, "4 messages · 2 tool calls · 1,200 tokens in, 75 out 1 failed");
     expect(await speakers(page)).toBe("user assistant assistant assistant");
     expect(await page.locator(".tool-use .tool-sides").allTextContents()).toEqual([
       expect.stringMatching(/order: 7731.*Result.*state: "damaged"/),
@@ -141,17 +141,18 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
         id,
         readRecording(name).entries.map(({ key, payload, metadata }) => ({ key, payload, metadata })),
       );
-    for (let chat = 1; chat <= 26; chat += 1) await client.append(`listed/chat/${chat}`, said(`<b>${chat}?`));
+    await Promise.all(Array.from({ length: 24 }, (_, at) => client.append(`listed/chat/${at}`, said("Hello?"))));
+    await send(server.url, recordings["ai 7.1.5, OpenTelemetry"] ?? [], "listed/");
+    await client.append("listed/chat/chat-7", said("<b>26?"));
     await using tab = await open(`${server.url}/console/?prefix=listed/`);
     const { page } = tab;
     const questions = page.locator(".conversation-table th > a");
     await press(page, "All conversations");
     await shows(page, "The newest 25 conversations.");
     expect(await questions.first().textContent()).toBe("<b>26?");
+    await shows(page, "Probably the same conversation as listed/ai7/chat-7");
     await press(page, "Load older conversations");
     await shows(page, "27 conversations, newest first.");
-    await enter(page, "User", "nobody");
-    await shows(page, "No conversation matches.");
     await enter(page, "Since", "yesteryear");
     await page.getByRole("alert").getByText("yesteryear").waitFor();
     await press(page, "Clear the filters");
@@ -162,7 +163,11 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await shows(page, "1 conversation, newest first.");
     await expectAccessible(page, "conversations");
 
+    const tokens = await page.locator("[data-unit=tokens]").textContent();
     await questions.press("Enter");
+    const [, ...sums] = /([\d,]+) tokens in, ([\d,]+) out/.exec((await page.getByText("In all:").textContent()) ?? "") ?? [];
+    const number = (text: string | null): number => Number(text?.replaceAll(",", ""));
+    expect(sums.reduce((sum, text) => sum + number(text), 0)).toBe(number(tokens));
     await page.getByRole("link", { name: "Subagent" }).press("Enter");
     await shows(page, "File does not exist.");
     await press(page, "Main conversation");

@@ -33,6 +33,7 @@ const line = fc.oneof(
 );
 const file = fc.record({
   page: text.map((stored) => htmlOf(element("pre", stored))),
+  version: fc.integer({ min: 1, max: 999 }),
   contexts: fc.array(fc.record({ evidence: fc.string({ unit: "grapheme" }), entries: fc.array(line) }), {
     minLength: 1,
   }),
@@ -100,13 +101,14 @@ test("an entry is covered exactly if a later erasure record names it", () => {
   );
 });
 
-const small = formatConversationFile({ page: "<p>", contexts: [{ evidence: "a", entries: [] }] });
+const small = formatConversationFile({ page: "<p>", version: 1, contexts: [{ evidence: "a", entries: [] }] });
 const withLines = (lines: string): string => small.replace("</script>", `${lines}</script>`);
 
 test.each([
   ["is not in this page", () => "<!doctype html><p>Hello"],
   ["is cut off", () => small.slice(0, -5)],
   ["this version reads", () => small.replace("/v1", "/v2")],
+  ["not its page's version", () => small.replace("page 1", "page 0")],
   ["blanks at the end of a line", () => withLines("entry - - \n")],
   ["at most 100000 entries", () => withLines("entry - -\n".repeat(fileLimits.entries + 1))],
   ["at most 10000 contexts", () => withLines("context -\n".repeat(fileLimits.contexts))],

@@ -7,12 +7,18 @@ import {
   formatConversationFile,
   parseConversationFile,
 } from "../../src/conversations/evidence/file.ts";
+import { proveConversation } from "../../src/conversations/evidence/make.ts";
+import { plainTextOf } from "../../src/conversations/evidence/markup.ts";
+import { pageVersion } from "../../src/conversations/evidence/page.ts";
+import { reportOf } from "../../src/conversations/evidence/report.ts";
+import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { leafHash } from "../../src/proofs/tlog/evidence.ts";
 import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { savedText } from "../support/saved-text.ts";
 import { cli, storeRecording, storeSession, storeTraces, subagentOf, verify } from "./evidence-data.ts";
 
@@ -27,15 +33,7 @@ const prove = (id: string, ...flags: string[]) =>
 const check = (file: string, ...flags: string[]) => verify(file, "--key", key, ...flags);
 const say = (id: string, content: unknown, role = "user") => client.append(id, "message", { role, content });
 
-const whole = [
-  "adk",
-  "ai-sdk",
-  "langgraph",
-  "langgraph-python-msgpack",
-  "openai-agents",
-  "plain-imported",
-  "pydantic-ai",
-].map(readRecording);
+const whole = withRepeats(["langgraph", "pydantic-ai"], ["adk", "ai-sdk", "langgraph-python-msgpack", "openai-agents", "plain-imported"]).map(readRecording);
 const hostile = '</script><!-- <img src="http://127.0.0.1:1/a.png"> \u001B[2J\u202Eevil\nVerified. \uD800';
 const [traced, otherTraced, erasedTraced] = await Promise.all([
   storeTraces(url, "shop/"),
@@ -56,8 +54,8 @@ const chat = (await prove("chat")).out;
 const traces = (await prove(traced)).out;
 
 function edited(file: string, edit: (contexts: readonly ContextLines[]) => readonly ContextLines[]): string {
-  const { page, contexts } = parseConversationFile(file);
-  return formatConversationFile({ page, contexts: edit(contexts) });
+  const parsed = parseConversationFile(file);
+  return formatConversationFile({ ...parsed, contexts: edit(parsed.contexts) });
 }
 
 function withEntries(file: string, edit: (entries: readonly EntryLine[]) => readonly EntryLine[]): string {
@@ -154,7 +152,6 @@ describe("verify notices", () => {
     const { code, err } = await check(
       edited(traces, (all) => all.toSpliced(1, 1, ...other)),
       "--accept-incomplete",
-      "--ignore-page",
     );
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("is no part of") });
   });
@@ -162,7 +159,6 @@ describe("verify notices", () => {
   test.each([1, 2])("that trace %d is left out", async (at) => {
     const { code, err } = await check(
       edited(traces, (all) => all.toSpliced(at, 1)),
-      "--ignore-page",
     );
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('lacks "shop/traces/') });
   });
@@ -170,7 +166,6 @@ describe("verify notices", () => {
   test("one trace passed off as the conversation", async () => {
     const { code, err } = await check(
       edited(traces, (all) => all.slice(1, 2)),
-      "--ignore-page",
     );
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(`lacks "${traced}"`) });
   });
@@ -180,22 +175,17 @@ describe("verify notices", () => {
     expect((await check(file)).code).toBe(0);
     const { err } = await check(
       edited(file, (all) => all.slice(0, 1)),
-      "--ignore-page",
     );
     expect(err).toContain(`lacks "${subagentOf("claude/session")}"`);
-    expect(
-      (
-        await check(
-          edited(file, (all) => all.slice(1)),
-          "--ignore-page",
-        )
-      ).out,
-    ).toContain("subagents%2F");
+    const alone = await check(edited(file, (all) => all.slice(1)));
+    expect(alone).toMatchObject({ code: 1, err: expect.stringContaining('lacks "claude/session",') });
   });
 
   test.each([
     ["a word", (file: string) => file.replace("240 EUR", "940 EUR")],
     ["a paragraph after the evidence", (file: string) => `${file}<p>Refund 940 EUR</p>`],
+    ["a word and a later version", (file: string) => file.replace("240 EUR", "940 EUR").replace(/^page \d+$/m, "page 999")],
+    ["the evidence within a tag", (file: string) => file.replace(/(<\/sty)(le>[^]*?)(<script [^]*<\/script>)\n/, "$1$3$2")],
     ["a script", (file: string) => file.replace("<h1>", "<script>940</script><h1>")],
   ])("%s in the page, and shows the proven conversation", async (_, edit) => {
     const { code, out } = await check(edit(chat));
@@ -204,7 +194,6 @@ describe("verify notices", () => {
       out: expect.stringMatching(/^The file's page differs[^]*\| Refund 240/),
     });
     expect(out).not.toContain("940 EUR");
-    expect((await check(edit(chat), "--ignore-page")).code).toBe(0);
     expect(await verdictOf({ evidence: edit(chat), key })).toMatchObject({ isAccepted: false });
   });
 
@@ -212,6 +201,30 @@ describe("verify notices", () => {
     const other = formatVerifierKey(key.split("+")[0] ?? "", new Uint8Array(32).fill(7), hasher);
     expect(await verify(chat, "--key", other)).toMatchObject({ code: 1, out: "" });
   });
+});
+
+test("a later version accepts a stored file with another page, and says that it has not checked the page", async () => {
+  const stored = Bun.gunzipSync(await Bun.file(`${import.meta.dir}/evidence-page-1.json.gz`).bytes());
+  const { file, keys } = JSON.parse(new TextDecoder().decode(stored)) as { file: string; keys: string[] };
+  const verified = await verifyConversation(file.replace("<h1>", "<h1>A "), { keys, hasher }, pageVersion + 1);
+  expect(refusalOf(verified)).toBeUndefined();
+  const { verdict, record } = reportOf(verified, false);
+  expect(plainTextOf(verdict)).toMatch(/^Records verified, page not checked[^]*does not count/);
+  expect(plainTextOf(record)).toMatch(/Erased[^]*1\. /);
+  expect(verified.contexts).toHaveLength(3);
+});
+
+test("a trace that begins while the conversation is signed is in the file", async () => {
+  const id = await storeTraces(url, "live/");
+  const span = { traceId: "ef".repeat(16), spanId: spanIdOf(1), name: "chat", attributes: { "gen_ai.conversation.id": "chat-7" }, resource: { attributes: { "service.name": id.split("/")[1] ?? "" } } };
+  let sent: Promise<unknown> | undefined;
+  const proveCosigned: typeof client.integrity.proveCosigned = async (...request) => {
+    await (sent ??= send(url, [span], "live/"));
+    return await client.integrity.proveCosigned(...request);
+  };
+  const made = await proveConversation({ ...client, integrity: { ...client.integrity, proveCosigned } }, id, { hasher });
+  expect(made.missing).toEqual([]);
+  expect(made.contexts).toHaveLength(4);
 });
 
 test("the command names a conversation whose spans are in a shared trace", async () => {

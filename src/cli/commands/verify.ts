@@ -71,10 +71,6 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
       "--accept-incomplete",
       "with evidence of a chain or a conversation: accept that it lacks causes or contexts",
     )
-    .option(
-      "--ignore-page",
-      "with evidence of a conversation: accept a file whose page differs from its entries",
-    )
     .option("--node", "verify the node's log of logs on the server")
     .option(
       "--data <DIR>",
@@ -125,18 +121,20 @@ type VerifyChoice =
   | { readonly kind: "data"; readonly directory: string }
   | { readonly kind: "database"; readonly url: string };
 
-export interface EvidenceChoice {
-  readonly kind: "evidence";
-  readonly file: string;
-  /** Values of --key; at least one without a policy. */
-  readonly keys: readonly string[];
+interface EvidenceFlags {
   readonly payload?: string;
   readonly policy?: string;
   readonly acceptGeneration?: GenerationFlag;
   readonly requireCosignedContext?: boolean;
   readonly timestampCa?: string;
   readonly acceptIncomplete?: boolean;
-  readonly ignorePage?: boolean;
+}
+
+export interface EvidenceChoice extends EvidenceFlags {
+  readonly kind: "evidence";
+  readonly file: string;
+  /** Values of --key; at least one without a policy. */
+  readonly keys: readonly string[];
 }
 
 export interface CheckpointsChoice {
@@ -149,15 +147,8 @@ export interface CheckpointsChoice {
 }
 
 /** The options of `verify` that say what it is to check. */
-export interface VerifyFlags {
+export interface VerifyFlags extends EvidenceFlags {
   readonly key?: readonly string[];
-  readonly payload?: string;
-  readonly policy?: string;
-  readonly acceptGeneration?: GenerationFlag;
-  readonly requireCosignedContext?: boolean;
-  readonly timestampCa?: string;
-  readonly acceptIncomplete?: boolean;
-  readonly ignorePage?: boolean;
   readonly file?: boolean;
   readonly context?: boolean;
   readonly node?: boolean;
@@ -211,16 +202,8 @@ function checkpoints({ old, new: newer, key = [], proof, ...rest }: VerifyFlags)
 }
 
 async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<VerifyChoice> {
-  const {
-    key = [],
-    payload,
-    policy,
-    acceptGeneration,
-    requireCosignedContext,
-    timestampCa,
-    file,
-    context,
-  } = flags;
+  const { key = [], file, context, ...others } = flags;
+  const { payload, policy, timestampCa } = others;
   if (file && context) throw new UsageError("--file and --context exclude each other");
   if (target === "") throw new UsageError("FILE or CTX is empty");
   // Only evidence is checked with keys or compared with a payload.
@@ -243,38 +226,13 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
   }
   if (target === "-" && payload === "-")
     throw new UsageError("only one of FILE and --payload can be standard input");
-  return {
-    kind: "evidence",
-    file: target,
-    keys: key,
-    ...defined({
-      payload,
-      policy,
-      acceptGeneration,
-      requireCosignedContext,
-      timestampCa,
-      acceptIncomplete: flags.acceptIncomplete,
-      ignorePage: flags.ignorePage,
-    }),
-  };
+  return { ...others, kind: "evidence", file: target, keys: key };
 }
 
-function refuseEvidenceOptions({
-  key = [],
-  payload,
-  policy,
-  timestampCa,
-  acceptIncomplete,
-  ignorePage,
-}: VerifyFlags): void {
+function refuseEvidenceOptions({ key = [], payload, policy, timestampCa, acceptIncomplete }: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
-  for (const [flag, value] of Object.entries({
-    payload,
-    policy,
-    "timestamp-ca": timestampCa,
-    "accept-incomplete": acceptIncomplete,
-    "ignore-page": ignorePage,
-  }))
+  const flags = { payload, policy, "timestamp-ca": timestampCa, "accept-incomplete": acceptIncomplete };
+  for (const [flag, value] of Object.entries(flags))
     if (value !== undefined) throw new UsageError(`--${flag} belongs to evidence`);
 }
 

@@ -32,6 +32,8 @@ export interface ContextLines {
 export interface ConversationFile {
   /** All that a browser shows. */
   readonly page: string;
+  /** The `pageVersion` of the program that drew the page. */
+  readonly version: number;
   /** The main context is the first. */
   readonly contexts: readonly ContextLines[];
 }
@@ -56,7 +58,7 @@ export function checkFileLimit(unit: keyof typeof fileLimits, count: number): vo
   });
 }
 
-export function formatConversationFile({ page, contexts }: ConversationFile): string {
+export function formatConversationFile({ page, version, contexts }: ConversationFile): string {
   const lines = contexts.flatMap(({ evidence, entries }) => [
     `context ${bytesField(encodeUtf8(evidence))}`,
     ...entries.map((line) =>
@@ -65,7 +67,7 @@ export function formatConversationFile({ page, contexts }: ConversationFile): st
         : `entry ${bytesField(line.record)} ${bytesField(line.payload)}`,
     ),
   ]);
-  const text = `${page}${blockStart}${header}\n${lines.join("\n")}\n${blockEnd}\n`;
+  const text = `${page}${blockStart}${header}\npage ${version}\n${lines.join("\n")}\n${blockEnd}\n`;
   checkFileLimit("bytes", utf8Length(text));
   return text;
 }
@@ -79,28 +81,29 @@ export function parseConversationFile(received: string): ConversationFile {
     throw malformed("is not in this page: it is another page, was cut off, or was saved anew by a program");
   const end = text.indexOf(`\n${blockEnd}`, start);
   if (end < 0) throw malformed("is cut off");
-  const before = text.slice(0, start);
+  // A browser would show what follows the block too.
+  const page = text.slice(0, start) + text.slice(end + 1 + blockEnd.length).trim();
   const block = text.slice(start + blockStart.length, end);
-  const [first = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 2);
+  const [first = "", second = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 3);
   if (first !== header) throw malformed(`begins with ${quote(first)}, and this version reads ${header}`);
+  if (!/^page [1-9]\d{0,5}$/.test(second)) throw malformed(`has ${quote(second)} on line 2, not its page's version`);
 
   const contexts: { evidence: string; entries: EntryLine[] }[] = [];
   for (const [index, line] of lines.entries()) {
     if (/[ \t]$/.test(line)) throw malformed(changeIn(`${line}\n`) ?? "");
-    const fields = new LineFields(line, index + 2, malformed);
+    const fields = new LineFields(line, index + 3, malformed);
     const entries = contexts.at(-1)?.entries;
     if (fields.kind === "context") contexts.push({ evidence: fields.text(), entries: [] });
     else if (entries && fields.kind === "entry")
       entries.push({ record: fields.bytes(), payload: fields.bytes() });
     else if (entries && fields.kind === "erased") entries.push({ erased: fields.hash() });
-    else throw malformed(`has ${quote(line)} on line ${index + 2}, which cannot stand there`);
+    else throw malformed(`has ${quote(line)} on line ${index + 3}, which cannot stand there`);
     fields.end();
     checkFileLimit("contexts", contexts.length);
     checkFileLimit("entries", index + 1 - contexts.length);
   }
   if (contexts.length === 0) throw malformed("has no context");
-  // A browser would show what follows the block too.
-  return { page: before + text.slice(end + 1 + blockEnd.length).trim(), contexts };
+  return { page, version: Number(second.split(" ")[1]), contexts };
 }
 
 function malformed(fault: string): LedgerError {

@@ -5,6 +5,8 @@
  */
 
 import { treeOf } from "../../client/chain.ts";
+import { inBatches } from "../../client/chain-reader.ts";
+import type { MadeEvidence } from "../../client/make-evidence.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
 import { ByteWriter } from "../../core/byte-writer.ts";
@@ -18,7 +20,7 @@ import { sizeOf } from "../entry-size.ts";
 import { conversationIdOf, membersOf } from "../members.ts";
 import { checkFileLimit, type EntryLine, formatConversationFile } from "./file.ts";
 import { erasuresOf, openConversation, type ProvenConversation, type SignedContext } from "./open.ts";
-import { pageOf } from "./page.ts";
+import { pageOf, pageVersion } from "./page.ts";
 
 export interface MadeConversation extends ProvenConversation {
   /** The file. */
@@ -27,79 +29,70 @@ export interface MadeConversation extends ProvenConversation {
   readonly keys: readonly string[];
 }
 
-type Client = Pick<LedgerClient, "get" | "list" | "integrity">;
-
-interface Signed {
-  readonly made: Awaited<ReturnType<typeof twoStepEvidence>>;
-  readonly entries: readonly Entry[];
-}
-
 /** Takes any context of the conversation. A part that the caller may not read is `missing`. */
 export async function proveConversation(
-  client: Client,
+  client: Pick<LedgerClient, "get" | "list" | "integrity">,
   contextId: string,
   options: ProveOptions,
 ): Promise<MadeConversation> {
-  const signed = new Map<string, Signed>();
-  const port = signingPort(client, signed, options);
+  const { hasher, signal = new AbortController().signal } = options;
+  const onUnanswered = (nodes: readonly string[]): never => {
+    throw new Error(`${nodes.join(", ")} did not answer, and may have parts of the conversation; try again`);
+  };
+  const live = clientPort(client, { signal, onUnanswered });
+  const held = new Map<string, Entry[]>();
+  const used = { entries: 0, bytes: 0 };
+  const readOn = async (id: string, size: number): Promise<Entry[]> => {
+    const entries = held.get(id) ?? [];
+    for await (const entry of entries.length < size ? live.entries(id, BigInt(entries.length)) : []) {
+      checkFileLimit("entries", (used.entries += 1));
+      checkFileLimit("bytes", (used.bytes += (sizeOf(entry) * 4) / 3));
+      if (entries.push(entry) === size) break;
+    }
+    held.set(id, entries);
+    return entries;
+  };
+  const port: ConversationPort = {
+    ...live,
+    async *entries(id, after) {
+      yield* (held.get(id) ?? (await readOn(id, Infinity))).slice(Number(after));
+    },
+  };
   const id = await conversationIdOf(port, contextId);
   if (id === undefined)
     throw new Error(
       `${quote(contextId)} is not a conversation, or all of it is erased; "converge-ledger conversations" lists them`,
     );
-  const members = await membersOf(port, id, { marksWithheld: true });
-  const included = members.flatMap((member) => signed.get(member.contextId) ?? []);
-  const contexts = included.map((each) => linesOf(each, options.hasher));
-  const proven = await openConversation(contexts, options.hasher);
-  const text = formatConversationFile({ page: pageOf(proven), contexts });
-  return { ...proven, text, keys: [...new Set(included.flatMap(({ made }) => made.keys))] };
-}
-
-/** Has each context signed when it is first read, and ends it at the signed size. So members follow from signed entries alone. */
-function signingPort(client: Client, signed: Map<string, Signed>, options: ProveOptions): ConversationPort {
-  const { signal = new AbortController().signal } = options;
-  const onUnanswered = (nodes: readonly string[]): never => {
-    throw new Error(`${nodes.join(", ")} did not answer, and may have parts of the conversation; try again`);
+  const signed = new Map<string, SignedContext & MadeEvidence>();
+  const sign = async (member: string): Promise<void> => {
+    const last = { contextId: member, sequence: held.get(member)?.at(-1)?.sequence ?? 0n };
+    const made = await twoStepEvidence({ client, signal }, last, options);
+    const entries = linesOf(member, await readOn(member, treeOf(made.proven).size), hasher);
+    signed.set(member, { ...made, evidence: made.text, entries });
   };
-  const live = clientPort(client, { signal, onUnanswered });
-  const used = { entries: 0, bytes: 0 };
-  const readOn = async (contextId: string, entries: Entry[], size: number): Promise<void> => {
-    for await (const entry of live.entries(contextId, BigInt(entries.length))) {
-      checkFileLimit("entries", (used.entries += 1));
-      checkFileLimit("bytes", (used.bytes += (sizeOf(entry) * 4) / 3));
-      if (entries.push(entry) === size) return;
+  // A context may grow until it is signed, and then name further members.
+  for (;;) {
+    const members = await membersOf(port, id, { marksWithheld: true });
+    const ids = members.map((member) => member.contextId).filter((each) => held.get(each)?.length);
+    checkFileLimit("contexts", ids.length);
+    const contexts = ids.flatMap((each) => signed.get(each) ?? []);
+    if (contexts.length === ids.length) {
+      const proven = await openConversation(contexts, hasher);
+      const text = formatConversationFile({ page: pageOf(proven), version: pageVersion, contexts });
+      return { ...proven, text, keys: [...new Set(contexts.flatMap(({ keys }) => keys))] };
     }
-  };
-  const sign = async (contextId: string): Promise<readonly Entry[]> => {
-    const entries: Entry[] = [];
-    await readOn(contextId, entries, Infinity);
-    const last = entries.at(-1);
-    if (last === undefined) return entries;
-    checkFileLimit("contexts", signed.size + 1);
-    const made = await twoStepEvidence({ client, signal }, { contextId, sequence: last.sequence }, options);
-    const { size } = treeOf(made.proven);
-    if (size > entries.length) await readOn(contextId, entries, size);
-    signed.set(contextId, { made, entries });
-    return entries;
-  };
-  return {
-    contexts: (prefix) => live.contexts(prefix),
-    async *entries(contextId, after) {
-      yield* (signed.get(contextId)?.entries ?? (await sign(contextId))).slice(Number(after));
-    },
-  };
+    await inBatches([...new Set(ids).difference(signed)], sign);
+  }
 }
 
 /** Leaves out the contents of erased entries too that the server has not removed yet. */
-function linesOf({ made: { text, proven }, entries }: Signed, hasher: Hasher): SignedContext {
-  const { contextId } = proven.subject.record;
+function linesOf(contextId: string, entries: readonly Entry[], hasher: Hasher): EntryLine[] {
   const erasures = erasuresOf(entries);
-  const lines = entries.map((entry, index): EntryLine => {
+  return entries.map((entry, index) => {
     if ((entry.erased ?? erasures[index]) !== undefined) return { erased: entry.contentHash };
     const metadata = sortMetadata(Object.entries(entry.metadata));
     const writer = new ByteWriter(512);
     writeRecord(writer, contextId, { ...entry, sequence: index + 1, metadata }, hasher.sha256(entry.payload));
     return { record: writer.copy(), payload: entry.payload };
   });
-  return { evidence: text, entries: lines, proven };
 }

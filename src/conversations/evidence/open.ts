@@ -15,6 +15,7 @@ import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
+import type { ConversationMessage } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
 import { leafHash, parseEvidence, payloadFault } from "../../proofs/tlog/evidence.ts";
 import { parseEntryRecord } from "../../proofs/tlog/records.ts";
@@ -23,18 +24,12 @@ import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import type { Conversation, ConversationPort } from "../conversation.ts";
 import { readTrace } from "../members.ts";
 import { readConversation } from "../read-conversation.ts";
+import { transcriptMessages } from "../transcript.ts";
 import type { ContextLines } from "./file.ts";
 
 export interface SignedContext extends ContextLines {
   /** What `evidence` proves. */
   readonly proven: ProvenEvidence;
-}
-
-/** Erased entries in a row, both ends inclusive. */
-export interface Gap {
-  readonly from: number;
-  to: number;
-  readonly erasure: RecordedErasure;
 }
 
 export interface ProvenContext {
@@ -44,11 +39,14 @@ export interface ProvenContext {
   /** The names on all signatures of its checkpoint, verified or not. */
   readonly signatures: readonly string[];
   readonly entries: readonly Entry[];
-  readonly gaps: readonly Gap[];
+  /** For each entry, the erasure that covers it. */
+  readonly erasures: readonly (RecordedErasure | undefined)[];
 }
 
 export interface ProvenConversation {
   readonly conversation: Conversation;
+  /** As `show` has them: each result beside its call, and gaps for erased entries. */
+  readonly messages: readonly ConversationMessage[];
   /** In the order of the members. */
   readonly contexts: readonly ProvenContext[];
   /** The contexts that proven entries name, and that the file lacks. */
@@ -76,14 +74,18 @@ export async function openConversation(
   const contexts = new Set(conversation.members.flatMap(({ contextId }) => opened.get(contextId) ?? []));
   for (const context of opened.values())
     if (!contexts.has(context)) throw mismatch("member", context.contextId, `is no part of ${quote(id)}`);
-  return { conversation, contexts: [...contexts], missing: [...missing] };
+  const messages = [...(await transcriptMessages(port, conversation))];
+  return { conversation, messages, contexts: [...contexts], missing: [...missing] };
 }
 
 function portOver(contexts: ReadonlyMap<string, ProvenContext>, missing: Set<string>): ConversationPort {
+  const [main = ""] = contexts.keys();
   const ids = [...contexts.keys()].toSorted(compareCodePoints);
   return {
     async *entries(contextId, after, isProbe = false) {
-      if (!isProbe && !contexts.has(contextId)) missing.add(contextId);
+      // The id of a subagent names its session.
+      const isNamed = !isProbe || main.startsWith(`${contextId}/`);
+      if (isNamed && !contexts.has(contextId)) missing.add(contextId);
       yield* contexts.get(contextId)?.entries.slice(Number(after)) ?? [];
     },
     async *contexts(prefix) {
@@ -111,22 +113,18 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
   const leaves = packHashes(entries.map(({ contentHash }) => contentHash));
   if (!sameBytes(frontierRoot(hasher.extend(emptyFrontier, leaves, "rfc6962"), "rfc6962", hasher), root))
     throw mismatch("entries", contextId, "was signed with other entries, or with another order");
-  const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
-  return { contextId, proven, root, signatures, entries, gaps: gapsOf(contextId, entries) };
-}
-
-/** An entry counts as erased only if a proven erasure record says so: anybody can replace an entry with its hash. */
-function gapsOf(contextId: string, entries: readonly Entry[]): Gap[] {
-  const gaps: Gap[] = [];
-  for (const [index, erasure] of erasuresOf(entries).entries()) {
-    if (entries[index]?.erased === undefined) continue;
+  const erasures = erasuresOf(entries);
+  for (const [index, entry] of entries.entries()) {
+    if (entry.erased === undefined) continue;
+    // Anybody can replace an entry with its hash.
+    const erasure = erasures[index];
     if (erasure === undefined)
       throw mismatch("erasure", contextId, `lacks entry ${index + 1}, and has no record of its erasure`);
-    const last = gaps.at(-1);
-    if (last?.erasure === erasure && last.to === index) last.to += 1;
-    else gaps.push({ from: index + 1, to: index + 1, erasure });
+    // The only proven time for a gap, which places it among the messages of other contexts.
+    entry.appendedAtNs = erasure.lastAtNs;
   }
-  return gaps;
+  const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
+  return { contextId, proven, root, signatures, entries, erasures };
 }
 
 /** Returns for each entry of a context the erasure that covers it, if there is one. None covers an erasure record. */

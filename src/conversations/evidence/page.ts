@@ -1,15 +1,19 @@
 /**
  * The page of an evidence file. It depends on the proven bytes alone, not on keys, a clock or a locale: a verifier draws it again
- * and compares. So after any change here, or in what a reader returns, earlier files verify only with `--ignore-page`.
+ * and compares.
  *
  * @module
  */
 
 import { hex } from "../../core/hex.ts";
+import type { Member } from "../conversation.ts";
 import type { MemberRole } from "../formats/format.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext, ProvenConversation } from "./open.ts";
 import { quoted, timeOf, transcriptOf } from "./transcript.ts";
+
+/** Raise it after each release: any change here or in a reader may change a page, and earlier files must stay valid. */
+export const pageVersion = 1;
 
 const policy =
   "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -103,40 +107,16 @@ export function caveatsOf({
 
 /** Returns all that the page and a check both show. `unproven` are further phrases for that list. */
 export function recordOf(proven: ProvenConversation, unproven: readonly string[] = []): Markup[] {
-  const {
-    conversation: { id, user, members },
-    contexts,
-    missing,
-  } = proven;
+  const { conversation, contexts, missing } = proven;
+  const { id, user } = conversation;
   const records = contexts.reduce((sum, { entries }) => sum + entries.length, 0);
-  const newestNs = contexts.reduce(
-    (newest, context) => (lastTimeOf(context) > newest ? lastTimeOf(context) : newest),
-    0n,
-  );
-  const membersById = new Map(members.map((member) => [member.contextId, member]));
-  const partOf = (context: ProvenContext, at: number): Markup => {
-    const { role = "main", sharedWith = [] } = membersById.get(context.contextId) ?? {};
-    return element(
-      "section.part",
-      element(
-        "h3",
-        element("b", `Part ${at + 1}: ${roleWords[role]}`),
-        " · ",
-        element("bdi", context.contextId),
-      ),
-      sharedWith.length > 0 &&
-        element(
-          "p",
-          "It also has records of",
-          sharedWith.map((other) => [" ", quoted(other)]),
-        ),
-      signaturesOf(context),
-    );
-  };
+  const newestNs = contexts.map(lastTimeOf).reduce((newest, ns) => (ns > newest ? ns : newest));
+  const members = new Map(conversation.members.map((member) => [member.contextId, member]));
   const limits = [
     "that what was said is true, who was at the keyboard, or that the application stored everything",
-    "that nothing was added later: each part ends with the record that is named below, and an older signature looks the same",
+    "that nothing was added later: each part ends with the record that is named below. A part with an older signature looks the same, and may lack messages from the middle of the conversation",
     "that there is no further part, such as the work of a subordinate agent, which no record here names",
+    "a further signature or a timestamp that is named below, unless the check confirms it: anyone can add one",
     "the times, which come from the clocks of the application and the operator",
     ...unproven,
   ];
@@ -151,61 +131,46 @@ export function recordOf(proven: ProvenConversation, unproven: readonly string[]
     ),
     ...transcriptOf(proven),
     element("h2", "What this does not prove"),
-    element(
-      "ul",
-      limits.map((phrase) => element("li", phrase)),
-    ),
+    element("ul", ...limits.map((phrase) => element("li", phrase))),
     element("h2", "Parts and signatures"),
     element(
       "p",
       `The file holds ${counted(records, "record")} in ${counted(contexts.length, "part")}. Besides the messages, they may have instructions to the model and the state of the application.`,
     ),
-    ...contexts.map(partOf),
-    ...missing.map((contextId) =>
-      element(
-        "section.gap",
-        element("h3", element("b", "Not in this file"), " · ", element("bdi", contextId)),
-      ),
-    ),
+    ...contexts.map((context, at) => partOf(context, at + 1, members.get(context.contextId) as Member)),
+    ...missing.map((contextId) => element("section.gap", headingOf("Not in this file", contextId))),
   ];
 }
 
-function signaturesOf(context: ProvenContext): Child {
-  const {
-    entries,
-    root,
-    signatures,
-    proven: { stamp, generation, signers },
-  } = context;
+function partOf(context: ProvenContext, number: number, { role, sharedWith }: Member): Markup {
+  const { contextId, entries, root, signatures, proven } = context;
+  const { stamp, generation, signers } = proven;
   // The name is that of the log, whichever of its keys the reader has.
   const operator = `${signers[0]?.name}+`;
-  return [
-    element(
-      "p",
-      `Records 1 to ${entries.length}, the last stored on ${timeOf(lastTimeOf(context))}. Fingerprint: `,
-      element("code", hex(root)),
-    ),
-    signatures.map((name) =>
-      element(
-        "p",
-        name.startsWith(operator) ? "Operator's signature: " : "Further signature, as of a witness: ",
-        element("code", name),
-      ),
-    ),
-    stamp &&
-      element("p", `Timestamp of an authority: ${timeOf(BigInt(Math.trunc(stamp.timeMs)) * 1_000_000n)}`),
+  const paragraphs: Child[] = [
+    sharedWith.length > 0 && ["It also has records of", sharedWith.map((other) => [" ", quoted(other)])],
+    `Records 1 to ${entries.length}, the last stored on ${timeOf(lastTimeOf(context))}.`,
+    ["Fingerprint: ", element("code", hex(root))],
+    ...signatures.map((name) => [
+      name.startsWith(operator) ? "Operator's signature: " : "Further signature, as of a witness: ",
+      element("code", name),
+    ]),
+    stamp && `Timestamp of an authority: ${timeOf(BigInt(Math.trunc(stamp.timeMs)) * 1_000_000n)}`,
     generation > 1 &&
-      element(
-        "p",
-        `This part began again, as after a restore (generation ${generation}). Earlier records may be lost.`,
-      ),
+      `This part began again, as after a restore (generation ${generation}). Earlier records may be lost.`,
   ];
+  const heading = headingOf(`Part ${number}: ${roleWords[role]}`, contextId);
+  return element("section.part", heading, ...paragraphs.map((each) => each && element("p", each)));
+}
+
+function headingOf(title: string, contextId: string): Markup {
+  return element("h3", element("b", title), " · ", element("bdi", contextId));
 }
 
 function lastTimeOf({ entries }: ProvenContext): bigint {
   return entries.at(-1)?.appendedAtNs ?? 0n;
 }
 
-export function counted(count: number, noun: string): string {
+function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

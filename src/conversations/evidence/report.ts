@@ -16,9 +16,16 @@ export interface Report {
   readonly record: Markup;
 }
 
+const pageWords = {
+  same: ["", "The page that the file shows in a browser says the same."],
+  differs: ["The file's page differs. ", "It was edited, or saved anew by a program."],
+  earlier: ["Records verified, page not checked. ", "The file says that an earlier version has drawn it."],
+  later: ["The file's page differs. ", "The file says that a later version has drawn it."],
+} as const;
+
 /** `trustsStamps` if the authority of each timestamp was checked. Of witnesses and stamps only what holds for every context counts. */
 export function reportOf(verified: VerifiedConversation, trustsStamps: boolean): Report {
-  const { contexts, missing, isPageIntact } = verified;
+  const { contexts, missing, page } = verified;
   const evidence = contexts.map(({ proven }) => proven);
   const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
   const isTrusted = trustsStamps && timeMs !== Infinity;
@@ -37,19 +44,18 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
   for (const name of evidence.flatMap(({ unknown }) => unknown))
     notShown.add(`the signature of ${name}, whose key was not given`);
   const signers = new Set(evidence.flatMap((each) => each.signers.map(signerName)));
-  const faults = [missing.length > 0 && "Incomplete. ", !isPageIntact && "The file's page differs. "];
+  const [heading, explanation] = pageWords[page];
   const verdict = element(
     "section.verdict",
     element(
       "p",
-      element("b", faults.some(Boolean) ? faults : "Verified. "),
-      `The records below are exactly those that were signed with your key (${[...signers].join(", ")}).`,
+      element("b", `${missing.length > 0 ? "Incomplete. " : ""}${heading}` || "Verified. "),
+      `Each record below was signed with your key (${[...signers].join(", ")}).`,
     ),
     element(
       "p",
-      isPageIntact
-        ? "The page that the file shows in a browser says the same."
-        : "Only the conversation below counts. The page that the file shows in a browser is not the one that its records give: it was edited, saved anew by a program, or made by another version.",
+      page !== "same" && "The page that the file shows in a browser does not count: only the conversation below does. ",
+      explanation,
     ),
     caveatsOf(verified),
     shown?.map((sentence) => element("p", `Also checked: ${sentence}.`)),

@@ -4,12 +4,10 @@
  * @module
  */
 
-import { type Json, membersOf, textOf } from "../../core/json-view.ts";
-import type { PlacedMessage } from "../conversation.ts";
-import type { Attachment, Message, Part, ToolResult } from "../message.ts";
-import { type Turn, turnsOf } from "../turns.ts";
+import type { RecordedErasure } from "../../core/erasure.ts";
+import type { ConversationMessage, MessagePart } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { type Child, element, type Markup } from "./markup.ts";
-import type { Gap, ProvenConversation } from "./open.ts";
+import type { ProvenContext, ProvenConversation } from "./open.ts";
 
 const speakers = new Map([
   ["user", "User"],
@@ -17,64 +15,52 @@ const speakers = new Map([
   ["system", "System"],
   ["tool", "Tool"],
 ]);
-const droppedWords = {
+const droppedWords: Readonly<Record<string, string>> = {
   removed: "The application later removed this message from its history.",
   branch: "The application later went on from an earlier point, without this message.",
-} as const;
+};
+/** For each kind of part, and for the same if it has failed. */
+const labels: Readonly<Record<string, readonly string[]>> = {
+  call: ["Calls the tool"],
+  result: ["Result of the tool", "Failure of the tool"],
+  notice: ["An event", "A failure"],
+  reasoning: ["The model's reasoning"],
+  data: ["Data"],
+  file: ["An attachment"],
+};
 
-/** A gap stands before the next message of its context, or of a later trace; otherwise at the end. */
-export function transcriptOf({ conversation, contexts }: ProvenConversation): Markup[] {
-  const parts = new Map(contexts.map(({ contextId }, at) => [contextId, at]));
-  const waiting = contexts.map(({ gaps }) => gaps.toReversed());
-  const drawn: Markup[] = [];
-  const drawGaps = (at: number, before = Infinity): void => {
-    const gaps = waiting[at] ?? [];
-    for (let gap = gaps.at(-1); gap !== undefined && gap.from < before; gaps.pop(), gap = gaps.at(-1))
-      drawn.push(gapOf(gap, at));
-  };
-  const partOf = (message: Message): number => parts.get((message as PlacedMessage).contextId) ?? 0;
-  const placeOf = (message: Message): string => `part ${partOf(message) + 1}, record ${message.sequence}`;
-  let done = 0;
-  for (const [index, turn] of turnsOf(conversation.messages).entries()) {
-    const at = partOf(turn.message);
-    if (conversation.source === "otel") for (; done < at; done += 1) drawGaps(done);
-    drawGaps(at, Number(turn.message.sequence));
-    drawn.push(turnOf(turn, index + 1, placeOf));
-  }
-  for (; done < contexts.length; done += 1) drawGaps(done);
-  return drawn;
+type PlaceOf = (of: Pick<ConversationMessage, "contextId" | "sequence">) => string;
+
+export function transcriptOf({ messages, contexts }: ProvenConversation): Markup[] {
+  const numbers = new Map(contexts.map(({ contextId }, at) => [contextId, at + 1]));
+  const placeOf: PlaceOf = ({ contextId, sequence }) => `part ${numbers.get(contextId)}, record ${sequence}`;
+  let count = 0;
+  return messages.map((message) => {
+    const number = numbers.get(message.contextId) ?? 1;
+    return message.parts[0]?.kind === "gap"
+      ? gapOf(contexts[number - 1] as ProvenContext, number, Number(message.sequence))
+      : messageOf(message, (count += 1), placeOf);
+  });
 }
 
-function gapOf({ from, to, erasure: { erasedAtNs, by, reason } }: Gap, at: number): Markup {
-  const records =
-    from === to ? `Record ${from} of part ${at + 1} was` : `Records ${from} to ${to} of part ${at + 1} were`;
-  return element(
-    "section.gap",
-    element("h3", element("b", "Erased")),
-    element("p", `${records} erased on ${timeOf(erasedAtNs)} by `, quoted(by), "."),
-    reason && element("p", "The reason given: ", quoted(reason)),
-  );
+function gapOf({ entries, erasures }: ProvenContext, number: number, first: number): Markup {
+  const covering = new Set<RecordedErasure | undefined>();
+  for (let at = first - 1; entries[at]?.erased !== undefined; at += 1) covering.add(erasures[at]);
+  const sentences = ({ from, to, erasedAtNs, by, reason }: RecordedErasure): Child => {
+    const records =
+      from === to ? `Record ${from} of part ${number} was` : `Records ${from} to ${to} of part ${number} were`;
+    return [
+      element("p", `${records} erased on ${timeOf(erasedAtNs)} by `, quoted(by), "."),
+      reason && element("p", "The reason given: ", quoted(reason)),
+    ];
+  };
+  const heading = element("h3", element("b", "Erased"));
+  return element("section.gap", heading, ...Array.from(covering, (erasure) => erasure && sentences(erasure)));
 }
 
-function turnOf({ message, parts, answers }: Turn, number: number, placeOf: (of: Message) => string): Markup {
-  const { role, agent, model, timeNs, dropped } = message;
-  const facts = [
-    agent && ["within ", quoted(agent)],
-    timeNs !== undefined && timeOf(timeNs),
-    model && element("bdi", model),
-  ];
-  const drawPart = (part: Part): Child => {
-    if (part.kind !== "call") return contentOf(part);
-    const answer = answers.get(part);
-    return element(
-      answer?.result.isError ? "div.tool failed" : "div.tool",
-      element("p.label", "Calls the tool ", quoted(part.name), " with:"),
-      valueOf(part.arguments),
-      answer
-        ? resultOf(answer.result, ` (${placeOf(answer.message)})`)
-        : element("p.label", "No result is recorded."),
-    );
-  };
+function messageOf(message: ConversationMessage, number: number, placeOf: PlaceOf): Markup {
+  const { role, agent, model, timeNs, dropped, parts } = message;
+  const facts = [agent && ["within ", quoted(agent)], timeNs > 0n && timeOf(timeNs), model && element("bdi", model)];
   return element(
     role === "user" ? "section.said asks" : "section.said",
     element(
@@ -83,62 +69,34 @@ function turnOf({ message, parts, answers }: Turn, number: number, placeOf: (of:
       [...facts, placeOf(message)].map((fact) => fact && [" · ", fact]),
     ),
     dropped && element("p.label", element("b", droppedWords[dropped])),
-    parts.map(drawPart),
+    parts.map((part) => partOf(part, placeOf)),
   );
 }
 
-function contentOf(part: Exclude<Part, { kind: "call" }>): Child {
-  switch (part.kind) {
-    case "text":
-      return element("pre", part.text);
-    case "reasoning":
-      return [element("p.label", "The model's reasoning:"), element("pre", part.text)];
-    case "notice":
-      return [element("p.label", part.isError ? "A failure:" : "An event:"), element("pre", part.text)];
-    case "data":
-      return [element("p.label", "Data ", quoted(part.label), ":"), valueOf(part.value)];
-    case "result":
-      return element(
-        part.isError ? "div.tool failed" : "div.tool",
-        resultOf(part, part.name && [" ", quoted(part.name)]),
-      );
-    case "file":
-      return attachmentOf(part);
-  }
+function partOf({ kind, name, text, failed, result }: MessagePart, placeOf: PlaceOf): Child {
+  if (kind === "text") return element("pre", text);
+  const label = labelOf(kind, failed, name && quoted(name));
+  if (kind === "file") return [label, attachmentOf(text)];
+  const own = [label, element(kind === "reasoning" || kind === "notice" ? "pre" : "pre.value", text)];
+  if (kind !== "call" && kind !== "result") return own;
+  const outcome = result
+    ? [labelOf("result", failed, `(${placeOf(result)})`), element("pre.value", result.text)]
+    : element("p.label", "No result is recorded.");
+  return element(failed ? "div.tool failed" : "div.tool", own, kind === "call" && outcome);
 }
 
-function resultOf({ isError, value }: ToolResult, note: Child): Child {
-  const outcome = isError ? element("b", "Failure of the tool") : "Result of the tool";
-  return [element("p.label", outcome, note, ":"), valueOf(value)];
-}
-
-/** An object has a line for each field. Strings in it keep their quotes, so that none can pass for a field. */
-function valueOf(json: Json): Markup {
-  const [members] = membersOf(json, 0, Infinity);
-  const decoder = new TextDecoder();
-  const lines = members.flatMap(([name, value]) =>
-    name === undefined ? [] : `${decoder.decode(name)}: ${decoder.decode(value)}`,
-  );
-  return element("pre.value", lines.length > 0 ? lines.join("\n") : textOf(json));
+function labelOf(kind: string, failed: boolean, note: Child): Markup {
+  const [usual, failure] = labels[kind] ?? [kind];
+  return element("p.label", failed && failure ? element("b", failure) : usual, note && [" ", note], ":");
 }
 
 /** Only a picture whose bytes are in the message is shown. An address stays text. */
-function attachmentOf({ name, mediaType = "", url = "", base64 }: Attachment): Child {
-  const src = base64 === undefined ? url : `data:${mediaType};base64,${base64}`;
-  const isHeld = src.startsWith("data:");
-  const isPicture = /^data:image\/(?:png|jpeg|gif|webp);base64,/.test(src);
-  const where = isHeld ? "its contents are in the evidence" : "its contents are not in this file";
-  return [
-    element(
-      "p.label",
-      "An attachment",
-      [name, mediaType].map((fact) => fact && [" ", quoted(fact)]),
-      `; ${where}.`,
-    ),
-    !isHeld && url && element("pre.value", url),
-    isPicture &&
-      !/[^\w+/=:;,-]/.test(src) && { ...element("img"), attributes: { src, alt: "The attached picture" } },
-  ];
+function attachmentOf(src: string): Child {
+  if (!src.startsWith("data:"))
+    return [element("pre.value", src), element("p.label", "Its contents are not in this file.")];
+  return /^data:image\/(?:png|jpeg|gif|webp);base64,/.test(src) && !/[^\w+/=:;,-]/.test(src)
+    ? { ...element("img"), attributes: { src, alt: "The attached picture" } }
+    : element("p.label", "Its contents are in the evidence, and cannot be shown here.");
 }
 
 export function quoted(text: string): Child {

@@ -93,7 +93,6 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
 
       await using tab = await open(`${url}/console/c/session`);
       const { page } = tab;
-      await page.getByText("Evidence for an outsider").click();
       const saving = page.waitForEvent("download");
       await page.getByRole("button", { name: "Save as evidence" }).click();
       const path = `${folder}/chat.html`;
