@@ -15,6 +15,9 @@ import type { TranscriptState } from "./transcript.ts";
 const callsPerPoll = 5;
 const newestPolled = 2;
 const olderPolled = 4;
+/** Each reading parses all traces, so a long conversation lets one call pass for this many of them. */
+const tracesPerSkippedCall = 50;
+const sliceMs = 20;
 
 export class TracedTranscript {
   readonly state = signal<TranscriptState | undefined>(undefined);
@@ -31,10 +34,11 @@ export class TracedTranscript {
 
   /** `latest` is the size of the conversation's own context. Calls must not overlap. */
   async update(latest: bigint, isInDoubt = false): Promise<void> {
-    const isDue = isInDoubt || latest !== this.state.peek()?.through || ++this.#idleCalls >= callsPerPoll;
-    if (!isDue) return;
-    this.#idleCalls = 0;
     const before = this.state.peek();
+    const skipped = Math.floor((before?.traced?.members.length ?? 0) / tracesPerSkippedCall);
+    const isDue = ++this.#idleCalls >= (latest === before?.through ? Math.max(callsPerPoll, skipped) : skipped);
+    if (!isDue && !isInDoubt) return;
+    this.#idleCalls = 0;
     for (const contextId of this.#polled())
       if (await this.#held.hasChanged(contextId)) this.#needsReading = true;
     if (this.#needsReading) await this.#read(latest);
@@ -50,13 +54,19 @@ export class TracedTranscript {
 
   async #read(latest: bigint): Promise<void> {
     const held = this.#held;
+    let sliceEnd = performance.now() + sliceMs;
+    const pause = async (): Promise<void> => {
+      if (performance.now() < sliceEnd || globalThis.document?.hidden) return;
+      await new Promise((resume) => setTimeout(resume));
+      sliceEnd = performance.now() + sliceMs;
+    };
     const id = (await conversationIdOf(held, this.#contextId)) ?? this.#contextId;
     const {
       members = [],
       users = [],
       messages = [],
       lacksBeginning = false,
-    } = (await readConversation(held, id, { marksWithheld: true })) ?? {};
+    } = (await readConversation(held, id, { marksWithheld: true, pause })) ?? {};
     const erased = members.reduce((sum, member) => sum + member.erased, 0);
     this.#needsReading = false;
     this.state.value = {
