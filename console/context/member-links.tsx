@@ -55,7 +55,8 @@ export function useMembers(
       const mainId = (await conversationIdOf(port, contextId)) ?? contextId;
       const options = { marksWithheld: true };
       const members = await membersOf(port, contextId, options);
-      const whole = members.length > 1 && after === 0n ? await readConversation(port, contextId, options) : undefined;
+      const whole =
+        members.length > 1 && after === 0n ? await readConversation(port, contextId, options) : undefined;
       return { mainId, members, totals: whole && totalsOf(whole.messages), through };
     },
     [contextId, newest.current === undefined],

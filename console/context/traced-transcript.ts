@@ -36,7 +36,8 @@ export class TracedTranscript {
   async update(latest: bigint, isInDoubt = false): Promise<void> {
     const before = this.state.peek();
     const skipped = Math.floor((before?.traced?.members.length ?? 0) / tracesPerSkippedCall);
-    const isDue = ++this.#idleCalls >= (latest === before?.through ? Math.max(callsPerPoll, skipped) : skipped);
+    const isDue =
+      ++this.#idleCalls >= (latest === before?.through ? Math.max(callsPerPoll, skipped) : skipped);
     if (!isDue && !isInDoubt) return;
     this.#idleCalls = 0;
     for (const contextId of this.#polled())

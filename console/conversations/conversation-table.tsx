@@ -27,7 +27,9 @@ export function ConversationTable({ of, query }: TableProps): JSX.Element {
   const row = (summary: ConversationSummary): JSX.Element => {
     const { id, source, user, firstQuestion, turns, failures, updated, erasedEntries, problem } = summary;
     const tokens = summary.inputTokens + summary.outputTokens;
-    const twin = named.get(nameOf(summary))?.find((other) => (other.source === "otel") !== (source === "otel"));
+    const twin = named
+      .get(nameOf(summary))
+      ?.find((other) => (other.source === "otel") !== (source === "otel"));
     return (
       <tr key={id} class={failures > 0 ? "failed-trace" : ""}>
         <th scope="row">

@@ -9,7 +9,11 @@ import { noWebCrypto } from "./trusted-key.tsx";
 export function ConversationEvidence({ id }: { readonly id: string }): JSX.Element {
   return (
     <div class="conversation-evidence">
-      <SaveEvidence label="Save as evidence" name={fileName(`${id}.html`)} make={(attempt) => madeFile(id, attempt)}>
+      <SaveEvidence
+        label="Save as evidence"
+        name={fileName(`${id}.html`)}
+        make={(attempt) => madeFile(id, attempt)}
+      >
         One file for an outsider
       </SaveEvidence>
     </div>

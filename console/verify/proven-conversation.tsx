@@ -11,7 +11,9 @@ export function ConversationSummary({ verdict }: { readonly verdict: Conversatio
       : (["warn", "page not checked"] as const);
   return (
     <div class="card page">
-      <p><Badge tone={tone}>{label}</Badge></p>
+      <p>
+        <Badge tone={tone}>{label}</Badge>
+      </p>
       <div class="record">{drawn(verdict.report.verdict)}</div>
     </div>
   );

@@ -3,7 +3,11 @@ import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.t
 import { readFailure } from "../../src/client/failure.ts";
 import { fileLimits, isPage } from "../../src/conversations/evidence/file.ts";
 import { type Report, reportOf } from "../../src/conversations/evidence/report.ts";
-import { refusalOf, type VerifiedConversation, verifyConversation } from "../../src/conversations/evidence/verify.ts";
+import {
+  refusalOf,
+  type VerifiedConversation,
+  verifyConversation,
+} from "../../src/conversations/evidence/verify.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";

@@ -54,7 +54,11 @@ export async function recordVerifications(
   for (const command of commands) {
     const args = ["verify", ...command, "--json"];
     // Later versions may draw and word a conversation differently.
-    const { page: _page, text: _text, ...output } = JSON.parse(await release.runIn(folder, args)) as Record<string, unknown>;
+    const {
+      page: _page,
+      text: _text,
+      ...output
+    } = JSON.parse(await release.runIn(folder, args)) as Record<string, unknown>;
     verifications.push({ args, output });
   }
   await writeJson(`${folder}/commands.json`, verifications);

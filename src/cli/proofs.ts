@@ -8,6 +8,7 @@ import type { ProvenEvidence } from "../client/evidence.ts";
 import { readCheckpoint } from "../client/growth.ts";
 import { entryName, evidenceOf } from "../client/make-evidence.ts";
 import { chosenEvidence } from "../client/prove-entry.ts";
+import type { ProveOptions } from "../client/when-cosigned.ts";
 import { defined } from "../core/defined.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
@@ -35,11 +36,8 @@ export async function signedCheckpoint(
   return { text, summary, facts: schemas.jsonOf(withoutText), field: "checkpoint" };
 }
 
-/** Whose signatures evidence of an entry is to have. */
-export interface WitnessChoice {
-  readonly unwitnessed?: boolean;
-  readonly cosignContext?: boolean;
-}
+/** Whose signatures evidence is to have. */
+export type WitnessChoice = Pick<ProveOptions, "unwitnessed" | "cosignContext">;
 
 /** Asks the server for a proof, and verifies it. */
 export async function prove(

@@ -51,7 +51,8 @@ export async function verifyEvidenceFile(
   const options = { ...choices, keys: given, hasher, json, ...defined({ payload: content, policy }) };
   const timeOf = (each: ProvenEvidence): SignedTime | undefined => signedTime(each, roots);
   if (isChain(text)) return await printChain(io, text, options, timeOf);
-  if (isPage(text)) return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timeOf);
+  if (isPage(text))
+    return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timeOf);
   const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
   const signed = await verifyEvidence(text, { ...options, keys: keyTextsFor([origin], given, hasher) });
   // Programs that read the output for evidence in one step get no lines that they do not know.

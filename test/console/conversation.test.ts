@@ -141,7 +141,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
         id,
         readRecording(name).entries.map(({ key, payload, metadata }) => ({ key, payload, metadata })),
       );
-    await Promise.all(Array.from({ length: 24 }, (_, at) => client.append(`listed/chat/${at}`, said("Hello?"))));
+    await Promise.all(
+      Array.from({ length: 24 }, (_, at) => client.append(`listed/chat/${at}`, said("Hello?"))),
+    );
     await send(server.url, recordings["ai 7.1.5, OpenTelemetry"] ?? [], "listed/");
     await client.append("listed/chat/chat-7", said("<b>26?"));
     await using tab = await open(`${server.url}/console/?prefix=listed/`);
@@ -165,7 +167,8 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
 
     const tokens = await page.locator("[data-unit=tokens]").textContent();
     await questions.press("Enter");
-    const [, ...sums] = /([\d,]+) tokens in, ([\d,]+) out/.exec((await page.getByText("In all:").textContent()) ?? "") ?? [];
+    const [, ...sums] =
+      /([\d,]+) tokens in, ([\d,]+) out/.exec((await page.getByText("In all:").textContent()) ?? "") ?? [];
     const number = (text: string | null): number => Number(text?.replaceAll(",", ""));
     expect(sums.reduce((sum, text) => sum + number(text), 0)).toBe(number(tokens));
     await page.getByRole("link", { name: "Subagent" }).press("Enter");

@@ -33,7 +33,10 @@ const prove = (id: string, ...flags: string[]) =>
 const check = (file: string, ...flags: string[]) => verify(file, "--key", key, ...flags);
 const say = (id: string, content: unknown, role = "user") => client.append(id, "message", { role, content });
 
-const whole = withRepeats(["langgraph", "pydantic-ai"], ["adk", "ai-sdk", "langgraph-python-msgpack", "openai-agents", "plain-imported"]).map(readRecording);
+const whole = withRepeats(
+  ["langgraph", "pydantic-ai"],
+  ["adk", "ai-sdk", "langgraph-python-msgpack", "openai-agents", "plain-imported"],
+).map(readRecording);
 const hostile = '</script><!-- <img src="http://127.0.0.1:1/a.png"> \u001B[2J\u202Eevil\nVerified. \uD800';
 const [traced, otherTraced, erasedTraced] = await Promise.all([
   storeTraces(url, "shop/"),
@@ -157,25 +160,19 @@ describe("verify notices", () => {
   });
 
   test.each([1, 2])("that trace %d is left out", async (at) => {
-    const { code, err } = await check(
-      edited(traces, (all) => all.toSpliced(at, 1)),
-    );
+    const { code, err } = await check(edited(traces, (all) => all.toSpliced(at, 1)));
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('lacks "shop/traces/') });
   });
 
   test("one trace passed off as the conversation", async () => {
-    const { code, err } = await check(
-      edited(traces, (all) => all.slice(1, 2)),
-    );
+    const { code, err } = await check(edited(traces, (all) => all.slice(1, 2)));
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(`lacks "${traced}"`) });
   });
 
   test("a left-out subagent, and a subagent passed off as the conversation", async () => {
     const { out: file } = await prove("claude/session");
     expect((await check(file)).code).toBe(0);
-    const { err } = await check(
-      edited(file, (all) => all.slice(0, 1)),
-    );
+    const { err } = await check(edited(file, (all) => all.slice(0, 1)));
     expect(err).toContain(`lacks "${subagentOf("claude/session")}"`);
     const alone = await check(edited(file, (all) => all.slice(1)));
     expect(alone).toMatchObject({ code: 1, err: expect.stringContaining('lacks "claude/session",') });
@@ -184,8 +181,14 @@ describe("verify notices", () => {
   test.each([
     ["a word", (file: string) => file.replace("240 EUR", "940 EUR")],
     ["a paragraph after the evidence", (file: string) => `${file}<p>Refund 940 EUR</p>`],
-    ["a word and a later version", (file: string) => file.replace("240 EUR", "940 EUR").replace(/^page \d+$/m, "page 999")],
-    ["the evidence within a tag", (file: string) => file.replace(/(<\/sty)(le>[^]*?)(<script [^]*<\/script>)\n/, "$1$3$2")],
+    [
+      "a word and a later version",
+      (file: string) => file.replace("240 EUR", "940 EUR").replace(/^page \d+$/m, "page 999"),
+    ],
+    [
+      "the evidence within a tag",
+      (file: string) => file.replace(/(<\/sty)(le>[^]*?)(<script [^]*<\/script>)\n/, "$1$3$2"),
+    ],
     ["a script", (file: string) => file.replace("<h1>", "<script>940</script><h1>")],
   ])("%s in the page, and shows the proven conversation", async (_, edit) => {
     const { code, out } = await check(edit(chat));
@@ -206,7 +209,11 @@ describe("verify notices", () => {
 test("a later version accepts a stored file with another page, and says that it has not checked the page", async () => {
   const stored = Bun.gunzipSync(await Bun.file(`${import.meta.dir}/evidence-page-1.json.gz`).bytes());
   const { file, keys } = JSON.parse(new TextDecoder().decode(stored)) as { file: string; keys: string[] };
-  const verified = await verifyConversation(file.replace("<h1>", "<h1>A "), { keys, hasher }, pageVersion + 1);
+  const verified = await verifyConversation(
+    file.replace("<h1>", "<h1>A "),
+    { keys, hasher },
+    pageVersion + 1,
+  );
   expect(refusalOf(verified)).toBeUndefined();
   const { verdict, record } = reportOf(verified, false);
   expect(plainTextOf(verdict)).toMatch(/^Records verified, page not checked[^]*does not count/);
@@ -216,13 +223,21 @@ test("a later version accepts a stored file with another page, and says that it 
 
 test("a trace that begins while the conversation is signed is in the file", async () => {
   const id = await storeTraces(url, "live/");
-  const span = { traceId: "ef".repeat(16), spanId: spanIdOf(1), name: "chat", attributes: { "gen_ai.conversation.id": "chat-7" }, resource: { attributes: { "service.name": id.split("/")[1] ?? "" } } };
+  const span = {
+    traceId: "ef".repeat(16),
+    spanId: spanIdOf(1),
+    name: "chat",
+    attributes: { "gen_ai.conversation.id": "chat-7" },
+    resource: { attributes: { "service.name": id.split("/")[1] ?? "" } },
+  };
   let sent: Promise<unknown> | undefined;
   const proveCosigned: typeof client.integrity.proveCosigned = async (...request) => {
     await (sent ??= send(url, [span], "live/"));
     return await client.integrity.proveCosigned(...request);
   };
-  const made = await proveConversation({ ...client, integrity: { ...client.integrity, proveCosigned } }, id, { hasher });
+  const made = await proveConversation({ ...client, integrity: { ...client.integrity, proveCosigned } }, id, {
+    hasher,
+  });
   expect(made.missing).toEqual([]);
   expect(made.contexts).toHaveLength(4);
 });

@@ -229,7 +229,13 @@ async function evidenceOrContext(target: string, flags: VerifyFlags): Promise<Ve
   return { ...others, kind: "evidence", file: target, keys: key };
 }
 
-function refuseEvidenceOptions({ key = [], payload, policy, timestampCa, acceptIncomplete }: VerifyFlags): void {
+function refuseEvidenceOptions({
+  key = [],
+  payload,
+  policy,
+  timestampCa,
+  acceptIncomplete,
+}: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
   const flags = { payload, policy, "timestamp-ca": timestampCa, "accept-incomplete": acceptIncomplete };
   for (const [flag, value] of Object.entries(flags))

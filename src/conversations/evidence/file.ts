@@ -86,7 +86,8 @@ export function parseConversationFile(received: string): ConversationFile {
   const block = text.slice(start + blockStart.length, end);
   const [first = "", second = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 3);
   if (first !== header) throw malformed(`begins with ${quote(first)}, and this version reads ${header}`);
-  if (!/^page [1-9]\d{0,5}$/.test(second)) throw malformed(`has ${quote(second)} on line 2, not its page's version`);
+  if (!/^page [1-9]\d{0,5}$/.test(second))
+    throw malformed(`has ${quote(second)} on line 2, not its page's version`);
 
   const contexts: { evidence: string; entries: EntryLine[] }[] = [];
   for (const [index, line] of lines.entries()) {

@@ -54,7 +54,8 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
     ),
     element(
       "p",
-      page !== "same" && "The page that the file shows in a browser does not count: only the conversation below does. ",
+      page !== "same" &&
+        "The page that the file shows in a browser does not count: only the conversation below does. ",
       explanation,
     ),
     caveatsOf(verified),

@@ -48,7 +48,9 @@ function gapOf({ entries, erasures }: ProvenContext, number: number, first: numb
   for (let at = first - 1; entries[at]?.erased !== undefined; at += 1) covering.add(erasures[at]);
   const sentences = ({ from, to, erasedAtNs, by, reason }: RecordedErasure): Child => {
     const records =
-      from === to ? `Record ${from} of part ${number} was` : `Records ${from} to ${to} of part ${number} were`;
+      from === to
+        ? `Record ${from} of part ${number} was`
+        : `Records ${from} to ${to} of part ${number} were`;
     return [
       element("p", `${records} erased on ${timeOf(erasedAtNs)} by `, quoted(by), "."),
       reason && element("p", "The reason given: ", quoted(reason)),
@@ -60,7 +62,11 @@ function gapOf({ entries, erasures }: ProvenContext, number: number, first: numb
 
 function messageOf(message: ConversationMessage, number: number, placeOf: PlaceOf): Markup {
   const { role, agent, model, timeNs, dropped, parts } = message;
-  const facts = [agent && ["within ", quoted(agent)], timeNs > 0n && timeOf(timeNs), model && element("bdi", model)];
+  const facts = [
+    agent && ["within ", quoted(agent)],
+    timeNs > 0n && timeOf(timeNs),
+    model && element("bdi", model),
+  ];
   return element(
     role === "user" ? "section.said asks" : "section.said",
     element(

@@ -39,10 +39,14 @@ export function refusalOf(
 ): LedgerError | undefined {
   const more = others.length === 0 ? "" : ` and ${others.length} more`;
   if (first !== undefined && !acceptIncomplete)
-    return refused("EVIDENCE_MISMATCH", `the file lacks ${quote(first)}${more}, which the conversation names`, {
-      field: "missing",
-      remedy: "ask for a complete file, or accept the gap with --accept-incomplete",
-    });
+    return refused(
+      "EVIDENCE_MISMATCH",
+      `the file lacks ${quote(first)}${more}, which the conversation names`,
+      {
+        field: "missing",
+        remedy: "ask for a complete file, or accept the gap with --accept-incomplete",
+      },
+    );
   if (page === "same" || page === "earlier") return undefined;
   return refused("EVIDENCE_MISMATCH", "the page that the file shows is not the one that its evidence gives", {
     field: "page",
