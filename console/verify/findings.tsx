@@ -1,30 +1,13 @@
 import type { JSX } from "preact";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { hex } from "../../src/core/hex.ts";
-import type { Findings } from "../../src/proofs/tlog/in-words.ts";
+import type { Words } from "../../src/proofs/tlog/in-words.ts";
 import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
 import { Fact } from "../proof/facts.tsx";
 import { count } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 
-export function findingsOf({
-  generation,
-  checkpoint,
-  cosigners = [],
-  stamp,
-}: ProvenEvidence): Omit<Findings, "isEntry"> {
-  return {
-    generation,
-    origin: checkpoint.origin,
-    cosigners: cosigners.map(({ name }) => name),
-    stamp: stamp && { timeMs: stamp.timeMs, isTrusted: false },
-  };
-}
-
-export function Conclusions({
-  shown,
-  notShown,
-}: Readonly<Record<"shown" | "notShown", readonly string[]>>): JSX.Element {
+export function Conclusions({ shown, notShown }: Words): JSX.Element {
   const list = (title: string, sentences: readonly string[]): JSX.Element => (
     <div>
       <h2>{title}</h2>

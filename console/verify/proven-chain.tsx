@@ -11,7 +11,7 @@ import { save } from "../proof/save.ts";
 import { shownMetadata } from "../proof/shown-metadata.ts";
 import { count, size } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { Conclusions, findingsOf, SignatureFacts } from "./findings.tsx";
+import { Conclusions, SignatureFacts } from "./findings.tsx";
 import type { ChainVerdict } from "./verdict.ts";
 
 const pageItems = 100;
@@ -38,7 +38,7 @@ export function ChainSummary({
         {!isAccepted &&
           "A prover could leave out any cause this way. Ask for evidence of the unproven causes, or choose “Accept an incomplete chain”."}
       </p>
-      <Conclusions {...chainInWords(chain, chain.contexts.map(findingsOf))} />
+      <Conclusions {...chainInWords(chain)} />
     </div>
   );
 }

@@ -10,7 +10,7 @@ import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
 import { isSavedCopy, pageLink } from "../shell/router.ts";
 import { ChoiceFields } from "./choices.tsx";
-import { Conclusions, findingsOf, SignatureFacts } from "./findings.tsx";
+import { Conclusions, SignatureFacts } from "./findings.tsx";
 import { ChainMembers, ChainSummary } from "./proven-chain.tsx";
 import { ConversationRecord, ConversationSummary } from "./proven-conversation.tsx";
 import { type Choices, type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
@@ -189,7 +189,7 @@ function Proven({
         {kind === "entry" &&
           (hasPayload ? "The payload that you gave is the entry's." : "No payload was compared.")}
       </p>
-      <Conclusions {...inWords({ ...findingsOf(evidence), isEntry: kind === "entry" })} />
+      <Conclusions {...inWords(evidence, kind === "entry")} />
       <dl class="facts">
         {kind === "entry" ? (
           <>

@@ -5,7 +5,6 @@
  */
 
 import type { ProvenChain } from "../client/chain.ts";
-import type { ProvenEvidence } from "../client/evidence.ts";
 import { type Cause, type EntryReference, referenceText } from "../core/causes.ts";
 import { causesMetadataName, withoutSalt } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
@@ -14,10 +13,10 @@ import { chainInWords, claimInWords } from "../proofs/tlog/chain-in-words.ts";
 import type { ChainEntry, ErasedCause } from "../proofs/tlog/open-chain.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import { countText, escapeText, metadataText, payloadText, row, textOrDash, timeText } from "./text.ts";
-import type { SignedTime } from "./verify-evidence.ts";
+import type { TimedEvidence } from "./verify-evidence.ts";
 
 export interface TimedChain extends ProvenChain {
-  readonly contexts: readonly (ProvenEvidence & { readonly time: SignedTime | undefined })[];
+  readonly contexts: readonly TimedEvidence[];
 }
 
 export function chainCounts({ entries, erased, unproven, contexts }: ProvenChain): string {
@@ -30,7 +29,7 @@ export function chainCounts({ entries, erased, unproven, contexts }: ProvenChain
 
 export function chainText(chain: TimedChain): string {
   const { subject, entries, erased, unproven, contexts, complete } = chain;
-  const { shown, notShown } = wordsOf(chain);
+  const { shown, notShown } = chainInWords(chain);
   const unknown = new Set(contexts.flatMap((context) => context.unknown));
   return [
     [complete ? "proven" : "incomplete", "chain", nameOf(subject), chainCounts(chain)],
@@ -72,7 +71,7 @@ function erasedRow(cause: ErasedCause): string[] {
   return ["erased", nameOf(cause), timeText(erasedAtNs), record, `by ${escapeText(by)}`, textOrDash(reason)];
 }
 
-function contextRow(context: TimedChain["contexts"][number]): string[] {
+function contextRow(context: TimedEvidence): string[] {
   const { subject, generation, head, checkpoint, signers, cosigners, time } = context;
   const { size, root } = head ?? checkpoint;
   const stamp = time && `${new Date(time.timeMs).toISOString()}, says ${time.authority}`;
@@ -89,16 +88,6 @@ function contextRow(context: TimedChain["contexts"][number]): string[] {
 
 function nameOf(reference: EntryReference): string {
   return escapeText(referenceText(reference));
-}
-
-function wordsOf(chain: TimedChain): ReturnType<typeof chainInWords> {
-  const findings = chain.contexts.map(({ generation, checkpoint, cosigners = [], time }) => ({
-    generation,
-    origin: checkpoint.origin,
-    cosigners: cosigners.map(({ name }) => name),
-    stamp: time,
-  }));
-  return chainInWords(chain, findings);
 }
 
 export function chainJson(chain: TimedChain): string {
@@ -126,12 +115,12 @@ export function chainJson(chain: TimedChain): string {
     })),
     unproven: unproven.map(unprovenFacts),
     contexts: contexts.map(contextFacts),
-    notProven: wordsOf(chain).notShown,
+    notProven: chainInWords(chain).notShown,
   };
   return `${JSON.stringify(facts)}\n`;
 }
 
-function contextFacts(context: TimedChain["contexts"][number]): object {
+function contextFacts(context: TimedEvidence): object {
   const { subject, generation, head, checkpoint, signers, unknown, cosigners, time } = context;
   const { size, root } = head ?? checkpoint;
   return {

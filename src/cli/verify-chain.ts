@@ -8,7 +8,7 @@ import { chainJson, chainText } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import { InputError } from "./errors.ts";
 import { readInput } from "./input.ts";
-import type { SignedTime } from "./verify-evidence.ts";
+import type { TimedEvidence } from "./verify-evidence.ts";
 
 /** Enough for the first line of a chain in UTF-16, and whole code units. */
 const beginningBytes = 48;
@@ -41,18 +41,15 @@ function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Prints a verified chain. An incomplete one is printed too, before it is refused. `timeOf` checks the stamp of a context. */
+/** Prints a verified chain. An incomplete one is printed too, before it is refused. `timed` checks the stamp of a context. */
 export async function printChain(
   io: CliIo,
   text: string,
   { json, ...options }: VerifyChainOptions & { readonly json: boolean },
-  timeOf: (context: ProvenEvidence) => SignedTime | undefined,
+  timed: (context: ProvenEvidence) => TimedEvidence,
 ): Promise<void> {
   const proven = await verifyChain(text, { ...options, acceptIncomplete: true });
-  const chain = {
-    ...proven,
-    contexts: proven.contexts.map((context) => ({ ...context, time: timeOf(context) })),
-  };
+  const chain = { ...proven, contexts: proven.contexts.map(timed) };
   try {
     await io.stdout.write(json ? chainJson(chain) : chainText(chain));
   } finally {

@@ -6,19 +6,19 @@ import { refusalOf, verifyConversation } from "../conversations/evidence/verify.
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { CliIo } from "./cli-io.ts";
 import { UsageError } from "./errors.ts";
-import type { SignedTime } from "./verify-evidence.ts";
+import type { TimedEvidence } from "./verify-evidence.ts";
 
-/** Prints the verdict and the proven conversation, also of a file that is then refused. `timeOf` checks the stamp of a context. */
+/** Prints the verdict and the proven conversation, also of a file that is then refused. `timed` checks the stamp of a context. */
 export async function printConversation(
   io: CliIo,
   text: string,
   { json, ...options }: VerifyChainOptions & { readonly json: boolean },
-  timeOf: (context: ProvenEvidence) => SignedTime | undefined,
+  timed: (context: ProvenEvidence) => TimedEvidence,
 ): Promise<void> {
   if (options.payload !== undefined)
     throw new UsageError("--payload belongs to evidence of an entry; a conversation's has its payloads");
   const verified = await verifyConversation(text, options);
-  const stamps = verified.contexts.map(({ proven }) => timeOf(proven)?.isTrusted);
+  const stamps = verified.contexts.map(({ proven }) => timed(proven).time?.isTrusted);
   const { verdict, record } = reportOf(verified, stamps.every(Boolean));
   const report = plainTextOf(verdict) + plainTextOf(record);
   const facts = {

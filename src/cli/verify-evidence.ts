@@ -9,7 +9,7 @@ import { refused } from "../core/reasons.ts";
 import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
 import { isChain } from "../proofs/tlog/chain-file.ts";
 import { parseEvidence } from "../proofs/tlog/evidence.ts";
-import { inWords } from "../proofs/tlog/in-words.ts";
+import { inWords, type Words } from "../proofs/tlog/in-words.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { CliIo } from "./cli-io.ts";
@@ -22,16 +22,14 @@ import { printChain, readEvidence } from "./verify-chain.ts";
 import { keyTextsFor, readKeyOptions } from "./verify-files.ts";
 
 /** A stamp whose signature is right. */
-export interface SignedTime {
+interface SignedTime {
   readonly timeMs: number;
   readonly authority: string;
   readonly isTrusted: boolean;
 }
 
-type Proven = ProvenEvidence & {
-  readonly time: SignedTime | undefined;
-  readonly words: ReturnType<typeof inWords> | undefined;
-};
+export type TimedEvidence = ProvenEvidence & { readonly time: SignedTime | undefined };
+type Proven = TimedEvidence & { readonly words: Words | undefined };
 
 /** Verifies an evidence file with the given keys and prints what it proves. Asks no server. */
 export async function verifyEvidenceFile(
@@ -49,26 +47,20 @@ export async function verifyEvidenceFile(
   const policy = policyFile === undefined ? undefined : await readText(io, policyFile);
   const roots = timestampCa === undefined ? undefined : await readText(io, timestampCa);
   const options = { ...choices, keys: given, hasher, json, ...defined({ payload: content, policy }) };
-  const timeOf = (each: ProvenEvidence): SignedTime | undefined => signedTime(each, roots);
-  if (isChain(text)) return await printChain(io, text, options, timeOf);
+  const timed = (each: ProvenEvidence): TimedEvidence => ({ ...each, time: signedTime(each, roots) });
+  if (isChain(text)) return await printChain(io, text, options, timed);
   if (isPage(text))
-    return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timeOf);
+    return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timed);
   const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
-  const signed = await verifyEvidence(text, { ...options, keys: keyTextsFor([origin], given, hasher) });
+  const signed = timed(
+    await verifyEvidence(text, { ...options, keys: keyTextsFor([origin], given, hasher) }),
+  );
   // Programs that read the output for evidence in one step get no lines that they do not know.
   const hasWords = signed.head !== undefined || policy !== undefined || (io.stdout.isTerminal && !json);
-  const time = timeOf(signed);
-  const cosigners = (signed.cosigners ?? []).map(({ name }) => name);
-  const words = hasWords
-    ? inWords({
-        isEntry: signed.subject.kind === "entry",
-        generation: signed.generation,
-        origin: signed.checkpoint.origin,
-        cosigners,
-        stamp: time,
-      })
-    : undefined;
-  const proven = { ...signed, time, words };
+  const proven = {
+    ...signed,
+    words: hasWords ? inWords(signed, signed.subject.kind === "entry") : undefined,
+  };
   await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
 }
 

@@ -4,9 +4,8 @@
  * @module
  */
 
-import { ByteWriter } from "../core/byte-writer.ts";
 import { type Cause, causesOf, referenceText } from "../core/causes.ts";
-import { writeRecord } from "../core/entry.ts";
+import { recordOf } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
@@ -80,7 +79,7 @@ export async function proveChain(
     subject,
     evidence: made.map(({ text }) => text),
     entries: entries.map((read) => ({
-      record: recordOf(read, hasher),
+      record: recordOf(read.contextId, read, hasher),
       payload: read.payload,
       hashes: pathOf(read),
     })),
@@ -161,10 +160,4 @@ async function pathsOf(
     paths.set(run, await runPaths(run, size, hasher, ask));
   });
   return ({ run, sequence }) => paths.get(run)?.(sequence) ?? [];
-}
-
-function recordOf(entry: ReadEntry, hasher: Hasher): Uint8Array {
-  const writer = new ByteWriter(512);
-  writeRecord(writer, entry.contextId, entry, hasher.sha256(entry.payload));
-  return writer.copy();
 }

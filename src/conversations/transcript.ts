@@ -43,8 +43,12 @@ export async function transcriptMessages(
 ): Promise<Iterable<ConversationMessage>> {
   const gaps: ConversationMessage[] = [];
   for (const member of conversation.members) for await (const gap of gapsOf(port, member)) gaps.push(gap);
-  gaps.sort((a, b) => Number(a.timeNs - b.timeNs));
-  return withGaps(turnsOf(conversation.messages), gaps);
+  // A span is stored long after it began, so the order of the traces places their gaps.
+  const order = new Map(conversation.members.map(({ contextId }, at) => [contextId, at]));
+  const rankOf = ({ contextId, timeNs }: ConversationMessage): bigint =>
+    conversation.source === "otel" ? BigInt(order.get(contextId) ?? 0) : timeNs;
+  gaps.sort((a, b) => Number(rankOf(a) - rankOf(b)));
+  return withGaps(turnsOf(conversation.messages), gaps, rankOf);
 }
 
 function* responsesOf(
@@ -99,11 +103,14 @@ async function* gapsOf(
 function* withGaps(
   turns: readonly Turn[],
   gaps: readonly ConversationMessage[],
+  rankOf: (message: ConversationMessage) => bigint,
 ): Generator<ConversationMessage> {
   let next = 0;
   for (const message of turns.values().map(wireMessage)) {
     for (let gap; (gap = gaps[next]); next += 1) {
-      if (gap.contextId === message.contextId ? gap.sequence > message.sequence : gap.timeNs > message.timeNs)
+      if (
+        gap.contextId === message.contextId ? gap.sequence > message.sequence : rankOf(gap) > rankOf(message)
+      )
         break;
       yield gap;
     }

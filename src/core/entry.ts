@@ -68,6 +68,11 @@ const recordedPairs = lastResult((metadata: Metadata): Uint8Array => {
 
 const scratch = new ByteWriter(1024);
 
+export function recordOf(contextId: string, entry: Entry, hasher: Hasher): Uint8Array {
+  writeRecord(scratch.reset(), contextId, entry, hasher.sha256(entry.payload));
+  return scratch.copy();
+}
+
 /**
  * Returns SHA-256(0x00 ‖ record): the entry's hash and its leaf hash.
  * [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1)

@@ -9,8 +9,7 @@ import { inBatches } from "../../client/chain-reader.ts";
 import type { MadeEvidence } from "../../client/make-evidence.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
-import { ByteWriter } from "../../core/byte-writer.ts";
-import { sortMetadata, writeRecord } from "../../core/entry.ts";
+import { recordOf, sortMetadata } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
@@ -91,8 +90,7 @@ function linesOf(contextId: string, entries: readonly Entry[], hasher: Hasher): 
   return entries.map((entry, index) => {
     if ((entry.erased ?? erasures[index]) !== undefined) return { erased: entry.contentHash };
     const metadata = sortMetadata(Object.entries(entry.metadata));
-    const writer = new ByteWriter(512);
-    writeRecord(writer, contextId, { ...entry, sequence: index + 1, metadata }, hasher.sha256(entry.payload));
-    return { record: writer.copy(), payload: entry.payload };
+    const record = recordOf(contextId, { ...entry, sequence: index + 1, metadata }, hasher);
+    return { record, payload: entry.payload };
   });
 }

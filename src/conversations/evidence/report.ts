@@ -4,7 +4,7 @@
  * @module
  */
 
-import { inWords } from "../../proofs/tlog/in-words.ts";
+import { commonWords } from "../../proofs/tlog/in-words.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import { element, type Markup } from "./markup.ts";
 import { caveatsOf, recordOf } from "./page.ts";
@@ -28,19 +28,11 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
   const { contexts, missing, page } = verified;
   const evidence = contexts.map(({ proven }) => proven);
   const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
-  const isTrusted = trustsStamps && timeMs !== Infinity;
-  const words = evidence.map(({ generation, checkpoint: { origin }, cosigners = [], stamp }) =>
-    inWords({
-      isEntry: false,
-      generation,
-      origin,
-      cosigners: cosigners.map(({ name }) => name),
-      stamp: stamp && { timeMs, isTrusted },
-    }),
-  );
-  // The first sentence of each list is about one context. The verdict and the record have their own.
-  const shown = words[0]?.shown.slice(1).filter((each) => words.every((other) => other.shown.includes(each)));
-  const notShown = new Set(words.flatMap((each) => each.notShown.slice(1)));
+  const time = { timeMs, isTrusted: trustsStamps && timeMs !== Infinity };
+  const timed = evidence.map((each) => ({ ...each, time }));
+  const words = commonWords(timed, false);
+  // The record has the first sentence in its own words.
+  const notShown = new Set(words.notShown.slice(1));
   for (const name of evidence.flatMap(({ unknown }) => unknown))
     notShown.add(`the signature of ${name}, whose key was not given`);
   const signers = new Set(evidence.flatMap((each) => each.signers.map(signerName)));
@@ -59,7 +51,7 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
       explanation,
     ),
     caveatsOf(verified),
-    shown?.map((sentence) => element("p", `Also checked: ${sentence}.`)),
+    words.shown.map((sentence) => element("p", `Also checked: ${sentence}.`)),
   );
   return { verdict, record: element("div", recordOf(verified, [...notShown])) };
 }

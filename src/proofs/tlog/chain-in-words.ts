@@ -5,7 +5,7 @@
  */
 
 import type { Claim } from "./chain-file.ts";
-import { type Findings, inWords } from "./in-words.ts";
+import { commonWords, type Findings, type Words } from "./in-words.ts";
 import type { OpenedChain } from "./open-chain.ts";
 
 const claimTexts: Readonly<Record<Claim, string>> = {
@@ -20,21 +20,17 @@ export function claimInWords(claim: Claim): string {
   return claimTexts[claim];
 }
 
-/** Returns sentences without full stops. A statement on the contexts is shown only if it holds for all of them. */
-export function chainInWords(
-  { erased, complete }: OpenedChain,
-  contexts: readonly Omit<Findings, "isEntry">[],
-): { shown: string[]; notShown: string[] } {
-  const words = contexts.map((findings) => inWords({ ...findings, isEntry: true }));
-  // The first sentence is about a single entry.
-  const common = (words[0]?.shown.slice(1) ?? []).filter((text) =>
-    words.every(({ shown }) => shown.includes(text)),
-  );
+export function chainInWords({
+  erased,
+  complete,
+  contexts,
+}: OpenedChain & { contexts: readonly Findings[] }): Words {
+  const common = commonWords(contexts, true);
   const shown = [
     "the operator has signed each entry, unchanged, at its place in one history of its context",
     "the author of each entry named these causes, and each proven cause existed before the entry that names it",
     ...(complete ? ["no cause that these entries name is left out"] : []),
-    ...common.map((text) => `for every context: ${text}`),
+    ...common.shown.map((text) => `for every context: ${text}`),
   ];
   const notShown = [
     "that the named causes were the true reasons, or the only ones",
@@ -42,7 +38,7 @@ export function chainInWords(
       ? []
       : ["the unproven causes, their own causes, and the prover's reasons for leaving them out"]),
     ...(erased.length === 0 ? [] : ["the contents, Lamport times and causes of the erased entries"]),
-    ...new Set(words.flatMap((each) => each.notShown)),
+    ...common.notShown,
   ];
   return { shown, notShown };
 }

@@ -6,23 +6,36 @@
 
 import { beganAgain, parseHashedOrigin } from "./hashed-origin.ts";
 
+/** Of verified evidence. */
 export interface Findings {
-  readonly isEntry: boolean;
   /** Of the context. */
   readonly generation: number;
-  /** Of the checkpoint. */
-  readonly origin: string;
-  /** Names of the witnesses whose cosignatures were verified. */
-  readonly cosigners: readonly string[];
-  /** `isTrusted` if the authority's signature leads to a certificate that the reader gave. */
-  readonly stamp: { readonly timeMs: number; readonly isTrusted: boolean } | undefined;
+  readonly checkpoint: { readonly origin: string };
+  /** The witnesses whose cosignatures were verified. */
+  readonly cosigners?: readonly { readonly name: string }[];
+  readonly stamp?: object;
+  /** `isTrusted` if the stamp's signature leads to a certificate that the reader gave. */
+  readonly time?: { readonly timeMs: number; readonly isTrusted: boolean } | undefined;
 }
 
-/** Returns sentences without full stops. */
-export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findings): {
-  shown: string[];
-  notShown: string[];
-} {
+/** Sentences without full stops. */
+export type Words = Readonly<Record<"shown" | "notShown", readonly string[]>>;
+
+/** Shows only what holds for every context. Leaves out the first sentence, which is about a single one. */
+export function commonWords(contexts: readonly Findings[], isEntry: boolean): Words {
+  const words = contexts.map((findings) => inWords(findings, isEntry));
+  const first = words[0]?.shown.slice(1) ?? [];
+  return {
+    shown: first.filter((text) => words.every(({ shown }) => shown.includes(text))),
+    notShown: [...new Set(words.flatMap(({ notShown }) => notShown))],
+  };
+}
+
+export function inWords(
+  { generation, checkpoint: { origin }, stamp, time, ...findings }: Findings,
+  isEntry: boolean,
+): Words {
+  const cosigners = findings.cosigners?.map(({ name }) => name) ?? [];
   const subject = isEntry
     ? "this entry, unchanged, at its place in the context"
     : "this size and root of the context";
@@ -51,7 +64,7 @@ export function inWords({ isEntry, generation, origin, cosigners, stamp }: Findi
     );
   if (beganAgain(generation, origin))
     notShown.push(`that the context never had other entries: it began again, as generation ${generation}`);
-  if (stamp?.isTrusted === true) shown.push(`it existed before ${new Date(stamp.timeMs).toISOString()}`);
+  if (time?.isTrusted === true) shown.push(`it existed before ${new Date(time.timeMs).toISOString()}`);
   else if (stamp !== undefined)
     notShown.push("the time of the stamp: its authority was not checked (verify --timestamp-ca)");
   if (isEntry) notShown.push("the time in the entry, which is from the operator's clock");
