@@ -4,10 +4,15 @@
  * @module
  */
 
+import type { LinkNode } from "../conversations/links.ts";
+import { causesText } from "../core/causes.ts";
 import { limits } from "../core/limits.ts";
 import type { LinkedEntry, WalkResult } from "./walk-port.ts";
 
-export type Finding = Omit<LinkedEntry, "depth" | "links" | "inferred" | "more">;
+export interface Finding extends Omit<LinkedEntry, "depth" | "links" | "inferred" | "more"> {
+  /** The message or span at which the walk is within the entry. */
+  readonly part?: LinkNode | undefined;
+}
 
 export interface GraphNode extends Finding {
   readonly position: number;
@@ -22,6 +27,10 @@ export function timeOf({ summary }: Finding): string {
   return new Date(Number((summary?.appendedAtNs ?? 0n) / 1_000_000n)).toISOString();
 }
 
+function nameOf(finding: Finding): string {
+  return `${finding.state} ${causesText([finding])}`;
+}
+
 const gapsMax = 8;
 /** Hash, numbers and framing of an entry in an answer. */
 const nodeOverheadBytes = 128;
@@ -31,6 +40,8 @@ export class WalkGraph {
   readonly #limit: number;
   readonly #hold: (bytes: number) => void;
   readonly #nodes: GraphNode[] = [];
+  /** An entry has a node for each of its states, hashes and messages that the walk reaches. */
+  readonly #byName = new Map<string, GraphNode[]>();
   readonly #reachedBounds = new Set<string>();
   readonly #gaps = new Set<string>();
   #keptBytes = 0;
@@ -47,10 +58,14 @@ export class WalkGraph {
     return this.#boundAt(depth) === undefined ? this.#limit - this.#nodes.length : 0;
   }
 
+  find(finding: Finding): GraphNode | undefined {
+    return this.#byName.get(nameOf(finding))?.find(({ part }) => part === finding.part);
+  }
+
   add(finding: Finding, depth: number): GraphNode {
-    const { contextId, sequence, contentHash, state, summary } = finding;
+    const { contextId, sequence, contentHash, state, summary, part } = finding;
     const place = { position: this.#nodes.length, depth, links: [], inferred: [], more: false };
-    const node = { contextId, sequence, contentHash, state, summary, ...place };
+    const node = { contextId, sequence, contentHash, state, summary, part, ...place };
     const texts = [
       contextId,
       summary?.key,
@@ -61,6 +76,7 @@ export class WalkGraph {
     ];
     this.keep(texts.reduce((sum, text = "") => sum + Buffer.byteLength(text), nodeOverheadBytes));
     this.#nodes.push(node);
+    if (this.#byName.get(nameOf(node))?.push(node) === undefined) this.#byName.set(nameOf(node), [node]);
     return node;
   }
 

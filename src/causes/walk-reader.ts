@@ -8,7 +8,7 @@ import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
 import type { LinkNode } from "../conversations/links.ts";
 import { wordsOfNode } from "../conversations/links-words.ts";
-import { type Cause, causesOf, causesText, type EntryReference, referenceText } from "../core/causes.ts";
+import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";
 import { authorMetadataName, type Entry, entryBytes } from "../core/entry.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
@@ -16,35 +16,20 @@ import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { excerptOf } from "../search/documents/excerpt.ts";
-import type { Inference } from "./inference.ts";
+import { Inference } from "./inference.ts";
 import { readEntry } from "./read-entry.ts";
 import type { Finding, WalkGraph } from "./walk-graph.ts";
-import type { EntrySummary } from "./walk-port.ts";
+import type { EntrySummary, WalkRequest } from "./walk-port.ts";
 
-export interface WalkReaderParts {
-  readonly pass: Pick<Pass, "ledger" | "may" | "demand">;
+export interface WalkReaderParts extends Pick<WalkRequest, "hold" | "effects" | "inferred"> {
+  readonly pass: Pick<Pass, "ledger" | "caller" | "may" | "demand">;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
-  readonly graph: Pick<WalkGraph, "addGap" | "countRead">;
-  readonly hold: (bytes: number) => void;
+  readonly graph: WalkGraph;
   readonly signal: AbortSignal;
-  /** Undefined to follow named links alone. */
-  readonly inference: Inference | undefined;
 }
 
 export interface ReadEntry extends Finding {
   readonly causes: readonly Cause[];
-  /** The message or span at which the walk is within the entry. */
-  readonly part?: LinkNode | undefined;
-}
-
-/** Names a node of the graph. An entry has one for each of its messages that the walk reaches. */
-export class NodeNames {
-  readonly #numbers = new Map<LinkNode | undefined, number>();
-
-  of(read: ReadEntry): string {
-    if (!this.#numbers.has(read.part)) this.#numbers.set(read.part, this.#numbers.size);
-    return `${read.state} ${this.#numbers.get(read.part)} ${causesText([read])}`;
-  }
 }
 
 /** Entries that are read at the same time, which saves round trips to a database or to other nodes. */
@@ -54,6 +39,8 @@ const sliceMs = 2;
 const readBytesMin = 4096;
 
 export class WalkReader {
+  /** Undefined to follow named links alone. */
+  readonly inference: Inference | undefined;
   readonly #parts: WalkReaderParts;
   readonly #nextSlice: ReturnType<typeof timeSlices>;
   readonly #unavailable = new Set<string>();
@@ -61,6 +48,9 @@ export class WalkReader {
   constructor(parts: WalkReaderParts) {
     this.#parts = parts;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
+    const { pass, graph, hold, signal, effects, inferred } = parts;
+    const call = { ledger: pass.ledger, holder: pass.caller, hold, signal, pause: () => this.pause() };
+    this.inference = inferred === true ? new Inference(call, graph, effects) : undefined;
   }
 
   /** Rejects with NOT_FOUND if there is no such entry. */
@@ -104,7 +94,7 @@ export class WalkReader {
   }
 
   async #read({ contextId, sequence }: EntryReference, given?: LinkNode): Promise<ReadEntry | undefined> {
-    const { pass, graph, signal, inference } = this.#parts;
+    const { pass, graph, signal } = this.#parts;
     let heldBytes = 0;
     const hold = (bytes: number): void => {
       heldBytes += bytes;
@@ -119,7 +109,9 @@ export class WalkReader {
       const state = entry.erased === undefined ? "stored" : "erased";
       const summary = summaryOf(entry);
       const part =
-        state === "erased" ? undefined : (given ?? (await inference?.nodeOf(contextId, sequence, entry)));
+        state === "erased"
+          ? undefined
+          : (given ?? (await this.inference?.nodeOf(contextId, sequence, entry)));
       const words = part && { role: part.role, text: wordsOfNode(part, limits.searchExcerptLengthMax) };
       return {
         contextId,

@@ -1,42 +1,36 @@
-import type { LinkNode } from "../conversations/links.ts";
 import type { Recalled } from "../conversations/links-recall.ts";
 import { type Cause, causesText, parseCauses } from "../core/causes.ts";
 import { causesBytes } from "../core/check-causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
-import { lanesMax, NodeNames, type ReadEntry, type WalkReader } from "./walk-reader.ts";
+import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 /** An entry of the graph whose causes are still to be followed. */
 interface Open {
   readonly node: GraphNode;
   /** As they are stored. Parsed, they would take many times the memory that is counted for them. */
   readonly causes: string;
-  readonly part: LinkNode | undefined;
 }
 
 /** Adds an entry and its causes to the graph, the nearest first. */
 export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: ReadEntry): Promise<void> {
   /** By the line that names them: after a restore, entries with different hashes can have had the same place. */
   const nodes = new Map<string, GraphNode | undefined>();
-  const names = new NodeNames();
-  const byName = new Map<string, GraphNode>();
   const next: Open[] = [];
 
   /** Returns undefined for a new node that there is no room for. */
   function add(read: ReadEntry, depth: number, hasRoom = true): GraphNode | undefined {
-    const known = byName.get(names.of(read));
+    const known = graph.find(read);
     if (known !== undefined || !hasRoom) return known;
     const node = graph.add(read, depth);
     graph.keep(causesBytes(read.causes));
-    byName.set(names.of(read), node);
-    if (read.causes.length > 0 || read.part)
-      next.push({ node, causes: causesText(read.causes), part: read.part });
+    if (read.causes.length > 0 || read.part) next.push({ node, causes: causesText(read.causes) });
     return node;
   }
 
-  async function infer({ node, part }: Open, depth: number): Promise<void> {
-    for (const cause of [...(part?.causes ?? []), ...(part?.recalled ?? [])]) {
+  async function infer(node: GraphNode, depth: number): Promise<void> {
+    for (const cause of [...(node.part?.causes ?? []), ...(node.part?.recalled ?? [])]) {
       if (graph.hasReadEnough) return graph.cutOff(node);
       const read = "role" in cause ? await reader.at(cause, cause) : await readRecalled(reader, cause);
       if (typeof read === "string") continue;
@@ -63,7 +57,7 @@ export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: 
         if (linked !== undefined) node.links.push(linked.position);
         else if (!node.more) graph.cutOff(node);
       }
-    for (const open of group) await infer(open, depth);
+    for (const { node } of group) await infer(node, depth);
   }
 
   nodes.set(causesText([first]), add(first, 0));

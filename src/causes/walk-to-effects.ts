@@ -5,9 +5,8 @@ import { causeTerm } from "../search/documents/terms.ts";
 import type { Candidate, EntryIndex, EntryPlace, IndexQuery, IndexScope } from "../search/index-port.ts";
 import { wordsOf } from "../search/text/words.ts";
 import { inLanes } from "../system/in-lanes.ts";
-import type { Inference } from "./inference.ts";
 import { type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
-import { lanesMax, NodeNames, type ReadEntry, type WalkReader } from "./walk-reader.ts";
+import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 export interface EffectsParts {
   readonly graph: WalkGraph;
@@ -15,7 +14,6 @@ export interface EffectsParts {
   readonly index: EntryIndex;
   /** All contexts that the caller may read. */
   readonly scope: IndexScope;
-  readonly inference: Inference | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -37,10 +35,6 @@ class EffectsWalk {
   /** The entries from which the walk goes on. */
   readonly added: GraphNode[] = [];
   readonly #parts: EffectsParts;
-  /** An entry with a right link and one that differs has a node for each state. */
-  readonly #nodes = new Map<string, GraphNode>();
-  readonly #names = new NodeNames();
-  readonly #messages = new Map<GraphNode, LinkNode | undefined>();
 
   constructor(parts: EffectsParts) {
     this.#parts = parts;
@@ -49,11 +43,9 @@ class EffectsWalk {
   /** Returns undefined for a new node that there is no room for. */
   add(read: ReadEntry, depth: number): GraphNode | undefined {
     const { graph } = this.#parts;
-    const known = this.#nodes.get(this.#names.of(read));
+    const known = graph.find(read);
     if (known !== undefined || (depth > 0 && graph.room(depth) === 0)) return known;
     const node = graph.add(read, depth);
-    this.#nodes.set(this.#names.of(read), node);
-    this.#messages.set(node, read.part);
     if (read.state !== "differs") this.added.push(node);
     return node;
   }
@@ -69,7 +61,8 @@ class EffectsWalk {
 
   /** Links an entry to the messages that follow from it, and to the results of `recall` that have it. Returns false at a bound. */
   async #infer(node: GraphNode): Promise<boolean> {
-    const { graph, reader, inference } = this.#parts;
+    const { graph, reader } = this.#parts;
+    const { inference } = reader;
     if (inference === undefined) return true;
     const linkTo = async (effects: readonly LinkNode[]): Promise<boolean> => {
       for (const effect of effects) {
@@ -81,7 +74,7 @@ class EffectsWalk {
       }
       return true;
     };
-    if (!(await linkTo(this.#messages.get(node)?.effects ?? []))) return false;
+    if (!(await linkTo(node.part?.effects ?? []))) return false;
     const [reference, time] = [referenceText(node), timeOf(node)];
     const required = [...new Set(wordsOf(`${reference} ${time}`))].map((word) => [word]);
     const checked = new Set<string>();

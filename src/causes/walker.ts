@@ -16,7 +16,6 @@ import { checkContextId } from "../core/validate.ts";
 import type { EntryIndex } from "../search/index-port.ts";
 import { withShare } from "../search/with-share.ts";
 import { Turns } from "../tasks/turns.ts";
-import { Inference } from "./inference.ts";
 import { WalkGraph } from "./walk-graph.ts";
 import type { WalkRequest, WalkResult } from "./walk-port.ts";
 import { WalkReader } from "./walk-reader.ts";
@@ -52,14 +51,11 @@ export class Walker {
         const { index } = this.#parts;
         const clock = this.#turns.clockOf(pass.caller);
         const graph = new WalkGraph(depth, limit, request.hold);
-        const { hold, effects } = request;
-        const shared = { pass, graph, hold, signal: ended };
-        const inference = request.inferred === true ? new Inference({ ...shared, effects }) : undefined;
-        const reader = new WalkReader({ ...shared, clock, inference });
+        const reader = new WalkReader({ ...request, pass, clock, graph, signal: ended });
         const first = await reader.first(request);
-        if (effects) {
+        if (request.effects) {
           const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };
-          await walkToEffects({ graph, reader, index, scope, inference, signal: ended }, first);
+          await walkToEffects({ graph, reader, index, scope, signal: ended }, first);
         } else await walkToCauses(graph, reader, first);
         return graph.result();
       },

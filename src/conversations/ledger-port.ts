@@ -8,10 +8,13 @@ import { type ConversationPort, type PortOptions, sampleEntries } from "./conver
 
 const pageBytes = 256 * 1024;
 
-/** Each page waits for a turn of `holder`, so the work on its entries takes that caller's share of the thread. */
+export interface LedgerPortOptions extends PortOptions {
+  readonly holder?: Holder | undefined;
+}
+
 export function ledgerPort(
-  ledger: Pick<LedgerApi, "get" | "list"> & { readonly turns: Pick<LedgerApi["turns"], "share"> },
-  { signal, onUnanswered, holder }: PortOptions & { readonly holder?: Holder | undefined } = {},
+  ledger: Pick<LedgerApi, "get" | "list">,
+  { signal, onUnanswered, holder }: LedgerPortOptions = {},
 ): ConversationPort {
   return {
     async *entries(contextId, afterSequence) {
@@ -23,7 +26,6 @@ export function ledgerPort(
       for (;;) {
         signal?.throwIfAborted();
         const { entries, more, resumeToken } = await ledger.get({ ...range, ...next }, signal);
-        await ledger.turns.share(holder);
         for (const stored of entries) {
           const { sequence, metadata, ...fields } = decodeStored(stored);
           yield create(EntrySchema, {

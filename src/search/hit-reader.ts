@@ -38,6 +38,10 @@ export class HitReader {
     return this.#readBytes >= limits.searchReadBytesMax;
   }
 
+  countRead(bytes: number): void {
+    this.#readBytes += bytes;
+  }
+
   /** Gives back the bytes of all earlier reads. */
   release(): void {
     this.#hold(-this.#heldBytes);

@@ -26,9 +26,9 @@ export function needsSteps(matcher: Matcher, { payload }: Entry): boolean {
 
 /** The search, scan or count that checks an entry. */
 export interface Checking {
-  readonly holder: Holder | undefined;
+  readonly holder?: Holder | undefined;
   /** Awaited between short steps. */
-  readonly pause: () => Promise<void>;
+  readonly pause: () => Promise<void> | undefined;
   readonly time?: WorkTime;
 }
 

@@ -11,12 +11,11 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { excerptOf } from "./documents/excerpt.ts";
-import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/read-document.ts";
 import { Repeats } from "./documents/repeats.ts";
 import { partsKeyOf } from "./documents/split-values.ts";
-import { isAboutSteps, type StepFields } from "./documents/step-fields.ts";
+import { isAboutSteps } from "./documents/step-fields.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { HitReader } from "./hit-reader.ts";
 import type { EntryIndex, IndexQuery, Ranking } from "./index-port.ts";
@@ -27,6 +26,7 @@ import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
 import type { ContextPart } from "./selection.ts";
+import { toolFailuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
 import { WorkTime } from "./work-time.ts";
 
@@ -103,15 +103,10 @@ export class SearchRun {
     return { hits, gaps: gaps.slice(0, gapsMax), nextPageToken };
   }
 
-  #stepMatcher(request: SearchRequest): StepMatcher {
-    const { ledger, holder } = this.#parts;
-    let held = 0;
-    const hold = (bytes: number): void => {
-      request.hold(bytes - held);
-      held = bytes;
-    };
+  #stepMatcher({ selection, hold }: SearchRequest): StepMatcher {
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
-    return new StepMatcher({ ledger, holder, pause: () => this.#pause(), hold, onGap }, request.selection);
+    const onRead = (bytes: number): void => this.#reader.countRead(bytes);
+    return new StepMatcher({ ...this.#parts, pause: () => this.#pause(), hold, onGap, onRead }, selection);
   }
 
   /** Words are fused with the caller's vector, or else with the operator's embedding of the text. */
@@ -172,7 +167,7 @@ export class SearchRun {
       if (batch.length === 0) break;
       const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
       for (const [at, candidate] of batch.entries()) {
-        if (this.#time.isSpent || this.#hasReadEnoughSteps) break;
+        if (this.#time.isSpent || (this.#steps !== undefined && this.#isSpent)) break;
         candidates.pass();
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
@@ -180,9 +175,13 @@ export class SearchRun {
         const accepted = read && (await this.#accept(candidate, read));
         await this.#pause();
         if (accepted === undefined || (count += 1) <= skipped) continue;
-        const found = this.#room.fit(accepted.value, accepted.excerpt);
-        const { contextId, score } = candidate;
-        hits.push({ contextId, found, score, steps: accepted.steps, before: [], after: [] });
+        const [{ contextId, score }, { value, steps }] = [candidate, accepted];
+        const failures = steps ?? (await toolFailuresIn(contextId, value.entry));
+        const found = this.#room.fit(
+          value,
+          withErrorFirst(accepted.excerpt, failures, this.#isRanked || !steps),
+        );
+        hits.push({ contextId, found, score, steps: steps?.slice(0, hitStepsMax), before: [], after: [] });
       }
       this.#reader.release();
     }
@@ -215,11 +214,7 @@ export class SearchRun {
     );
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
-    return {
-      value,
-      excerpt: withErrorFirst(excerpt, steps, this.#isRanked),
-      steps: steps?.slice(0, hitStepsMax),
-    };
+    return { value, excerpt, steps };
   }
 
   async #withNeighbours(hit: Hit): Promise<Hit> {
@@ -248,11 +243,7 @@ export class SearchRun {
   }
 
   get #isSpent(): boolean {
-    return this.#reader.hasReadEnough || this.#time.isSpent || this.#hasReadEnoughSteps;
-  }
-
-  get #hasReadEnoughSteps(): boolean {
-    return (this.#steps?.reader.work.bytes ?? 0) >= limits.searchReadBytesMax;
+    return this.#reader.hasReadEnough || this.#time.isSpent;
   }
 
   #cutText(): string {
@@ -264,18 +255,4 @@ export class SearchRun {
     await this.#nextSlice();
     this.#signal.throwIfAborted();
   }
-}
-
-/** The entry's own excerpt follows the error only to show the words that were searched for. */
-function withErrorFirst(
-  excerpt: string,
-  steps: readonly StepFields[] | undefined,
-  isRanked: boolean,
-): string {
-  const failures = (steps ?? []).flatMap(({ "step.tool": tool, "step.kind": kind, "step.error": error }) =>
-    error === undefined ? [] : `${tool ?? kind} failed: ${error}`,
-  );
-  if (failures.length === 0) return excerpt;
-  const text = [...failures, ...(isRanked ? [excerpt] : [])].join(" · ").replaceAll(/[\s\p{Cc}]+/gu, " ");
-  return beginningOf(text, limits.searchExcerptLengthMax);
 }

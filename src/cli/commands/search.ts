@@ -102,16 +102,18 @@ async function printHits(session: Session, words: readonly string[], flags: Sear
 }
 
 function hitLines(hit: SearchHit): string {
-  const line = ({ entry, excerpt }: FoundEntry, indent: string): string =>
+  const line = ({ entry, excerpt }: FoundEntry, indent: string, key = entry.key): string =>
     row([
       `${indent}${escapeText(hit.context)}@${entry.sequence}`,
       timeText(entry.appendedAtNs),
-      escapeText(entry.key),
+      escapeText(key),
       escapeText(excerpt),
       ...causesColumn(entry.metadata[causesMetadataName]),
     ]);
   const beside = (entries: readonly FoundEntry[]): string => entries.map((each) => line(each, "  ")).join("");
-  return `${beside(hit.before)}${line(hit, "")}${beside(hit.after)}`;
+  // The keys of frameworks, such as write::1f20, say nothing to a reader.
+  const kinds = hit.steps && [...new Set(hit.steps.map((step) => step["step.kind"]))].join(",");
+  return `${beside(hit.before)}${line(hit, "", kinds)}${beside(hit.after)}`;
 }
 
 function causesColumn(stored: string | undefined): string[] {

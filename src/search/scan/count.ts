@@ -11,9 +11,10 @@ import { Tally, totalsOf } from "../../core/tally.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkFieldName, checkSelection, fieldValues, Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
-import { isAboutSteps, isStepField } from "../documents/step-fields.ts";
+import { isAboutSteps } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
+import { StepMatcher } from "../steps/step-matcher.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
@@ -33,7 +34,7 @@ import {
   type Unread,
 } from "./selection-reader.ts";
 import { matchesInSlot } from "./slot-match.ts";
-import { scanStepMatcher, StepCount } from "./step-count.ts";
+import { countedSteps } from "./step-count.ts";
 import { formatCountToken, parseCountToken } from "./tokens.ts";
 
 export interface CountRequest {
@@ -101,7 +102,7 @@ class Count {
   readonly #times: ReturnType<typeof appendTimes>;
   readonly #readsPayloads: boolean;
   /** Set if steps are counted in place of entries. */
-  readonly #steps: StepCount | undefined;
+  readonly #steps: StepMatcher | undefined;
   #entries = 0;
   #bytes = 0;
 
@@ -109,13 +110,15 @@ class Count {
     const { groupBy, sums } = request;
     this.tally = new Tally(sums.length);
     this.gaps = new Gaps(request.allowGaps);
+    const call = {
+      ...slot.reading,
+      ledger,
+      onGap: this.gaps.onGap,
+      onRead: (bytes: number) => this.#onRead(bytes),
+    };
     if (isAboutSteps(request.selection, [...groupBy, ...sums]))
-      this.#steps = new StepCount(
-        scanStepMatcher(ledger, slot, this.gaps, request.selection),
-        this.gaps,
-        request,
-      );
-    const selection = this.#steps?.matcher.entries ?? request.selection;
+      this.#steps = new StepMatcher(call, request.selection);
+    const selection = this.#steps?.entries ?? request.selection;
     this.#request = request;
     this.#bounds = bounds;
     this.#slot = slot;
@@ -153,31 +156,25 @@ class Count {
   }
 
   /** A count of steps is cut only between contexts. */
-  async #countSteps(steps: StepCount, startAfter: string | undefined): Promise<Unread | undefined> {
-    const { reader, usesStepTime } = steps.matcher;
+  async #countSteps(matcher: StepMatcher, startAfter: string | undefined): Promise<Unread | undefined> {
     let last: Unread | undefined;
     for await (const contexts of this.#reader.contexts(startAfter))
       for (const { contextId, head } of contexts) {
         if (last !== undefined && this.#isSpent) return last;
         last = { contextId, after: head.latest, afterHash: undefined, through: head.latest };
-        const before = { ...reader.work };
-        for await (const [row, entry] of head.appendedAtNs < this.#times.fromNs
-          ? []
-          : steps.stepsFor(contextId)) {
+        this.#entries += 1;
+        if (head.appendedAtNs < this.#times.fromNs) continue;
+        for await (const step of countedSteps(matcher, this.#request, this.gaps, contextId)) {
           if (this.#slot.mustPause) await this.#slot.pause();
-          this.#add({
-            ...row,
-            timeNs: () => (usesStepTime ? row.timeNs : entry && this.#matcher.timeOf(entry)),
-            valuesOf: (field) =>
-              entry === undefined || isStepField(field)
-                ? [row.fields[field] ?? []].flat()
-                : fieldValues(entry, field),
-          });
+          this.#add(step);
         }
-        this.#entries += 1 + reader.work.entries - before.entries;
-        this.#bytes += reader.work.bytes - before.bytes;
       }
     return undefined;
+  }
+
+  #onRead(bytes: number): void {
+    this.#entries += 1;
+    this.#bytes += bytes;
   }
 
   get #isSpent(): boolean {
@@ -233,8 +230,7 @@ class Count {
         } else if (needsSteps(this.#matcher, entry)) {
           if (await matchesInSlot(this.#matcher, entry, slot)) add(entry);
         } else if (this.#matcher.matches(entry)) add(entry);
-        this.#entries += 1;
-        this.#bytes += stored.wire.length;
+        this.#onRead(stored.wire.length);
         if (this.#isSpent && stored.sequence < unread.through)
           return { ...unread, after: stored.sequence, afterHash: stored.contentHash };
       }

@@ -1,4 +1,4 @@
-import type { LedgerError } from "../../core/errors.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 
 /** The parts of a selection that cannot be read. They fail the call, unless the caller has asked to have them listed. */
@@ -19,6 +19,10 @@ export class Gaps {
     this.#seen.add(told);
     this.#untold.push(told);
   }
+
+  /** Like `add`, for a failure that says nothing of gaps itself. */
+  readonly onGap = (text: string, { code, facts }: LedgerError): void =>
+    this.add(text, new LedgerError(code, text, { ...facts, remedy: gapsRemedy }));
 
   /** Returns the gaps that were added since the last call. */
   take(): string[] {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ReadingCall } from "../../conversations/held-port.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { gauge } from "../../core/memory-gauge.ts";
@@ -27,6 +28,8 @@ export interface ScanSlot extends Disposable {
   readonly isSilent: boolean;
   /** The memory that no scan holds. */
   readonly freeBytes: number;
+  /** The slot as the readers of conversations and large entries use it. Its `hold` adds to the memory of steps. */
+  readonly reading: Pick<ReadingCall, "holder" | "pause" | "hold">;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
@@ -93,8 +96,17 @@ export class ScanPool {
     let sliceEndMs = sentMs + sliceMs;
     let workMs = 0;
     let workStartMs = threadTime.nowMs();
-    return {
+    const slot: ScanSlot = {
       holder,
+      reading: {
+        holder,
+        pause: () => (slot.mustPause ? slot.pause() : undefined),
+        hold: (change) => {
+          held.steps += change;
+          if (change > 0) take(this.#memory, memory, change);
+          else memory.add(change);
+        },
+      },
       get workMs() {
         return workMs;
       },
@@ -128,6 +140,7 @@ export class ScanPool {
       },
       [Symbol.dispose]: () => end(undefined),
     };
+    return slot;
   }
 
   #endStalled(): void {

@@ -15,7 +15,7 @@ import { checkSelection, Matcher } from "../documents/matcher.ts";
 import { isAboutSteps, type StepFields } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
-import type { StepMatcher } from "../steps/step-matcher.ts";
+import { StepMatcher } from "../steps/step-matcher.ts";
 import { CursorTable } from "./cursor-table.ts";
 import { findStart, type Start } from "./find-start.ts";
 import { Gaps } from "./gaps.ts";
@@ -23,7 +23,6 @@ import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
 import { appendTimes, lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
 import { matchesInSlot } from "./slot-match.ts";
-import { scanStepMatcher } from "./step-count.ts";
 import { TimeMerge } from "./time-merge.ts";
 import { formatScanToken, parseScanToken, type Position } from "./tokens.ts";
 
@@ -109,7 +108,7 @@ class Scan {
     this.#slot = slot;
     this.#gaps = new Gaps(request.allowGaps);
     if (isAboutSteps(request.selection))
-      this.#steps = scanStepMatcher(ledger, slot, this.#gaps, request.selection);
+      this.#steps = new StepMatcher({ ...slot.reading, ledger, onGap: this.#gaps.onGap }, request.selection);
     const selection = this.#steps?.entries ?? request.selection;
     this.#request = { ...request, selection };
     this.#reader = new SelectionReader(ledger, selection, slot, this.#gaps);

@@ -5,12 +5,6 @@ import type { ScanSlot } from "./scan-pool.ts";
 
 /** As `matcher.matches`, within the time slices of a scan. */
 export async function matchesInSlot(matcher: Matcher, entry: Entry, slot: ScanSlot): Promise<boolean> {
-  if (needsSteps(matcher, entry))
-    await findInSteps(matcher, entry, {
-      holder: slot.holder,
-      async pause() {
-        if (slot.mustPause) await slot.pause();
-      },
-    });
+  if (needsSteps(matcher, entry)) await findInSteps(matcher, entry, slot.reading);
   return matcher.matches(entry);
 }

@@ -4,31 +4,37 @@
  * @module
  */
 
+import { readEntry } from "../../causes/read-entry.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
+import type { ReadingCall } from "../../conversations/held-port.ts";
+import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { Entry } from "../../core/entry.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { Matcher } from "../documents/matcher.ts";
 import { canonicalNumber } from "../documents/numbers.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { FieldFilter, Selection } from "../selection.ts";
-import { type ConversationSteps, placeOf, type StepCall, StepReader } from "./step-reader.ts";
-import { type StepRow, tracedCopies } from "./step-rows.ts";
+import { type ConversationSteps, conversationSteps, type StepRow, tracedCopies } from "./step-rows.ts";
 import { TracedThreads } from "./traced-threads.ts";
 
-interface Overlap {
-  /** The stored steps whose traced copy is selected in their place. */
-  readonly copied: ReadonlySet<StepRow>;
-  /** The selected steps of the thread's traces that have no stored copy. */
-  readonly onlyTraced: readonly StepRow[];
+export interface StepCall extends ReadingCall {
+  /** Is told of steps that are missing from the answer. */
+  readonly onGap: (text: string, cause: LedgerError) => void;
 }
 
 /** A step is stored after it happened, unless its writer's clock is ahead. */
 const clockLeadNsMax = 3_600_000_000_000n;
+const rowBytes = 1024;
+const keptBytesMax = 30_000 * rowBytes;
 
 export class StepMatcher {
   /** The entries that can bring a selected step. */
   readonly entries: Selection;
-  readonly reader: StepReader;
+  readonly entryMatcher: Matcher;
+  readonly conversations: KeptConversations<ConversationSteps>;
   /** True if a step is selected only together with its entry. */
   readonly needsEntry: boolean;
   /** False if the selection takes its times from a field of the entries. */
@@ -36,9 +42,7 @@ export class StepMatcher {
   readonly #call: StepCall;
   readonly #selection: Selection;
   readonly #tests: readonly ((fields: StepFields) => boolean)[];
-  readonly #entryMatcher: Matcher;
-  readonly #threads: TracedThreads;
-  readonly #overlaps = new WeakMap<ConversationSteps, Overlap>();
+  readonly #threads = new TracedThreads(this);
 
   constructor(call: StepCall, selection: Selection) {
     const { text, timeField, sinceNs = 0n } = selection;
@@ -48,19 +52,33 @@ export class StepMatcher {
     const fromNs = sinceNs > clockLeadNsMax ? sinceNs - clockLeadNsMax : undefined;
     this.entries = { ...selection, filters, ...(this.usesStepTime && { ...times, sinceNs: fromNs }) };
     this.needsEntry = text !== "" || filters.length > 0 || !this.usesStepTime;
-    this.reader = new StepReader(call);
     this.#call = call;
     this.#selection = selection;
     this.#tests = selection.filters.filter(({ field }) => isStepField(field)).map(stepTest);
-    this.#entryMatcher = new Matcher(this.entries);
-    this.#threads = new TracedThreads(this.reader, selection.contexts);
+    this.entryMatcher = new Matcher(this.entries);
+    this.conversations = new KeptConversations({
+      ...call,
+      bytesMax: keptBytesMax,
+      derive: async (conversation) => {
+        const steps = await conversationSteps(conversation, this.conversations, call.pause);
+        return [steps, steps.rows.length * rowBytes];
+      },
+      onUnanswered(nodes) {
+        const text = `node ${nodes.join(", ")} did not answer, so parts of conversations may be missing`;
+        call.onGap(text, refused("SCAN_INCOMPLETE", text));
+      },
+      onFailure(id, error) {
+        if (error.code !== "DATA_LOSS" && error.facts.reason !== "CONVERSATION_TOO_LARGE") throw error;
+        call.onGap(`the steps of ${quote(id)} are missing: ${error.message}`, error);
+      },
+    });
   }
 
   /** Returns the selected steps that an entry brings. The caller checks the entry against `entries`. */
   async stepsAt(contextId: string, sequence: number, withRequests = false): Promise<StepFields[]> {
     const found: StepFields[] = [];
-    for await (const steps of this.reader.conversationsIn(contextId))
-      for (const row of steps.byPlace.get(placeOf(contextId, sequence)) ?? [])
+    for await (const steps of this.conversations.in(contextId))
+      for (const row of steps.byPlace.get(`${contextId}@${sequence}`) ?? [])
         if ((withRequests || row.sequence === sequence) && (await this.selects(steps, row)))
           found.push(row.fields);
     return found;
@@ -70,39 +88,44 @@ export class StepMatcher {
   async selects(steps: ConversationSteps, row: StepRow): Promise<boolean> {
     const { sinceNs = row.timeNs, untilNs = row.timeNs + 1n } = this.usesStepTime ? this.#selection : {};
     if (row.timeNs < sinceNs || row.timeNs >= untilNs || !this.#passes(row)) return false;
-    return !(await this.overlapOf(steps)).copied.has(row);
+    return !(steps.overlap ??= await this.#overlapOf(steps)).copied.has(row);
   }
 
   /** Returns the entry of a step if it matches. */
   async matchingEntry(row: StepRow): Promise<Entry | undefined> {
-    const [entry, matcher] = [await this.reader.entryOf(row), this.#entryMatcher];
-    if (entry !== undefined && needsSteps(matcher, entry)) await findInSteps(matcher, entry, this.#call);
+    const [call, matcher] = [this.#call, this.entryMatcher];
+    const { entry } = (await readEntry(call.ledger, row, { holder: call.holder })) ?? {};
+    await call.pause();
+    if (entry !== undefined && needsSteps(matcher, entry)) await findInSteps(matcher, entry, call);
     return entry !== undefined && matcher.matches(entry) ? entry : undefined;
   }
 
-  hasContext(contextId: string): boolean {
-    const { id, isPrefix } = this.#selection.contexts;
-    return isPrefix ? contextId.startsWith(id) : contextId === id;
+  /** Returns the first selected context with a prefix that the caller may read. */
+  async firstContext(prefix: string, startAfter = ""): Promise<ContextInfo | undefined> {
+    if (!this.#hasContext(prefix)) return undefined;
+    await this.#call.pause();
+    this.#call.onRead?.(0);
+    return (await this.#call.ledger.list({ prefix, startAfter, limit: 1 })).contexts[0];
   }
 
   /** Compares a stored thread with its traces. */
-  async overlapOf(steps: ConversationSteps): Promise<Overlap> {
-    const known = this.#overlaps.get(steps);
-    if (known !== undefined) return known;
+  async #overlapOf(steps: ConversationSteps): Promise<NonNullable<ConversationSteps["overlap"]>> {
     const traced = await this.#threads.stepsOf(steps);
     const selected = new Set<StepRow | undefined>();
     for (const row of traced)
       if (this.#passes(row) && (!this.needsEntry || (await this.matchingEntry(row)))) selected.add(row);
     const copies = tracedCopies(steps.rows, traced);
-    const copied = new Set(steps.rows.filter((row) => selected.has(copies.get(row))));
-    for (const copy of copies.values()) selected.delete(copy);
-    const overlap = { copied, onlyTraced: traced.filter((row) => selected.has(row)) };
-    this.#overlaps.set(steps, overlap);
-    return overlap;
+    const copied = new Set(steps.rows.filter((row) => selected.delete(copies.get(row))));
+    return { copied, tracedKinds: new Set(selected.values().map((row) => row?.fields["step.kind"])) };
+  }
+
+  #hasContext(contextId: string): boolean {
+    const { id, isPrefix } = this.#selection.contexts;
+    return isPrefix ? contextId.startsWith(id) : contextId === id;
   }
 
   #passes({ contextId, fields }: StepRow): boolean {
-    return this.hasContext(contextId) && this.#tests.every((test) => test(fields));
+    return this.#hasContext(contextId) && this.#tests.every((test) => test(fields));
   }
 }
 

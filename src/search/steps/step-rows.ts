@@ -5,6 +5,8 @@
  */
 
 import type { Conversation } from "../../conversations/conversation.ts";
+import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
+import type { KeptConversations } from "../../conversations/kept-conversations.ts";
 import { type Step, stepsOf } from "../../conversations/steps.ts";
 import { timeText } from "../../json-lines/readable-line.ts";
 import type { StepFields, stepFieldNames } from "../documents/step-fields.ts";
@@ -12,29 +14,57 @@ import type { StepFields, stepFieldNames } from "../documents/step-fields.ts";
 export interface StepRow {
   readonly contextId: string;
   readonly sequence: number;
-  /** Of a tool call: the entry of the same context that has its arguments. */
-  readonly requestSequence: number | undefined;
   readonly timeNs: bigint;
   readonly fields: StepFields;
   /** Hashes that are equal for a stored step and its traced copy: of the response id, of a tool call's id, and of the text. */
   readonly marks: readonly (bigint | number | undefined)[];
 }
 
+export interface ConversationSteps extends Pick<Conversation, "id" | "source"> {
+  readonly rows: readonly StepRow[];
+  /** By `CONTEXT@SEQUENCE`. A tool call is also at the entry of its request. */
+  readonly byPlace: ReadonlyMap<string, readonly StepRow[]>;
+  /** Set once a stored thread has been compared with its traces. */
+  overlap?: {
+    /** The stored steps whose traced copy is selected in their place. */
+    readonly copied: ReadonlySet<StepRow>;
+    /** The kinds of the selected traced steps that have no stored copy. */
+    readonly tracedKinds: ReadonlySet<string | undefined>;
+  };
+}
+
 const valueLengthMax = 1000;
 const timeNsMax = BigInt(Date.UTC(9999, 0)) * 1_000_000n;
 
-export function rowsOf(conversation: Conversation): StepRow[] {
-  return stepsOf(conversation).map((step) => {
+export async function conversationSteps(
+  conversation: Conversation,
+  owners: Pick<KeptConversations<unknown>, "ownerOf">,
+  pause: () => Promise<void> | undefined,
+): Promise<ConversationSteps> {
+  const { id, source, members } = conversation;
+  const hasServices = members.some(({ role }) => role === "service");
+  const rows: StepRow[] = [];
+  const byPlace = new Map<string, StepRow[]>();
+  for (const step of stepsOf(conversation)) {
+    await pause();
     const { contextId, sequence, timeNs = 0n } = step.message;
-    return {
+    // Each service of a trace has a context for the conversation. The trace counts for one of them.
+    const owner = (hasServices ? await owners.ownerOf(contextId) : undefined) ?? id;
+    if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
+    const marks = marksOf(step).map((mark) => (mark ? Bun.hash(`${step.kind} ${mark}`) : undefined));
+    const row = {
       contextId,
       sequence: Number(sequence),
-      requestSequence: step.request?.contextId === contextId ? Number(step.request.sequence) : undefined,
       timeNs,
       fields: fieldsOf(conversation, step),
-      marks: marksOf(step).map((mark) => (mark ? Bun.hash(`${step.kind} ${mark}`) : undefined)),
+      marks,
     };
-  });
+    rows.push(row);
+    const requested = step.request?.contextId === contextId ? step.request.sequence : sequence;
+    for (const place of new Set([sequence, requested].map((each) => `${contextId}@${each}`)))
+      if (byPlace.get(place)?.push(row) === undefined) byPlace.set(place, [row]);
+  }
+  return { id, source, rows, byPlace };
 }
 
 function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {

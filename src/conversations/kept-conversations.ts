@@ -1,0 +1,109 @@
+/**
+ * The conversations that one search, count or walk has met. It keeps what the call derives from each.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../core/errors.ts";
+import type { Conversation } from "./conversation.ts";
+import { conversationSegmentOf } from "./formats/otel/pointers.ts";
+import { HeldPort, type ReadingCall } from "./held-port.ts";
+import { conversationIdOf } from "./members.ts";
+import { readConversation } from "./read-conversation.ts";
+
+export interface Keeping<Value> {
+  /** Returns the value with the memory that it takes. The port still holds the conversation's entries. */
+  readonly derive: (conversation: Conversation, port: HeldPort) => Promise<readonly [Value, bytes: number]>;
+  /** Above it, the values that were used longest ago are dropped. */
+  readonly bytesMax: number;
+  /** The conversation is passed over unless this throws. */
+  readonly onFailure: (contextId: string, error: LedgerError) => void;
+}
+
+interface Kept<Value> {
+  readonly value?: Value;
+  /** By member: the other conversations that share it. */
+  readonly sharers?: ReadonlyMap<string, readonly string[]>;
+  readonly bytes: number;
+}
+
+const keptOwnersMax = 10_000;
+const memberBytes = 256;
+const nothing = { bytes: memberBytes };
+
+/** One method runs at a time. */
+export class KeptConversations<Value> {
+  readonly #call: ReadingCall & Keeping<Value>;
+  readonly #port: HeldPort;
+  readonly #owners = new Map<string, string | undefined>();
+  /** The one used last is the last. */
+  readonly #kept = new Map<string, Kept<Value>>();
+  #bytes = 0;
+
+  constructor(call: ReadingCall & Keeping<Value>) {
+    this.#call = call;
+    this.#port = new HeldPort(call);
+  }
+
+  /** Returns the id of the conversation that a context belongs to. */
+  async ownerOf(contextId: string): Promise<string | undefined> {
+    if (this.#owners.has(contextId)) return this.#owners.get(contextId);
+    this.#port.release();
+    if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
+    const owner = await this.#orGap(contextId, conversationIdOf(this.#port, contextId));
+    this.#owners.set(contextId, owner);
+    return owner;
+  }
+
+  /** Yields the conversation of a context, and then the others that share it. */
+  async *in(contextId: string): AsyncGenerator<Value, void> {
+    const { value, sharers } = await this.#of(contextId);
+    if (value !== undefined) yield value;
+    // Each service has a context of its own for one conversation.
+    for (const [id = ""] of Map.groupBy(sharers?.get(contextId) ?? [], conversationSegmentOf).values()) {
+      const other = await this.#of(id);
+      if (other.value !== undefined) yield other.value;
+    }
+  }
+
+  async #of(contextId: string): Promise<Kept<Value>> {
+    const id = await this.ownerOf(contextId);
+    if (id === undefined) return nothing;
+    const kept: Kept<Value> = this.#kept.get(id) ?? (await this.#orGap(id, this.#read(id))) ?? nothing;
+    this.#port.release();
+    if (!this.#kept.delete(id)) this.#hold(kept.bytes);
+    for (const [oldest, { bytes }] of this.#kept) {
+      if (this.#bytes <= this.#call.bytesMax) break;
+      this.#kept.delete(oldest);
+      this.#hold(-bytes);
+    }
+    this.#kept.set(id, kept);
+    return kept;
+  }
+
+  async #read(id: string): Promise<Kept<Value> | undefined> {
+    const conversation = await readConversation(this.#port, id, this.#port.options);
+    if (conversation === undefined) return undefined;
+    const { members } = conversation;
+    if (members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0))
+      for (const { contextId } of members) this.#owners.set(contextId, id);
+    const [value, bytes] = await this.#call.derive(conversation, this.#port);
+    const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
+    return { value, bytes: bytes + members.length * memberBytes, sharers };
+  }
+
+  async #orGap<Result>(contextId: string, read: Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await read;
+    } catch (error) {
+      if (!(error instanceof LedgerError)) throw error;
+      this.#call.onFailure(contextId, error);
+      return undefined;
+    }
+  }
+
+  #hold(bytes: number): void {
+    this.#bytes += bytes;
+    this.#call.hold(bytes);
+  }
+}
