@@ -7,6 +7,7 @@
 import type { SearchHit } from "../../src/client/search.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { stepValues } from "../../src/search/documents/step-fields.ts";
 import { indexedFieldsOf } from "../../src/search/documents/fields.ts";
 import { spanFieldsOf } from "../../src/search/documents/span-fields.ts";
 
@@ -47,8 +48,7 @@ export const namedSums: ReadonlyMap<string, string> = new Map([
 ]);
 
 const fixedValues: Readonly<Record<string, readonly string[]>> = {
-  "step.kind": ["user", "model", "tool", "run"],
-  "step.status": ["error", "ok", "pending"],
+  ...Object.fromEntries(stepValues),
   "span.status": ["error", "ok"],
   "span.kind": ["llm", "tool", "agent", "chain", "retriever", "embedding", "reranker", "other"],
 };

@@ -4,12 +4,10 @@
  * @module
  */
 
-import type { Trace } from "../conversations/formats/otel/trace.ts";
 import { formatOf } from "../conversations/formats/recognise.ts";
-import type { ReadingCall } from "../conversations/held-port.ts";
+import type { ReadingCall } from "../conversations/ledger-port.ts";
 import { KeptConversations } from "../conversations/kept-conversations.ts";
 import { ConversationLinks, type LinkNode } from "../conversations/links.ts";
-import { readTrace } from "../conversations/members.ts";
 import { referenceText } from "../core/causes.ts";
 import type { Entry } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
@@ -35,18 +33,7 @@ export class Inference {
           throw refused("CONVERSATION_TOO_LARGE", "the walk has read as much as it may");
         graph.countRead(bytes);
       },
-      async derive(conversation, port) {
-        const traces: Trace[] = [];
-        for (const { contextId, isWithheld } of conversation.source === "otel" ? conversation.members : [])
-          if (isWithheld !== true) traces.push(await readTrace(port, contextId));
-        return [
-          new ConversationLinks(
-            conversation,
-            traces.flatMap(({ spans }) => spans),
-          ),
-          port.heldBytes,
-        ];
-      },
+      derive: (conversation, bytes) => [new ConversationLinks(conversation), bytes],
       // The walk goes on along named links.
       onFailure(contextId, error) {
         if (call.signal?.aborted === true || error.code === "UNAUTHENTICATED") throw error;

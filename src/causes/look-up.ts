@@ -18,7 +18,7 @@ import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import type { LookUpPools } from "./look-up-pools.ts";
-import { readEntry } from "./read-entry.ts";
+import { readEntry } from "../ledger/read-entry.ts";
 
 export interface LookUpParts {
   readonly caller: Caller;

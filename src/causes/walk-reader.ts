@@ -17,7 +17,7 @@ import { refused } from "../core/reasons.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { excerptOf } from "../search/documents/excerpt.ts";
 import { Inference } from "./inference.ts";
-import { readEntry } from "./read-entry.ts";
+import { readEntry } from "../ledger/read-entry.ts";
 import type { Finding, WalkGraph } from "./walk-graph.ts";
 import type { EntrySummary, WalkRequest } from "./walk-port.ts";
 

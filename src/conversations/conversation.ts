@@ -7,6 +7,7 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { StoredMessage } from "./formats/format-reader.ts";
 import type { MemberRole } from "./formats/format.ts";
+import type { Span } from "./formats/otel/trace.ts";
 import type { Format } from "./formats/recognise.ts";
 
 export type ConversationSource = Format | "otel";
@@ -65,6 +66,8 @@ export interface Conversation {
   readonly members: readonly ReadMember[];
   /** Each message once, in order. Only one message has the tokens of a model call. */
   readonly messages: readonly PlacedMessage[];
+  /** Of its traces, also those of other conversations. Parents come before their children. */
+  readonly spans?: readonly Span[];
   /** True if the history refers to earlier messages that are erased. */
   readonly lacksBeginning: boolean;
 }

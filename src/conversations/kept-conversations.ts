@@ -7,13 +7,15 @@
 import { LedgerError } from "../core/errors.ts";
 import type { Conversation } from "./conversation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
-import { HeldPort, type ReadingCall } from "./held-port.ts";
+import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf } from "./members.ts";
 import { readConversation } from "./read-conversation.ts";
 
-export interface Keeping<Value> {
-  /** Returns the value with the memory that it takes. The port still holds the conversation's entries. */
-  readonly derive: (conversation: Conversation, port: HeldPort) => Promise<readonly [Value, bytes: number]>;
+type Sized<Value> = readonly [Value, bytes: number];
+
+interface Keeping<Value> {
+  /** Returns the value with the memory that it takes. `bytes` is the size of the conversation's entries. */
+  readonly derive: (conversation: Conversation, bytes: number) => Sized<Value> | Promise<Sized<Value>>;
   /** Above it, the values that were used longest ago are dropped. */
   readonly bytesMax: number;
   /** The conversation is passed over unless this throws. */
@@ -34,7 +36,7 @@ const nothing = { bytes: memberBytes };
 /** One method runs at a time. */
 export class KeptConversations<Value> {
   readonly #call: ReadingCall & Keeping<Value>;
-  readonly #port: HeldPort;
+  readonly #port: LedgerPort;
   readonly #owners = new Map<string, string | undefined>();
   /** The one used last is the last. */
   readonly #kept = new Map<string, Kept<Value>>();
@@ -42,7 +44,7 @@ export class KeptConversations<Value> {
 
   constructor(call: ReadingCall & Keeping<Value>) {
     this.#call = call;
-    this.#port = new HeldPort(call);
+    this.#port = new LedgerPort(call);
   }
 
   /** Returns the id of the conversation that a context belongs to. */
@@ -87,7 +89,7 @@ export class KeptConversations<Value> {
     const { members } = conversation;
     if (members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0))
       for (const { contextId } of members) this.#owners.set(contextId, id);
-    const [value, bytes] = await this.#call.derive(conversation, this.#port);
+    const [value, bytes] = await this.#call.derive(conversation, this.#port.heldBytes);
     const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
     return { value, bytes: bytes + members.length * memberBytes, sharers };
   }

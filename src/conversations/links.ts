@@ -57,8 +57,7 @@ export class ConversationLinks {
   /** The first request in each context. */
   readonly #requests = new Map<string, { readonly node: LinkNode; readonly timeNs: bigint }>();
 
-  /** `spans` has parents before their children. */
-  constructor({ source, members, messages }: Conversation, spans: readonly Span[]) {
+  constructor({ source, members, messages, spans = [] }: Conversation) {
     this.#spans = new Map(spans.map((span) => [`${span.contextId}@${span.sequence}`, span]));
     const subagents = new Set(
       members.flatMap(({ contextId, role }) => (role === "subagent" ? contextId : [])),
@@ -152,7 +151,9 @@ export class ConversationLinks {
     if (node === last) return;
     if (node.causes.length === 0) for (const cause of causesIn(thread, node)) link(node, cause);
     const parent = this.#spans.get(`${contextId}@${sequence}`)?.parent;
-    if (node.causes.length === 0 && parent !== undefined) link(node, this.#spanNode(parent));
+    // A chain ends at the user's request. Within a tool, the request is the tool's.
+    const isRequest = role === "user" && message.agent === undefined;
+    if (node.causes.length === 0 && parent !== undefined && !isRequest) link(node, this.#spanNode(parent));
     if (role === "user" && !this.#requests.has(contextId)) this.#requests.set(contextId, { node, timeNs });
     advance(thread, node);
     this.messages.push(node);

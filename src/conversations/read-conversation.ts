@@ -35,7 +35,7 @@ interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
 
-type Told = Pick<Conversation, "users" | "messages" | "lacksBeginning">;
+type Told = Pick<Conversation, "spans" | "users" | "messages" | "lacksBeginning">;
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
@@ -79,6 +79,7 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
   const [first] = traces;
   return {
     users: usersOfSpans(spans),
+    spans: traces.flatMap((trace) => trace.spans),
     messages,
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };

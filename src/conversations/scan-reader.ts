@@ -11,7 +11,7 @@ import type { ReadConversationResponse } from "../gen/converge/ledger/v1/convers
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
-import { HeldPort } from "./held-port.ts";
+import { LedgerPort } from "./ledger-port.ts";
 import { conversationIdOf } from "./members.ts";
 import { readResponses } from "./transcript.ts";
 
@@ -20,7 +20,7 @@ export interface ConversationCall extends ScanCall {
   readonly ledger: LedgerApi;
 }
 
-export class ScanReader extends HeldPort implements Disposable {
+export class ScanReader extends LedgerPort implements Disposable {
   readonly slot: ScanSlot;
   /** The nodes that have not answered a list. */
   readonly unanswered = new Set<string>();

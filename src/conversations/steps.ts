@@ -17,8 +17,6 @@ export interface Step {
   readonly message: PlacedMessage;
   /** Of a tool call: the model's message that asked for it. */
   readonly request?: PlacedMessage | undefined;
-  readonly call?: ToolCall | undefined;
-  readonly result?: ToolResult | undefined;
   readonly tool?: string | undefined;
   /** The id of the tool call, or the provider's id of the answer. */
   readonly id?: string | undefined;
@@ -104,7 +102,7 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
 
 function callStep(call: ToolCall, message: PlacedMessage): Step {
   const id = call.id || undefined;
-  return { kind: "tool", status: "pending", message, request: message, call, tool: call.name, id };
+  return { kind: "tool", status: "pending", message, request: message, tool: call.name, id };
 }
 
 function resultStep(result: ToolResult, message: PlacedMessage, called: Step | undefined): Step {
@@ -113,7 +111,6 @@ function resultStep(result: ToolResult, message: PlacedMessage, called: Step | u
     kind: "tool",
     status: result.isError ? "error" : "ok",
     message,
-    result,
     tool: called?.tool ?? result.name,
     id: result.callId || undefined,
     error: result.isError ? errorTextOf(result) : undefined,

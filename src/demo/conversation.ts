@@ -39,10 +39,15 @@ export interface Run extends Timed {
 
 export interface Conversation extends Timed {
   readonly agent: AgentName;
+  readonly user: string | undefined;
   readonly runs: readonly Run[];
 }
 
-export function playScript({ agent, turns }: Script, startMs: number, random: SeededRandom): Conversation {
+export function playScript(
+  { agent, user, turns }: Script,
+  startMs: number,
+  random: SeededRandom,
+): Conversation {
   const id = random.uuid();
   let nowMs = startMs;
   let contextTokens: number = agents[agent].promptTokens;
@@ -74,7 +79,7 @@ export function playScript({ agent, turns }: Script, startMs: number, random: Se
     return { id: random.uuid(), startMs: askedMs, endMs: nowMs, question, replies };
   };
   const runs = turns.map(run);
-  return { id, agent, startMs, endMs: nowMs, runs };
+  return { id, agent, user, startMs, endMs: nowMs, runs };
 }
 
 /** The time at which a reply and all its tool calls have ended. */

@@ -2,8 +2,8 @@ import type { EntryReference } from "../core/causes.ts";
 import type { Entry } from "../core/entry.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import { decodeStored } from "../ledger/data-loss.ts";
-import type { GetRequest, LedgerApi } from "../ledger/ledger-api.ts";
+import { decodeStored } from "./data-loss.ts";
+import type { GetRequest, LedgerApi } from "./ledger-api.ts";
 
 export interface HashedEntry {
   readonly entry: Entry;

@@ -26,7 +26,7 @@ import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
 import type { ContextPart } from "./selection.ts";
-import { toolFailuresIn, withErrorFirst } from "./steps/failures.ts";
+import { failuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
 import { WorkTime } from "./work-time.ts";
 
@@ -176,7 +176,7 @@ export class SearchRun {
         await this.#pause();
         if (accepted === undefined || (count += 1) <= skipped) continue;
         const [{ contextId, score }, { value, steps }] = [candidate, accepted];
-        const failures = steps ?? (await toolFailuresIn(contextId, value.entry));
+        const failures = steps ?? (await failuresIn(contextId, value.entry));
         const found = this.#room.fit(
           value,
           withErrorFirst(accepted.excerpt, failures, this.#isRanked || !steps),

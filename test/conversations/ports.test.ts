@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { clientPort } from "../../src/conversations/client-port.ts";
 import { type ConversationPort, sampleEntries } from "../../src/conversations/conversation.ts";
-import { ledgerPort } from "../../src/conversations/ledger-port.ts";
+import { LedgerPort } from "../../src/conversations/ledger-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 
@@ -30,7 +30,7 @@ async function expectAllEntries(port: ConversationPort): Promise<void> {
 test("the server's port yields each entry once", async () => {
   const { ledger } = ledgerWorld();
   for (const { id, batch } of contexts) await appendBatch(ledger, id, batch);
-  await expectAllEntries(ledgerPort(ledger));
+  await expectAllEntries(new LedgerPort({ ledger, pause: () => undefined, hold() {} }));
 });
 
 test("the client's port yields each entry once", async () => {

@@ -1,15 +1,15 @@
 /** Counts of steps that are cut, or cannot read a conversation. */
 
 import { expect, test } from "bun:test";
-import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
+import { StepMatcher } from "../../src/search/steps/step-matcher.ts";
 import { decimalText } from "../../src/core/decimal.ts";
-import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { countEntries } from "../../src/search/scan/count.ts";
 import type { ScannedLedger } from "../../src/search/scan/selection-reader.ts";
 import { readRecording } from "../console/recording.ts";
-import { callOf, selection } from "../search/scan/scanning.ts";
+import { appendAt, callOf, damage, selection } from "../search/scan/scanning.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { readTraceRecording, traceRecordingNames } from "./trace-recording.ts";
 
 const world = ledgerWorld();
@@ -24,6 +24,9 @@ const request = {
   allowGaps: false,
   pageToken: "",
 };
+const said = (content: string): { payload: string } => ({
+  payload: JSON.stringify({ role: "user", content }),
+});
 
 test("the parts of a count add up to the whole", async () => {
   const parts: number[] = [];
@@ -40,28 +43,52 @@ test("the parts of a count add up to the whole", async () => {
   expect(parts).toEqual(tally.groups().map(({ totals }) => totals.count));
 });
 
-test.each([
-  ["RESOURCE_EXHAUSTED", { reason: "CONVERSATION_TOO_LARGE", limit: readLimits.entries }],
-  ["PERMISSION_DENIED", { reason: "SCOPE_MISSING" }],
-] as const)("a conversation whose read ends in %s fails the count, or is a gap", async (code, facts) => {
+test("a damaged conversation fails the count, or is a gap", async () => {
+  const own = ledgerWorld();
+  for (const name of ["first", "second"]) await append(own.ledger, name, said(`the ${name} question`));
+  damage(own, "the first question");
+  const text = 'the steps of "first" are missing';
+  await expect(countEntries(callOf(own), request)).rejects.toThrow(text);
+  const { gaps, tally } = await countEntries(callOf(own), { ...request, allowGaps: true });
+  expect([gaps, tally.total.count]).toEqual([[expect.stringContaining(text)], 1]);
+});
+
+test("a count since today reads no older conversation, and today's once", async () => {
+  const own = ledgerWorld();
+  await appendAt(own, "2030-01-01", "old", said("then"));
+  await appendAt(own, "2030-02-01T08:00:00Z", "new", said("now"));
+  const read: string[] = [];
   const ledger: ScannedLedger = {
-    get: (range) =>
-      range.contextId === "adk"
-        ? Promise.reject(new LedgerError(code, "refused", facts))
-        : world.ledger.get(range),
-    list: (range) => world.ledger.list(range),
-    describe: (contextId) => world.ledger.describe(contextId),
+    get: (range) => own.ledger.get(range).finally(() => read.push(range.contextId)),
+    list: (range) => own.ledger.list(range),
+    describe: (contextId) => own.ledger.describe(contextId),
   };
-  const text = 'the steps of "adk" are missing: refused';
-  await expect(countEntries(callOf(world, { ledger }), request)).rejects.toThrow(text);
-  const { gaps, tally } = await countEntries(callOf(world, { ledger }), { ...request, allowGaps: true });
-  expect([gaps, tally.size]).toEqual([[text], 2]);
+  const today = selection({ sinceNs: BigInt(Date.parse("2030-02-01")) * 1_000_000n });
+  const { tally } = await countEntries(callOf(own, { ledger }), { ...request, selection: today });
+  expect([tally.total.count, read]).toEqual([1, ["new"]]);
+});
+
+test("the reading of steps pauses for each entry that it parses, and holds only their rows afterwards", async () => {
+  let [pauses, held] = [0, 0];
+  const call = {
+    ledger: world.ledger,
+    pause: () => void (pauses += 1),
+    hold: (bytes: number) => void (held += bytes),
+    onGap() {},
+  };
+  const [steps] = await Array.fromAsync(new StepMatcher(call, selection()).conversations.in("langgraph"));
+  expect(pauses).toBeGreaterThan(2 * readRecording("langgraph").entries.length);
+  expect(Math.floor(held / 1024)).toBe(steps?.rows.length ?? -1);
 });
 
 /** Their layers write separate traces, and sums of spans compare only those of one trace. */
 const tracedTwice = ["ai-sdk+current+legacy", "langgraph+openinference-langchain+openinference"];
 
-test.each(traceRecordingNames())(
+const { twoLayers = [], oneLayer = [] } = Object.groupBy(traceRecordingNames(), (name) =>
+  name.split("+").length > 2 ? "twoLayers" : "oneLayer",
+);
+
+test.each(withRepeats(twoLayers, oneLayer))(
   "the tokens of steps and of spans are those of the model's log: %s",
   async (name) => {
     const { log, contexts } = readTraceRecording(name);
@@ -72,7 +99,7 @@ test.each(traceRecordingNames())(
     const logged = `${log.reduce((sum, { output }) => sum + output, 0)}`;
     for (const field of [
       "step.output_tokens",
-      ...(tracedTwice.includes(name) ? [] : ["span.output_tokens"]),
+      ...(tracedTwice.includes(name.replace("+stream", "")) ? [] : ["span.output_tokens"]),
     ]) {
       const { tally } = await countEntries(callOf(traced), { ...request, groupBy: [], sums: [field] });
       expect([field, ...tally.total.sums.map(({ sum }) => decimalText(sum))]).toEqual([field, logged]);

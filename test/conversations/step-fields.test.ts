@@ -149,7 +149,7 @@ test("filters hold for the same step", async () => {
 test("a hit for a failed tool begins with its error, on every door", async () => {
   const failed = 'water failed: {"error":"too wet"}';
   expect((await cli("search", "--context", "all/adk", "--where", "step.status=error")).stdout).toContain(
-    "\twater failed: ",
+    "\ttool\twater failed: ",
   );
   const answer = await fetch(`${url}/v1/search?context=all/adk&step.status=error&q=cactus`);
   expect(await answer.json()).toMatchObject({
@@ -157,6 +157,30 @@ test("a hit for a failed tool begins with its error, on every door", async () =>
   });
   const found = await callTool(server, "recall", { context: "all/adk", where: "step.status=error" });
   expect(found).toContain("water failed: ");
+});
+
+test("a hit for a failed tool begins with its error also without a field of steps", async () => {
+  const { hits: failed } = await client.search({
+    prefix: "all/",
+    where: { "step.kind": "tool", "step.status": "error" },
+    limit: 100,
+  });
+  const missing: string[] = [];
+  for (const { context, entry, steps = [] } of failed) {
+    const { hits } = await client.search({ context, key: entry.key, limit: 100 });
+    const { excerpt = "" } = hits.find((hit) => hit.entry.sequence === entry.sequence) ?? {};
+    if (!/^\S+ failed: /.test(excerpt)) missing.push(`${context} ${steps[0]?.["step.error"]}: ${excerpt}`);
+  }
+  expect(failed.length).toBeGreaterThan(4);
+  expect(missing).toEqual([]);
+  const { hits } = await client.search("wet", { context: "all/adk" });
+  expect(hits[0]?.excerpt).toStartWith("water failed: ");
+});
+
+test("a kind or status that no step has is refused", async () => {
+  await expect(client.count({ where: { "step.status": "failed" } })).rejects.toThrow(
+    'step.status is never "failed"',
+  );
 });
 
 test("CSV with a column of steps has a row for each step", async () => {
@@ -227,4 +251,15 @@ test("a thread that is stored and traced counts once, or is shown by source", as
   const { stdout, stderr } = await cli("count", "both/*", "--where", "step.kind=tool");
   expect(stdout).toBe(`step.source\tcount\nadk\t${count - 1}\notel\t2\n`);
   expect(stderr).toContain("both stored and traced");
+});
+
+test("a caller who may not read some traces of a conversation counts the others", async () => {
+  const named = { "gen_ai.conversation.id": "a" };
+  for (const trace of [1, 2]) await send(url, [span(trace, 1, 0, modelCall(trace, named))], "some/");
+  const { token } = await client.access.issue("reader", [
+    "read:some/shop/*",
+    `read:some/traces/${"2".padStart(32, "0")}`,
+  ]);
+  const { sums } = await createLedgerClient({ url, token }).count({ sum: ["step.input_tokens"] });
+  expect(sums["step.input_tokens"]).toBe(2);
 });

@@ -12,7 +12,9 @@ import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";
 import { allRecordings } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import recalls from "./recorded-recalls.json";
+import { readTraceRecording, recordsOfRecording, traceRecordingNames } from "./trace-recording.ts";
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
 afterAll(() => server[Symbol.asyncDispose]());
@@ -151,11 +153,62 @@ test.each(Object.entries(recordings))(
       "tool: lookup returned",
       "Called lookup (invoice: 4711)",
       "user: Is invoice 4711 paid?",
-      "span: ",
     ])
       expect(chain).toContain(words);
+    expect(chain).not.toContain("span: ");
   },
 );
+
+const everyRun = [
+  "ai-sdk+current+legacy",
+  "langgraph+openinference-langchain+openinference",
+  "openai+genai-events",
+];
+
+test.each(
+  withRepeats(
+    everyRun,
+    traceRecordingNames().filter((name) => !everyRun.includes(name)),
+  ),
+)("%s: the failed tool leads to its call and to the request of its turn, and back", async (name) => {
+  const prefix = `recorded-${name.replaceAll("+", "_")}/`;
+  await send(url, recordsOfRecording(readTraceRecording(name)), prefix);
+  const where = { "step.kind": "tool", "step.status": "error" };
+  const [failed] = await Array.fromAsync(ledger.scan({ prefix, where }));
+  const reference = `${failed?.contextId}@${failed?.entry.sequence}`;
+  const { entries } = await ledger.why(reference, { inferred: true });
+  if (process.env["SHOW"]) console.log(name, await lines(reference));
+  expect(entries[0]?.text).toContain(" failed: ");
+  const request = entries.at(-1);
+  expect(request?.role).toBe("user");
+  const effects = await lines(`${request?.context}@${request?.sequence}`, { effects: true });
+  expect(effects).toContain(`tool: ${entries[0]?.text}`);
+});
+
+test("each conversation of a shared trace has its own chain", async () => {
+  const traceId = "b".repeat(32);
+  const said = (role: string, content: string): string =>
+    JSON.stringify([{ role, parts: [{ type: "text", content }] }]);
+  await send(
+    url,
+    ["a", "b"].map((name, at) => ({
+      traceId,
+      name: "chat",
+      spanId: spanIdOf(at + 1),
+      attributes: {
+        "gen_ai.operation.name": "chat",
+        "gen_ai.conversation.id": name,
+        "gen_ai.input.messages": said("user", `question ${name}`),
+        "gen_ai.output.messages": said("assistant", `answer ${name}`),
+      },
+    })),
+  );
+  for (const [at, name] of ["a", "b"].entries())
+    expect(await lines(`otel/traces/${traceId}@${at + 1}`)).toEqual([
+      `assistant: answer ${name}`,
+      `user: question ${name}`,
+    ]);
+});
 
 test("a traced recall is found from its memory, and spans that are each other's parents make no cycle", async () => {
   const traceId = "a".repeat(32);

@@ -35,7 +35,7 @@ const serde: Namespace["serde"] = {
 
 /** With `isBatched`, all checkpoints of a run are appended together at its end. */
 export function langgraphSteps(conversation: Conversation, random: SeededRandom, isBatched: boolean): Step[] {
-  const { agent, id, runs } = conversation;
+  const { agent, runs } = conversation;
   const graphSteps = runs.flatMap((run): GraphStep[] => {
     const messages = [message("HumanMessage", { content: run.question, id: run.id })];
     return [
@@ -60,7 +60,7 @@ export function langgraphSteps(conversation: Conversation, random: SeededRandom,
   return graphSteps.map((step) => ({
     atMs: step.atMs,
     run: (shop) =>
-      (thread ??= new Thread(shop[agent].ledger, id, random)).store(
+      (thread ??= new Thread(shop[agent].ledger, conversation, random)).store(
         step,
         step.node === "__input__" || (isBatched && step.next !== undefined),
       ),
@@ -82,7 +82,7 @@ class StepOutbox extends Outbox {
 }
 
 class Thread {
-  readonly #id: string;
+  readonly #conversation: Conversation;
   readonly #random: SeededRandom;
   readonly #namespace: Namespace;
   readonly #outbox: StepOutbox;
@@ -93,10 +93,10 @@ class Thread {
   #parentId = "";
   #step = -1;
 
-  constructor(ledger: LedgerClient, id: string, random: SeededRandom) {
-    this.#id = id;
+  constructor(ledger: LedgerClient, conversation: Conversation, random: SeededRandom) {
+    this.#conversation = conversation;
     this.#random = random;
-    this.#namespace = { ledger, serde, contextId: `langgraph/${id}`, name: "" };
+    this.#namespace = { ledger, serde, contextId: `langgraph/${conversation.id}`, name: "" };
     this.#outbox = new StepOutbox(ledger, new OwnEntries());
     this.#writer = new CheckpointWriter(this.#outbox, new ChannelValues());
   }
@@ -125,9 +125,15 @@ class Thread {
       channel_versions: this.#versions,
       versions_seen: this.#seen,
     };
-    const metadata = { source: isInput ? "input" : "loop", step: this.#step, parents: {} } as const;
+    const { id, user } = this.#conversation;
+    const metadata = {
+      source: isInput ? "input" : "loop",
+      step: this.#step,
+      parents: {},
+      ...(user !== undefined && { user_id: user }),
+    } as const;
     await this.#writer.put(this.#namespace, {
-      whole: { thread_id: this.#id, checkpoint_ns: "", checkpoint, metadata },
+      whole: { thread_id: id, checkpoint_ns: "", checkpoint, metadata },
       channels: await snapshotChannels(serde, values),
       parentId: this.#parentId,
       newVersions,

@@ -52,8 +52,12 @@ export function traceSteps(conversation: Conversation, random: SeededRandom): St
   });
 }
 
-function agentSpan({ agent }: Conversation, { startMs, endMs }: Run): Span {
-  const attributes = { "gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": agent };
+function agentSpan({ agent, user }: Conversation, { startMs, endMs }: Run): Span {
+  const attributes = {
+    "gen_ai.operation.name": "invoke_agent",
+    "gen_ai.agent.name": agent,
+    ...(user !== undefined && { "user.id": user }),
+  };
   return { name: `invoke_agent ${agent}`, kind: spanKinds.internal, startMs, endMs, attributes };
 }
 

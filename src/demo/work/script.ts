@@ -35,6 +35,8 @@ export interface Note {
 
 export interface Script {
   readonly agent: AgentName;
+  /** The customer that the agent talks to. */
+  readonly user?: string;
   readonly turns: readonly Turn[];
   /** Appended after the last turn. */
   readonly notes?: readonly Note[];

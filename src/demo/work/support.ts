@@ -23,7 +23,7 @@ export function supportScript(order: Order, random: SeededRandom): Script {
   ]);
   const script = topic(order, random);
   const followUps = random.chance(0.3) ? [followUp(order, random)] : [];
-  return { ...script, agent: "support", turns: [...script.turns, ...followUps] };
+  return { ...script, agent: "support", user: order.customer, turns: [...script.turns, ...followUps] };
 }
 
 export function delivery(order: Order, random: SeededRandom): Omit<Script, "agent"> {

@@ -152,7 +152,7 @@ function complaint(order: Order): Script {
       "lost parcel policy",
     ),
   ];
-  return { agent: "support", turns, notes };
+  return { agent: "support", user: order.customer, turns, notes };
 }
 
 function refund({ id, total }: Order): Script {

@@ -5,7 +5,7 @@ import type { Selection } from "../selection.ts";
 import { parseQueryText } from "../text/query-text.ts";
 import { documentLimits } from "./document-limits.ts";
 import { spanFieldNames } from "./span-fields.ts";
-import { isStepField, stepFieldNames } from "./step-fields.ts";
+import { isStepField, stepFieldNames, stepValues } from "./step-fields.ts";
 
 export const filterLimits = { filtersMax: 16, valuesMax: 64, valueLengthMax: 4096 } as const;
 
@@ -29,6 +29,13 @@ export function checkSelection({ text, filters, timeField }: Selection): void {
       if (length > valueLengthMax)
         throw tooMany("filters", `a value of ${subject}`, length, valueLengthMax, "characters");
     if (field === "cause") for (const value of values) checkCauseValue(value);
+    const known = stepValues.get(field);
+    const unknown = known && values.find((value) => !known.includes(value));
+    if (unknown !== undefined)
+      throw refused("PARAMETER_INVALID", `${field} is never ${quote(unknown)}`, {
+        field: "filters",
+        remedy: `use one of ${known?.join(", ")}`,
+      });
   }
   if (timeField !== "") checkFieldName(timeField, "time_field");
 }

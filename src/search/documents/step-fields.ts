@@ -23,6 +23,11 @@ export const stepFieldNames = [
   "step.error",
 ] as const;
 
+export const stepValues: ReadonlyMap<string, readonly string[]> = new Map([
+  ["step.kind", ["user", "model", "tool", "run"]],
+  ["step.status", ["error", "ok", "pending"]],
+]);
+
 /** A step lacks the fields that its source does not report. */
 export type StepFields = Readonly<Record<string, string>>;
 
@@ -37,5 +42,5 @@ export function isAboutSteps({ filters, timeField }: Selection, fields: readonly
 
 /** Returns a filter that selects all steps if a column is a field of steps. */
 export function filtersForColumns(columns: readonly string[]): FieldFilter[] {
-  return columns.some(isStepField) ? [{ field: "step.kind", values: ["user", "model", "tool", "run"] }] : [];
+  return columns.some(isStepField) ? [{ field: "step.kind", values: stepValues.get("step.kind") ?? [] }] : [];
 }

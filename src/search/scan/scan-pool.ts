@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ReadingCall } from "../../conversations/held-port.ts";
+import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { gauge } from "../../core/memory-gauge.ts";

@@ -4,32 +4,30 @@
  * @module
  */
 
-import { create } from "@bufbuild/protobuf";
+import { entryMessageOf } from "../../conversations/ledger-port.ts";
 import { readConversation } from "../../conversations/read-conversation.ts";
 import { stepsOf } from "../../conversations/steps.ts";
 import type { Entry } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
-import { EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
 import { beginningOf } from "../documents/gist.ts";
 import type { StepFields } from "../documents/step-fields.ts";
 
 const payloadBytesMax = 64 * 1024;
 
-/** Finds the failed tools of an entry that has only tools' results, without reading its conversation. */
-export async function toolFailuresIn(contextId: string, entry: Entry): Promise<StepFields[]> {
-  const { key, payload, metadata } = entry;
-  if (payload.length > payloadBytesMax) return [];
-  const alone = create(EntrySchema, { key, payload, sequence: 1n, metadata: Object.fromEntries(metadata) });
+/** Finds the failed steps of an entry, without reading its conversation. */
+export async function failuresIn(contextId: string, entry: Entry): Promise<StepFields[]> {
+  if (entry.payload.length > payloadBytesMax) return [];
   const port = {
     async *entries(id: string) {
-      if (id === contextId) yield alone;
+      if (id === contextId) yield entryMessageOf(entry);
     },
     async *contexts() {},
   };
   const conversation = await readConversation(port, contextId);
   const steps = conversation === undefined ? [] : stepsOf(conversation);
-  if (steps.some(({ kind }) => kind !== "tool")) return [];
-  return steps.flatMap(({ tool = "tool", error }) =>
+  // An entry with a question repeats a history, whose failures are not the subject of the hit.
+  if (steps.some(({ kind }) => kind === "user")) return [];
+  return steps.flatMap(({ kind, tool = kind, error }) =>
     error === undefined ? [] : { "step.tool": tool, "step.error": error },
   );
 }

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { readEntry } from "../../causes/read-entry.ts";
+import { readEntry } from "../../ledger/read-entry.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
-import type { ReadingCall } from "../../conversations/held-port.ts";
+import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";

@@ -51,7 +51,7 @@ export async function conversationSteps(
     // Each service of a trace has a context for the conversation. The trace counts for one of them.
     const owner = (hasServices ? await owners.ownerOf(contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
-    const marks = marksOf(step).map((mark) => (mark ? Bun.hash(`${step.kind} ${mark}`) : undefined));
+    const marks = marksOf(step).map((mark) => (mark ? Bun.hash(mark) : undefined));
     const row = {
       contextId,
       sequence: Number(sequence),
@@ -94,10 +94,12 @@ function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
   return JSON.parse(text) as StepFields;
 }
 
-function marksOf({ kind, id, message: { parts } }: Step): (string | undefined)[] {
-  if (kind === "tool") return [undefined, id, undefined];
+/** A framework stores the failure of a model as that of its run, and in other words. */
+function marksOf({ kind, id, error, message: { parts } }: Step): (string | undefined)[] {
+  if (kind === "tool") return [undefined, id && `tool ${id}`, undefined];
   const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
-  return [id, parts.find((part) => part.kind === "call")?.id, text];
+  const last = error === undefined ? text && `${kind} ${text}` : "failure";
+  return [id, parts.find((part) => part.kind === "call")?.id, last];
 }
 
 /** Returns the traced copy of each stored step that has one. A traced step is the copy of one stored step at most. */
