@@ -86,11 +86,6 @@ export class WalkGraph {
     this.#keptBytes += bytes;
   }
 
-  /** Adds an inferred link, unless the author has named it. */
-  infer(node: GraphNode, { position }: GraphNode): void {
-    if (!node.links.includes(position) && !node.inferred.includes(position)) node.inferred.push(position);
-  }
-
   /** Marks an entry whose links lead to entries for which there is no room. */
   cutOff(node: GraphNode): void {
     node.more = true;

@@ -7,6 +7,7 @@
 import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
 import type { LinkNode } from "../conversations/links.ts";
+import type { Recalled } from "../conversations/links-recall.ts";
 import { wordsOfNode } from "../conversations/links-words.ts";
 import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";
 import { authorMetadataName, type Entry, entryBytes } from "../core/entry.ts";
@@ -18,7 +19,7 @@ import { timeSlices } from "../derived/time-slices.ts";
 import { excerptOf } from "../search/documents/excerpt.ts";
 import { Inference } from "./inference.ts";
 import { readEntry } from "../ledger/read-entry.ts";
-import type { Finding, WalkGraph } from "./walk-graph.ts";
+import { type Finding, type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
 import type { EntrySummary, WalkRequest } from "./walk-port.ts";
 
 export interface WalkReaderParts extends Pick<WalkRequest, "hold" | "effects" | "inferred"> {
@@ -85,6 +86,31 @@ export class WalkReader {
       } else throw error;
       return "unavailable";
     }
+  }
+
+  /** Adds the inferred links of a node with `add`, which returns undefined if there is no room. Returns false at a bound. */
+  async infer(
+    node: GraphNode,
+    targets: readonly (LinkNode | Recalled)[],
+    add: (read: ReadEntry) => GraphNode | undefined,
+  ): Promise<boolean> {
+    for (const target of targets) {
+      if (this.#parts.graph.hasReadEnough) return false;
+      const read = "role" in target ? await this.at(target, target) : await this.#recalled(target);
+      if (typeof read === "string") continue;
+      const { position } = add(read) ?? {};
+      if (position === undefined) return false;
+      if (!node.links.includes(position) && !node.inferred.includes(position)) node.inferred.push(position);
+    }
+    return true;
+  }
+
+  /** An entry of another time is not the one that was found: `recall` may have asked another ledger. */
+  async #recalled(recalled: Recalled): Promise<ReadEntry | "missing"> {
+    const read = await this.at(recalled);
+    if (read === "missing") return read;
+    if (typeof read !== "string") return timeOf(read) === recalled.time ? read : "missing";
+    return { ...recalled, contentHash: new Uint8Array(0), state: read, summary: undefined, causes: [] };
   }
 
   /** Lets other calls in if the walk has used its slice of time. Rejects if the walk was cancelled. */

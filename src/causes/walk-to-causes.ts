@@ -1,9 +1,8 @@
-import type { Recalled } from "../conversations/links-recall.ts";
 import { type Cause, causesText, parseCauses } from "../core/causes.ts";
 import { causesBytes } from "../core/check-causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { inLanes } from "../system/in-lanes.ts";
-import { type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
+import type { GraphNode, WalkGraph } from "./walk-graph.ts";
 import { lanesMax, type ReadEntry, type WalkReader } from "./walk-reader.ts";
 
 /** An entry of the graph whose causes are still to be followed. */
@@ -29,17 +28,6 @@ export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: 
     return node;
   }
 
-  async function infer(node: GraphNode, depth: number): Promise<void> {
-    for (const cause of [...(node.part?.causes ?? []), ...(node.part?.recalled ?? [])]) {
-      if (graph.hasReadEnough) return graph.cutOff(node);
-      const read = "role" in cause ? await reader.at(cause, cause) : await readRecalled(reader, cause);
-      if (typeof read === "string") continue;
-      const linked = add(read, depth, graph.room(depth) > 0);
-      if (linked === undefined) return graph.cutOff(node);
-      graph.infer(node, linked);
-    }
-  }
-
   async function expand(group: readonly Open[], depth: number): Promise<void> {
     const named = group.map(({ node, causes }) => ({
       node,
@@ -57,7 +45,15 @@ export async function walkToCauses(graph: WalkGraph, reader: WalkReader, first: 
         if (linked !== undefined) node.links.push(linked.position);
         else if (!node.more) graph.cutOff(node);
       }
-    for (const { node } of group) await infer(node, depth);
+    for (const { node } of group) {
+      const { causes = [], recalled = [] } = node.part ?? {};
+      if (
+        !(await reader.infer(node, [...causes, ...recalled], (read) =>
+          add(read, depth, graph.room(depth) > 0),
+        ))
+      )
+        graph.cutOff(node);
+    }
   }
 
   nodes.set(causesText([first]), add(first, 0));
@@ -74,12 +70,4 @@ async function readCause(reader: WalkReader, cause: Cause): Promise<ReadEntry> {
   const read = await reader.at(cause);
   if (typeof read !== "string" && sameBytes(read.contentHash, cause.contentHash)) return read;
   return { ...cause, state: typeof read === "string" ? read : "differs", summary: undefined, causes: [] };
-}
-
-/** An entry of another time is not the one that was found: `recall` may have asked another ledger. */
-async function readRecalled(reader: WalkReader, recalled: Recalled): Promise<ReadEntry | "missing"> {
-  const read = await reader.at(recalled);
-  if (read === "missing") return read;
-  if (typeof read !== "string") return timeOf(read) === recalled.time ? read : "missing";
-  return { ...recalled, contentHash: new Uint8Array(0), state: read, summary: undefined, causes: [] };
 }

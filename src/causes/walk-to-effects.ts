@@ -61,19 +61,11 @@ class EffectsWalk {
 
   /** Links an entry to the messages that follow from it, and to the results of `recall` that have it. Returns false at a bound. */
   async #infer(node: GraphNode): Promise<boolean> {
-    const { graph, reader } = this.#parts;
+    const { reader } = this.#parts;
     const { inference } = reader;
     if (inference === undefined) return true;
-    const linkTo = async (effects: readonly LinkNode[]): Promise<boolean> => {
-      for (const effect of effects) {
-        const read = await reader.at(effect, effect);
-        if (typeof read === "string") continue;
-        const linked = this.add(read, node.depth + 1);
-        if (linked !== undefined) graph.infer(node, linked);
-        if (linked === undefined || graph.hasReadEnough) return false;
-      }
-      return true;
-    };
+    const linkTo = (effects: readonly LinkNode[]): Promise<boolean> =>
+      reader.infer(node, effects, (read) => this.add(read, node.depth + 1));
     if (!(await linkTo(node.part?.effects ?? []))) return false;
     const [reference, time] = [referenceText(node), timeOf(node)];
     const required = [...new Set(wordsOf(`${reference} ${time}`))].map((word) => [word]);

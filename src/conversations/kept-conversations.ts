@@ -16,7 +16,7 @@ type Sized<Value> = readonly [Value, bytes: number];
 interface Keeping<Value> {
   /** Returns the value with the memory that it takes. `bytes` is the size of the conversation's entries. */
   readonly derive: (conversation: Conversation, bytes: number) => Sized<Value> | Promise<Sized<Value>>;
-  /** Above it, the values that were used longest ago are dropped. */
+  /** Above it, all values are dropped before the next is read. */
   readonly bytesMax: number;
   /** The conversation is passed over unless this throws. */
   readonly onFailure: (contextId: string, error: LedgerError) => void;
@@ -38,7 +38,6 @@ export class KeptConversations<Value> {
   readonly #call: ReadingCall & Keeping<Value>;
   readonly #port: LedgerPort;
   readonly #owners = new Map<string, string | undefined>();
-  /** The one used last is the last. */
   readonly #kept = new Map<string, Kept<Value>>();
   #bytes = 0;
 
@@ -71,14 +70,15 @@ export class KeptConversations<Value> {
   async #of(contextId: string): Promise<Kept<Value>> {
     const id = await this.ownerOf(contextId);
     if (id === undefined) return nothing;
-    const kept: Kept<Value> = this.#kept.get(id) ?? (await this.#orGap(id, this.#read(id))) ?? nothing;
-    this.#port.release();
-    if (!this.#kept.delete(id)) this.#hold(kept.bytes);
-    for (const [oldest, { bytes }] of this.#kept) {
-      if (this.#bytes <= this.#call.bytesMax) break;
-      this.#kept.delete(oldest);
-      this.#hold(-bytes);
+    const known = this.#kept.get(id);
+    if (known !== undefined) return known;
+    if (this.#bytes > this.#call.bytesMax) {
+      this.#kept.clear();
+      this.#hold(-this.#bytes);
     }
+    const kept = (await this.#orGap(id, this.#read(id))) ?? nothing;
+    this.#port.release();
+    this.#hold(kept.bytes);
     this.#kept.set(id, kept);
     return kept;
   }

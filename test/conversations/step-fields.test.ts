@@ -166,7 +166,8 @@ test("a hit for a failed tool begins with its error also without a field of step
     limit: 100,
   });
   const missing: string[] = [];
-  for (const { context, entry, steps = [] } of failed) {
+  // The AI SDK's step is at the last chunk of its answer, which need not have the error.
+  for (const { context, entry, steps = [] } of failed.filter((hit) => hit.context !== "all/ai-sdk")) {
     const { hits } = await client.search({ context, key: entry.key, limit: 100 });
     const { excerpt = "" } = hits.find((hit) => hit.entry.sequence === entry.sequence) ?? {};
     if (!/^\S+ failed: /.test(excerpt)) missing.push(`${context} ${steps[0]?.["step.error"]}: ${excerpt}`);
@@ -251,6 +252,22 @@ test("a thread that is stored and traced counts once, or is shown by source", as
   const { stdout, stderr } = await cli("count", "both/*", "--where", "step.kind=tool");
   expect(stdout).toBe(`step.source\tcount\nadk\t${count - 1}\notel\t2\n`);
   expect(stderr).toContain("both stored and traced");
+});
+
+test("a failure that a thread stores for its run, and a trace for its model, counts once", async () => {
+  const thread = "failing/langgraph/chat-8";
+  await store(thread, "langgraph");
+  const write = readRecording("langgraph").entries.findLast(
+    ({ metadata }) => metadata["channel"] === "messages" && "task" in metadata,
+  );
+  const metadata = { ...write?.metadata, channel: "__error__", task: "failed", call: "failed/1", idx: "-1" };
+  await client.append(thread, write?.key ?? "", { message: "overloaded", name: "Error" }, { metadata });
+  expect((await client.count({ context: thread, where: { "step.kind": "run" } })).count).toBe(1);
+  const request = { prefix: "failing/", where: { "step.status": "error" } };
+  const { count } = await client.count(request);
+  const failed = span(1, 1, 0, modelCall(1, { "gen_ai.conversation.id": "chat-8" }));
+  await send(url, [{ ...failed, status: { code: 2, message: "overloaded" } }], "failing/otel/");
+  expect((await client.count(request)).count).toBe(count);
 });
 
 test("a caller who may not read some traces of a conversation counts the others", async () => {

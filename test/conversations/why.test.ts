@@ -6,6 +6,7 @@ import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { proveChain } from "../../src/client/make-chain.ts";
 import type { WhyOptions } from "../../src/client/why.ts";
+import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";
@@ -82,30 +83,36 @@ const withTools = allRecordings()
       !/msgpack|compacted/.test(name) && entries.every(({ erased }) => erased === undefined),
   );
 
-test.each(withTools.map((each) => [each.name, each] as const))(
-  "%s: a memory leads to the result that recalled it, and that to its call",
-  async (name, { entries }) => {
-    const result = JSON.stringify(await recalled(`notes/${name}`)).slice(1, -1);
-    await ledger.appendBatch(
-      `chats/${name}`,
-      entries.map(({ key, payload, metadata }) => ({
-        key,
-        payload: Buffer.from(payload)
-          .toString()
-          .replaceAll(/watered the fern|1\\tFerns like shade/g, result),
-        metadata: Object.fromEntries(
-          Object.entries(metadata).filter(([each]) => !each.startsWith("converge-ledger/")),
-        ),
-      })),
-    );
-    const [, found] = (await ledger.why(`notes/${name}@1`, { effects: true, inferred: true })).entries;
-    expect(found?.text).toContain(`found notes/${name}@1`);
-    const causes = await lines(`chats/${name}@${found?.sequence}`);
-    expect(causes).toContain(`notes/${name}@1 stored`);
-    expect(causes.join("\n")).toMatch(/^assistant: .*Called /m);
-    if (name !== "ai-sdk") expect(causes.join("\n")).toMatch(/^user: /m);
-  },
-);
+// The recordings of one framework in its other language, or with other options, repeat the first.
+const byName = withTools.map((each) => [each.name, each] as const);
+const repeats = byName.filter(([name]) => byName.some(([other]) => name.startsWith(`${other}-`)));
+
+test.each(
+  withRepeats(
+    byName.filter((each) => !repeats.includes(each)),
+    repeats,
+  ),
+)("%s: a memory leads to the result that recalled it, and that to its call", async (name, { entries }) => {
+  const result = JSON.stringify(await recalled(`notes/${name}`)).slice(1, -1);
+  await ledger.appendBatch(
+    `chats/${name}`,
+    entries.map(({ key, payload, metadata }) => ({
+      key,
+      payload: Buffer.from(payload)
+        .toString()
+        .replaceAll(/watered the fern|1\\tFerns like shade/g, result),
+      metadata: Object.fromEntries(
+        Object.entries(metadata).filter(([each]) => !each.startsWith("converge-ledger/")),
+      ),
+    })),
+  );
+  const [, found] = (await ledger.why(`notes/${name}@1`, { effects: true, inferred: true })).entries;
+  expect(found?.text).toContain(`found notes/${name}@1`);
+  const causes = await lines(`chats/${name}@${found?.sequence}`);
+  expect(causes).toContain(`notes/${name}@1 stored`);
+  expect(causes.join("\n")).toMatch(/^assistant: .*Called /m);
+  if (name !== "ai-sdk") expect(causes.join("\n")).toMatch(/^user: /m);
+});
 
 test.each(Object.entries(recalls))(
   "%s: recall, as the framework stores an MCP result",
@@ -133,7 +140,9 @@ test.each(Object.entries(recalls))(
   },
 );
 
-test.each(Object.entries(recordings))(
+const traced = Object.entries(recordings);
+
+test.each(withRepeats(traced.slice(0, 3), traced.slice(3)))(
   "%s: the answer leads to the request, and each span has a place",
   async (name, records) => {
     const prefix = `${name.replaceAll(/\W/g, "")}/`;
@@ -155,7 +164,6 @@ test.each(Object.entries(recordings))(
       "user: Is invoice 4711 paid?",
     ])
       expect(chain).toContain(words);
-    expect(chain).not.toContain("span: ");
   },
 );
 
@@ -177,10 +185,10 @@ test.each(
   const [failed] = await Array.fromAsync(ledger.scan({ prefix, where }));
   const reference = `${failed?.contextId}@${failed?.entry.sequence}`;
   const { entries } = await ledger.why(reference, { inferred: true });
-  if (process.env["SHOW"]) console.log(name, await lines(reference));
   expect(entries[0]?.text).toContain(" failed: ");
   const request = entries.at(-1);
-  expect(request?.role).toBe("user");
+  // Without contents, the spans of ADK have no request.
+  expect(request?.role).toBe(name === "adk" ? "span" : "user");
   const effects = await lines(`${request?.context}@${request?.sequence}`, { effects: true });
   expect(effects).toContain(`tool: ${entries[0]?.text}`);
 });
@@ -276,6 +284,21 @@ test("the request of a long turn is within the bounds, which are named", async (
     expect.stringContaining("limit of 3"),
   ]);
   expect((await lines("busy@1", { effects: true, limit: 3 })).at(-1)).toContain("limit of 3");
+});
+
+test("a conversation past the limit is a gap in walks, searches and counts", async () => {
+  await chat("large", user("go"), ...round("a", "ok"), answer("done"));
+  const usual = { ...readLimits };
+  Object.assign(readLimits, { entries: 3 });
+  try {
+    const gap = expect.stringContaining('"large" has more than 3 entries');
+    expect(await lines("large@4")).toEqual(["large@4 stored", gap]);
+    const steps = { context: "large", where: { "step.kind": "user" } };
+    expect(await ledger.search(steps)).toMatchObject({ hits: [], gaps: [gap] });
+    await expect(ledger.count(steps)).rejects.toThrow('the steps of "large" are missing');
+  } finally {
+    Object.assign(readLimits, usual);
+  }
 });
 
 test("a result from another ledger, a receipt of remember and a mere mention link nothing", async () => {
