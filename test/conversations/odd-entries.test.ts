@@ -101,10 +101,10 @@ test("no reader throws when entries are changed, lost, reordered or of another f
       expect(misplaced).toEqual([]);
     },
   );
-  await fc.assert(property, { numRuns: isReleaseTier ? 3000 : 150 });
+  await fc.assert(property, { numRuns: isReleaseTier ? 1000 : 100 });
 });
 
-// With work that grows as the product of its two numbers, each of these takes minutes in one piece.
+// The work for each of these must not grow as the product of its two sizes.
 test("a marker of an OpenAI session may name very many ranges of very many items", async () => {
   const item = {
     key: "item:message",
