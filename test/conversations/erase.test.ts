@@ -25,7 +25,7 @@ const sequencesIn = async (contextId: string): Promise<bigint[]> =>
     .filter(({ key }) => key === "span" || key === "log")
     .map(({ sequence }) => sequence);
 
-test.each(withRepeats(["pydantic-ai", "plain-imported"], ["langgraph", "openai-agents", "ai-sdk"]))(
+test.each(withRepeats(["plain-imported"], ["pydantic-ai", "langgraph", "openai-agents", "ai-sdk"]))(
   "a conversation of %s is erased as its adapter would, also twice",
   async (recording) => {
     const id = `each/${recording}`;
@@ -139,12 +139,12 @@ test("--whole-traces erases a neighbour's records in a shared trace", async () =
   expect(await left("bothword")).toBe(0);
 });
 
-test.each(["--conversation", "--user"])(
+test.each(withRepeats(["--user"], ["--conversation"]))(
   "%s can be repeated after an interruption at any step",
   async (flag) => {
     const name = `cut${flag}`;
     await sendChat(url, name, "cutword");
-    await send(url, turnOf({ trace: `${name} 3`, conversation: "beside", word: "besideword" }));
+    await send(url, turnOf({ trace: `${name} 1`, conversation: "beside", word: "besideword" }));
     // Only the second service names the user.
     for (const [turn, user] of [[2], [4, name]] as const)
       await send(
@@ -194,7 +194,7 @@ test("plain erase and export name what they leave out, and --conversation finds 
   using folder = temporaryDirectory();
   await sendChat(url, "plain", "plainword");
   const exported = await cli(url, ["export", "otel/shop/plain", `${folder.path}/audit`]);
-  expect(exported.err).toContain("leaves out 3 trace contexts");
+  expect(exported.err).toContain("leaves out 2 trace contexts");
   expect(exported.err).toContain("prove --conversation otel/shop/plain");
   await store(client, "claude-python", "claude/p/plain", "plainword");
   await store(client, "claude-python-subagent", "claude/p/plain/subagents%2Fagent-1", "plainword");

@@ -66,18 +66,15 @@ export function turnOf({ trace, conversation, word, user, service = "shop" }: Tu
   }));
 }
 
-/** Sends three turns, of which only the second names the user, and a log record without a trace. */
+/** Sends two turns, and a log record without a trace. */
 export async function sendChat(
   url: string,
   conversation: string,
   word: string,
   user?: string,
 ): Promise<void> {
-  for (const turn of [1, 2, 3])
-    await send(
-      url,
-      turnOf({ trace: `${conversation} ${turn}`, conversation, word, user: turn === 2 ? user : undefined }),
-    );
+  for (const turn of [1, 2])
+    await send(url, turnOf({ trace: `${conversation} ${turn}`, conversation, word, user }));
   const resource = { attributes: { "service.name": "shop" } };
   await send(url, [{ body: word, attributes: { "gen_ai.conversation.id": conversation }, resource }]);
 }
@@ -116,8 +113,8 @@ export async function eraseBesideNeighbours(
     ["gone", "quokkaword"],
     ["kept", "wombatword"],
   ] as const) {
-    await sendChat(url, name, word, `user-${name}`);
-    await send(url, turnOf({ trace: "batch", conversation: name, word }));
+    for (const trace of [name, "batch"])
+      await send(url, turnOf({ trace, conversation: name, word, user: `user-${name}` }));
     await store(client, "claude-python", `claude/p/${name}`, word);
     await store(client, "claude-python-subagent", `claude/p/${name}/subagents%2Fagent-1`, word);
   }

@@ -1,15 +1,10 @@
 import { Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
+import type { ExportOptions } from "../export/export-context.ts";
 import { refusePattern } from "../patterns.ts";
 import { serverCommand, type Session } from "../session.ts";
 import type { Tools } from "../tools.ts";
-
-interface ExportOptions {
-  readonly unwitnessed?: boolean;
-  readonly cosignContext?: boolean;
-  readonly withNodeLog?: boolean;
-}
 
 const examples = `
 Examples:
@@ -52,15 +47,8 @@ export function exportCommand(io: CliIo, tools: Tools): Command {
     if (directory === "" || directory === "-")
       throw new UsageError("an export is a folder: name a new or empty directory");
     await refusePattern(session, contextId);
-    const { unwitnessed = false, cosignContext = false, withNodeLog = false } = options;
     const { exportContext } = await import("../export/export-context.ts");
-    await exportContext(session, await tools.loadHasher(), {
-      contextId,
-      directory,
-      unwitnessed,
-      cosignContext,
-      withNodeLog,
-    });
+    await exportContext(session, await tools.loadHasher(), { ...options, contextId, directory });
     const { tellLeftOut } = await import("../left-out.ts");
     await tellLeftOut(session, contextId, "prove");
   };

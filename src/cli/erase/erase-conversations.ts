@@ -11,6 +11,7 @@ import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
+import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText, scopesText } from "../text.ts";
 import { type ErasureOptions, Erasures } from "./erasures.ts";
@@ -102,8 +103,11 @@ async function plansOfUser(reader: Reader, user: string, options: PlanOptions): 
   return [...plans.values()];
 }
 
-async function conversationsOf({ client, signal, onGap }: Reader, user: string): Promise<string[]> {
-  const { conversations, gaps } = await client.conversations({ user, byId: true, limit: Infinity, signal });
+async function conversationsOf({ client, signal, io, onGap }: Reader, user: string): Promise<string[]> {
+  await using bar = new BarLine(io.stderr);
+  const onProgress = (examined: number): Promise<void> => bar.draw(() => `looked at ${examined} contexts`);
+  const options = { user, byId: true, limit: Infinity, signal, onProgress };
+  const { conversations, gaps } = await client.conversations(options);
   for (const gap of gaps) onGap(gap);
   return conversations.map(({ id }) => id);
 }

@@ -12,7 +12,7 @@ import { conversationSegmentOf } from "../../conversations/formats/otel/pointers
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Session } from "../session.ts";
 
-export interface Reader extends Pick<Session, "client" | "signal"> {
+export interface Reader extends Pick<Session, "client" | "signal" | "io"> {
   readonly port: ConversationPort;
   /** Called with each reason why something was not read. */
   readonly onGap: (gap: string) => void;
@@ -23,11 +23,11 @@ export interface State {
   readonly isErased: boolean;
 }
 
-export function readerOf({ client, signal }: Session, onGap: Reader["onGap"]): Reader {
+export function readerOf({ client, signal, io }: Session, onGap: Reader["onGap"]): Reader {
   const onUnanswered = (nodes: readonly string[]): void => {
     for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
   };
-  return { client, signal, onGap, port: clientPort(client, { signal, onUnanswered }) };
+  return { client, signal, io, onGap, port: clientPort(client, { signal, onUnanswered }) };
 }
 
 /** Returns undefined if the context has no entries. */

@@ -22,16 +22,16 @@ import { Folder } from "./folder.ts";
 import { mismatch } from "./mismatch.ts";
 import { checkHeads, writeNodeLog } from "./node-log.ts";
 
-export interface ExportChoice {
-  readonly contextId: string;
-  readonly directory: string;
-  readonly unwitnessed: boolean;
-  readonly cosignContext: boolean;
-  readonly withNodeLog: boolean;
+export interface ExportOptions {
+  readonly unwitnessed?: boolean;
+  readonly cosignContext?: boolean;
+  readonly withNodeLog?: boolean;
 }
 
-export async function exportContext(session: Session, hasher: Hasher, choice: ExportChoice): Promise<void> {
-  const { contextId, directory, unwitnessed, cosignContext, withNodeLog } = choice;
+type Choice = ExportOptions & Record<"contextId" | "directory", string>;
+
+export async function exportContext(session: Session, hasher: Hasher, choice: Choice): Promise<void> {
+  const { contextId, directory, unwitnessed = false, cosignContext, withNodeLog } = choice;
   await using folder = await Folder.open(directory);
   const job: Job = { session, hasher, folder, contextId };
   const { text, policy, proven } = await proveNewest(job, unwitnessed);

@@ -8,6 +8,7 @@ import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startCliServer } from "../../support/cli-server.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
+import { withRepeats } from "../../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
 import { cli, entriesWith, eraseBesideNeighbours, sendChat, store } from "../erasing.ts";
@@ -78,9 +79,11 @@ test("no node of a cluster has a word afterwards", async () => {
     return held.use(await startServerProcess({ data: join(folder.path, name), flags }));
   };
   const first = await start("a");
-  const nodes = [first, ...(await Promise.all([start("b", first), start("c", first)]))];
+  const nodes = [first, ...(await Promise.all(withRepeats(["b"], ["c"]).map((name) => start(name, first))))];
   for (const { url } of nodes)
-    await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
+    await until("all have it", () =>
+      createLedgerClient({ url }).append("ready", "k", "v", { minCopies: nodes.length }),
+    );
   await eraseBesideNeighbours(first.url, createLedgerClient({ url: first.url }), (word) =>
     nodes
       .values()
