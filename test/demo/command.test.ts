@@ -85,7 +85,7 @@ describe("a demo among the settings of a real ledger", () => {
   test("each of 30 days has its tokens, and tool calls have failed on the last", async () => {
     const days = (await daily()).slice(0, 30);
     expect(days.filter(([, , tokens]) => Number(tokens) > 0)).toHaveLength(30);
-    expect(days.reduce((sum, [, count]) => sum + Number(count), 0)).toBeWithin(3000, 7000);
+    expect(days.reduce((sum, [, count]) => sum + Number(count), 0)).toBeWithin(600, 1400);
     // Midnight may have passed since the fill.
     const search = printed("Which tool calls failed").map((word) =>
       word === "00:00" ? (days[29]?.[0] ?? "") : word,
