@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ProvenChain } from "../client/chain.ts";
+import { type ProvenChain, treeOf } from "../client/chain.ts";
 import { type Cause, type EntryReference, referenceText } from "../core/causes.ts";
 import { causesMetadataName, withoutSalt } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
@@ -120,14 +120,14 @@ export function chainJson(chain: TimedChain): string {
   return `${JSON.stringify(facts)}\n`;
 }
 
-function contextFacts(context: TimedEvidence): object {
-  const { subject, generation, head, checkpoint, signers, unknown, cosigners, time } = context;
-  const { size, root } = head ?? checkpoint;
+export function contextFacts(context: TimedEvidence): object {
+  const { contextId, size, root } = treeOf(context);
+  const state = { contextSize: String(size), contextRoot: root.toBase64() };
+  return { contextId, generation: String(context.generation), ...state, ...signatureFacts(context) };
+}
+
+export function signatureFacts({ checkpoint, signers, unknown, cosigners, time }: TimedEvidence): object {
   return {
-    contextId: subject.record.contextId,
-    generation: String(generation),
-    contextSize: String(size),
-    contextRoot: root.toBase64(),
     origin: checkpoint.origin,
     signers: signers.map(signerName),
     notChecked: unknown,

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { CliIo } from "./cli-io.ts";
 import { InputError } from "./errors.ts";
 import { limits } from "../core/limits.ts";
-import { decodeTextFile } from "../core/text-file.ts";
+import { fileText } from "../core/text-file.ts";
 
 const chunkBytes = 256 * 1024;
 
@@ -34,11 +34,14 @@ export async function readAll(
 export async function readText(io: CliIo, path: string): Promise<string> {
   const bytes = await readAll(readInput(io, path), limits.evidenceBytesMax);
   if (bytes === undefined) throw new InputError(path, `it has more than ${limits.evidenceBytesMax} bytes`);
-  try {
-    return decodeTextFile(bytes);
-  } catch {
-    throw new InputError(path, "it is not UTF-8 text; save it as UTF-8");
-  }
+  return textIn(path, bytes);
+}
+
+/** Throws {@link InputError}. */
+export function textIn(path: string, bytes: Uint8Array): string {
+  const text = fileText(bytes);
+  if (text === undefined) throw new InputError(path, "it is not UTF-8 text; save it as UTF-8");
+  return text;
 }
 
 /** Returns the keys of a file, which may have comments. What is trimmed off may be a byte-order mark, too. */

@@ -14,7 +14,7 @@ import {
 import { type EntryReference, parseReference } from "../core/causes.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import { decodeTextFile } from "../core/text-file.ts";
+import { fileText } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
 import type { CliIo } from "./cli-io.ts";
 import { UsageError } from "./errors.ts";
@@ -40,11 +40,8 @@ export async function readSettingsFile({ path, source }: NamedFile): Promise<Set
 
 /** Characters of a code page may stand in a comment, where they do no harm; whoever uses the text is told of them. */
 function decodeSettings(bytes: Buffer): { readonly text: string; readonly isRepaired: boolean } {
-  try {
-    return { text: decodeTextFile(bytes), isRepaired: false };
-  } catch {
-    return { text: bytes.toString("utf8"), isRepaired: true };
-  }
+  const text = fileText(bytes);
+  return { text: text ?? bytes.toString("utf8"), isRepaired: text === undefined };
 }
 
 /** Adds an option for every setting of a scope, and the one that names a settings file. */

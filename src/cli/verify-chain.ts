@@ -2,12 +2,12 @@ import { checkComplete, verifyChain, type VerifyChainOptions } from "../client/c
 import type { ProvenEvidence } from "../client/evidence.ts";
 import { fileLimits, isPage } from "../conversations/evidence/file.ts";
 import { limits } from "../core/limits.ts";
-import { decodeTextFile } from "../core/text-file.ts";
+import { fileText } from "../core/text-file.ts";
 import { isChain } from "../proofs/tlog/chain-file.ts";
 import { chainJson, chainText } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import { InputError } from "./errors.ts";
-import { readInput } from "./input.ts";
+import { readInput, textIn } from "./input.ts";
 import type { TimedEvidence } from "./verify-evidence.ts";
 
 /** Enough for the first line of a chain in UTF-16, and whole code units. */
@@ -22,23 +22,13 @@ export async function readEvidence(io: CliIo, path: string): Promise<string> {
     parts.push(part.slice());
     size += part.length;
     if (size > bytesMax) {
-      const beginning = textOf(Buffer.concat(parts, beginningBytes)) ?? "";
+      const beginning = fileText(Buffer.concat(parts, beginningBytes)) ?? "";
       if (isChain(beginning)) bytesMax = limits.chainBytesMax;
       if (isPage(beginning)) bytesMax = fileLimits.bytes;
     }
     if (size > bytesMax) throw new InputError(path, `it has more than ${bytesMax} bytes`);
   }
-  const text = textOf(Buffer.concat(parts));
-  if (text === undefined) throw new InputError(path, "it is not UTF-8 text; save it as UTF-8");
-  return text;
-}
-
-function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return decodeTextFile(bytes);
-  } catch {
-    return undefined;
-  }
+  return textIn(path, Buffer.concat(parts));
 }
 
 /** Prints a verified chain. An incomplete one is printed too, before it is refused. `timed` checks the stamp of a context. */

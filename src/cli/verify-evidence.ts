@@ -12,6 +12,7 @@ import { parseEvidence } from "../proofs/tlog/evidence.ts";
 import { inWords, type Words } from "../proofs/tlog/in-words.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
+import { signatureFacts } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { EvidenceChoice } from "./commands/verify.ts";
 import { InputError } from "./errors.ts";
@@ -147,7 +148,7 @@ function headLines({ size, root }: HeadRecord): Line[] {
 
 /** Returns the same as one line of JSON. */
 function provenJson(proven: Proven, payloadCompared: boolean): string {
-  const { subject, generation, leaf, index, checkpoint, signers, unknown, head, cosigners, time } = proven;
+  const { subject, generation, leaf, index, checkpoint, head } = proven;
   const facts = {
     proven: subject.kind,
     contextId: subject.record.contextId,
@@ -157,12 +158,8 @@ function provenJson(proven: Proven, payloadCompared: boolean): string {
     leafIndex: String(index),
     treeSize: String(checkpoint.size),
     root: checkpoint.root.toBase64(),
-    origin: checkpoint.origin,
-    signers: signers.map(signerName),
-    notChecked: unknown,
     ...(head && headFacts(head)),
-    cosigners: cosigners?.map(({ name, key, time }) => ({ name, key: signerName(key), time })),
-    stamp: time && { time: new Date(time.timeMs), authority: time.authority, trusted: time.isTrusted },
+    ...signatureFacts(proven),
     notProven: proven.words?.notShown,
   };
   return `${JSON.stringify(facts)}\n`;

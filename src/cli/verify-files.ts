@@ -14,7 +14,7 @@ import {
   type ProveConsistencyResponse,
   ProveConsistencyResponseSchema,
 } from "../gen/converge/ledger/v1/integrity_pb.ts";
-import { decodeTextFile } from "../core/text-file.ts";
+import { fileText } from "../core/text-file.ts";
 import { whyUnreadable } from "../system/file-access.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { CheckpointsChoice, VerifyOptions } from "./commands/verify.ts";
@@ -208,17 +208,11 @@ async function readKeyFile(value: string): Promise<string[]> {
       `--key: ${JSON.stringify(value)} is no verifier key (name+hash+key), and as a file it cannot be read: ${why}`,
     );
   });
-  const keys = keyLines(textOf(path, bytes));
+  const text = fileText(bytes);
+  if (text === undefined) throw new UsageError(`--key: ${path} is not UTF-8 text; save it as UTF-8`);
+  const keys = keyLines(text);
   if (keys.length === 0) throw new UsageError(`--key: ${path} has no verifier key`);
   return keys;
-}
-
-function textOf(path: string, bytes: Uint8Array): string {
-  try {
-    return decodeTextFile(bytes);
-  } catch {
-    throw new UsageError(`--key: ${path} is not UTF-8 text; save it as UTF-8`);
-  }
 }
 
 function checkKey(key: string, hasher: Hasher): void {

@@ -27,6 +27,15 @@ export function decodeTextFile(bytes: Uint8Array): string {
   return decodeUtf8(withoutByteOrderMark(bytes));
 }
 
+/** Like {@link decodeTextFile}, but returns undefined for a code page. */
+export function fileText(bytes: Uint8Array): string | undefined {
+  try {
+    return decodeTextFile(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns UTF-8 without the mark that some editors and shells begin it with. */
 export function withoutByteOrderMark(bytes: Uint8Array): Uint8Array {
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;

@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
-import { decodeTextFile } from "../core/text-file.ts";
+import { fileText } from "../core/text-file.ts";
 
 const newSuffix = ".new";
 /** As in Linux. */
@@ -124,9 +124,5 @@ function tryOwner(descriptor: number, uid: number, gid: number): boolean {
 
 /** Returns the text of a key file, however an editor has saved it. Of what is no text, whoever parses it says where it is damaged. */
 export function keyFileText(bytes: Buffer): string {
-  try {
-    return decodeTextFile(bytes);
-  } catch {
-    return bytes.toString("latin1");
-  }
+  return fileText(bytes) ?? bytes.toString("latin1");
 }

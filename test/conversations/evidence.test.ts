@@ -9,7 +9,7 @@ import {
 } from "../../src/conversations/evidence/file.ts";
 import { proveConversation } from "../../src/conversations/evidence/make.ts";
 import { plainTextOf } from "../../src/conversations/evidence/markup.ts";
-import { pageVersion } from "../../src/conversations/evidence/page.ts";
+import { pageOf, pageVersion } from "../../src/conversations/evidence/page.ts";
 import { reportOf } from "../../src/conversations/evidence/report.ts";
 import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
@@ -198,6 +198,15 @@ describe("verify notices", () => {
     });
     expect(out).not.toContain("940 EUR");
     expect(await verdictOf({ evidence: edit(chat), key })).toMatchObject({ isAccepted: false });
+  });
+
+  test("an added signature, which the page calls unconfirmed", async () => {
+    const added = `— Notary ${new Uint8Array(68).toBase64()}\n`;
+    const file = edited(chat, (all) => all.map((each) => ({ ...each, evidence: each.evidence + added })));
+    const page = pageOf(await verifyConversation(file, { keys: [key], hasher }));
+    expect(page).toMatch(/unless the check confirms it[^]*Notary/);
+    const { out } = await check(formatConversationFile({ ...parseConversationFile(file), page }));
+    expect(out).toContain("- the signature of Notary+00000000, whose key was not given");
   });
 
   test("another key of the same name", async () => {

@@ -3,7 +3,7 @@ import { open, stat } from "node:fs/promises";
 import { defined } from "../../core/defined.ts";
 import { hex } from "../../core/hex.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
-import { decodeTextFile } from "../../core/text-file.ts";
+import { fileText } from "../../core/text-file.ts";
 import { addGeneration, type GenerationFlag } from "../accept-generation.ts";
 import type { CliIo } from "../cli-io.ts";
 import { DamagedError, UsageError } from "../errors.ts";
@@ -270,11 +270,7 @@ async function beginningOf(path: string): Promise<string | undefined> {
   // In UTF-16 each takes two bytes, and so does the mark before them.
   const bytesMax = 2 * (magic.length + 1);
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(bytesMax), 0, bytesMax, 0);
-  try {
-    return decodeTextFile(buffer.subarray(0, bytesRead)).slice(0, magic.length);
-  } catch {
-    return "";
-  }
+  return fileText(buffer.subarray(0, bytesRead))?.slice(0, magic.length) ?? "";
 }
 
 /** How far a verification is, or what it found; the last finding has the number of damages. */

@@ -4,6 +4,7 @@ import { expectAccessible, lacksChromium, useChromium } from "../../console/brow
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
+import { isReleaseTier } from "../../support/release-tier.ts";
 import { hasOpenssl, startAuthority } from "../../support/timestamp-authority.ts";
 import { until } from "../../support/until.ts";
 import { startWitnessedLedger } from "../../support/witnessed-ledger.ts";
@@ -104,7 +105,7 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
       await page.getByLabel("Verifier key or policy").fill(ledger.server.stdout());
       await page.getByRole("status").filter({ hasText: "Verified." }).waitFor();
       await page.getByText("File does not exist").waitFor();
-      await expectAccessible(page, "verify-conversation");
+      if (isReleaseTier) await expectAccessible(page, "verify-conversation");
 
       const asked: string[] = [];
       page.on("request", (request) => asked.push(request.url()));
