@@ -66,13 +66,9 @@ export async function verifyEvidenceFile(
 }
 
 function signedTime({ stamp }: ProvenEvidence, roots: string | undefined): SignedTime | undefined {
-  if (stamp !== undefined)
-    return {
-      timeMs: stamp.timeMs,
-      ...verifyTimestamp(stamp.response, roots),
-      isTrusted: roots !== undefined,
-    };
-  if (roots === undefined) return undefined;
+  const isTrusted = roots !== undefined;
+  if (stamp) return { timeMs: stamp.timeMs, ...verifyTimestamp(stamp.response, roots), isTrusted };
+  if (!isTrusted) return undefined;
   throw refused("TIMESTAMP_INVALID", "the evidence has no trusted time", {
     remedy: "ask for it again after the server's next stamp, or leave out --timestamp-ca",
   });

@@ -189,7 +189,11 @@ export async function readKeyOptions(values: readonly string[], hasher: Hasher):
     if (lines.length > 0 && lines.every((line) => keyForm.test(line))) keys.push(...lines);
     else keys.push(...(await readKeyFile(value)));
   }
-  for (const key of keys) checkKey(key, hasher);
+  try {
+    for (const key of keys) parseVerifierKey(key, hasher);
+  } catch (error) {
+    throw error instanceof LedgerError ? new UsageError(`--key: ${error.message}`) : error;
+  }
   return keys;
 }
 
@@ -213,12 +217,4 @@ async function readKeyFile(value: string): Promise<string[]> {
   const keys = keyLines(text);
   if (keys.length === 0) throw new UsageError(`--key: ${path} has no verifier key`);
   return keys;
-}
-
-function checkKey(key: string, hasher: Hasher): void {
-  try {
-    parseVerifierKey(key, hasher);
-  } catch (error) {
-    throw error instanceof LedgerError ? new UsageError(`--key: ${error.message}`) : error;
-  }
 }
