@@ -1,4 +1,4 @@
-import { AIMessage, type BaseMessage, HumanMessage } from "@langchain/core/messages";
+import { AIMessage, HumanMessage } from "@langchain/core/messages";
 import { emptyCheckpoint, uuid6 } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient, type NewEntry } from "../../../src/client/index.ts";
@@ -14,7 +14,7 @@ import { agentLoad } from "./agents/load.ts";
 import type { AgentMessage } from "./agents/messages.ts";
 import { batchTemplates } from "./agents/templates.ts";
 
-const callsPerTurn = 9;
+const callsPerTurn = 5;
 const pageSize = 20;
 const recordings = ["langgraph", "openai-agents", "adk", "langgraph-python"];
 
@@ -103,18 +103,25 @@ async function storeNewest(client: LedgerClient, count: number): Promise<void> {
 
 /** Gives the checkpointer a write and a checkpoint for each message, as a graph does. */
 async function storeThread(client: LedgerClient, turns: number): Promise<void> {
-  const saver = new LedgerSaver({ client, prefix: "threads/" });
-  const put = (config: object, messages: readonly BaseMessage[]): Promise<object> => {
+  // Writes the same JSON as LangGraph's serializer, which needs minutes for all checkpoints of a long thread.
+  const serde = {
+    dumpsTyped: (value: unknown) =>
+      Promise.resolve<[string, Uint8Array]>(["json", Buffer.from(JSON.stringify(value))]),
+    loadsTyped: (_: string, data: Uint8Array | string) =>
+      Promise.resolve(JSON.parse(Buffer.from(data).toString())),
+  };
+  const saver = new LedgerSaver({ client, prefix: "threads/", serde });
+  const put = (config: object, messages: readonly object[]): Promise<object> => {
     const step = messages.length;
     const channels = { channel_values: { messages }, channel_versions: { messages: step + 1 } };
     const checkpoint = { ...emptyCheckpoint(), id: uuid6(step), ...channels };
     return saver.put(config, checkpoint, { source: "loop", step, parents: {} });
   };
-  let messages: BaseMessage[] = [];
+  let messages: object[] = [];
   let config = await put({ configurable: { thread_id: String(turns), checkpoint_ns: "" } }, messages);
   for (let at = 0; at < 2 * turns; at++) {
     const fields = { id: crypto.randomUUID(), content: `Message ${at}. ${"Ferns like shade. ".repeat(12)}` };
-    const message = at % 2 === 0 ? new HumanMessage(fields) : new AIMessage(fields);
+    const message = (at % 2 === 0 ? new HumanMessage(fields) : new AIMessage(fields)).toJSON();
     await saver.putWrites(config, [["messages", [message]]], crypto.randomUUID());
     messages = [...messages, message];
     config = await put(config, messages);
