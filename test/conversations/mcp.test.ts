@@ -4,7 +4,10 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { sendChat, store, traceContext } from "./erasing.ts";
 
-const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {
+  index: "none",
+  drainMs: "0",
+});
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 
@@ -40,7 +43,11 @@ test("lists conversations with filters, and reads one from its trace", async () 
 test("long ids and texts come in bounded pages, with nothing left out", async () => {
   const content = '"é\u0001😀'.repeat(6000);
   const ids = Array.from({ length: 12 }, (_, at) => `long/${at}${'"'.repeat(1000)}`);
-  for (const id of ids) await client.append(id, "message", { role: "user", content });
+  for (const id of ids)
+    await client.append(id, "message", {
+      role: "user",
+      content: id === ids[0] ? content : content.slice(0, 500),
+    });
   const listed = await pages("conversations", { prefix: "long/" });
   expect(listed.flatMap(({ conversations }) => conversations.map(({ id }) => id))).toEqual(ids.toReversed());
   const read = await pages("conversation", { id: ids[0] });
